@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
  * Sends this node's probes to a VIP through a backend's tunnel. The VIP may be this node's own
- * address, so a socket can't connect to it. Instead, a probe's socket connects to another address,
- * and has a mark. On the way out, the destination becomes the VIP, and the tunnel's header is
- * added. The backend answers directly, and on the way in the source becomes that other address
- * again.
+ * address, so a socket can't connect to it. Instead, a probe's socket connects to a placeholder
+ * address, and has a mark. On egress, the destination is rewritten to the VIP, and the tunnel
+ * header is added. The backend replies directly, and on ingress the source is rewritten to the
+ * placeholder.
  */
 #include <linux/bpf.h>
 #include <linux/pkt_cls.h>
@@ -17,7 +17,7 @@
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
-/* These two maps are the data plane's. */
+/* These two maps are shared with the data plane. */
 HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
@@ -29,9 +29,10 @@ HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_
 
 #define L2 sizeof(struct ethhdr)
 
-/* Where the fields of a probe or its answer are. They have no options and no extension headers. */
+/* Header offsets and fields of a probe or its reply. Neither has IP options or extension
+ * headers. */
 struct packet_layout {
-	__u32 source, destination; /* offsets */
+	__u32 source, destination; /* offsets of the addresses */
 	__u32 l4;
 	__u8 family, protocol, tos;
 	__be16 source_port, destination_port;
@@ -50,7 +51,8 @@ static __always_inline bool parse_ports(void *data, void *end, struct packet_lay
 
 static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_layout *p)
 {
-	/* Read once: clang 19 would keep the field's address, which the verifier refuses. */
+	/* Read the field only once: clang 19 would otherwise keep its address, which the verifier
+	 * refuses. */
 	const __be16 protocol = skb->protocol;
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
 	const struct iphdr *ip = hf_bytes_at(data + L2, sizeof(*ip), end);
@@ -100,8 +102,9 @@ static __always_inline int rewrite_address(struct __sk_buff *skb, const struct p
 	}
 	if (bpf_l4_csum_replace(skb, sum, 0, difference, flags))
 		return -1;
-	/* That call takes the sum which a card has reported to change, as it does with IPv4's
-	 * header checksum. IPv6 has none, so the new address must make up for it. */
+	/* bpf_l4_csum_replace() assumes that the packet checksum reported by the NIC changes, as it
+	 * does with IPv4's header checksum. IPv6 has no header checksum, so storing the new address
+	 * must compensate. */
 	return length == 4 ? bpf_skb_store_bytes(skb, at, new, 4, 0)
 			   : bpf_skb_store_bytes(skb, at, new, 16, BPF_F_RECOMPUTE_CSUM);
 }
@@ -138,12 +141,12 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	eth->h_proto = hf_ethertype_of(encapsulation, &in);
 	if (!hf_push_vlan_tags(skb, nexthop))
 		return TC_ACT_SHOT;
-	skb->mark = 0; /* otherwise the packet would come here again */
+	skb->mark = 0; /* otherwise this program would process the packet again */
 	return bpf_redirect(nexthop->ifindex, 0);
 }
 
-/* A packet with the mark goes through the tunnel or is dropped. If it went any other way, it would
- * prove nothing about the tunnel. */
+/* Egress: sends a packet with the probe mark through the tunnel, or drops it. On any other path, it
+ * would prove nothing about the tunnel. */
 SEC("tc")
 int holdfast_probe_out(struct __sk_buff *skb)
 {
@@ -179,6 +182,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	return encapsulate(skb, &p, backend, nexthop);
 }
 
+/* Ingress: rewrites the source of a probe's reply, so that the probe's socket accepts it. */
 SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
 {

@@ -8,17 +8,17 @@
 /* The upper half of a probe's mark. The lower half is its index in `targets`. */
 #define HF_PROBE_MARK	  0x4846
 #define HF_PROBE_TARGETS  65536
-#define HF_PROBES_INITIAL 4096 /* are remembered until the map `answers` grows */
+#define HF_PROBES_INITIAL 4096 /* initial capacity of the map `answers`, which can grow */
 
 /* Where a probe goes: through this backend's tunnel to this VIP. */
 struct hf_tunnel_target {
 	__u32 vip[4];
 	__u16 backend;
-	__u8 family; /* the VIP's */
+	__u8 family; /* address family of the VIP */
 	__u8 reserved;
 };
 
-/* Identifies the answer to a probe: where it comes from, and the port of the probe's socket. */
+/* Identifies the reply to a probe by its source, and by the port of the probe's socket. */
 struct hf_probe_reply_key {
 	__u32 vip[4];
 	__be16 vip_port, own_port;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
- * Samples forwarded packets for `lbctl clients`. This program is loaded only while somebody asks,
- * and takes the tail call of trace.bpf.c (dataplane/tap.h).
+ * Samples forwarded packets for `lbctl clients`. This program is loaded only on request, and is
+ * tail-called in place of trace.bpf.c (dataplane/tap.h).
  *
  * The fuller the ring, the fewer packets are sampled: one in `weight`, at random. Each sample
  * carries its weight, so sums of weights are unbiased estimates. Light traffic is counted exactly,
@@ -17,7 +17,7 @@
 
 #define RING_BYTES   (1 << 22)
 #define RECORD_BYTES (sizeof(struct hf_sample) + BPF_RINGBUF_HDR_SZ)
-/* Beyond HF_SAMPLES_EXACT, so many samples double the weight. */
+/* Beyond HF_SAMPLES_EXACT, the weight doubles after this many queued samples. */
 #define SAMPLES_PER_DOUBLING 512
 #define SHIFT_MAX	     31
 
@@ -26,13 +26,13 @@ _Static_assert((HF_SAMPLES_EXACT + SHIFT_MAX * SAMPLES_PER_DOUBLING) * RECORD_BY
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
-/* When sampling ends, in ns of CLOCK_MONOTONIC. lbnode moves this on for as long as it samples. */
+/* When sampling ends, in ns of CLOCK_MONOTONIC. lbnode extends this for as long as it samples. */
 __u64 deadline_ns;
 
-/* As in struct hf_sample. */
+/* The value for `round` in new samples (struct hf_sample). */
 __u16 current_round;
 
-/* This variable and the next two maps are the data plane's. */
+/* This variable and the next two maps are shared with the data plane. */
 struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
@@ -62,8 +62,9 @@ HF_INLINE bool has_counted_new_flow(void)
 	return true;
 }
 
-/* Whether a backend has sent the packet back, so that it has been forwarded before. The hot path
- * does not write the record, so the flag is cleared here, and is stale on a CPU's first run. */
+/* Whether a backend has sent the packet back, which means that it has been forwarded before. The
+ * hot path does not write the packet's metadata, so the flag is cleared here, and is stale on a
+ * CPU's first run. */
 HF_INLINE bool test_and_clear_returned(struct hf_packet_meta *meta)
 {
 	const __u32 zero = 0;
@@ -78,7 +79,7 @@ HF_INLINE bool test_and_clear_returned(struct hf_packet_meta *meta)
 	return was_returned;
 }
 
-/* Returns a power of two. */
+/* Returns the current sampling weight, a power of two that grows with the ring's backlog. */
 HF_INLINE __u32 current_weight(void)
 {
 	const __u64 queued = bpf_ringbuf_query(&samples, BPF_RB_AVAIL_DATA) / RECORD_BYTES;
@@ -89,7 +90,8 @@ HF_INLINE __u32 current_weight(void)
 	return 1U << (shift < SHIFT_MAX ? shift : SHIFT_MAX);
 }
 
-/* Returns the number of bytes. Linux 6.1's verifier needs the comparisons as in trace.bpf.c. */
+/* Copies the start of the frame into the sample, and returns the number of bytes copied. Linux
+ * 6.1's verifier needs two separate comparisons of the length. */
 HF_INLINE __u8 copy_head(hf_context *ctx, struct hf_sample *sample)
 {
 	__u64 length = hf_frame_length(ctx);

@@ -5,7 +5,8 @@
 
 #include "lib/packet/base.h"
 
-/* Bytes of a frame: two VLAN tags, GUE over IPv6 with the longest option, IPv6 and TCP fit. */
+/* Bytes sampled of each frame. Enough for two VLAN tags, GUE over IPv6 with the longest option,
+ * IPv6 and TCP. */
 #define HF_SAMPLE_HEAD 176
 
 /* Every packet is sampled while fewer than this number of samples wait for lbnode. */
@@ -13,11 +14,11 @@
 
 /* A packet that the node has forwarded. */
 struct hf_sample {
-	__u32 weight;		   /* how many packets it stands for */
-	__u16 round;		   /* how often lbnode had begun to read the ring; wraps around */
-	__u8 length;		   /* of `head`, in bytes */
-	bool is_new_flow;	   /* the packet has raised HF_COUNT_FLOWS_NEW */
-	__u8 head[HF_SAMPLE_HEAD]; /* of the frame as it leaves */
+	__u32 weight; /* number of packets that this sample represents */
+	__u16 round;  /* number of times that lbnode had started to read the ring; wraps around */
+	__u8 length;  /* number of bytes in `head` */
+	bool is_new_flow;	   /* the packet incremented HF_COUNT_FLOWS_NEW */
+	__u8 head[HF_SAMPLE_HEAD]; /* start of the outgoing frame */
 };
 
 #endif

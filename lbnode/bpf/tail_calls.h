@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The programs that take a packet over from the hot path, and from each other, by tail call. They
- * can't be functions: the stack has no room for them beside the hot path, and the verifier would
- * check them in every state in which the hot path calls them. What is known of the packet is passed
- * on in a record (packet_meta.h).
+ * The programs to which the hot path (the fast path for plain packets) hands other packets by tail
+ * call. They also tail-call each other. They can't be functions: they don't fit on the stack beside
+ * the hot path, and the verifier would check them in every state in which the hot path calls them.
+ * What is known of the packet is passed on in per-CPU metadata (packet_meta.h).
  */
 #ifndef HF_LBNODE_BPF_TAIL_CALLS_H
 #define HF_LBNODE_BPF_TAIL_CALLS_H
@@ -47,12 +47,15 @@ struct {
 	},
 };
 
-/* With a constant index, the kernel makes the tail call a direct jump. */
+/* One case per program, because the kernel turns a tail call with a constant index into a direct
+ * jump. */
 #define HF_TAIL_CALL_CASE(ctx, next)                        \
 	case next:                                          \
 		bpf_tail_call_static(ctx, &uncommon, next); \
 		break
 
+/* Increments the outcome's counter, tail-calls the tracer if `is_traced`, and returns the
+ * verdict. */
 HF_INLINE int hf_count_and_trace(hf_context *ctx, struct hf_outcome o, bool is_traced)
 {
 	struct hf_packet_meta *meta;
@@ -65,14 +68,16 @@ HF_INLINE int hf_count_and_trace(hf_context *ctx, struct hf_outcome o, bool is_t
 	return hf_verdict(ctx, hf_outcome_action(o));
 }
 
-/* Counts a packet that no other program takes over. Returns what this program must return. */
+/* Counts a packet that needs no further program. Returns the verdict that this program must
+ * return. */
 HF_INLINE int hf_count_and_return(hf_context *ctx, struct hf_outcome o)
 {
 	return hf_count_and_trace(ctx, o, tracing.is_on);
 }
 
-/* Whether the outcome holds only for a packet as a wire carries it (hook/segmentation.h). Joined
- * segments look malformed if they are longer than an IP header can say. */
+/* Whether the outcome is valid only for a packet in the form that it has on the wire
+ * (hook/segmentation.h). Segments that GRO has merged look malformed if they exceed the length
+ * field of an IP header. */
 HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
 {
 	if (hf_next_program_of(o) == HF_FINAL)
@@ -80,7 +85,8 @@ HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
 	return hf_next_program_of(o) != HF_PROG_GENERAL && hf_next_program_of(o) != HF_PROG_BARE;
 }
 
-/* Ends a program: another one takes the packet over, or it is counted. */
+/* The last step of each program: tail-calls the next program if the outcome names one. Otherwise
+ * counts the packet and returns its verdict. */
 HF_INLINE int hf_apply_outcome(hf_context *ctx, struct hf_outcome o)
 {
 	struct hf_packet_meta *meta;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
- * Traces packets. While an operator does so, each program of the data plane ends with a tail call
- * to this one, which records what happened to the packet and returns the verdict that was reached.
- * It is loaded only then. Otherwise, tracing costs a packet no more than a look at `tracing`.
+ * Traces packets. While an operator traces, each program of the data plane ends with a tail call to
+ * this one, which records what happened to the packet and returns the verdict that was already
+ * reached. This program is loaded only during a trace. At other times, tracing costs one read of
+ * `tracing` per packet.
  *
- * The counters that a packet has raised show what happened to it. These are the counters of this
- * CPU that have changed since the previous packet. Packets that the hot path keeps from this
- * program raise only HF_COUNT_FORWARDED.
+ * The counters that a packet has incremented show what happened to it. They are found by comparing
+ * this CPU's counters with their values after the previous packet. Packets that the hot path
+ * filters out before this program increment only HF_COUNT_FORWARDED.
  */
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/hook/verdict.h"
@@ -21,13 +22,13 @@ char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
 const volatile struct hf_trace_filter filter;
 
-/* When tracing ends, in ns of CLOCK_MONOTONIC. lbnode moves this on for as long as it traces. */
+/* When tracing ends, in ns of CLOCK_MONOTONIC. lbnode extends this for as long as it traces. */
 __u64 deadline_ns;
 
-/* Packets that found no room in the ring. */
+/* Number of packets that were not traced because the ring was full. */
 __u64 missed;
 
-/* This variable and the next three maps are the data plane's. */
+/* This variable and the next three maps are shared with the data plane. */
 struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
@@ -39,7 +40,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 /* The counters after the previous packet. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
-/* The current packet. */
+/* Scratch space for the trace event of the current packet. */
 HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) scratch SEC(".maps");
 
 HF_RING(1 << 19) traced SEC(".maps");
@@ -49,6 +50,7 @@ HF_INLINE bool hf_summary_load(const void *ctx, __u32 at, void *to, __u32 length
 	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
 }
 
+/* Returns a bit for each counter that the current packet has incremented. */
 HF_INLINE __u64 find_incremented_counters(struct hf_outcome o)
 {
 	__u64 incremented = 0;
@@ -65,11 +67,12 @@ HF_INLINE __u64 find_incremented_counters(struct hf_outcome o)
 	}
 	if (hf_outcome_counter(o) != HF_COUNT_FORWARDED)
 		incremented &= ~(1ULL << HF_COUNT_FORWARDED);
-	/* The kernel reports later what it could not redirect. */
+	/* The kernel reports failed redirects later, so that counter is about earlier packets. */
 	return incremented & ~(1ULL << HF_COUNT_DROP_REDIRECT);
 }
 
-/* `has_ports`: the packet's ports are known. A fragment has none. */
+/* Whether the address and port match one endpoint of the filter. `has_ports` is false if the
+ * packet's ports are unknown, as in a fragment. */
 HF_INLINE bool matches_endpoint(const volatile struct hf_trace_endpoint *endpoint,
 				const __u32 address[4], __u8 family, __be16 port, bool has_ports)
 {
@@ -81,8 +84,8 @@ HF_INLINE bool matches_endpoint(const volatile struct hf_trace_endpoint *endpoin
 	return !endpoint->port || !has_ports || endpoint->port == port;
 }
 
-/* Compares both directions, since this node's answers go to the client, and ICMP errors quote
- * packets to the client. */
+/* Whether the packet matches the filter in either direction. This node's replies go to the client,
+ * and ICMP errors quote packets to the client. */
 HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 {
 	return (matches_endpoint(&filter.client, p->source, p->family, p->source_port, has_ports) &&
@@ -93,7 +96,7 @@ HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 		matches_endpoint(&filter.vip, p->source, p->family, p->source_port, has_ports));
 }
 
-/* Reads the frame. False: the filter excludes it. */
+/* Parses the frame into *t. Returns false if the filter excludes it. */
 HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struct hf_outcome o)
 {
 	struct hf_summary_parser inner = { .is_tunnel =
@@ -116,7 +119,8 @@ HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struc
 	return matches_filter(&inner.packet, has_ports);
 }
 
-/* Linux 6.1's verifier understands only two separate comparisons (bpf/other/fragment.h). */
+/* Copies the start of the frame into *t. Linux 6.1's verifier needs two separate comparisons of the
+ * length (bpf/other/fragment.h). */
 HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *t)
 {
 	__u64 length = t->length;
@@ -132,8 +136,9 @@ HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *t)
 		t->head_length = length;
 }
 
-/* Packets for no service go to the kernel, where tcpdump shows them. They are left out unless the
- * filter names an address, since they include the output of the trace itself. */
+/* Whether the trace omits packets with this outcome. Packets for no service go to the kernel, where
+ * tcpdump shows them. They are omitted unless the filter names an address, since they include the
+ * output of the trace itself. */
 HF_INLINE bool is_outcome_excluded(struct hf_outcome o)
 {
 	enum xdp_action action = hf_outcome_action(o);

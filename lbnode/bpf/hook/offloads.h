@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Tells the kernel of the headers that a tc program adds, which a card's offloads must know. */
+/* Declares to the kernel the headers that a tc program adds, because a NIC's offloads depend on
+ * them. */
 #ifndef HF_LBNODE_BPF_HOOK_OFFLOADS_H
 #define HF_LBNODE_BPF_HOOK_OFFLOADS_H
 
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/hook.h"
 
-/* For bpf_skb_adjust_room(). */
+/* Returns the flags that describe the encapsulation to bpf_skb_adjust_room(). */
 HF_INLINE __u64 hf_adjust_room_flags(__u8 encapsulation)
 {
 	switch (encapsulation) {

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * tc sees packets that no wire carries: segments that GRO has joined, and packets from a virtual
- * machine whose checksum is left to the card. Those of known flows are forwarded as they are.
+ * tc sees packets in forms that never appear on the wire: segments that GRO has merged, and packets
+ * from a virtual machine whose checksum is left to the NIC. Such packets of known flows are
+ * forwarded as they are.
  *
- * But BPF can't move them from one kind of tunnel to another, turn them into an answer, or send
- * them under another EtherType. So all others take a detour through the node's veth pair, whose
- * offloads are off. The kernel splits them and completes their checksums, and they arrive again:
+ * BPF can't move such packets from one kind of tunnel to another, turn them into a reply, or send
+ * them under another EtherType. So those of all other flows take a detour through the node's veth
+ * pair, whose offloads are off. The kernel segments them and completes their checksums, and they
+ * arrive again:
  *
  *	eth0: tc --> holdfast-host ==> holdfast-node: tc --> eth0: tc
  *
@@ -18,13 +20,14 @@
 
 /* Values of skb->tc_index, which survives the detour. */
 enum hf_tc_stage {
-	HF_TC_SEGMENTING = 0x4801, /* skb->mark is the interface on which it has arrived */
+	HF_TC_SEGMENTING = 0x4801, /* skb->mark holds the original ingress interface */
 	HF_TC_SEGMENTED,
 	HF_TC_STALE_OFFSETS, /* the kernel does not know where its new headers begin */
 };
 
-/* No field tells this. But the kernel does not update a checksum that it has yet to compute, so
- * this asks it to update two bytes of the MAC address. */
+/* Whether the packet's checksum is still to be computed (CHECKSUM_PARTIAL). No field shows this.
+ * But the kernel does not update such a checksum, so this function requests a checksum update of
+ * two bytes of the MAC address, and tests whether they changed. */
 HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 {
 	__u16 before = 0, after = 0;
@@ -37,7 +40,8 @@ HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 	return after == before;
 }
 
-/* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
+/* Redirects the packet to the veth pair if it needs segmentation or a checksum, and returns whether
+ * it did. No packet is redirected twice. */
 HF_INLINE bool hf_redirect_to_segment(struct __sk_buff *skb)
 {
 	if (!host_link_ifindex || skb->tc_index == HF_TC_SEGMENTED ||
@@ -48,6 +52,7 @@ HF_INLINE bool hf_redirect_to_segment(struct __sk_buff *skb)
 	return bpf_redirect(host_link_ifindex, 0) == TC_ACT_REDIRECT;
 }
 
+/* Sends a packet that has passed the veth pair back to the ingress of its original interface. */
 HF_INLINE int hf_reinject_segment(struct __sk_buff *skb)
 {
 	const __u32 ifindex = skb->mark;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Frames in tc. xdp.h says what these functions must do. */
+/* The tc version of the functions that measure, resize and send frames. xdp.h documents what each
+ * must do. */
 #ifndef HF_LBNODE_BPF_HOOK_TC_H
 #define HF_LBNODE_BPF_HOOK_TC_H
 
@@ -11,10 +12,13 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/l2.h"
 
-#define HF_PULLED_MAX	  2048 /* bytes: what a driver's first buffer holds in XDP */
+#define HF_PULLED_MAX	  2048 /* bytes; as much as a driver's first buffer holds in XDP */
 #define HF_OUTER_MAX	  (sizeof(struct ipv6hdr) + HF_GUE_BYTES)
 #define HF_LENGTH_TOO_BIG 0x10000
 
+/* Whether this node has already processed the frame: it comes back from segmentation
+ * (segmentation.h), or is for the backend on this machine. If so, stores the program's result in
+ * *verdict. */
 HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 {
 	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link_ifindex)
@@ -27,13 +31,16 @@ HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 	return true;
 }
 
-/* A bridge changes its address when ports come and go, and also accepts those of its ports. */
+/* Whether the kernel considers the frame to be for this host. Comparing MAC addresses is not
+ * enough: a bridge changes its address when ports come and go, and also accepts those of its
+ * ports. */
 HF_INLINE bool hf_kernel_accepts(const struct __sk_buff *skb)
 {
 	return skb->pkt_type == PACKET_HOST || skb->tc_index == HF_TC_SEGMENTED;
 }
 
-/* Not static, so that the verifier checks it once. */
+/* Makes the frame readable for the next program. Returns 0 if it is ready, or TC_ACT_REDIRECT if it
+ * was sent off for segmentation. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 needs_wire_form)
 {
 	const __u32 max_pull = skb->gso_size ? HF_HEADERS_MAX : HF_PULLED_MAX, length = skb->len;
@@ -45,8 +52,9 @@ __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 
 	return 0;
 }
 
-/* Only plain TCP stays joined in a tunnel. The rest counts as too big, and is split for that. Not
- * static, as above. */
+/* Returns the wire length of one segment of a GSO packet. Only plain TCP stays merged in a tunnel.
+ * Other packets count as too big, which gets them segmented. Not static, so that the verifier
+ * checks it only once. */
 __attribute__((noinline)) __u32 hf_segment_length(struct __sk_buff *skb, __u32 length)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
@@ -69,7 +77,8 @@ HF_INLINE __u32 hf_wire_length(struct __sk_buff *skb, __u16 length)
 	return skb->gso_size ? hf_segment_length(skb, length) : length;
 }
 
-/* The kernel keeps the outermost tag outside the frame, and takes the next one out in its place. */
+/* Removes all VLAN tags. The kernel stores the outermost tag outside the frame, and each pop moves
+ * the next tag there. */
 HF_INLINE void hf_pop_vlan_tags(struct __sk_buff *skb, __u32 l2_length)
 {
 	if (HF_LIKELY(l2_length == ETH_HLEN && !skb->vlan_present))
@@ -86,9 +95,10 @@ HF_INLINE bool hf_remove_tunnel(struct __sk_buff *skb, __u32 l2_length, __u32 ou
 	return hf_move_l2(skb, ETH_HLEN, outer_len, protocol);
 }
 
-/* The kernel must know of the tunnel to split the packet, or to complete its checksum. It refuses
- * for one that has been in a tunnel before, but those need neither (segmentation.h), nor do those
- * that get an option. */
+/* Adds `outer_len` bytes for the tunnel headers. The kernel must know of the tunnel to segment the
+ * packet or to complete its checksum. bpf_skb_adjust_room() refuses a packet that was in a tunnel
+ * before. Such packets need neither (segmentation.h), nor do packets that get a GUE option, so they
+ * use bpf_skb_change_head(). */
 HF_INLINE bool hf_make_headroom(struct __sk_buff *skb, __u32 l2_length,
 				const struct hf_nexthop *nexthop __attribute__((unused)),
 				__u8 encapsulation, __u32 outer_len)
@@ -103,11 +113,12 @@ HF_INLINE bool hf_make_headroom(struct __sk_buff *skb, __u32 l2_length,
 	return !skb->gso_size && !bpf_skb_change_head(skb, outer_len, 0);
 }
 
-/* Tags are added last, by hf_send_to_nexthop(). */
+/* VLAN tags are added last, by hf_send_to_nexthop(). */
 #define hf_write_l2 hf_write_untagged
 
-/* Some cards report the sum of the whole packet, which must include the new bytes if it stays on
- * this host. An IPv4 header adds nothing to it. Not static, as above. */
+/* Adds the tunnel headers to the checksum of the whole packet that some NICs report. That sum must
+ * be right if the packet stays on this host. An IPv4 header adds nothing to it. Not static, so that
+ * the verifier checks it only once. */
 __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 outer_len)
 {
 	__u32 word = 0;
@@ -121,7 +132,8 @@ __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 
 	return 0;
 }
 
-/* lbhost's program runs next, unless the frame is on another interface or must be read again. */
+/* Delivers the frame to the backend on this machine. lbhost's program simply runs next, unless the
+ * frame is on another interface or must be parsed again; then it is redirected. */
 HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 {
 	if (HF_LIKELY(skb->ifindex != node_link_ifindex && skb->tc_index != HF_TC_STALE_OFFSETS))

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* The data plane decides in XDP's terms. This turns an action into what a program returns. */
+/* The data plane expresses its decisions as XDP actions. hf_verdict() converts an action into the
+ * return value of an XDP or tc program. */
 #ifndef HF_LBNODE_BPF_HOOK_VERDICT_H
 #define HF_LBNODE_BPF_HOOK_VERDICT_H
 
@@ -12,7 +13,7 @@
 HF_INLINE int hf_verdict(struct __sk_buff *skb, enum xdp_action action)
 {
 	if (action == XDP_PASS)
-		return TC_ACT_UNSPEC; /* other programs run, too */
+		return TC_ACT_UNSPEC; /* lets other tc programs run, too */
 	if (action != XDP_TX && action != XDP_REDIRECT)
 		return TC_ACT_SHOT;
 	skb->cb[HF_CB_ACTION] = action;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Frames in XDP. */
+/* The XDP version of the functions that measure, resize and send frames. tc.h defines the same set
+ * for tc. Steps that only tc needs are no-ops here. */
 #ifndef HF_LBNODE_BPF_HOOK_XDP_H
 #define HF_LBNODE_BPF_HOOK_XDP_H
 
@@ -8,25 +9,27 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/l2.h"
 
-/* Whether this node has sent the frame on its way already. Then it stores the program's result. */
+/* Whether this node has already processed the frame and is only passing it on. If so, stores the
+ * program's result in *verdict. */
 #define hf_is_in_transit(ctx, verdict) false
 
 /* Whether the kernel has found the frame to be for this host, whatever its MAC address. */
 #define hf_kernel_accepts(ctx) false
 
-/* Makes the frame readable for another program and, if asked, the same as on a wire. Returns 0 if
- * it is ready. Otherwise it will arrive again, and the program must end with this result. */
+/* Makes the frame readable for the next program and, if requested, gives it the form that it has on
+ * the wire. Returns 0 if the frame is ready. Otherwise the frame will arrive again, and the program
+ * must return this result. */
 #define hf_prepare_tail_call(ctx, needs_wire_form) 0
 
 /* The length that a packet of `length` bytes needs on a wire. */
 #define hf_wire_length(ctx, length) (length)
 
-/* Removes `outer` bytes after the Ethernet header, and sets the EtherType. */
+/* Removes the tunnel headers that follow the Ethernet header, and sets the EtherType. */
 #define hf_remove_tunnel hf_move_l2
 
-/* The length of the next hop's Ethernet header and tags. If the flow table is not in the cache, the
- * next hop is known late. The processor then predicts that there are no tags, and goes on with the
- * packet, but only if there is a branch to predict. */
+/* Returns the length of the next hop's Ethernet header and VLAN tags. The branch is deliberate.
+ * After a cache miss in the flow table, the next hop is known late. With a branch, the processor
+ * predicts that there are no tags, and continues with the packet meanwhile. */
 HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 {
 	__u32 length = sizeof(struct ethhdr);
@@ -37,8 +40,9 @@ HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 	return length + nexthop->vlan_tags * sizeof(struct hf_vlan_header);
 }
 
-/* Makes room for `outer` bytes and the next hop's Ethernet header, in place of the `l2_length`
- * bytes in front of the packet. False: the kernel has no room, and the frame is unchanged. */
+/* Makes room for `outer_len` bytes of tunnel headers and the next hop's Ethernet header, in place
+ * of the `l2_length` bytes in front of the packet. Returns false, and leaves the frame unchanged,
+ * if there is too little headroom. */
 HF_INLINE bool hf_make_headroom(hf_context *ctx, __u32 l2_length, const struct hf_nexthop *nexthop,
 				__u8 encapsulation __attribute__((unused)), __u32 outer_len)
 {
@@ -48,16 +52,16 @@ HF_INLINE bool hf_make_headroom(hf_context *ctx, __u32 l2_length, const struct h
 	       HF_LIKELY(!bpf_xdp_adjust_head(ctx, delta));
 }
 
-/* Writes the Ethernet header into that room, and returns the address after it. */
+/* Writes the Ethernet header into the new headroom, and returns the address after it. */
 #define hf_write_l2 hf_write_ethernet
 
-/* Tells the kernel that `outer` bytes have been written. */
+/* Adds the new tunnel headers to the packet checksum that the kernel maintains. */
 #define hf_add_outer_to_csum(ctx, outer_len) ((void)0)
 
 /* Whether the packet arrived on a member of the bond `ifindex`. The program runs on a bond's
- * members, but next hops name the bond. With XDP_TX the kernel chooses the member
- * (xdp_master_redirect), and as often as not this is the one on which the packet arrived. So fewer
- * packets need a driver that accepts redirected ones. */
+ * members, but next hops refer to the bond. With XDP_TX the kernel chooses the member
+ * (xdp_master_redirect), and often this is the one on which the packet arrived. So fewer packets
+ * need a driver that accepts redirected ones. */
 HF_INLINE bool hf_arrived_on_bond(const hf_context *ctx, __u32 ifindex)
 {
 	__u32 member = hf_ingress_ifindex(ctx);
@@ -66,6 +70,8 @@ HF_INLINE bool hf_arrived_on_bond(const hf_context *ctx, __u32 ifindex)
 	return bond && *bond == ifindex;
 }
 
+/* Returns the outcome that sends a finished frame to its next hop: XDP_TX if possible, else a
+ * redirect, else through the kernel (hot/by_kernel.h). */
 HF_INLINE struct hf_outcome hf_send_to_nexthop(hf_context *ctx, const struct hf_nexthop *nexthop)
 {
 	const __u32 ifindex = nexthop->ifindex;

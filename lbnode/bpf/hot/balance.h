@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Finds the backend of a packet, counts the packet, and forwards it. */
+/* The general path: selects the backend of a packet, counts the packet, and forwards it. decide.h
+ * makes the decision, and this file applies it to the flow's pin (its flow table entry). A flow
+ * without a pin goes by its slot (Maglev table entry), whose home is the backend that has the
+ * slot's unpinned connections. */
 #ifndef HF_LBNODE_BPF_BALANCE_H
 #define HF_LBNODE_BPF_BALANCE_H
 
@@ -14,13 +17,13 @@ HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
 	return table ? bpf_map_lookup_elem(table, &key) : NULL;
 }
 
-/* The service table in force; NULL: lbnode has not written one yet. */
+/* Returns the active service table, or NULL if lbnode has not written one yet. */
 HF_INLINE const struct hf_service_table *hf_active_services(void)
 {
 	return hf_service_table_at(HF_SERVICES_ACTIVE);
 }
 
-/* The cluster's table in force; NULL: this node does not know its cluster yet. */
+/* Returns the table of the cluster's nodes, or NULL if this node does not know its cluster yet. */
 HF_INLINE const struct hf_cluster *hf_active_cluster(void)
 {
 	__u32 zero = 0;
@@ -56,7 +59,8 @@ HF_INLINE void hf_account_to_service(__u32 id, const struct hf_flow *f)
 	hf_add_traffic(bpf_map_lookup_elem(&service_traffic, &id), f->packet->length, f->is_new);
 }
 
-/* Not static: the verifier looks at it once. */
+/* Adds a packet to a backend's traffic counters. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_count_for_backend(__u32 id, __u16 length, bool is_new)
 {
 	hf_add_traffic(hf_traffic_of_backend(&id), length, is_new);
@@ -68,7 +72,8 @@ HF_INLINE void hf_account_to_backend(__u32 id, const struct hf_flow *f)
 	hf_count_for_backend(id, f->packet->length, f->is_new);
 }
 
-/* A SYN follows the pin. Unless it is a repeated one, the pin is left from a former connection. */
+/* Handles a SYN that goes to the backend of an existing pin. Unless the SYN is a retransmission,
+ * the pin is left from an earlier connection, and the SYN counts as a new flow. */
 HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 {
 	hf_mark_flow_pinned(f);
@@ -76,11 +81,14 @@ HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 		return;
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
-	/* Otherwise other nodes would apply the former connection's end to the new one. */
+	/* Export the new connection soon. Otherwise other nodes would apply the earlier
+	 * connection's end to it. */
 	hf_request_early_export(f->flow_hash);
 }
 
-/* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
+/* Handles a SYN that goes to its slot's backend although its flow has a pin. Marks that pin as
+ * silent (idle), as if its backend had returned a packet, so that a backend's connection list can
+ * replace it. */
 HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u64 *cell)
 {
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
@@ -88,8 +96,8 @@ HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u6
 	hf_pin_swap(cell, cached->pin, hf_pin_as_silent(cached->pin));
 }
 
-/* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the
- * backend in f->backend_id, and what else happens to the packet in f->instead. */
+/* Applies the decision for an unfragmented packet of the flow in `cached`, and updates the flow's
+ * pin. Stores the backend in f->backend_id, or the alternative outcome in f->fallback. */
 HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow *cached,
 				 enum hf_decision decision)
 {

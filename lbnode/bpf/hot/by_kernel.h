@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Frames for devices to which XDP can't redirect: bridges, macvlans, NICs without an XDP program of
- * their own. The XDP program passes them to the kernel, complete except for their MAC addresses. In
- * place of these they carry the next hop's number and a secret of lbnode, so that nobody on the
- * wire can make this node send a frame. This program runs at tc ingress, writes the real MAC
- * addresses and redirects the frame to its device.
+ * Sends frames to devices to which XDP can't redirect: bridges, macvlans, and NICs without an XDP
+ * program of their own. The XDP program passes these frames to the kernel, complete except for
+ * their MAC addresses. That field carries the next hop's index and a secret of lbnode instead, so
+ * that nobody on the wire can make this node send a frame. The code here runs at tc ingress, writes
+ * the real MAC addresses, and redirects the frame to its device.
  */
 #ifndef HF_LBNODE_BPF_BY_KERNEL_H
 #define HF_LBNODE_BPF_BY_KERNEL_H
@@ -23,7 +23,9 @@ HF_INLINE bool hf_macs_equal(const __u8 *a, const __u8 *b)
 	return same;
 }
 
-/* Frames for this machine's own backend that come from there must still pass lbhost. */
+/* Redirects a frame for the backend on this machine from the node's veth device
+ * (`node_link_ifindex`) to the interface where lbhost's program runs. Ignores frames on other
+ * devices. */
 HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
 {
 	if (skb->ifindex != node_link_ifindex)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Fills the record of the current packet (packet_meta.h): its headers, and the flow that it belongs
- * to. */
+/* Fills the metadata of the current packet (packet_meta.h): its parsed headers, and the service and
+ * flow that it belongs to. Later programs read this metadata after a tail call. A pin is a flow
+ * table entry. */
 #ifndef HF_LBNODE_BPF_CLASSIFY_H
 #define HF_LBNODE_BPF_CLASSIFY_H
 
@@ -10,7 +11,7 @@
 #include "lib/packet/l2.h"
 
 /* Parses the whole frame, even if it is in several buffers. Returns an enum hf_parsed. Not static,
- * so the verifier looks at it once per program, and not in every state that leads here. */
+ * so that the verifier checks it once per program, and not in every state that leads here. */
 __attribute__((noinline)) int hf_parse_current(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -21,7 +22,8 @@ __attribute__((noinline)) int hf_parse_current(hf_context *ctx)
 	return meta->parsed;
 }
 
-/* Reads the ports of a datagram's first fragment as well, in the same way. */
+/* Parses the ports of a datagram's first fragment. Returns an enum hf_parsed. Not static, so that
+ * the verifier checks it only once. */
 __attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -31,7 +33,8 @@ __attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx)
 		    : HF_PARSED_MALFORMED;
 }
 
-/* Reads the packet that an ICMP error quotes, in the same way. */
+/* Parses the packet that an ICMP error quotes. Returns an enum hf_parsed. Not static, so that the
+ * verifier checks it only once. */
 __attribute__((noinline)) int hf_parse_icmp_quote(hf_context *ctx, struct hf_packet *quoted)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -41,6 +44,7 @@ __attribute__((noinline)) int hf_parse_icmp_quote(hf_context *ctx, struct hf_pac
 			      : HF_PARSED_MALFORMED;
 }
 
+/* Returns the packet's service, or NULL if it has none. */
 HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -48,11 +52,13 @@ HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *me
 
 	if (!table || cell >= HF_SERVICE_CELLS)
 		return NULL;
-	HF_OPAQUE(cell); /* Linux 6.1's verifier forgets the comparison if the number is spilled */
+	/* Linux 6.1's verifier forgets the comparison if `cell` is spilled to the stack. */
+	HF_OPAQUE(cell);
 	return &table->cell[cell & (HF_SERVICE_CELLS - 1)];
 }
 
-/* Records that the packet belongs to the flow `f`. `flow`: a packet of that flow. */
+/* Stores in the metadata that the packet belongs to the flow `f`. `flow` is any packet of that
+ * flow. */
 HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flow *f,
 				const struct hf_packet *flow, enum hf_packet_kind kind)
 {
@@ -71,8 +77,9 @@ HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flo
 	meta->cookie_backend = HF_NO_BACKEND;
 }
 
-/* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if
- * its service has such names, or else the one that asks other nodes. */
+/* Selects the program for a packet of an unknown flow. If the service's packets can identify their
+ * backend (QUIC connection ID, MPTCP token, TCP cookie), it is the program that reads that ID.
+ * Otherwise it is the search among backends and other nodes. */
 HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *service,
 						      const struct hf_packet *p, bool has_pin)
 {
@@ -89,7 +96,7 @@ HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *s
 	return format && format->bits ? HF_PROG_COOKIE : HF_PROG_UNKNOWN;
 }
 
-/* Hands over the packet in `s`, whose flow `f` is unknown. */
+/* Hands a packet of the unknown flow `f` to the program that can find its backend. */
 HF_INLINE struct hf_outcome hf_hand_over_unknown(struct hf_packet_meta *meta,
 						 const struct hf_flow *f)
 {
@@ -99,9 +106,9 @@ HF_INLINE struct hf_outcome hf_hand_over_unknown(struct hf_packet_meta *meta,
 		hf_program_for_unknown(f->service, &meta->packet, meta->may_have_pin));
 }
 
-/* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of
- * `flow`. `met`: an enum hf_packet_kind. Returns 0 if it is for no service. Not static, as
- * above. */
+/* Looks up the service for the addresses, protocol and ports in `flow`, and stores it and the flow
+ * hash in the current packet's metadata. `kind` is an enum hf_packet_kind. Returns false if there
+ * is no such service. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_classify_flow(const struct hf_packet *flow, __u32 kind)
 {
 	struct hf_flow f = { .table = hf_active_services() };
@@ -120,7 +127,7 @@ __attribute__((noinline)) int hf_classify_flow(const struct hf_packet *flow, __u
 	return true;
 }
 
-/* Finds the flow that an ICMP error is about. False: it quotes none. */
+/* Classifies an ICMP error by the flow that it quotes. Returns false if it quotes none. */
 HF_INLINE bool hf_classify_quoted_flow(hf_context *ctx)
 {
 	struct hf_packet flow = { .family = 0 };
@@ -132,7 +139,8 @@ HF_INLINE bool hf_classify_quoted_flow(hf_context *ctx)
 	return true;
 }
 
-/* Records a fragment without ports, which follows its datagram's first one. */
+/* Marks the packet as a non-first fragment. It has no ports, and goes where its datagram's first
+ * fragment went. */
 HF_INLINE void hf_meta_set_later_fragment(struct hf_packet_meta *meta)
 {
 	meta->kind = HF_KIND_LATER_FRAGMENT;

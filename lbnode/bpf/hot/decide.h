@@ -1,17 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Which backend a packet goes to. The hot path, the general path and ICMP errors all call
- * hf_decide() or its short cut, which change no pin and no counter. They settle the packets about
- * which there is no doubt. The others go on to search.h, which begins with the rule behind both
- * files.
+ * Decides which backend a packet goes to. The hot path, the general path and ICMP errors all call
+ * hf_decide() or its shortcut, which change no pin and no counter. They decide the clear cases.
+ * Other packets go on to search.h, which begins with the rule behind both files.
+ *
+ * A pin is a flow table entry. A slot is an entry of a pool's Maglev table. Its choice is the
+ * backend for new flows, and its home is the backend that has its unpinned connections. A slot is
+ * settled if both are the same. Unpinned TCP is safe because the backend's agent, lbhost, lists its
+ * connections for the nodes, and returns packets for which it has no connection.
  *
  * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
  * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,
  * if its backend is gone or down, or if only SYNs were seen of the flow and its backend gets no new
- * flows. A UDP flow leaves a backend that is down, since nothing would tell its client.
+ * flows. A UDP flow leaves a backend that is down, since its client would get no error.
  *
- * Only four of BPF's registers survive a map look-up. So the flow and the result are kept in its
- * cache entry `r` (flow_cache.h). `family` is the flow's; as a constant, it makes the code faster.
+ * Only four of BPF's registers survive a map look-up. So the flow and the result are stored in the
+ * flow's cache entry, `cached` (flow_cache.h). `family` is the flow's address family; passing it as
+ * a constant makes the code faster.
  */
 #ifndef HF_LBNODE_BPF_DECIDE_H
 #define HF_LBNODE_BPF_DECIDE_H
@@ -21,14 +26,15 @@
 #include "lbnode/bpf/maps/flow_cache.h"
 
 enum hf_decision {
-	HF_USE_PIN,	 /* to r->backend */
-	HF_USE_SLOT,	 /* the same, without a pin */
-	HF_SELECT_NEW,	 /* a backend, as for a new flow, in place of r->pin if there is one */
-	HF_START_SEARCH, /* the packet's options, backends or other nodes */
+	HF_USE_PIN,  /* send to the pin's backend, cached->backend */
+	HF_USE_SLOT, /* send to the slot's backend, cached->backend, and create no pin */
+	/* Select a backend as for a new flow, and replace cached->pin if there is one. */
+	HF_SELECT_NEW,
+	HF_START_SEARCH, /* consult the packet's options, the backends or other nodes */
 };
 
 /* Whether a SYN gets a new backend although its flow has this pin. A backend that has left this
- * pool is not checked here any more, so the verdict of its other pools counts. */
+ * pool is no longer health-checked for it, so its state in its other pools counts, too. */
 HF_INLINE bool hf_syn_may_replace_pin(__u64 pin, const struct hf_backend *backend,
 				      enum hf_pool_member_state member_state)
 {
@@ -37,15 +43,16 @@ HF_INLINE bool hf_syn_may_replace_pin(__u64 pin, const struct hf_backend *backen
 	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && member_state != HF_IN_POOL_ACTIVE);
 }
 
-/* Whether a SYN begins a connection, which a leaving service refuses. `pin` then belongs to an
- * earlier connection from the same port, whose end was not seen here. It stays, since anyone can
- * forge a SYN. */
+/* Whether a SYN starts a new connection to a draining service, which refuses it. `pin` then belongs
+ * to an earlier connection from the same port, whose end this node did not see. The pin stays,
+ * since anyone can forge a SYN. */
 HF_INLINE bool hf_drain_refuses_syn(const struct hf_service *service, __u64 pin)
 {
 	return service->is_draining && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
 }
 
-/* A pin whose backend is gone may be left from an earlier connection. */
+/* Decides for a flow whose pinned backend is gone. A TCP connection is searched for, since the pin
+ * may be left from an earlier connection. */
 HF_INLINE enum hf_decision hf_decide_if_backend_gone(const struct hf_cached_flow *cached,
 						     const struct hf_service *service,
 						     __u8 tcp_flags)
@@ -55,7 +62,8 @@ HF_INLINE enum hf_decision hf_decide_if_backend_gone(const struct hf_cached_flow
 		       : HF_SELECT_NEW;
 }
 
-/* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
+/* Stores the backend's id and next hop in `cached`, and returns the backend, or NULL if it does not
+ * exist. */
 HF_INLINE const struct hf_backend *hf_cache_backend(struct hf_cached_flow *cached, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
@@ -74,7 +82,8 @@ HF_INLINE const struct hf_slot *hf_slot_of_cached(const struct hf_cached_flow *c
 	return hf_find_slot(service, hf_slot_hash_of(service, &p, cached->flow_hash));
 }
 
-/* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
+/* Whether the pin may be outdated: other nodes, or the slot's home, may have a newer connection
+ * with the same ports. */
 HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
 					const struct hf_service *service, __u8 family)
 {
@@ -97,7 +106,8 @@ HF_INLINE bool hf_is_penalised_for_flow(const struct hf_cached_flow *cached,
 	return hf_is_penalised(service, hf_cached_tuple(cached, 4).destination_port, id);
 }
 
-/* Whether a new connection can go to the backend without a pin, since its list will name it. */
+/* Whether a new connection can go to the backend without a pin, because it will appear in the
+ * backend's connection list. */
 HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
 				     const struct hf_service *service,
 				     const struct hf_backend *backend, __u16 id)
@@ -108,8 +118,9 @@ HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
 	       !hf_is_penalised_for_flow(cached, service, id);
 }
 
-/* Whether later packets can go to their slot's choice without a pin, since it returns those that
- * are not its own. A choice is a member of its pool, unless the whole pool has been removed. */
+/* Whether packets after the SYN can go to their slot's choice without a pin, because that backend
+ * returns packets of connections that it lacks. A choice is always a member of its pool, unless the
+ * whole pool has been removed. */
 HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
 					const struct hf_backend *choice, __u16 id)
 {
@@ -119,8 +130,9 @@ HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
 			: hf_find_member_state(service, choice, id)) != HF_IN_POOL_REMOVED;
 }
 
-/* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
- * returns any packet of the new connection that reaches it. */
+/* Sends a SYN to its slot's choice although its flow has a pin, if that backend needs no pins.
+ * Returns whether it did. The pin stays, and its backend returns any packet of the new connection
+ * that reaches it. */
 HF_INLINE bool hf_try_bypass_pin(struct hf_cached_flow *cached, const struct hf_service *service,
 				 __u8 family)
 {
@@ -132,6 +144,7 @@ HF_INLINE bool hf_try_bypass_pin(struct hf_cached_flow *cached, const struct hf_
 	       hf_can_start_unpinned(cached, service, choice, id) && hf_cache_backend(cached, id);
 }
 
+/* Decides for a flow that has a pin, which is in cached->pin. */
 HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 					    const struct hf_service *service, __u8 tcp_flags,
 					    __u8 family)
@@ -164,15 +177,15 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 		return hf_decide_if_backend_gone(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after_packet(cached->pin, tcp_flags) != cached->pin) {
-		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
-		 * compared with the pin now and then. */
+		/* An MPTCP connection's first packets carry its keys. For QUIC, the connection ID
+		 * is compared with the pin from time to time. */
 		return HF_START_SEARCH;
 	}
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	return HF_USE_PIN;
 }
 
-/* Whether the packet goes to the slot's choice `id`, and leaves no pin, if its flow has none. */
+/* Whether a packet of an unpinned flow can go to the slot's choice `id` without creating a pin. */
 HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
 			       __u8 tcp_flags, __u8 family)
 {
@@ -193,8 +206,9 @@ HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_fl
 	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports_health);
 }
 
-/* Whether slots whose home is their choice count as settled for this packet. While a pool
- * changes, all its new connections get pins, but these mark their ranges. */
+/* Whether the pool's summary (a compact table of the slots whose home is their choice) may decide
+ * for this packet. While a pool changes, it still may for packets without SYN, FIN or RST: all new
+ * connections get pins then, but these pins are marked in `pin_ranges`. */
 HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_flags)
 {
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
@@ -204,8 +218,8 @@ HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_fla
 		!(tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)));
 }
 
-/* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
- * in `r`. */
+/* Returns the slot's choice if the slot's unpinned flows are on that backend, or else
+ * HF_NO_BACKEND. Stores the slot's state in `cached`. */
 HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 				      const struct hf_service *service, __u8 tcp_flags, __u8 family)
 {
@@ -236,8 +250,9 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
 	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
 }
 
-/* A packet without a pin may belong to a flow that began earlier. For TCP, the flags tell. For
- * other protocols it is possible if there is a reason to doubt the slot's choice. */
+/* Decides for a flow that has no pin and can't go by its slot alone. The flow may have begun
+ * earlier, on another node. For TCP, the flags show that. For other protocols, it is assumed only
+ * if the slot has a flag that puts its choice in doubt. */
 HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cached,
 					      const struct hf_service *service, __u8 tcp_flags,
 					      __u8 family)
@@ -258,9 +273,10 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cache
 		       : HF_SELECT_NEW;
 }
 
-/* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The
- * pin's backend may die at any time, and would then swallow the new connection's packets. If the
- * SYN was forged, the choice returns the packet, and the pin counts again (unknown.h). */
+/* Whether the flow's SYN bypassed its pin and went to the slot's choice, so that this packet must
+ * do the same. The pin's backend may die at any time, and the new connection's packets would then
+ * be lost there. If the SYN was forged, the choice returns the packet, and the pin applies again
+ * (unknown.h). */
 HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 choice,
 				   __u8 tcp_flags)
 {
@@ -270,7 +286,8 @@ HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 ch
 	       hf_history_has(cached->flow_hash, hf_history_key_bypass(pinned));
 }
 
-/* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
+/* Decides where a packet goes. `cached` must hold the flow and its hash. Afterwards cached->bucket
+ * is HF_NO_BUCKET unless the flow has a pin that applies. */
 HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
@@ -289,8 +306,9 @@ HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct
 			    : hf_decide_unpinned(cached, f->service, tcp_flags, family);
 }
 
-/* A short cut through hf_decide() for most packets: those without SYN, FIN or RST, in a settled
- * slot without exceptions. It waits for no write to `r`. True: the decision is HF_USE_SLOT. */
+/* A shortcut for hf_decide() that covers most packets: those without SYN, FIN or RST, in a settled
+ * slot with no pins in their range of flow hashes. It depends on no earlier write to `cached`.
+ * Returns true if the decision is HF_USE_SLOT. */
 HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct hf_flow *f,
 				    const struct hf_packet *p)
 {
@@ -323,17 +341,19 @@ HF_INLINE void hf_count_new_flow(__u32 backend, __u32 service)
 		t->flows++;
 }
 
-/* Counts a SYN, FIN or RST that follows its slot's home. */
+/* Counts a SYN, FIN or RST that goes to its slot's home without a pin. */
 HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_flags)
 {
 	struct hf_conn_counters *c = bpf_map_lookup_elem(&service_answers, &cached->service);
 
-	/* A client that closes or aborts its connection has had an answer. */
+	/* A client that closes or aborts its connection has had a reply from the backend. */
 	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
 		hf_add_conn_events(c, HF_CONN_ANSWERED | HF_CONN_CLOSED);
 	if (!hf_is_syn(tcp_flags))
 		return;
-	if (hf_is_dropping_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
+	/* Keeps its ACK from being dropped as a stray: it may be for a SYN proxy that lbhost can't
+	 * see. */
+	if (hf_is_dropping_strays())
 		hf_history_add(cached->flow_hash, HF_NO_BACKEND);
 	hf_add_conn_events(c, HF_CONN_STARTED);
 	hf_count(HF_COUNT_FLOWS_NEW);

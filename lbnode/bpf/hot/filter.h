@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A service's lists of clients. A client is served unless a `deny` list has it. If there are
- * `allow` lists, one of them must have it, too. The hot path leaves such services to the general
- * path, so others pay only for a look at has_filter[].
+ * Applies a service's `allow` and `deny` lists of client addresses. A client is served unless a
+ * `deny` list contains it. If there are `allow` lists, one of them must contain it, too. The hot
+ * path hands packets of such services to the general path, so other services pay only for one read
+ * of has_filter[].
  */
 #ifndef HF_LBNODE_BPF_FILTER_H
 #define HF_LBNODE_BPF_FILTER_H
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* A service that drains has no id, and takes no new clients anyway. */
+/* Whether the service has lists. A draining service has no valid id, and accepts no new clients
+ * anyway. */
 HF_INLINE bool hf_has_filter(const struct hf_service *service)
 {
 	__u64 id = service->id;
 
-	HF_OPAQUE(id); /* or the compiler compares a copy, and the verifier knows no bound */
+	/* Otherwise the compiler compares a copy, and the verifier knows no bound for `id`. */
+	HF_OPAQUE(id);
 	return id < HF_MAX_SERVICES && has_filter[id];
 }
 
@@ -23,7 +26,8 @@ HF_INLINE const union hf_filter_cell *hf_filter_cell(void *table, __u32 index)
 	return table ? bpf_map_lookup_elem(table, &index) : NULL;
 }
 
-/* The borrow of a - b - borrow. Branches would make the verifier follow each through the search. */
+/* Returns the borrow bit of a - b - borrow. Branch-free, since the verifier would follow each
+ * branch through the binary search. */
 HF_INLINE __u64 hf_borrow(__u64 a, __u64 b, __u64 borrow)
 {
 	__u64 bits = (~a & b) | ((~a | b) & (a - b - borrow));
@@ -32,14 +36,15 @@ HF_INLINE __u64 hf_borrow(__u64 a, __u64 b, __u64 borrow)
 	return bits >> 63;
 }
 
-/* Returns 1 or 0. */
+/* Returns 1 if a < b, or else 0. */
 HF_INLINE __u64 hf_key_is_less(struct hf_filter_key a, struct hf_filter_key b)
 {
 	return hf_borrow(a.high, b.high, hf_borrow(a.low, b.low, 0));
 }
 
-/* Finds the last range that does not begin above the client. Not static: the verifier looks at it
- * once. */
+/* Whether one of the `count` sorted ranges from index `first` contains the client's address. A
+ * binary search finds the last range that does not begin above it. Not static, so that the verifier
+ * checks it only once. */
 __attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 high, __u64 low)
 {
 	const struct hf_filter_key client = { high, low };
@@ -63,7 +68,8 @@ __attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 
 	return cell && !hf_key_is_less(client, cell->first) && !hf_key_is_less(cell->last, client);
 }
 
-/* The same. */
+/* Whether the service's lists reject the client's address. Not static, so that the verifier checks
+ * it only once. */
 __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 low)
 {
 	__u32 zero = 0;
@@ -80,7 +86,7 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 	       !hf_ranges_contain(lists->allow[1].first, lists->allow[1].count, high, low);
 }
 
-/* `flow`: a packet from the client. */
+/* Whether the service rejects the sender of `flow`, which is a packet from the client. */
 HF_INLINE bool hf_is_filtered_out(const struct hf_service *service, const struct hf_packet *flow)
 {
 	struct hf_filter_key client;

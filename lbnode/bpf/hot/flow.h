@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Look-ups of backends and slots, and what a packet does to its flow's pin. decide.h says which of
- * these apply to a packet.
+ * Looks up backends and slots, selects the backend of a new flow, and creates and updates pins.
+ * decide.h determines which of these steps apply to a packet.
+ *
+ * A pin is a flow table entry. A slot is an entry of a pool's Maglev table. Its choice is the
+ * backend for new flows, and its home is the backend that has its unpinned connections. lbhost is
+ * the agent on a backend; it can return a packet for which the backend has no connection.
  */
 #ifndef HF_LBNODE_BPF_FLOW_H
 #define HF_LBNODE_BPF_FLOW_H
@@ -12,7 +16,7 @@
 #include "lbnode/bpf/hot/source.h"
 #include "lib/packet/returns.h"
 
-/* What is known of a packet while its backend is looked for. */
+/* Working state while a packet's backend is selected. */
 struct hf_flow {
 	const struct hf_packet *packet;
 	const struct hf_service_table *table;
@@ -20,7 +24,7 @@ struct hf_flow {
 	__u64 flow_hash;
 	__u16 backend_id;
 	bool is_new;
-	bool goes_to_home;	    /* it goes to its slot's home, without a pin */
+	bool goes_to_home;	    /* the packet goes to its slot's home, without a pin */
 	struct hf_outcome fallback; /* what happens to the packet if it does not go to a backend */
 };
 
@@ -34,6 +38,7 @@ HF_INLINE bool hf_starts_flow(const struct hf_packet *p)
 	return hf_is_syn(p->tcp_flags);
 }
 
+/* Returns whether the service's flows always get pins, or can rely on their slot's home. */
 HF_INLINE enum hf_pool_mode hf_pool_mode_of(const struct hf_service *service)
 {
 	return service->protocol == IPPROTO_TCP && !service->is_stateless
@@ -41,7 +46,8 @@ HF_INLINE enum hf_pool_mode hf_pool_mode_of(const struct hf_service *service)
 		       : HF_POOL_PINS_ALL;
 }
 
-/* Whether the backend's lbhost can tell if it has a connection of the service. */
+/* Whether the backend's lbhost can see the service's sockets, and so knows which connections it
+ * has. */
 HF_INLINE bool hf_are_sockets_visible(const struct hf_backend *backend,
 				      const struct hf_service *service)
 {
@@ -49,13 +55,15 @@ HF_INLINE bool hf_are_sockets_visible(const struct hf_backend *backend,
 	       service->protocol == IPPROTO_TCP;
 }
 
+/* Like hf_are_sockets_visible(), but still true after that lbhost has restarted. */
 HF_INLINE bool hf_were_sockets_visible(const struct hf_service *service, __u16 id)
 {
 	return ever_visible_services[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id);
 }
 
-/* Whether the backend is dead or cut off. It can't return a packet that an outdated pin sends it,
- * so the other backends that may have the connection are tried first. */
+/* Whether a backend that used to return packets no longer does, because it is dead or unreachable.
+ * It can't return a packet that an outdated pin sends to it, so the other backends that may have
+ * the connection are tried first. */
 HF_INLINE bool hf_is_unresponsive(const struct hf_service *service,
 				  const struct hf_backend *backend, __u16 id)
 {
@@ -69,8 +77,9 @@ HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf
 	return hf_pin_needs_search(pin, hf_is_unresponsive(service, backend, hf_pin_backend(pin)));
 }
 
-/* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
- * the same ports, so the backend is asked to return the packet, unless it may return them all. */
+/* Returns the outer TTL for a packet that goes by its pin; 0 is the default. The pin may be left
+ * from an earlier connection with the same ports. So HF_RETURN_TTL requests the backend to return
+ * the packet if it lacks the connection, unless hidden sockets could make it return all packets. */
 HF_INLINE __u8 hf_outer_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
 				__u16 id)
 {
@@ -80,7 +89,7 @@ HF_INLINE __u8 hf_outer_ttl_for(const struct hf_service *service, const struct h
 										    : 0;
 }
 
-/* The backend's entry; NULL: there is no such backend. */
+/* Returns the backend with this id, or NULL. */
 HF_INLINE struct hf_backend *hf_find_backend(__u16 id)
 {
 	__u32 key = id;
@@ -89,7 +98,8 @@ HF_INLINE struct hf_backend *hf_find_backend(__u16 id)
 	return backend && backend->encapsulation != HF_ENCAP_NONE ? backend : NULL;
 }
 
-/* Returns an enum hf_pool_member_state. Not static: the verifier looks at it once. */
+/* Returns the enum hf_pool_member_state of a backend whose state differs between its pools. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_lookup_member_state(__u32 key, __u32 default_state)
 {
 	const __u32 *member_state = hf_growing_lookup(standings, &key);
@@ -107,7 +117,8 @@ HF_INLINE enum hf_pool_member_state hf_find_member_state(const struct hf_service
 				      backend->member_state);
 }
 
-/* The backend's entry; NULL: it does not exist, or no flow of the service can be on it any more. */
+/* Returns the backend with this id, or NULL if it does not exist or can no longer have flows of the
+ * service. */
 HF_INLINE struct hf_backend *hf_find_pool_backend(const struct hf_service *service, __u16 id)
 {
 	struct hf_backend *backend = hf_find_backend(id);
@@ -116,7 +127,8 @@ HF_INLINE struct hf_backend *hf_find_pool_backend(const struct hf_service *servi
 											   : NULL;
 }
 
-/* Not static: the verifier looks at it once. */
+/* Returns the slot hash for client affinity. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __u32 bits)
 {
 	const __u32 address[4] = { low, low >> 32, high, high >> 32 };
@@ -155,7 +167,8 @@ HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 	return HF_LIKELY(table) ? bpf_map_lookup_elem(table, &pool) : NULL;
 }
 
-/* The slot's home if that is its choice, and the pool's summary says so. */
+/* Returns the slot's home if the pool's summary (a compact copy of its table) shows that it is also
+ * the slot's choice. Otherwise returns HF_NO_BACKEND. */
 HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 slot_hash)
 {
 	const __u32 index = hf_slot_index(slot_hash, service->table_size);
@@ -177,7 +190,8 @@ HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 slot_hash
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-#define HF_REHASH_ATTEMPTS 64 /* enough to avoid a backend that has nine slots in ten */
+/* Tries to find another backend; enough to avoid one that has nine slots in ten. */
+#define HF_REHASH_ATTEMPTS 64
 
 /* Whether this node has a next hop for the backend and can reach it. */
 HF_INLINE bool hf_is_backend_reachable(const struct hf_service *service, __u16 id)
@@ -188,14 +202,16 @@ HF_INLINE bool hf_is_backend_reachable(const struct hf_service *service, __u16 i
 	       hf_find_member_state(service, backend, id) != HF_IN_POOL_CUT_OFF;
 }
 
-/* Whether other nodes could not find a new connection at the slot's choice yet. */
+/* Whether the slot's choice was added so recently that other nodes could not yet find a connection
+ * on it. */
 HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const struct hf_slot *slot)
 {
 	return slot->flags & HF_SLOT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
 	       has_returning_backends;
 }
 
-/* Not static: the verifier looks at it once. */
+/* Returns the slot's choice if it can get a new flow from this node, or else HF_NO_BACKEND. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 slot_hash,
 						 __be16 port)
 {
@@ -208,8 +224,9 @@ __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *servic
 		       : HF_NO_BACKEND;
 }
 
-/* The backend for a new flow that must avoid its slot's choice. Nodes that avoid the same backends
- * find the same one. If there is none, the choice is as good as any. Not static, as above. */
+/* Rehashes to find another backend for a new flow that must avoid `choice`. Nodes that avoid the
+ * same backends find the same one. Returns `choice` if none is usable. Not static, so that the
+ * verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *service, __u32 slot_hash,
 						 __be16 port, __u16 choice)
 {
@@ -226,8 +243,9 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 	return choice;
 }
 
-/* The backend that stands in for a choice that is too new. With affinity, a client must not move
- * twice, so only the slot's home can. Not static, as above. */
+/* Returns the backend to use in place of a choice that is too new. With client affinity, only the
+ * slot's home qualifies, since a client must not move twice. Not static, so that the verifier
+ * checks it only once. */
 __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_service *service,
 							  const struct hf_slot *slot,
 							  __u32 slot_hash, __be16 port)
@@ -244,9 +262,9 @@ __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_servic
 				    : hf_rehash_choice(service, slot_hash, port, slot->backend);
 }
 
-/* The backend of a new flow: its slot's choice, unless this node can't reach that, or it has a
- * penalty, or is too new. Then the flow is an exception, which all nodes are told about, as after a
- * change of the pool. */
+/* Returns the backend for a new flow. That is its slot's choice, unless the choice is unreachable
+ * from this node, has a penalty, or is too new. The flow then gets another backend and an exception
+ * pin, which is shared with all nodes, as after a change of the pool. */
 HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 slot_hash,
 					__be16 port)
 {
@@ -263,8 +281,9 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 		       : choice;
 }
 
-/* Returns bits of enum hf_slot_flag. If nodes may choose different backends for the slot, a
- * datagram begins a flow only after other nodes were asked. Not static, as above. */
+/* Returns the slot's flags (enum hf_slot_flag), plus HF_SLOT_NODES_DIFFER if nodes may choose
+ * different backends for it. In that case a datagram starts a new flow only after other nodes were
+ * queried. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service *service,
 							__u32 slot_hash, __be16 port)
 {
@@ -289,9 +308,9 @@ HF_INLINE enum hf_pin_state hf_initial_pin_state(const struct hf_packet *p)
 	return HF_PIN_TENTATIVE;
 }
 
-/* Bits: what a packet changes about its connection. Most packets change nothing. */
+/* Bits for the events that a packet causes in its connection. Most packets cause none. */
 #define HF_CONN_STARTED	 1U
-#define HF_CONN_ANSWERED 2U /* after its SYN */
+#define HF_CONN_ANSWERED 2U /* the client's first packet after its SYN */
 #define HF_CONN_CLOSED	 4U
 
 HF_INLINE void hf_add_conn_events(struct hf_conn_counters *c, __u32 events)
@@ -314,7 +333,8 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 	hf_add_conn_events(bpf_map_lookup_elem(&service_answers, &key), events);
 }
 
-/* Not static: the verifier looks at each of these once. They return an enum hf_insert_result. */
+/* Wrappers for the flow table's insertions, which return an enum hf_insert_result. Not static, so
+ * that the verifier checks each only once. */
 __attribute__((noinline)) int hf_force_insert_pin(__u64 flow_hash, __u64 pin)
 {
 	return hf_flow_force_insert(hf_get_flow_table(), flow_hash, pin, HF_COST_ACTIVE);
@@ -325,6 +345,7 @@ __attribute__((noinline)) int hf_insert_pin(__u64 flow_hash, __u64 pin)
 	return hf_flow_insert(hf_get_flow_table(), flow_hash, pin);
 }
 
+/* Inserts the pin, evicting another one if necessary, and counts evictions and failures. */
 HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
 {
 	enum hf_insert_result inserted = hf_insert_pin(flow_hash, pin);
@@ -347,8 +368,8 @@ HF_INLINE void hf_create_pin(struct hf_flow *f)
 	hf_put_pin(f->flow_hash, hf_pin(f->flow_hash, f->backend_id, state));
 }
 
-/* Checks a packet whose flow is about to be pinned. Returns HF_CONTINUE or a drop. No service uses
- * the tunnels' port. */
+/* Checks a packet whose flow is about to be pinned. Returns HF_CONTINUE or a drop. The tunnel port
+ * is refused, since no service uses it. */
 HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *table,
 						 const struct hf_packet *p)
 {
@@ -359,21 +380,22 @@ HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *
 	return hf_continue();
 }
 
-/* What becomes of a whole packet that no backend can take. */
+/* Returns the outcome for an unfragmented packet that no backend can serve. */
 HF_INLINE struct hf_outcome hf_reject_or_drop(const struct hf_service *service)
 {
 	return service->rejects ? hf_tail_call_or_drop(HF_PROG_REJECT)
 				: hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
-/* A connection that begins by a pin must go on by it, in a settled slot too. */
+/* Marks the flow in `pin_ranges`, so that its later packets look up its pin even if its slot is
+ * settled (its home is its choice). */
 HF_INLINE void hf_mark_flow_pinned(const struct hf_flow *f)
 {
 	if (f->service && hf_pool_mode_of(f->service) != HF_POOL_PINS_ALL)
 		hf_mark_pool_pin_range(&pin_ranges, f->flow_hash, f->service->pool);
 }
 
-/* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
+/* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's previous pin `old`,
  * which is replaced. */
 HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
@@ -409,14 +431,16 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 	f->backend_id =
 		is_start ? hf_backend_for_new_flow(f->service, slot_hash, p->destination_port)
 			 : hf_slot_choice(f->service, slot_hash);
-	/* There is nothing to pin, or no packets follow because this one is a reset. */
+	/* Create no pin without a backend, for a stateless service, or for a reset, which no
+	 * packets follow. */
 	if (f->backend_id != HF_NO_BACKEND && !f->service->is_stateless &&
 	    !(p->tcp_flags & HF_TCP_RST))
 		hf_pin_new_flow(f, cell, old);
 }
 
-/* Whether only its pin may lead to a connection: its backend can't be asked, or its slot may go to
- * one that can't, or a penalty may have kept it from its slot's choice. */
+/* Whether a connection on this backend may be impossible to find without its pin: the backend does
+ * not return packets, or its slot may move to one that does not, or a penalty may have diverted the
+ * connection from its slot's choice. */
 HF_INLINE bool hf_depends_on_pin(__u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
@@ -424,7 +448,8 @@ HF_INLINE bool hf_depends_on_pin(__u16 id)
 	return backend && (!backend->return_support || has_direct_backends || has_penalties);
 }
 
-/* Tells lbnode to share a new connection soon. Not static, as above. */
+/* Requests lbnode to share a new connection with other nodes soon. Not static, so that the verifier
+ * checks it only once. */
 __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 {
 	struct hf_early_export young = { .flow_hash = flow_hash };
@@ -435,7 +460,8 @@ __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
 }
 
-/* If another CPU changes the pin first, that has refreshed it as well. */
+/* Updates the pin's state and idle count for a packet. A lost compare-and-swap is harmless: the CPU
+ * that won has refreshed the pin, too. */
 HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 {
 	const __u64 next = hf_pin_after_packet(pin, f->packet->tcp_flags);
@@ -443,7 +469,8 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 
 	if (HF_LIKELY(next == pin))
 		return;
-	/* A reset shows no answer: scanners send them, and so do hosts whose address was forged. */
+	/* A reset does not prove that the backend replied: scanners send resets, and so do hosts
+	 * whose address was forged. */
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC &&
 	    hf_pin_state(next) != HF_PIN_RESET)
 		events |= HF_CONN_ANSWERED;
@@ -456,7 +483,7 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 		hf_request_early_export(f->flow_hash);
 }
 
-/* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
+/* Prefetches a new flow's slot and both of its buckets, so that the cache misses overlap. */
 HF_INLINE void hf_prefetch_new_flow(const struct hf_flow *f)
 {
 	const __u32 primary = hf_primary_bucket(f->flow_hash, bucket_count);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * This folder forwards the packets of new and known flows. Start with decide.h, which finds the
- * backend. classify.h comes before it, and transmit.h after it.
+ * The hot path: forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is clear from
+ * their pin (flow table entry) or slot (Maglev table entry). It hands all other packets, unchanged
+ * and not counted, to the general path (balance.h). Both paths make the same decision (decide.h),
+ * and the hot path caches it for the flow's next packets (flow_cache.h). If a packet has changed
+ * its pin here and then proves too big, the general path treats it as a retransmission.
  *
- * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is not in
- * doubt. It leaves all other packets, unchanged and not counted, to the general path (balance.h).
- * Both take the same decision (decide.h), which this one remembers for the flow's next packets
- * (flow_cache.h). If a packet has changed its pin here and is too big, the general path takes it
- * for a repeated one.
+ * This folder forwards the packets of new and known flows. Start with decide.h, which finds the
+ * backend. classify.h runs before it, and transmit.h after it.
  */
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
@@ -17,7 +17,7 @@
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/packet/plain.h"
 
-/* What differs between the packets of a flow, in one register. */
+/* The header fields that differ between the packets of a flow, packed into one register. */
 struct hf_packed_fields {
 	__u64 bits;
 };
@@ -41,7 +41,8 @@ HF_INLINE struct hf_outcome hf_to_general_path(void)
 	return hf_tail_call_or_pass(HF_PROG_GENERAL);
 }
 
-/* Hands over a packet of a flow that has no pin. */
+/* Fills the metadata for a packet of a flow without a pin, and hands it to the search for its
+ * backend. */
 HF_INLINE struct hf_outcome hf_hot_hand_over_unknown(const struct hf_cached_flow *cached,
 						     struct hf_packed_fields fields,
 						     struct hf_flow *f, __u8 family)
@@ -61,8 +62,9 @@ HF_INLINE struct hf_outcome hf_hot_hand_over_unknown(const struct hf_cached_flow
 	return hf_hand_over_unknown(meta, f);
 }
 
-/* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that
- * the verifier looks at it once, and it takes no registers from other packets. */
+/* Selects and pins the backend of a new flow, and stores it in `cached`. Returns whether there is
+ * one. Not static, so that the verifier checks it only once, and it takes no registers from the
+ * code for other packets. */
 __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cached,
 						    const struct hf_service_table *table,
 						    const struct hf_service *service,
@@ -88,7 +90,8 @@ __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cache
 	return true;
 }
 
-/* Changes the pin that a packet without SYN follows. Not static, as above. */
+/* Refreshes the pin for a packet without SYN. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *cached,
 						 const struct hf_service *service, __u32 tcp_flags)
 {
@@ -102,8 +105,9 @@ __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *ca
 	return 0;
 }
 
-/* Returns HF_CONTINUE if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
- * constant, so that these packets get shorter code of their own. */
+/* Calls hf_decide() and applies the result. Returns HF_CONTINUE if the packet goes to
+ * cached->backend. For packets without SYN, FIN or RST, `tcp_flags` is the constant 0, so that they
+ * get shorter code of their own. */
 HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 						  struct hf_packed_fields fields, struct hf_flow *f,
 						  __u8 tcp_flags, __u8 family)
@@ -126,8 +130,9 @@ HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 			       ? hf_continue()
 			       : hf_to_general_path();
 	case HF_USE_SLOT:
+		/* The SYN bypasses a pin, which changes the decision for the flow's next packet. */
 		if (cached->bucket != HF_NO_BUCKET)
-			return hf_to_general_path(); /* its next packet is decided otherwise */
+			return hf_to_general_path();
 		if (tcp_flags && cached->slot_state)
 			hf_count_unpinned(cached, tcp_flags);
 		return hf_continue();
@@ -140,7 +145,7 @@ HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
 	}
 }
 
-/* Sets f->service, and returns HF_CONTINUE if the hot path handles its packets. */
+/* Sets f->service. Returns HF_CONTINUE if the hot path handles that service's packets. */
 HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cached,
 						struct hf_flow *f, const struct hf_packet *p)
 {
@@ -160,8 +165,8 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_continue() : hf_to_general_path();
 }
 
-/* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_CONTINUE if it
- * did. */
+/* Decides where a packet of the flow in `cached` goes, and stores the decision there. Returns
+ * HF_CONTINUE if the hot path can forward the packet. */
 HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 					  struct hf_packed_fields fields, const struct hf_packet *p)
 {
@@ -170,7 +175,7 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 	struct hf_outcome o = hf_hot_find_service(cached, &f, p);
 
 	if (!HF_LIKELY(hf_should_continue(o))) {
-		cached->family = 0; /* it has no digest */
+		cached->family = 0; /* invalidate the entry, which has no flow hash */
 		return o;
 	}
 	cached->epoch = epoch;
@@ -184,8 +189,8 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 	return o;
 }
 
-/* Finds the packet's cache entry, and decides unless the entry's decision holds. Each family gets
- * its own copy of this code, in which the length of addresses is a constant. */
+/* Finds the packet's cache entry, and makes a new decision unless the cached one is still valid.
+ * Each family gets its own copy of this code, in which the length of addresses is a constant. */
 HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const struct hf_packet *p,
 					  struct hf_cached_flow **cached,
 					  struct hf_packed_fields *fields)
@@ -200,7 +205,8 @@ HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const str
 	return hf_hot_decide(*cached, *fields, p);
 }
 
-/* `encapsulation` must be a constant, so that all lengths are constants. */
+/* Adds the tunnel and Ethernet headers. `encapsulation` must be a constant, so that all lengths are
+ * constants. */
 HF_INLINE bool hf_hot_encapsulate_as(hf_context *ctx, const struct hf_cached_flow *cached,
 				     struct hf_packed_fields fields,
 				     const struct hf_backend *backend,
@@ -221,7 +227,8 @@ HF_INLINE bool hf_hot_encapsulate_as(hf_context *ctx, const struct hf_cached_flo
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 
-/* Puts the headers in front of the packet, and returns its next hop. NULL: it can't be sent. */
+/* Adds the headers for the flow's backend, and returns the next hop, or NULL if the packet can't be
+ * sent. */
 HF_INLINE const struct hf_nexthop *hf_hot_encapsulate(hf_context *ctx,
 						      const struct hf_cached_flow *cached,
 						      struct hf_packed_fields fields)
@@ -269,7 +276,9 @@ HF_INLINE void hf_hot_account(const struct hf_cached_flow *cached, struct hf_pac
 	hf_add_traffic(hf_traffic_of_backend(&cached->backend), fields.bits, false);
 }
 
-/* Without a next hop, the general path would choose a backend again, and count a flow twice. */
+/* Hands a packet that could not be encapsulated to the general path. If its pin has just been
+ * written and there is no next hop, it is dropped here: the general path would select a backend
+ * again, and count the flow twice. */
 HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *cached,
 						   struct hf_packed_fields fields)
 {
@@ -281,7 +290,8 @@ HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *
 	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 }
 
-/* Whether a trace may want the packet, or must notice further counters that it has raised. */
+/* Whether the packet may match the trace's filter, or has incremented further counters that the
+ * tracer must see. */
 HF_INLINE bool hf_is_relevant_to_trace(const struct hf_cached_flow *cached,
 				       struct hf_packed_fields fields, struct hf_outcome o)
 {
@@ -294,7 +304,7 @@ HF_INLINE bool hf_is_relevant_to_trace(const struct hf_cached_flow *cached,
 				       tracing.port == cached->ports >> 16);
 }
 
-/* Returns what the program must return. */
+/* Runs the hot path on a frame, and returns the program's verdict. */
 HF_INLINE int hf_run_hot_path(hf_context *ctx)
 {
 	struct hf_flow_cache *cache = hf_get_flow_cache();

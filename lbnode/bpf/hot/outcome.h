@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * What happens to a packet. All functions that may decide this return it, and only
- * hf_apply_outcome() in tail_calls.h acts on it. The compiler keeps it in registers, since all of
- * these functions are inlined.
+ * The outcome of processing a packet: continue, return an XDP action, or tail-call another program.
+ * Functions only return an outcome, and hf_apply_outcome() in tail_calls.h acts on it. The compiler
+ * keeps it in registers, since all of these functions are inlined.
  */
 #ifndef HF_LBNODE_BPF_OUTCOME_H
 #define HF_LBNODE_BPF_OUTCOME_H
@@ -13,36 +13,37 @@
 
 enum hf_next_program {
 	HF_CONTINUE, /* not decided yet: all checks so far have passed */
-	HF_FINAL,    /* forwarded, answered, passed to the kernel or dropped */
+	HF_FINAL,    /* the packet is forwarded, replied to, passed to the kernel or dropped */
 
-	/* Another program takes it over: they are tail-called by these numbers. */
-	HF_PROG_GENERAL, /* the hot path has left it to the general one */
+	/* The other values are the indexes of the programs to tail-call. */
+	HF_PROG_GENERAL, /* a packet that the hot path does not handle */
 	HF_PROG_FRAGMENT,
-	HF_PROG_TUNNEL,	  /* UDP to the tunnels' port */
-	HF_PROG_CLAIM,	  /* from a backend */
-	HF_PROG_RETURNED, /* by a backend */
-	/* It belongs to a flow without a pin: */
+	HF_PROG_TUNNEL,	  /* UDP to the tunnel port */
+	HF_PROG_CLAIM,	  /* a backend reports that it has a connection */
+	HF_PROG_RETURNED, /* a backend has sent the packet back, since it lacks the connection */
+	/* These four are for packets of flows that have no pin (flow table entry). */
 	HF_PROG_UNKNOWN,
-	HF_PROG_QUIC,	 /* and its connection ID may name the backend */
-	HF_PROG_SUBFLOW, /* it may begin one of an MPTCP connection's subflows */
-	HF_PROG_COOKIE,	 /* and its timestamps may name the backend */
-	HF_PROG_REJECT,	 /* no backend takes it, and its sender is told so */
-	HF_PROG_TOO_BIG, /* for the tunnel, and its sender is told the size that fits */
-	HF_PROG_TRACE,	 /* decided, and an operator traces packets (trace.bpf.c) */
-	HF_PROG_RESTART, /* its headers are now in the first buffer, so the hot path starts again */
-	HF_PROG_BARE,	 /* not IP, but perhaps a second chance without an envelope */
+	HF_PROG_QUIC,	 /* the QUIC connection ID may identify the backend */
+	HF_PROG_SUBFLOW, /* the packet may start a subflow of an MPTCP connection */
+	HF_PROG_COOKIE,	 /* the TCP timestamps may identify the backend */
+	HF_PROG_REJECT,	 /* no backend can serve the packet, and its sender gets an error */
+	HF_PROG_TOO_BIG, /* too big for the tunnel; the sender gets an error with the MTU */
+	HF_PROG_TRACE, /* the outcome is final, and an operator is tracing packets (trace.bpf.c) */
+	/* The headers have been pulled into the first buffer, so the hot path starts again. */
+	HF_PROG_RESTART,
+	HF_PROG_BARE, /* not IP, but perhaps passed on by another node without a tunnel header */
 	HF_PROG_COUNT,
 };
 
 /*
- * One word, so that it takes one register of the hot path:
+ * An outcome is one 32-bit word, so that it takes one register of the hot path:
  *
  *	 31            16 15   12 11    8 7        0
- *	| size that fits | next  | action | counter |
+ *	|   max_length   | next  | action | counter |
  *
- * If no other program takes over, the program returns the action, an enum xdp_action, and raises
- * the counter, an enum hf_counter. The size belongs to HF_PROG_TOO_BIG. A packet that the hot
- * path sends to its slot's home has an enum hf_slot_state there, for tracing.
+ * If there is no tail call, the program returns the action, an enum xdp_action, and increments the
+ * counter, an enum hf_counter. max_length belongs to HF_PROG_TOO_BIG. For a packet that the hot
+ * path forwards without a pin, those bits hold an enum hf_slot_state, for tracing.
  */
 struct hf_outcome {
 	__u32 bits;
@@ -60,7 +61,7 @@ HF_INLINE struct hf_outcome hf_continue(void)
 	return (struct hf_outcome){ HF_CONTINUE };
 }
 
-/* What the program returns if no other one takes the packet over. */
+/* The action that the program returns if there is no tail call. */
 HF_INLINE enum xdp_action hf_outcome_action(struct hf_outcome o)
 {
 	return o.bits >> 8 & 15;
@@ -91,20 +92,22 @@ HF_INLINE struct hf_outcome hf_pass(void)
 	return hf_final_outcome(XDP_PASS, HF_COUNT_PASSED);
 }
 
-/* Another program takes the packet over. If an operator has removed that program, the packet is
- * dropped. */
+/* Returns the outcome that tail-calls `next`. If an operator has removed that program, the packet
+ * is dropped. */
 HF_INLINE struct hf_outcome hf_tail_call_or_drop(enum hf_next_program next)
 {
 	return (struct hf_outcome){ next << 12 | XDP_DROP << 8 | HF_COUNT_DROP_INTERNAL };
 }
 
-/* The same for packets that may not be ours: without that program they are passed to the kernel. */
+/* Returns the outcome that tail-calls `next`, for a packet that may not be for a VIP. If that
+ * program is missing, the packet is passed to the kernel. */
 HF_INLINE struct hf_outcome hf_tail_call_or_pass(enum hf_next_program next)
 {
 	return (struct hf_outcome){ next << 12 | XDP_PASS << 8 | HF_COUNT_PASSED };
 }
 
-/* `fits`: the largest packet that the tunnel takes, in bytes. */
+/* Returns the outcome for an oversized packet. `max_length` is the largest packet that fits the
+ * tunnel, in bytes. */
 HF_INLINE struct hf_outcome hf_too_big_outcome(__u16 max_length)
 {
 	return (struct hf_outcome){ (__u32)max_length << 16 |

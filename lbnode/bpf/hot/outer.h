@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * What a node puts in front of a packet: the tunnel's headers (lib/packet/tunnel.h) and the next
- * hop's Ethernet header. They are written for clients' packets, and for this node's own probes.
+ * Writes the headers that a node puts in front of a packet: the tunnel headers
+ * (lib/packet/tunnel.h) and the next hop's Ethernet header. Used for clients' packets, and for this
+ * node's own probes.
  */
 #ifndef HF_LBNODE_BPF_OUTER_H
 #define HF_LBNODE_BPF_OUTER_H
@@ -15,20 +16,22 @@
 #define HF_GUE_PORT_MIN	 0xc000
 #define HF_GUE_PORT_MASK 0x1fff
 
-/* What the outer header depends on. The inner packet has moved by the time the header is
- * written. */
+/* The facts about the inner packet that the outer header needs. They are copied, because the inner
+ * packet has moved by the time the header is written. */
 struct hf_inner_info {
 	__u32 entropy;
 	__u16 length;
 	__u8 tos;
 	__u8 family;
 	__u8 l2_length;
-	__u8 ttl;	   /* as in struct hf_outer_header */
-	__u8 option_words; /* of private data behind the GUE header */
-	__be16 ethertype;  /* of a frame without a tunnel; 0: that of the packet's family */
+	__u8 ttl;	   /* outer TTL, as in struct hf_outer_header */
+	__u8 option_words; /* number of 32-bit words of private data after the GUE header */
+	/* EtherType for a frame without a tunnel; 0: use that of the packet's family. */
+	__be16 ethertype;
 };
 
-/* The private data: an envelope, or a last chance. */
+/* GUE private data holds an envelope (the header for a packet passed to another node), or a last
+ * chance (a second backend for the receiver to try). This is its maximum length. */
 #define HF_OPTION_WORDS_MAX (HF_LAST_CHANCE6_WORDS + HF_TOKEN_WORDS)
 struct hf_gue_option {
 	__u32 word[HF_OPTION_WORDS_MAX];
@@ -49,7 +52,8 @@ HF_INLINE __be16 hf_ethertype_of(__u8 encapsulation, const struct hf_inner_info 
 		       : bpf_htons(ETH_P_IPV6);
 }
 
-/* IPIP has no room for an option, but lbhost understands GUE, too. */
+/* Returns the GUE encapsulation of the same family. IPIP can't carry an option, but lbhost, the
+ * backend's agent, accepts GUE, too. */
 HF_INLINE __u8 hf_as_gue(__u8 encapsulation)
 {
 	return hf_is_over_ipv4(encapsulation) ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
@@ -71,7 +75,7 @@ HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 	}
 }
 
-/* The flow's entropy fills the free bits of the source address. */
+/* Writes the outer IPv4 header. The flow's entropy fills the free bits of the source address. */
 HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backend,
 				const struct hf_inner_info *in, __u8 protocol, __u32 length)
 {
@@ -86,7 +90,8 @@ HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backe
 	hf_write_ipv4(ip, &o, length);
 }
 
-/* The flow label carries the flow's entropy as well (RFC 6438). */
+/* Writes the outer IPv6 header. Both the source address and the flow label (RFC 6438) carry the
+ * flow's entropy. */
 HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *backend,
 				const struct hf_inner_info *in, __u8 protocol, __u16 payload)
 {
@@ -167,7 +172,7 @@ HF_INLINE void *hf_write_untagged(void *data, const struct hf_nexthop *nexthop, 
 	return data + ETH_HLEN;
 }
 
-/* The same with the next hop's VLAN tags. */
+/* Writes the Ethernet header and the next hop's VLAN tags, and returns the address after them. */
 HF_INLINE void *hf_write_ethernet(void *data, const struct hf_nexthop *nexthop, __be16 protocol)
 {
 	struct hf_vlan_header *vlan = hf_write_untagged(data, nexthop, protocol);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Packets that must not come from outside: those from addresses that no client can have, and
- * tunnels. They are checked once per flow, before it is pinned, so the hot path pays nothing.
+ * Recognises packets that must not come from outside: those from addresses that no client can have,
+ * and tunnel packets. They are checked once per flow, before it gets a flow table entry, so the hot
+ * path pays nothing.
  */
 #ifndef HF_LBNODE_BPF_SOURCE_H
 #define HF_LBNODE_BPF_SOURCE_H
@@ -29,14 +30,15 @@ HF_INLINE bool hf_is_for_this_node(const hf_context *ctx)
 	return !macs[0];
 }
 
-/* Whether a client can have this address. It can't be a VIP: the backends would answer each other,
- * or themselves (the "land" attack, CERT CA-1997-28). */
+/* Whether a client can have this source address. A VIP is not valid: the backends would answer each
+ * other, or themselves (the "land" attack, CERT CA-1997-28). */
 HF_INLINE bool hf_is_valid_source(const struct hf_service_table *table, const __u32 *source,
 				  __u8 family)
 {
 	return hf_is_host_address(source, family) && !hf_is_vip(table, source, family);
 }
 
+/* Whether the packet is addressed to the prefix from which this node's tunnels come. */
 HF_INLINE bool hf_is_to_tunnel_source(const struct hf_source_prefix *own, const struct hf_packet *p)
 {
 	__u32 differs = 0, mask = 0;
@@ -55,9 +57,9 @@ HF_INLINE bool hf_is_tunnel(const struct hf_packet *p, enum hf_parsed parsed)
 	return p->protocol == IPPROTO_IPIP || p->protocol == IPPROTO_IPV6;
 }
 
-/* Whether this is a tunnel's packet to a VIP, or to the addresses that this node's own tunnels come
- * from. Apart from other nodes' envelopes, such packets come only from somebody who poses as a
- * node, or from a node that takes this one for a backend although it is not. */
+/* Whether this is a tunnel packet to a VIP, or to the source addresses of this node's own tunnels.
+ * Apart from packets that other nodes pass on in an envelope (search/envelope.h), these come only
+ * from somebody who poses as a node, or from a node that mistakes this one for a backend. */
 HF_INLINE bool hf_is_tunnel_to_us(const struct hf_service_table *table, const struct hf_packet *p,
 				  enum hf_parsed parsed)
 {

@@ -17,7 +17,8 @@ HF_INLINE struct hf_inner_info hf_inner_of(const struct hf_packet *p, __u64 flow
 	};
 }
 
-/* Fills the room of hf_make_headroom(). It never fails, but the verifier requires the checks. */
+/* Writes all headers into the space from hf_make_headroom(). It never fails, but the verifier
+ * requires the checks. */
 HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner_info *in,
 			       const struct hf_backend *backend, const struct hf_nexthop *nexthop,
 			       __u8 encapsulation, const struct hf_gue_option *option)
@@ -39,8 +40,8 @@ HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner_info *in,
 }
 
 /* Sends the packet through the tunnel to a backend or node. If this returns HF_PROG_TOO_BIG, the
- * packet is unchanged. `encapsulation`: the backend's, or GUE over the same family. `option` is
- * read only if in->option_words is not 0. */
+ * packet is unchanged. `encapsulation` is the backend's own, or GUE over the same family. `option`
+ * is read only if in->option_words is not 0. */
 HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner_info *in,
 					const struct hf_backend *backend, __u8 encapsulation,
 					const struct hf_gue_option *option)

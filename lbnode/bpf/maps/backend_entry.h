@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reads a backend's entry in the data plane, for lbnode. */
+/* Converts the fields of an entry in the BPF map `backends` to lbnode's types. */
 #ifndef HF_LBNODE_BPF_MAPS_BACKEND_ENTRY_H
 #define HF_LBNODE_BPF_MAPS_BACKEND_ENTRY_H
 

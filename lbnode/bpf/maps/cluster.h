@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Look-ups in the cluster's table, for BPF and C: whether an address belongs to another node. */
+/* Looks up in the table of the cluster's nodes whether an address belongs to another node (a peer).
+ * For both BPF and user space. */
 #ifndef HF_LBNODE_BPF_CLUSTER_H
 #define HF_LBNODE_BPF_CLUSTER_H
 
 #include "lbnode/bpf/maps/types.h"
 
-/* Like hf_service_hash(): the operator chooses the keys, not an attacker. */
+/* Hashes a peer's address. A simple unkeyed hash is enough, since the operator chooses the
+ * addresses, not an attacker. */
 HF_INLINE __u32 hf_peer_hash(const __u32 address[4])
 {
 	__u64 low = (__u64)address[1] << 32 | address[0];
@@ -22,7 +24,7 @@ HF_INLINE bool hf_address_words_equal(const __u32 a[4], const __u32 b[4])
 	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
 }
 
-/* Whether a member has the address, or had it in the last day. */
+/* Whether a node of the cluster has the address, or had it in the last day. */
 HF_INLINE bool hf_is_peer(const struct hf_cluster *cluster, const __u32 address[4])
 {
 	__u32 at = hf_peer_hash(address);

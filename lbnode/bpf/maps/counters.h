@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The data plane's counters: every packet that is neither forwarded, passed, answered nor held
- * raises one of the drops, and each event that an operator may have to explain has a number too.
+ * The data plane's counters. Every packet that is not forwarded, passed, answered or held
+ * increments one of the DROP counters. Each event that an operator may have to explain has a
+ * counter, too.
  *
- * X(NAME, "explanation"): the explanation is what `lbnode --stats` prints beside the number.
+ * X(NAME, "explanation"): `lbnode --stats` prints the explanation beside the number.
+ *
+ * Terms: a pin is a flow table entry, and a record is its copy on other nodes, the flow's owners. A
+ * slot's choice is the backend in a Maglev table entry. An envelope is the tunnel in which a node
+ * passes a packet of an unknown flow to another node. A claim is a backend's report that it has a
+ * connection.
  */
 #ifndef HF_LBNODE_BPF_COUNTERS_H
 #define HF_LBNODE_BPF_COUNTERS_H
@@ -79,7 +85,7 @@
 
 enum hf_counter { HF_COUNTERS(HF_COUNTER_ENUM) HF_COUNTER_END };
 
-/* lbnode's own counters, of records and questions that it exchanges with other nodes. */
+/* lbnode's own counters, of the records and queries that it exchanges with other nodes. */
 #define HF_SHARING_COUNTERS(X)                                                                    \
 	X(RECORDS_EXPORTED, "records of this node's flows, given to syncd for the first time")    \
 	X(RECORDS_EXCEPTIONS, "of those, records whose backend is not the slot's choice")         \

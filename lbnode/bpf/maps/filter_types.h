@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* The table of all services' lists of clients. It is one array, which is replaced as a whole: first
- * a cell for each service's id, then the lists. */
+/* The table of all services' `allow` and `deny` lists of client addresses. It is one array, which
+ * is replaced as a whole: first one cell per service id, which locates the service's lists, then
+ * the lists' address ranges. */
 #ifndef HF_LBNODE_BPF_FILTER_TYPES_H
 #define HF_LBNODE_BPF_FILTER_TYPES_H
 
@@ -8,16 +9,18 @@
 
 #include "lib/packet/base.h"
 
-#define HF_FILTER_STEPS 17 /* of a binary search, for lists of up to 131,072 ranges */
+/* Maximum steps of a binary search; enough for lists of 131,072 ranges. */
+#define HF_FILTER_STEPS 17
 
-/* An address as a number; one of IPv4 is in the upper half of `high`. */
+/* An address as a 128-bit number. An IPv4 address is in the upper half of `high`. */
 struct hf_filter_key {
 	__u64 high, low;
 };
 
-/* A list's ranges of one family: cells in ascending order, which don't overlap. */
+/* Locates a list's ranges of one address family. They are consecutive cells in ascending order, and
+ * don't overlap. */
 struct hf_filter_list {
-	__u32 first; /* 0: there is no such list */
+	__u32 first; /* index of the first cell; 0: there is no such list */
 	__u32 count;
 };
 

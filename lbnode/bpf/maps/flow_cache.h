@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A cache of the flows that this CPU has just seen. Packets of a flow arrive in trains, and what
- * takes longest to find out is the same for all of them: the digest, the service and the backend.
- * The cache is per CPU, so nobody can read a half-written entry.
+ * A per-CPU cache of recent flows and their forwarding decisions. Packets of a flow arrive in
+ * trains, and the costly results are the same for all of them: the flow hash, the service and the
+ * backend. The cache is per CPU, so nobody can read a half-written entry.
  *
- * This is all that a decision depends on, and how a change is noticed:
+ * A decision depends only on these inputs, whose changes are detected as follows:
  *
- *	addresses, ports, protocol	compared
- *	SYN, FIN, RST			such packets are always decided again
- *	the flow's pin			compared, since other CPUs change pins as well
- *	that it has none		its slot's home sends the packet back if that is wrong
- *	services, slots, and the	only lbnode writes them, and it raises `epoch` at the
- *	states and next hops of		end of each turn of its loop, whatever it has done
- *	backends
+ * - Addresses, ports and protocol are compared.
+ * - Packets with SYN, FIN or RST always get a new decision.
+ * - The flow's pin (flow table entry) is compared, since other CPUs change pins as well.
+ * - If a flow is wrongly cached as having no pin, the backend sends the packet back.
+ * - Only lbnode writes services, Maglev tables, and the states and next hops of backends. It
+ *   increments `epoch` after each iteration of its event loop, whatever it has done.
  *
- * Addresses, VLAN tags and the MTU are not remembered, but read for each packet.
+ * The addresses, VLAN tags and MTU for sending are not cached, but read for each packet.
  */
 #ifndef HF_LBNODE_BPF_MAPS_FLOW_CACHE_H
 #define HF_LBNODE_BPF_MAPS_FLOW_CACHE_H
@@ -28,7 +27,7 @@ HF_INLINE __u64 hf_packet_flow_hash(const struct hf_packet *p)
 	return hf_flow_hash(p, (struct hf_sip_key){ flow_key.k0, flow_key.k1 });
 }
 
-/* This CPU's cache. It is never NULL, but the verifier requires the check. */
+/* Returns this CPU's cache. It is never NULL, but the verifier requires the check. */
 HF_INLINE struct hf_flow_cache *hf_get_flow_cache(void)
 {
 	__u32 zero = 0;
@@ -36,8 +35,8 @@ HF_INLINE struct hf_flow_cache *hf_get_flow_cache(void)
 	return bpf_map_lookup_elem(&recent, &zero);
 }
 
-/* The entry for the packet's flow. The factor spreads consecutive ports and addresses evenly,
- * although they are in network order. */
+/* Returns the entry to which the packet's flow hashes. The factor spreads consecutive ports and
+ * addresses evenly, although they are in network order. */
 HF_INLINE struct hf_cached_flow *hf_cache_entry_for(struct hf_flow_cache *cache,
 						    const struct hf_packet *p)
 {
@@ -57,7 +56,7 @@ HF_INLINE bool hf_cache_matches(const struct hf_cached_flow *cached, const struc
 				   cached->destination[1] == hf_get_word_pair(p->destination + 2)));
 }
 
-/* Gives the entry to the packet's flow. Its digest and decision are left to the caller. */
+/* Assigns the entry to the packet's flow. The caller sets its flow hash and decision. */
 HF_INLINE void hf_cache_set_key(struct hf_cached_flow *cached, const struct hf_packet *p)
 {
 	cached->source[0] = hf_get_word_pair(p->source);
@@ -69,7 +68,8 @@ HF_INLINE void hf_cache_set_key(struct hf_cached_flow *cached, const struct hf_p
 	cached->family = p->family;
 }
 
-/* The entry's flow, read again, so that the compiler does not keep it on the stack. */
+/* Returns the entry's addresses, ports and protocol. They are read again, so that the compiler does
+ * not keep them on the stack. */
 HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_cached_flow *cached, __u8 family)
 {
 	struct hf_packet p = { .family = family };
@@ -84,8 +84,8 @@ HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_cached_flow *cached, 
 	return p;
 }
 
-/* The entry of the packet's flow, with its digest and without a decision. It is never NULL, but the
- * verifier requires the check. */
+/* Returns the entry of the packet's flow, with its flow hash set and its decision cleared. It is
+ * never NULL, but the verifier requires the check. */
 HF_INLINE struct hf_cached_flow *hf_cache_lookup(const struct hf_packet *p)
 {
 	struct hf_flow_cache *cache = hf_get_flow_cache();
@@ -102,10 +102,10 @@ HF_INLINE struct hf_cached_flow *hf_cache_lookup(const struct hf_packet *p)
 	return cached;
 }
 
-/* The cell of the entry's pin; NULL: it has none. */
+/* Returns the flow table cell of the entry's pin, or NULL if it has none. */
 HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_cached_flow *cached)
 {
-	/* Linux 6.1 takes no key from a global function's argument. */
+	/* Linux 6.1 accepts no map key inside a global function's argument. */
 	const __u32 key = cached->bucket;
 	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &key);
 
@@ -115,8 +115,9 @@ HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_cached_flow *cached)
 struct cpuinfo_x86 {
 };
 
-/* The current epoch, which must be read before any table. Only x86, which that type shows, keeps
- * loads in order by itself. BPF has no barrier, but an atomic exchange is one. */
+/* Returns the current epoch, which must be read before any table. Only x86 keeps loads in order by
+ * itself; it is detected by the kernel type cpuinfo_x86. Elsewhere an atomic exchange serves as the
+ * barrier that BPF lacks. */
 HF_INLINE __u32 hf_read_epoch(void)
 {
 	const __u32 now = *(volatile __u32 *)&epoch;
@@ -131,7 +132,7 @@ HF_INLINE bool hf_cache_is_valid(const struct hf_cached_flow *cached)
 {
 	struct hf_bucket *bucket;
 
-	/* Nothing is decided, so it needs no barrier. */
+	/* No table is read for a decision here, so no barrier is needed. */
 	if (cached->epoch != *(volatile __u32 *)&epoch)
 		return false;
 	bucket = bpf_map_lookup_elem(&flows, &cached->bucket);

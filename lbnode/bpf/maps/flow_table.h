@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Look-up and insertion in the flow table, for BPF and C alike. pin.h says what a pin is and where
- * it belongs.
+ * Look-up and insertion in the flow table, for both BPF and user space. Each entry, a pin, is one
+ * 64-bit word in a cell of the flow's primary or alternate bucket. The tag is the part of the flow
+ * hash that the pin stores. A pin is assured once its flow has proved to be alive, as in conntrack.
+ * pin.h has the details.
  */
 #ifndef HF_LBNODE_BPF_FLOW_TABLE_H
 #define HF_LBNODE_BPF_FLOW_TABLE_H
@@ -15,11 +17,11 @@
 
 struct hf_flow_table {
 	void *buckets; /* an array of struct hf_bucket; in BPF, the map that holds them */
-	__u32 count;   /* of buckets */
+	__u32 count;   /* number of buckets */
 };
 
-/* The bucket at `index`, which must be below `count`. It is never NULL, but the verifier requires
- * the check. */
+/* Returns the bucket at `index`, which must be below `count`. It is never NULL, but the verifier
+ * requires the check. */
 HF_INLINE struct hf_bucket *hf_flow_bucket(struct hf_flow_table table, __u32 index)
 {
 #ifdef __bpf__
@@ -29,7 +31,7 @@ HF_INLINE struct hf_bucket *hf_flow_bucket(struct hf_flow_table table, __u32 ind
 #endif
 }
 
-/* The cell at `place`, modulo the size of a bucket. The mask is also for the verifier, so the
+/* Returns the cell at `position`, modulo the size of a bucket. The verifier needs the mask, so the
  * compiler must not optimise it away. */
 HF_INLINE __u64 *hf_cell_at(struct hf_bucket *bucket, __u64 position)
 {
@@ -42,8 +44,9 @@ HF_INLINE bool hf_pin_has_tag(__u64 pin, __u64 tag)
 	return hf_pin_tag(pin) == tag && hf_pin_state(pin) != HF_PIN_NONE;
 }
 
-/* The first place in the bucket that has the tag; any place if none has. Without branches: a
- * processor could not predict where a loop ends, and the verifier would follow each end. */
+/* Returns the first position in the bucket that has the tag, or any position if none has.
+ * Branch-free: a processor could not predict where the loop ends, and the verifier would follow
+ * each exit. */
 HF_INLINE __u32 hf_bucket_search(const struct hf_bucket *bucket, __u64 tag)
 {
 	__u64 found = 0;
@@ -55,7 +58,7 @@ HF_INLINE __u32 hf_bucket_search(const struct hf_bucket *bucket, __u64 tag)
 		HF_OPAQUE(below); /* otherwise the compiler would turn this into branches */
 		found += found + (below >> 63);
 	}
-	/* The number of the lowest bit, by the de Bruijn sequence 00011101. */
+	/* Find the index of the lowest set bit, using the de Bruijn sequence 00011101. */
 	return 0x34572610 >> ((found & -found) * 0x1d >> 3 & 0x1c) & 7;
 }
 
@@ -68,7 +71,8 @@ HF_INLINE void hf_bucket_prefetch(struct hf_flow_table table, __u32 index)
 		hf_pin_read(bucket->pin);
 }
 
-/* Looks first at the cell that the tag prefers (hf_bucket_cheapest()), where most pins are. */
+/* Returns the cell with this tag in the bucket at `index`, or NULL. Checks the tag's preferred cell
+ * first (hf_bucket_cheapest()), where most pins are. */
 HF_INLINE __u64 *hf_bucket_find(struct hf_flow_table table, __u32 index, __u64 tag, __u64 *pin,
 				__u32 *position)
 {
@@ -91,8 +95,8 @@ HF_INLINE __u64 *hf_bucket_find(struct hf_flow_table table, __u32 index, __u64 t
 	return hf_pin_has_tag(*pin, tag) ? cell : NULL;
 }
 
-/* Finds the digest's cell. Stores the pin in *pin as it was read, and where it is in *bucket and
- * *place. NULL: the flow is unknown. */
+/* Returns the flow's cell, or NULL if the flow is unknown. Stores the pin as it was read in *pin,
+ * and its location in *bucket and *position. */
 HF_INLINE __u64 *hf_flow_locate(struct hf_flow_table table, __u64 flow_hash, __u64 *pin,
 				__u32 *bucket, __u32 *position)
 {
@@ -113,16 +117,18 @@ HF_INLINE __u64 *hf_flow_find(struct hf_flow_table table, __u64 flow_hash, __u64
 	return hf_flow_locate(table, flow_hash, pin, &bucket, &position);
 }
 
-/* The price of replacing a pin. Free cells cost nothing. Then come pins in states that are never
- * firm, weak established ones, and firm ones. Within each kind, the longest idle is the cheapest.
- * The values are where the kinds begin. */
+/* The cost of evicting a pin. Free cells cost nothing. Then come pins in states that are never
+ * assured, unassured established pins, and assured pins. Within each class, the longest idle is the
+ * cheapest. Each value is the lowest cost of its class. */
 enum hf_eviction_cost {
 	HF_COST_ESTABLISHED = 17,
 	HF_COST_ASSURED = 41,
-	HF_COST_ACTIVE = 45, /* firm, and seen in the last step: never replaced */
+	/* assured, and used in the last step of its idle count: never evicted. */
+	HF_COST_ACTIVE = 45,
 };
 
-/* Without branches: a processor could not predict them, and the verifier would follow each. */
+/* Returns the cost of evicting the pin. Branch-free: a processor could not predict the branches,
+ * and the verifier would follow each. */
 HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 {
 	__u64 is_used = (pin | -pin) >> 63,
@@ -132,12 +138,12 @@ HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 	       (16 * (1 + can_be_assured + hf_pin_is_assured(pin)) - (pin & HF_PIN_IDLE_MASK));
 }
 
-/* Returns the index of the bucket's cheapest cell, and stores its price in *price. The tag chooses
+/* Returns the index of the bucket's cheapest cell, and stores its cost in *cost. The tag chooses
  * among equally cheap cells. Otherwise all new flows of a flood would take the same cell, and each
  * would replace the one before it. */
 HF_INLINE __u32 hf_bucket_cheapest(const struct hf_bucket *bucket, __u64 tag, __u32 *cost)
 {
-	__s64 best = (__s64)64 << 8; /* above any price */
+	__s64 best = (__s64)64 << 8; /* above any cost */
 
 	HF_UNROLL
 	for (int i = 0; i < HF_BUCKET_PINS; i++) {
@@ -147,7 +153,7 @@ HF_INLINE __u32 hf_bucket_cheapest(const struct hf_bucket *bucket, __u64 tag, __
 			best;
 
 		HF_OPAQUE(difference); /* otherwise the compiler would turn this into branches */
-		best += difference & difference >> 63; /* the smaller one */
+		best += difference & difference >> 63; /* branch-free minimum */
 	}
 	*cost = best >> 8;
 	return (best ^ tag) & (HF_BUCKET_PINS - 1);
@@ -156,10 +162,10 @@ HF_INLINE __u32 hf_bucket_cheapest(const struct hf_bucket *bucket, __u64 tag, __
 enum hf_insert_result {
 	HF_INSERTED,
 	HF_INSERTED_EVICTING, /* replaced another pin */
-	HF_INSERT_FAILED,     /* all pins in reach are too dear, or another CPU was faster */
+	HF_INSERT_FAILED,     /* all candidates cost too much to evict, or another CPU was faster */
 };
 
-/* Replaces the pin in the cell, unless its price has risen above `price` since the cell was
+/* Replaces the pin in the cell, unless its eviction cost has risen above `cost` since the cell was
  * chosen. */
 HF_INLINE enum hf_insert_result hf_cell_replace(__u64 *cell, __u32 cost, __u64 pin)
 {
@@ -170,7 +176,8 @@ HF_INLINE enum hf_insert_result hf_cell_replace(__u64 *cell, __u32 cost, __u64 p
 	return old ? HF_INSERTED_EVICTING : HF_INSERTED;
 }
 
-/* Inserts `pin`, made by hf_pin(), into the digest's home or away bucket. */
+/* Inserts `pin`, made by hf_pin(), into the flow's primary or alternate bucket. Evicts no
+ * established pin. */
 HF_INLINE enum hf_insert_result hf_flow_insert(struct hf_flow_table table, __u64 flow_hash,
 					       __u64 pin)
 {
@@ -181,7 +188,7 @@ HF_INLINE enum hf_insert_result hf_flow_insert(struct hf_flow_table table, __u64
 
 	if (!bucket)
 		return HF_INSERT_FAILED;
-	/* If the cell that the tag prefers is free, no other one is cheaper. */
+	/* If the tag's preferred cell is free, no other cell is cheaper. */
 	preferred = hf_cell_at(bucket, hf_pin_tag(pin));
 	if (!hf_pin_read(preferred) && hf_pin_swap(preferred, 0, pin))
 		return HF_INSERTED;
@@ -202,9 +209,9 @@ HF_INLINE enum hf_insert_result hf_flow_insert(struct hf_flow_table table, __u64
 					  : HF_INSERT_FAILED;
 }
 
-/* Moves the established pin in `cell`, of the bucket at `index`, to its away bucket, and puts `pin`
- * in its place. Only pins in their home bucket move: a look-up that misses one there because it has
- * just moved finds it in the away bucket. */
+/* Moves the established pin in `cell`, of the bucket at `index`, to its alternate bucket, and puts
+ * `pin` in its place. Pins only move out of their primary bucket, so a look-up that misses one
+ * there during the move finds it in the alternate bucket. */
 HF_INLINE enum hf_insert_result hf_flow_relocate(struct hf_flow_table table, __u32 index,
 						 __u64 *cell, __u64 pin)
 {
@@ -222,15 +229,16 @@ HF_INLINE enum hf_insert_result hf_flow_relocate(struct hf_flow_table table, __u
 		return HF_INSERT_FAILED;
 	if (hf_pin_swap(cell, resident, pin))
 		return old ? HF_INSERTED_EVICTING : HF_INSERTED;
-	hf_pin_swap(&alternate->pin[position], moved, 0); /* a packet has changed the pin at home */
+	/* undo: a packet has changed the original pin meanwhile. */
+	hf_pin_swap(&alternate->pin[position], moved, 0);
 	return HF_INSERT_FAILED;
 }
 
-#define HF_RELOCATE_ATTEMPTS 2 /* one of two nearly always has room */
+#define HF_RELOCATE_ATTEMPTS 2 /* one of two pins can nearly always move */
 
-/* Inserts a pin for which hf_flow_insert() has found no place: moves an established pin away or, if
- * that fails, replaces the cheapest pin below `limit`. A flood gets only one such place per bucket,
- * because its next packet replaces its own last pin. */
+/* Inserts a pin for which hf_flow_insert() has found no cell. Relocates an established pin or, if
+ * that fails, evicts the cheapest pin whose cost is below `limit`. A flood gains only one such cell
+ * per bucket, because its next packet evicts its own last pin. */
 HF_INLINE enum hf_insert_result hf_flow_force_insert(struct hf_flow_table table, __u64 flow_hash,
 						     __u64 pin, enum hf_eviction_cost limit)
 {
@@ -250,8 +258,8 @@ HF_INLINE enum hf_insert_result hf_flow_force_insert(struct hf_flow_table table,
 	return inserted;
 }
 
-/* Inserts `pin`, and moves established pins if necessary. BPF programs call a function for the
- * second step instead, since it is rare. */
+/* Inserts `pin`, and relocates established pins if necessary. BPF programs do the two steps in
+ * separate functions instead, since the second is rare. */
 HF_INLINE enum hf_insert_result hf_flow_put(struct hf_flow_table table, __u64 flow_hash, __u64 pin)
 {
 	enum hf_insert_result inserted = hf_flow_insert(table, flow_hash, pin);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * This folder has the data plane's state, and the look-ups in it. lbnode includes most of its
- * headers, too. Start here, and then read types.h and pin.h.
+ * All maps and global variables of the data plane. Only `flows` and `marks` outlive their program.
+ * A new lbnode fills all others before it switches to them and to its program in one step
+ * (lbnode/dataplane/dataplane.h). Where a size is written as 1, lbnode sets it from the
+ * configuration.
  *
- * The maps. Only `flows` and `marks` outlive their program. A new lbnode fills all others before it
- * switches to them and to its program in one step (lbnode/dataplane/dataplane.h). Where a size is
- * written as 1, lbnode sets it from the configuration.
+ * This folder has the data plane's state, and the look-ups in it. lbnode includes most of its
+ * headers, too. Read types.h and pin.h next. A pin is a flow table entry, a slot is an entry of a
+ * pool's Maglev table, and lbhost is the agent on a backend.
  */
 #ifndef HF_LBNODE_BPF_MAPS_H
 #define HF_LBNODE_BPF_MAPS_H
@@ -23,25 +25,26 @@
 #include "lib/packet/growing.h"
 #include "lib/packet/hook.h"
 
-/* Each variable has an initialiser, so that it has the same place in the objects for XDP and for tc
- * (lib/bpf/skeleton.h). */
+/* Each variable has an initialiser, so that it has the same offset in the objects for XDP and for
+ * tc (lib/bpf/skeleton.h). */
 
 /* Constants that lbnode sets before it loads the program, so that the verifier knows their values.
  */
 const volatile struct hf_sip_key flow_key = {};
-const volatile struct hf_sip_key limit_key = {}; /* hashes sources to their cells in `limits` */
+/* Key for hashing sources to their cells in `limits`. */
+const volatile struct hf_sip_key limit_key = {};
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
 const volatile __u32 jiffy_us = 1000; /* length of a jiffy, which BPF can't find out */
 const volatile struct hf_aes_box aes_encrypt = {};
 const volatile struct hf_aes_box aes_decrypt = {};
-/* VIPs are not local, so the kernel would route packets for their other ports back to the router.
- */
+/* Whether to drop packets for a VIP's ports that have no service. Set if VIPs are not local
+ * addresses, since the kernel would route such packets back to the router. */
 const volatile bool drops_other_ports = false;
 
 /* This node's MAC addresses, written by lbnode; 0 ends the list. */
 __u64 macs[HF_MACS_MAX] = {};
 
-/* Also written by lbnode: the kernel's id of the map `devices`, and the inode number of the network
+/* Written by lbnode: the kernel's id of the map `devices`, and the inode number of the network
  * namespace. */
 __u32 devices_id = 0;
 __u32 own_namespace = 0;
@@ -49,54 +52,62 @@ __u32 own_namespace = 0;
 /* The time of day minus CLOCK_MONOTONIC, in milliseconds. */
 __u32 realtime_offset_ms = 0;
 
-/* lbnode raises it after each change that it makes (flow_cache.h). Never 0. */
+/* The version of the tables, which invalidates the flow cache (flow_cache.h). lbnode increments it
+ * after each change. Never 0. */
 __u32 epoch = 1;
 
-/* By pool id, written by lbnode. */
+/* Per-pool state, indexed by pool id and written by lbnode. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
 struct hf_unlisted_backends unlisted_backends[HF_MAX_POOLS] = {};
 struct hf_returning_backends returning_backends = {};
-bool has_failed_over[HF_MAX_POOLS] = {}; /* hf_usable_has_failed_over() */
-/* Other nodes may choose other backends, in any slot (flows/core/disagreement.h). */
+bool has_failed_over[HF_MAX_POOLS] = {}; /* result of hf_usable_has_failed_over() */
+/* By pool id: whether other nodes may choose different backends, in any slot
+ * (flows/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
 
-/* By backend id, written by lbnode: as `visible` in struct hf_backend, but not reset when lbhost
- * restarts. */
+/* By backend id, written by lbnode: the services whose sockets its lbhost has seen. Like
+ * `visible_services` in struct hf_backend, but not reset when lbhost restarts. */
 __u32 ever_visible_services[HF_MAX_BACKENDS] = {};
 
 struct hf_pin_ranges pin_ranges = {};
 
-/* From the entries in `backends`: whether any has ever returned packets, had no tunnel, or been on
- * a link of this node; and hf_address_hash() of their tunnels' sources, each at its remainder. */
+/* Derived from `backends`: whether any backend has ever returned packets, had no tunnel, or been on
+ * a link of this node. `tunnel_sources` has the hf_address_hash() of each tunnel's source, indexed
+ * by that hash modulo HF_SOURCE_CELLS. */
 bool has_returning_backends = false;
 bool has_direct_backends = false;
 bool has_backends_on_link = false;
 __u32 tunnel_sources[HF_SOURCE_CELLS] = {};
 
-/* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
+/* The interface on which this machine's lbhost receives tunnel packets; 0: this machine is not a
+ * backend. */
 __u32 backend_interface = 0;
-/* The ifindexes of HF_NODE_LINK and HF_HOST_LINK. */
+/* The ifindexes of HF_NODE_LINK and HF_HOST_LINK, the two ends of the node's veth pair. */
 __u32 node_link_ifindex = 0;
 __u32 host_link_ifindex = 0;
 /* The length of the longest packet that was too big, until lbnode has read it. */
 __u32 longest_too_big = 0;
-/* hf_address_hash() of the last one's source; 0: it was fragmented. */
+/* hf_address_hash() of the source of the last packet that was too big; 0: that packet was
+ * fragmented. */
 __u32 too_big_sender = 0;
-/* When a node last came, went or became unreachable, by CLOCK_MONOTONIC. */
+/* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns = 0;
-/* Some node may run a release that never sends a packet back to its origin. */
+/* Whether some node may run a release that never sends a packet back to the node that passed it
+ * on. */
 bool has_older_peers = false;
-/* lbnode has stopped, or can't send the fragments that it makes. */
+/* Whether lbnode has stopped, or can't send the fragments that it makes. */
 bool lacks_fragmenter = false;
-/* When lbnode last ended a turn, as hf_clock_ms(); 0: never. */
+/* When lbnode last finished an iteration of its event loop, as hf_clock_ms(); 0: never. */
 __u32 lbnode_heartbeat_ms = 0;
 
-/* By a part of the digest: another part, of a flow that has been seen before (rate_limit.h). */
+/* A lossy set of recently seen flows (rate_limit.h). One part of a flow hash selects the cell,
+ * which stores another part. */
 #define HF_HISTORY_CELLS (1 << 18)
 __u16 flow_history[HF_HISTORY_CELLS] = {};
-__u32 stray_drop_end_epoch = 0; /* an epoch: strays have been dropped shortly before it */
+/* Stray packets were dropped shortly before this value of `epoch`. */
+__u32 stray_drop_end_epoch = 0;
 
-/* The times up to which the whole node has used a rate (rate_limit.h). */
+/* Node-wide rate limiters: the time up to which each rate has been used (rate_limit.h). */
 __u64 pool_tries_until = 0;
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
@@ -112,7 +123,8 @@ struct {
 	__type(value, struct hf_bucket);
 } flows SEC(".maps");
 
-/* Parallel to `flows`, with as many entries. Only lbnode uses it. It outlives the program, too. */
+/* The export state of each pin, parallel to `flows` and with as many entries. Only lbnode uses it.
+ * Like `flows`, it outlives the program. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);
@@ -130,7 +142,7 @@ struct {
 	__type(value, __u64);
 } sharing SEC(".maps");
 
-/* Used only by lbnode. It is pinned beside `flows` and says what they mean. */
+/* Describes the format of `flows`, and is stored beside it in bpffs. Only lbnode uses it. */
 HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
 
 #define HF_SPARSE_MAP(index, element, count)          \
@@ -149,7 +161,7 @@ struct service_table {
 	__uint(value_size, sizeof(struct hf_service_table));
 };
 
-/* The service table in force, and sometimes the former one. */
+/* The active service table, and sometimes the previous one. */
 HF_MAP_OF_MAPS(struct service_table, HF_SERVICE_TABLES) services SEC(".maps");
 
 struct filter_table {
@@ -160,7 +172,8 @@ struct filter_table {
 	__uint(value_size, sizeof(union hf_filter_cell));
 };
 
-/* One element, or none: the lists of clients. And by service id, whether it has any. */
+/* One element, or none: the table of `allow` and `deny` lists. has_filter[] shows by service id
+ * whether a service has any. */
 HF_MAP_OF_MAPS(struct filter_table, 1) filters SEC(".maps");
 bool has_filter[HF_MAX_SERVICES] = {};
 
@@ -191,8 +204,9 @@ struct small_summary {
 	__uint(value_size, HF_SMALL_SUMMARY_BYTES);
 };
 
-/* By pool id, for pools that may settle. The kernel inlines the look-up only if all of a map's
- * tables have the same size. */
+/* By pool id: the summary (struct hf_summary), for pools whose flows may go without pins. There are
+ * two maps, because the kernel inlines the look-up only if all of a map's tables have the same
+ * size. */
 HF_MAP_OF_MAPS(struct small_summary, HF_MAX_POOLS) small_summaries SEC(".maps");
 HF_MAP_OF_MAPS(struct pool_summary, HF_MAX_POOLS) summaries SEC(".maps");
 
@@ -204,26 +218,27 @@ struct {
 	__type(value, struct hf_backend);
 } backends SEC(".maps");
 
-/* By pool and backend, hf_standing_key(): an enum hf_pool_member_state. It has entries only for
- * backends that are `is_divided`, whose pools share a tunnel endpoint but not its state. */
+/* By hf_member_state_key() of pool and backend: an enum hf_pool_member_state. Only backends with
+ * `has_per_pool_state` have entries: their pools share a tunnel endpoint, but not its state. */
 HF_GROWING_MAP(standings, HASH, BPF_F_NO_PREALLOC, __u32, __u32, 16384);
 
-/* The shares of backends that have a penalty, or have just had one (penalties.h). */
+/* The share of new flows that a backend gets while it has a penalty, or has just had one
+ * (penalties.h). */
 HF_SPARSE_MAP(__u64, __u32, HF_PENALTY_ENTRIES) penalties SEC(".maps");
 bool has_penalties = false;
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
-/* By pool id: of pools whose connection IDs name backends. */
+/* By pool id: the format of QUIC connection IDs, for pools in which these identify the backend. */
 HF_SPARSE_MAP(__u32, struct hf_quic_formats, HF_MAX_POOLS) quic_formats SEC(".maps");
 
-/* By pool id: how its cookies are read. */
+/* By pool id: the format of its TCP timestamp cookies. */
 HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
 
-/* By a part of the digest: the last flow that was sent by its cookie, and when (old_host/). */
+/* By a part of the flow hash: the last flow that was routed by its cookie, and when (old_host/). */
 HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
 
-/* The ids of the backends that connection IDs and cookies name. */
+/* Maps the server ID in a QUIC connection ID or a cookie to a backend id. */
 HF_GROWING_MAP(server_ids, HASH, BPF_F_NO_PREALLOC, struct hf_server_id, __u32, 4096);
 
 /* One element: the connection ID of the current packet. */
@@ -239,29 +254,31 @@ struct cluster_table {
 /* One element: the cluster as lbnode last reported it, or none. */
 HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 
-/* One element: what is known of the current packet, for the program that takes it over. */
+/* One element: the current packet's metadata, for the program that is tail-called. */
 HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
-/* One element: the flows that this CPU has just seen (flow_cache.h). */
+/* One element: this CPU's flow cache (flow_cache.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_flow_cache, 1) recent SEC(".maps");
 
 /* To lbnode: struct hf_flow_query, struct hf_urgent_export and struct hf_early_export. */
 HF_RING(1 << 18) questions SEC(".maps");
 
 /* To lbnode: struct hf_claim_event, and probes. This ring is separate so that backends that send
- * too many claims leave room for questions. */
+ * too many claims can't crowd out queries. */
 HF_RING(1 << 16) claims SEC(".maps");
 
-/* By a part of the digest: the last flow that lbnode was asked about, and when (unknown.h). */
+/* By a part of the flow hash: the last flow for which a query was sent to lbnode, and when
+ * (unknown.h). */
 #define HF_QUERY_TIME_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_QUERY_TIME_CELLS) asked SEC(".maps");
 
-/* By a part of the digest: the last flow whose next packet is to be refused (deferred_reject.h). */
+/* By a part of the flow hash: the last flow whose next packet is to be rejected
+ * (deferred_reject.h). */
 #define HF_REFUSAL_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_REFUSAL_CELLS) refusals SEC(".maps");
 
-/* By a part of the digest: the last flow that began on a port whose former connection still has a
- * pin, and when (subflow.h). */
+/* By a part of the flow hash: the last flow that began on a port whose previous connection still
+ * has a pin, and when (subflow.h). */
 #define HF_HANDSHAKE_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_HANDSHAKE_CELLS) handshakes SEC(".maps");
 
@@ -276,22 +293,22 @@ struct {
 	__type(value, __u32);
 } devices SEC(".maps");
 
-/* By a hash of source and purpose: the time up to which the source has used its rate
- * (rate_limit.h). */
+/* Per-source rate limiters, indexed by a hash of source and purpose: the time up to which the
+ * source has used its rate (rate_limit.h). */
 HF_MAP(ARRAY, __u64, HF_LIMIT_CELLS) limits SEC(".maps");
 
-/* The same for all second chances of a CPU, whatever their sources, by enum hf_cpu_limit. */
+/* Per-CPU rate limiters for all sources together, indexed by enum hf_cpu_limit. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_CPU_LIMITS) second_chances SEC(".maps");
 
-/* The same for new connections that get a pin only to be watched: by backend, then by
- * service, and then for all. */
+/* Rate limiters for new connections that get a pin only as a sample: by backend, then by service,
+ * and then one for all. */
 HF_MAP(ARRAY, __u64, HF_SAMPLE_CELL_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */
 HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_datagram_entry, 2048);
 
-/* To lbnode: packets for it to hold, or to fragment. */
+/* To lbnode: packets for it to queue, or to fragment. */
 HF_RING(1 << 20) held SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
@@ -300,15 +317,16 @@ HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".m
 
 HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_MAX_SERVICES) service_answers SEC(".maps");
 
-/* The same by backend. lbnode enlarges the arrays for a large configuration, and adds an entry to
- * `more_counts` for each id beyond them. */
+/* Traffic and connection counters by backend id. lbnode enlarges the arrays for a large
+ * configuration, and adds an entry to `more_counts` for each id beyond them. */
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_COUNTED_BACKENDS_MIN) backend_traffic SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_COUNTED_BACKENDS_MIN) connections SEC(".maps");
 
 HF_GROWING_MAP(more_counts, PERCPU_HASH, BPF_F_NO_PREALLOC, __u32, struct hf_backend_counts, 256);
 
-/* This CPU's counts of the backend whose id is *id. NULL: there is no such backend. */
+/* Returns this CPU's traffic counters for the backend whose id is *id, or NULL if there is no such
+ * backend. */
 HF_INLINE struct hf_traffic *hf_traffic_of_backend(const __u32 *id)
 {
 	struct hf_traffic *traffic = bpf_map_lookup_elem(&backend_traffic, id);
@@ -330,7 +348,7 @@ HF_INLINE struct hf_conn_counters *hf_connections_of_backend(const __u32 *id)
 	extra = hf_growing_lookup(more_counts, id);
 	if (!extra)
 		return NULL;
-	HF_OPAQUE(extra); /* or the compiler adds the offset before the check */
+	HF_OPAQUE(extra); /* otherwise the compiler adds the offset before the NULL check */
 	return &extra->connections;
 }
 
@@ -369,7 +387,7 @@ HF_INLINE void hf_count(enum hf_counter counter)
 		(*value)++;
 }
 
-/* What is known of the current packet. It is never NULL, but the verifier requires the check. */
+/* Returns the current packet's metadata. It is never NULL, but the verifier requires the check. */
 HF_INLINE struct hf_packet_meta *hf_current_packet(void)
 {
 	__u32 zero = 0;

@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * What is known of the current packet. The first program that reads a packet fills this record when
- * another one takes the packet over, and all later programs on the same CPU read it. It holds no
- * pointers, so a map can store it.
+ * Metadata of the current packet. The first program fills it before a tail call, and all later
+ * programs on the same CPU read it. It holds no pointers, so a map can store it.
  */
 #ifndef HF_LBNODE_BPF_MAPS_PACKET_META_H
 #define HF_LBNODE_BPF_MAPS_PACKET_META_H
 
 #include "lib/packet/parse.h"
 
-/* How a packet belongs to a flow. */
+/* How a packet relates to its flow. */
 enum hf_packet_kind {
-	HF_KIND_NONE,	    /* it does not */
-	HF_KIND_WHOLE,	    /* a whole packet of the flow */
-	HF_KIND_ICMP_ERROR, /* an error about one */
+	HF_KIND_NONE,	    /* the packet belongs to no flow */
+	HF_KIND_WHOLE,	    /* an unfragmented packet of the flow */
+	HF_KIND_ICMP_ERROR, /* an ICMP error that quotes a packet of the flow */
 	HF_KIND_FIRST_FRAGMENT,
 	HF_KIND_LATER_FRAGMENT,
 };
@@ -23,21 +22,25 @@ struct hf_packet_meta {
 	__u8 parsed; /* enum hf_parsed */
 	__u8 kind;   /* enum hf_packet_kind */
 	__u8 flow_protocol;
-	bool may_have_pin;  /* false: the flow table has no pin for its flow */
-	__u64 flow_hash;    /* of its flow; of a later fragment: of its datagram */
-	__u64 datagram_key; /* of a fragment: its key in `fragments` */
-	__u32 service;	    /* its flow's: a cell of the service table */
-	__u32 origin;	    /* id of the node that the spine chose */
-	__u16 max_length;   /* the largest packet that the tunnel takes, if this one is larger */
-	__u8 hops;	    /* how many nodes it has been sent to */
-	bool was_held;	    /* lbnode has held it until the owners answered */
-	__u32 outcome;	    /* struct hf_outcome: what happened to it, for tracing */
-	__u32 slot_hash;    /* selects its flow's slot */
-	__u32 returned_by;  /* hf_address_hash() of the backend that it has just come from, or 0 */
-	__u32 cookie_backend;	/* the backend that its cookie names; HF_NO_BACKEND: none */
-	bool origin_wants_back; /* by its origin (HF_ENVELOPE_SEND_BACK) */
-	bool was_returned;	/* by any backend, to this node or to an earlier one */
-	bool is_filtered_out;	/* by its service's lists of clients */
+	bool may_have_pin;  /* false: the flow is known to have no pin (flow table entry) */
+	__u64 flow_hash;    /* for a non-first fragment, the same as datagram_key */
+	__u64 datagram_key; /* for a fragment: its key in the map `fragments` */
+	__u32 service;	    /* index of the flow's service in the service table */
+	__u32 origin;	    /* id of the node that first received the packet from the router */
+	__u16 max_length;   /* if the packet is too big: the largest length that fits the tunnel */
+	__u8 hops;	    /* number of times that one node has passed the packet to another */
+	bool was_held;	    /* lbnode has queued the packet while it queried other nodes */
+	__u32 outcome;	    /* the packet's struct hf_outcome, for tracing */
+	__u32 slot_hash;    /* selects the flow's slot in the Maglev table */
+	/* hf_address_hash() of the backend that has just sent the packet back, or 0. */
+	__u32 returned_by;
+	/* The backend that the packet's TCP cookie identifies, or HF_NO_BACKEND. */
+	__u32 cookie_backend;
+	/* Send the packet back to `origin` if no node knows its flow (HF_ENVELOPE_SEND_BACK). */
+	bool origin_wants_back;
+	/* Some backend has sent the packet back, to this node or to an earlier one. */
+	bool was_returned;
+	bool is_filtered_out; /* the service's `allow` or `deny` lists reject the client */
 };
 
 #define HF_NO_SERVICE 0xffffffff

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Looks up the penalties of passive health (lbnode/passive/core/penalty.h). They change no slot: a
- * new flow that must avoid its slot's choice is pinned to another backend (flow.h).
+ * Looks up penalties. Passive health checks give a penalty to a backend that fails its clients,
+ * which then gets no new flows, or only a share (lbnode/passive/core/penalty.h). Penalties don't
+ * change the Maglev table: a new flow that must avoid its backend gets a flow table entry for
+ * another one (flow.h).
  */
 #ifndef HF_LBNODE_BPF_PENALTIES_H
 #define HF_LBNODE_BPF_PENALTIES_H
@@ -10,8 +12,8 @@
 
 #define HF_NO_PENALTY (HF_PENALTY_PARTS + 1)
 
-/* Returns how many of HF_PENALTY_PARTS parts of its new flows the backend gets, or HF_NO_PENALTY.
- * Not static: the verifier looks at it once. */
+/* Returns the share of its new flows that the backend gets, in units of 1 / HF_PENALTY_PARTS, or
+ * HF_NO_PENALTY. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_lookup_penalty_share(const struct hf_service *service,
 							__be16 port, __u16 backend)
 {

@@ -1,34 +1,36 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Pins have 8 bytes, and eight of them form a bucket, which is one cache line. For BPF and C alike.
+ * A pin is an entry of the flow table: it binds a flow to a backend. Pins have 8 bytes, and eight
+ * of them form a bucket, which is one cache line. For both BPF and user space.
  *
  * Invariant: a pin is one 64-bit word and is only ever replaced whole, by compare-and-swap. So no
- * reader can see one flow's digest with another's backend, whatever two CPUs do to a bucket.
+ * reader can see one flow's hash with another's backend, whatever two CPUs do to a bucket.
  *
  *      63                                    24 23            8 7    5  4  3     0
  *     +----------------------------------------+---------------+------+---+-------+
- *     |  tag: bits 8..47 of the digest         |  backend id   | state| A | idle  |
+ *     |  tag: bits 8..47 of the flow hash      |  backend id   | state| A | idle  |
  *     +----------------------------------------+---------------+------+---+-------+
  *
- * - The digest's upper half selects the home bucket, by a multiplication, so tables may have any
- *   number of pages. They have at least 2^16 buckets, so bucket and tag together hold bits 8..63 of
- *   the digest. Two flows share a pin with probability 2^-40 per comparison, and a pin can be
- *   turned back into its digest (hf_pin_flow_hash).
- * - If its home bucket is full, a pin goes to its away bucket in the same 4 KiB page, and gets the
- *   flag A. So a look-up reads a second cache line only if the first one lacks the pin. If both are
- *   full, a firm pin in its home bucket moves to its own away bucket. So a table that is two thirds
- *   full of established pins has room for nearly all of them (tests/unit/flows/flow_table_test.c).
- * - The idle count is not a clock. A packet sets it to 0. lbnode's sweeper raises it step by
- *   step and removes the pin at the end of its state's timeout. So the fast path reads no clock,
- *   and writes a pin only once per step. No pin expires while lbnode is not running.
- * - In the states that can be firm, the idle count also says whether the pin is firm. Anyone can
- *   forge a SYN and an ACK, so a pin is firm only once packets have arrived both before and after a
- *   sweep:
+ * - The flow hash's upper half selects the primary bucket, by a multiplication, so tables may have
+ *   any number of pages. They have at least 2^16 buckets, so bucket and tag together hold bits
+ *   8..63 of the hash. Two flows share a pin with probability 2^-40 per comparison, and a pin can
+ *   be turned back into its flow hash (hf_pin_flow_hash).
+ * - If its primary bucket is full, a pin goes to its alternate bucket in the same 4 KiB page, and
+ *   gets the flag A. So a look-up reads a second cache line only if the first one lacks the pin. If
+ *   both are full, an assured pin in its primary bucket moves to its own alternate bucket. So a
+ *   table that is two thirds full of established pins has room for nearly all of them
+ *   (tests/unit/flows/flow_table_test.c).
+ * - The idle count is not a clock. A packet sets it to 0. lbnode's sweeper raises it step by step
+ *   and removes the pin at the end of its state's timeout. So the fast path reads no clock, and
+ *   writes a pin only once per step. No pin expires while lbnode is not running.
+ * - In the states that can be assured, the idle count also shows whether the pin is assured. Anyone
+ *   can forge a SYN and an ACK, so a pin is assured only once packets have arrived both before and
+ *   after a sweep:
  *
- *	idle   0  packets have arrived since the last sweep, and before it  firm
- *	       1  new                                                       weak
- *	    2..7  silent                                                    firm
- *	   8..14  silent since its first sweep; the next packet makes it 0  weak
+ *	idle   0  packets have arrived since the last sweep, and before it  assured
+ *	       1  new                                                       unassured
+ *	    2..7  silent                                                    assured
+ *	   8..14  silent since its first sweep; the next packet makes it 0  unassured
  */
 #ifndef HF_LBNODE_BPF_PIN_H
 #define HF_LBNODE_BPF_PIN_H
@@ -45,11 +47,11 @@ struct hf_bucket {
 } __attribute__((aligned(64)));
 
 /*
- * What lbnode knows of each cell of a bucket (lbnode/flows/core/sharing.h): which pin it last
- * reported to other nodes, and when. The data plane neither reads nor writes it.
+ * What lbnode last exported to other nodes from one cell of a bucket: which pin, and when
+ * (lbnode/flows/core/sharing.h). The data plane neither reads nor writes it.
  */
 struct hf_export_state {
-	__u16 fingerprint; /* fingerprint of that pin */
+	__u16 fingerprint; /* fingerprint of the exported pin */
 	__u16 when;
 };
 
@@ -62,15 +64,15 @@ struct hf_bucket_export_state {
  *   (none) -----> EMBRYONIC ------------------> ESTABLISHED ---------------> CLOSING
  *     |                                          ^    ^  |                      |
  *     |  packet of an unknown flow               |    |  | RST                  | SYN:
- *     +-------------> GUESS -------------------+    |  v                      | chosen again,
+ *     +-------------> TENTATIVE -----------------+    |  v                      | chosen again,
  *     |                    seen again by the sweeper  RESET --------------------+--> EMBRYONIC
  *     |  datagram                                  other packet
  *     +-------------> UDP_NEW ---------------------> UDP
  *                          seen again by the sweeper
  *
  * In every TCP state, a FIN leads to CLOSING and a RST to RESET. Each state has a timeout, after
- * which the pin is removed. ESTABLISHED, CLOSING and UDP can be firm. Weak pins are replaced when
- * new flows need room (flow_table.h).
+ * which the pin is removed. ESTABLISHED, CLOSING and UDP can be assured. Unassured pins are evicted
+ * when new flows need space (flow_table.h).
  *
  * A RST may be forged or stray, so the flow's next packet undoes it.
  */
@@ -90,13 +92,14 @@ enum hf_pin_state {
 
 #define HF_PIN_IN_ALTERNATE 0x10ULL
 #define HF_PIN_IDLE_MASK    0x0fULL
-/* A new pin starts at 1, and a packet writes only higher counts, which it sets to 0. So a pin at 0
- * has been seen again after a sweep, which tells a live flow from a single packet of a flood. */
+/* Idle counts. A new pin starts at 1. A packet resets only higher counts, to 0. So a pin at 0 has
+ * been used again after a sweep, which distinguishes a live flow from a single packet of a
+ * flood. */
 #define HF_PIN_IDLE_NEW	      1
 #define HF_PIN_IDLE_SILENT    2
-#define HF_PIN_IDLE_UNASSURED 8 /* from here on, pins in HF_ASSURED_STATES are weak */
+#define HF_PIN_IDLE_UNASSURED 8 /* from this count on, pins in HF_ASSURED_STATES are unassured */
 #define HF_PIN_IDLE_EXPIRED   15
-#define HF_ASSURED_IDLES      0xfdU /* a bit for each idle count: 0, and 2 to 7 */
+#define HF_ASSURED_IDLES      0xfdU /* a bit for each assured idle count: 0, and 2 to 7 */
 
 HF_INLINE __u64 hf_pin(__u64 flow_hash, __u16 backend, enum hf_pin_state state)
 {
@@ -124,14 +127,15 @@ HF_INLINE __u64 hf_pin_with_state(__u64 pin, enum hf_pin_state state)
 	return (pin & ~0xe0ULL) | (__u64)state << 5;
 }
 
-/* Without branches, for hf_pin_eviction_cost(). */
+/* Branch-free, because hf_pin_eviction_cost() must be. */
 HF_INLINE bool hf_pin_is_assured(__u64 pin)
 {
 	return HF_ASSURED_STATES >> hf_pin_state(pin) &
 	       HF_ASSURED_IDLES >> (pin & HF_PIN_IDLE_MASK) & 1;
 }
 
-/* The pin with an idle count above 1, which the next packet changes, so that it can be noticed. */
+/* Returns the pin with an idle count above 1. The flow's next packet then changes the pin, and so
+ * can be detected. */
 HF_INLINE __u64 hf_pin_armed(__u64 pin)
 {
 	__u64 idle = pin & HF_PIN_IDLE_MASK;
@@ -144,8 +148,8 @@ HF_INLINE __u64 hf_pin_armed(__u64 pin)
 			      : HF_PIN_IDLE_SILENT);
 }
 
-/* Whether no packet has arrived for a while. A weak pin gets HF_PIN_IDLE_UNASSURED in its first
- * sweep, although its packets have just arrived. */
+/* Whether no packet has arrived for a while. HF_PIN_IDLE_UNASSURED does not count: an unassured pin
+ * gets it in its first sweep, although its packets have just arrived. */
 HF_INLINE bool hf_pin_is_silent(__u64 pin)
 {
 	return (pin & HF_PIN_IDLE_MASK) >= HF_PIN_IDLE_SILENT &&
@@ -153,20 +157,21 @@ HF_INLINE bool hf_pin_is_silent(__u64 pin)
 		!(HF_ASSURED_STATES >> hf_pin_state(pin) & 1));
 }
 
+/* Returns the pin with its idle count raised just enough for hf_pin_is_silent(). */
 HF_INLINE __u64 hf_pin_as_silent(__u64 pin)
 {
 	return hf_pin_armed(pin) + !hf_pin_is_silent(hf_pin_armed(pin));
 }
 
-/* The flow has probably ended, so a SYN begins another one. */
+/* Whether the flow has seen a FIN or RST. It has probably ended, so a SYN starts another one. */
 HF_INLINE bool hf_pin_is_closed(__u64 pin)
 {
 	return hf_pin_state(pin) == HF_PIN_CLOSING || hf_pin_state(pin) == HF_PIN_RESET;
 }
 
 /* Whether the pin's connection has ended, or never got past its SYN, and has been silent since. A
- * packet that continues a connection then probably belongs to a newer one. The first step of an
- * idle count may come at once, so it does not count for a SYN. */
+ * packet that continues a connection then probably belongs to a newer one. An embryonic pin needs
+ * one more step of its idle count, since the first step may come at once. */
 HF_INLINE bool hf_pin_is_obsolete(__u64 pin)
 {
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
@@ -174,7 +179,7 @@ HF_INLINE bool hf_pin_is_obsolete(__u64 pin)
 	return hf_pin_is_closed(pin) && hf_pin_is_silent(pin);
 }
 
-/* Whether backends are tried although the flow has this pin. */
+/* Whether the search for the flow's backend runs although the flow has this pin. */
 HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_unresponsive)
 {
 	return hf_pin_state(pin) == HF_PIN_TENTATIVE || is_backend_unresponsive;
@@ -187,7 +192,7 @@ HF_INLINE bool hf_pin_may_be_stale(__u64 pin)
 	       (hf_pin_is_silent(pin) && hf_pin_state(pin) != HF_PIN_EMBRYONIC);
 }
 
-/* The digest's home bucket in a table of `buckets` buckets. */
+/* Returns the flow's primary bucket in a table of `buckets` buckets. */
 HF_INLINE __u32 hf_primary_bucket(__u64 flow_hash, __u32 buckets)
 {
 	__u64 product = (flow_hash >> 32) * buckets;
@@ -196,21 +201,22 @@ HF_INLINE __u32 hf_primary_bucket(__u64 flow_hash, __u32 buckets)
 	return product >> 32;
 }
 
-/* The distance is odd and below 64, so the away bucket is in the same page of 64 buckets, and its
- * own away bucket is the home bucket. */
+/* Returns the other bucket of a pin. The XOR distance is odd and below 64, so both buckets are in
+ * the same page of 64 buckets, and each is the other's alternate. */
 HF_INLINE __u32 hf_alternate_bucket(__u32 primary, __u64 tag)
 {
 	return primary ^ ((tag & (HF_PAGE_BUCKETS - 1)) | 1);
 }
 
-/* The upper half of the lowest digest that has this home bucket. */
+/* Returns the upper half of the lowest flow hash that has this primary bucket. */
 HF_INLINE __u64 hf_bucket_first_hash(__u32 index, __u32 buckets)
 {
 	return (((__u64)index << 32) + buckets - 1) / buckets;
 }
 
-/* The digest of a pin in bucket `index`, except its lowest 8 bits, which are 0. At most 2^16 upper
- * halves have the same home bucket, and the tag holds the last 16 bits of the right one. */
+/* Reconstructs the flow hash of a pin in bucket `index`, except its lowest 8 bits, which are 0. At
+ * most 2^16 upper halves have the same primary bucket, and the tag holds the last 16 bits of the
+ * right one. */
 HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 {
 	__u64 tag = hf_pin_tag(pin);
@@ -221,9 +227,9 @@ HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 	return upper << 32 | (tag & 0xffffff) << 8;
 }
 
-/* The pin after a packet of its flow. A SYN changes no state, since it may be forged. A silent pin
- * that changes its state becomes weak again: whoever forges a SYN can also forge an ACK a minute
- * later. */
+/* Returns the pin as it must be after a packet of its flow. A SYN changes no state, since it may be
+ * forged. A silent pin that changes its state becomes unassured again: whoever forges a SYN can
+ * also forge an ACK a minute later. */
 HF_INLINE __u64 hf_pin_after_packet(__u64 pin, __u8 tcp_flags)
 {
 	enum hf_pin_state state = hf_pin_state(pin);

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Where settled slots have exceptions, for BPF and C alike. Their packets read the flow table only
- * in ranges of digests that are marked for their pool. A mark lasts for HF_RANGE_SWEEPS sweeps, or
+ * A filter that saves most packets the look-up in the flow table. For both BPF and user space.
+ *
+ * In a settled slot (a Maglev table entry whose backend has not changed lately), only a few flows
+ * have a pin (flow table entry) for another backend. So packets there read the flow table only if
+ * their range of flow hashes is marked for their pool. A mark lasts for HF_RANGE_SWEEPS sweeps, or
  * up to twice as long. The sweeper renews it while its pin is needed (homes/core/exceptions.h).
  *
- * If a mark is missing, the packet goes to its slot's home, which returns it. So no lock is needed.
+ * If a mark is missing, the packet goes to its slot's backend, which sends it back to the node. So
+ * no lock is needed.
  */
 #ifndef HF_LBNODE_BPF_PIN_RANGES_H
 #define HF_LBNODE_BPF_PIN_RANGES_H
@@ -25,7 +29,7 @@ HF_INLINE __u32 hf_pool_bit_number(const struct hf_pin_ranges *ranges, __u32 poo
 	return (pool + ranges->shift[pool & (HF_MAX_POOLS - 1)]) % HF_POOL_BITS;
 }
 
-/* Several pools may have the same. */
+/* Returns the pool's bit in a range's marks. Several pools may share a bit. */
 HF_INLINE __u8 hf_pool_bit(const struct hf_pin_ranges *ranges, __u16 pool)
 {
 	return 1U << hf_pool_bit_number(ranges, pool);
@@ -36,7 +40,8 @@ HF_INLINE bool hf_may_have_pin(const struct hf_pin_ranges *ranges, __u64 flow_ha
 	return ranges->pools[hf_pin_range(flow_hash)] & hf_pool_bit(ranges, pool);
 }
 
-/* A needless write would take the line out of all other CPUs' caches. */
+/* Marks the flow's range for these pools. Writes only if needed, since a write takes the cache line
+ * away from all other CPUs. */
 HF_INLINE void hf_mark_pin_range(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8 pools)
 {
 	const __u32 range = hf_pin_range(flow_hash);
@@ -64,7 +69,7 @@ static inline void hf_mark_all_pin_ranges(struct hf_pin_ranges *ranges)
 	ranges->sweeps = 0;
 }
 
-/* Before flows come to belong to other pools: makes each mark hold for all of them. */
+/* Makes each mark apply to all pools. Call this before flows move to other pools. */
 static inline void hf_widen_pin_ranges(struct hf_pin_ranges *ranges)
 {
 	for (__u32 i = 0; i < HF_PIN_RANGES; i++)
@@ -72,7 +77,8 @@ static inline void hf_widen_pin_ranges(struct hf_pin_ranges *ranges)
 			ranges->pools[i] = ranges->renewed[i] = HF_ALL_POOLS;
 }
 
-/* After a sweep. */
+/* Call this after each sweep. Every HF_RANGE_SWEEPS calls, it clears the marks that were not
+ * renewed. */
 static inline void hf_age_pin_ranges(struct hf_pin_ranges *ranges)
 {
 	if (++ranges->sweeps < HF_RANGE_SWEEPS)

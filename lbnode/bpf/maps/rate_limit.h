@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Rate limits per source, for packets that could harm others: ICMP errors, each of which costs a
- * backend a look-up; answers, which hit the owner of a forged source address; and fragments that
- * must wait, for which there is little room.
+ * The data plane's rate limiters, and a small lossy history of recent flows. Most limits are per
+ * source, for packets that could harm others: ICMP errors, each of which costs a backend a look-up;
+ * replies, which hit the owner of a forged source address; and fragments that must be queued, for
+ * which there is little space. Each *_US is the interval between events, in microseconds.
  *
  * This is the generic cell rate algorithm (ITU-T I.371): a cell holds the time up to which a source
  * has used its rate. Sources that hash to the same cell share its rate. The hash is strongly
@@ -14,9 +15,9 @@
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* 1,000 per second, in bursts of up to 100. Fragments: 100 per second, in bursts of up to 64, which
- * is the most that a datagram of 64 KB has. New MPTCP connections: 100 per second, in bursts of up
- * to 4,096, as a carrier's gateway may have. */
+/* Per source. By default: 1,000 per second, in bursts of up to 100. Fragments: 100 per second, in
+ * bursts of up to 64, the most that a datagram of 64 KB has. New MPTCP connections: 100 per second,
+ * in bursts of up to 4,096, as a carrier's gateway may have. */
 #define HF_LIMIT_US		 1000
 #define HF_LIMIT_BURST		 100
 #define HF_LIMIT_FRAGMENTS_US	 10000
@@ -24,40 +25,47 @@
 #define HF_LIMIT_TOKENS_US	 10000
 #define HF_LIMIT_TOKENS_BURST	 4096
 
-/* Flows that are new here: in bursts as large as a rehash may bring from one carrier's gateway. */
+/* Unknown flows per source. The burst is as large as an ECMP rehash may bring from one carrier's
+ * gateway. */
 #define HF_LIMIT_UNKNOWN_US    100
 #define HF_LIMIT_UNKNOWN_BURST 16384
 
-/* All sources together, since they may be forged: 250,000 per second and CPU. Shards are spread
- * over all nodes. So an owner gets no more than that per CPU, and as many again on their second
- * hop, however large the flood is. */
+/* Packets passed to other nodes: 250,000 per second and CPU, for all sources together, since these
+ * may be forged. The ownership of flows is spread over all nodes. So a node receives no more than
+ * that per CPU, and as many again on their second hop, however large the flood is. */
 #define HF_LIMIT_NODE_US    4
 #define HF_LIMIT_NODE_BURST 65536
 
-/* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring,
- * and the fragments that queue behind them fill the rest. */
+/* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring, and
+ * the fragments that queue behind them fill the rest. */
 #define HF_LIMIT_OVERSIZED_US	 200
 #define HF_LIMIT_OVERSIZED_BURST 320
 
-/* Up to 50 of them per second are not reported to operators. */
+/* Up to 50 fragmented packets per second are not reported to operators. */
 #define HF_LIMIT_UNREPORTED_US	  20000
 #define HF_LIMIT_UNREPORTED_BURST 50
 
+/* Stray packets (which no backend has a connection for), per service and CPU. */
 #define HF_LIMIT_STRAYS_US    1000
 #define HF_LIMIT_STRAYS_BURST 4096
 
-/* Tries in the rest of a pool multiply a packet, so all CPUs share 100,000 per second. */
+/* Trying every backend of a pool multiplies a packet, so all CPUs share 100,000 tries per
+ * second. */
 #define HF_LIMIT_POOL_TRIES_US	  10
 #define HF_LIMIT_POOL_TRIES_BURST 262144
 
+/* Requests to lbnode to export a new connection early, per CPU. */
 #define HF_LIMIT_YOUNG_US    200
 #define HF_LIMIT_YOUNG_BURST 4096
 
+/* Sampled connections, which get a pin (flow table entry) only for passive health checks and
+ * metrics. */
 #define HF_SAMPLE_US	100000
 #define HF_SAMPLE_BURST 20
 
-/* A sample makes its pool's flows in its range of digests read the flow table, for some seconds. So
- * beyond 200 per second, samples are taken only in one range of 64, or after 10 s without any. */
+/* For some seconds, a sampled connection makes all its pool's flows in the same range of flow
+ * hashes read the flow table. So beyond 200 samples per second, they come from only one range in
+ * 64, or after 10 s without any. */
 #define HF_SAMPLE_ANY_RANGE_US	  5000
 #define HF_SAMPLE_ANY_RANGE_BURST 400
 #define HF_SAMPLE_MAX_GAP_US	  10000000
@@ -72,7 +80,8 @@ enum hf_limit_kind {
 	HF_LIMITED_TOKENS,
 };
 
-/* A source is an IPv4 address, or an IPv6 /64, in which one host can choose its addresses. */
+/* Returns the limiter's cell for a source. A source is an IPv4 address, or an IPv6 /64, in which
+ * one host can choose its addresses. */
 HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
 	__u64 product = (limit_key.k0 + source[0]) * (limit_key.k1 + source[1]);
@@ -81,8 +90,8 @@ HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limit_k
 	return bpf_map_lookup_elem(&limits, &key);
 }
 
-/* When the next event is due; 0: the rate is exceeded. It is one per `interval`, in microseconds,
- * in bursts of up to `burst`. */
+/* Returns the cell's value after one more event, or 0 if that would exceed the rate. The rate is
+ * one event per `interval` microseconds, in bursts of up to `burst`. */
 HF_INLINE __u64 hf_rate_next_time(const __u64 *cell, __u64 interval, __u64 burst)
 {
 	__u64 now = hf_coarse_us(), used_until;
@@ -91,14 +100,15 @@ HF_INLINE __u64 hf_rate_next_time(const __u64 *cell, __u64 interval, __u64 burst
 		return 0;
 	burst *= interval;
 	used_until = *(const volatile __u64 *)cell;
-	/* It can't be further ahead than a full burst, unless the clock has started again. */
+	/* The stored time can't be further ahead than a full burst, unless the clock has
+	 * restarted. */
 	if (used_until < now || used_until > now + 2 * burst)
 		used_until = now;
 	return used_until + interval > now + burst ? 0 : used_until + interval;
 }
 
-/* Counts an event. True: the rate is exceeded. Two CPUs may let one too many pass, which does no
- * harm. */
+/* Counts an event, and returns true if it exceeds the rate. Two CPUs may race and allow one event
+ * too many, which does no harm. */
 HF_INLINE bool hf_exceeds_rate(__u64 *cell, __u64 interval, __u64 burst)
 {
 	const __u64 next = hf_rate_next_time(cell, interval, burst);
@@ -108,7 +118,7 @@ HF_INLINE bool hf_exceeds_rate(__u64 *cell, __u64 interval, __u64 burst)
 	return !next;
 }
 
-/* True: the source has exceeded its rate of `what`. */
+/* Counts an event of this kind, and returns true if the source has exceeded its rate. */
 HF_INLINE bool hf_source_exceeds_rate(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
 	__u64 *cell = hf_limit_cell(source, family, kind);
@@ -125,8 +135,9 @@ HF_INLINE bool hf_source_exceeds_rate(const __u32 *source, __u8 family, enum hf_
 	}
 }
 
-/* The same for ICMP errors about one flow, whose sources may be forged. 0 stands for all flows that
- * are not known here. A digest needs no further hashing, since it is a keyed hash already. */
+/* Counts an ICMP error about one flow, whatever its source, which may be forged. Returns true if
+ * that exceeds the rate. The hash 0 stands for all unknown flows. A flow hash is keyed already, so
+ * it needs no further hashing. */
 HF_INLINE bool hf_exceeds_flow_icmp_rate(__u64 flow_hash)
 {
 	__u32 key = flow_hash % HF_LIMIT_CELLS;
@@ -134,7 +145,8 @@ HF_INLINE bool hf_exceeds_flow_icmp_rate(__u64 flow_hash)
 	return hf_exceeds_rate(bpf_map_lookup_elem(&limits, &key), HF_LIMIT_US, HF_LIMIT_BURST);
 }
 
-/* True: this CPU has exceeded its rate of packets to other nodes, whatever their sources. */
+/* Counts a packet passed to another node, and returns true if this CPU has exceeded its rate of
+ * those, whatever their sources. */
 HF_INLINE bool hf_exceeds_peer_rate(void)
 {
 	__u32 key = HF_CPU_PACKETS;
@@ -143,8 +155,9 @@ HF_INLINE bool hf_exceeds_peer_rate(void)
 			       HF_LIMIT_NODE_BURST);
 }
 
-/* True: the source has exceeded its rate of unknown flows. As long as all sources together stay
- * below the rate of a single one on this CPU, the source's own cell is not read. */
+/* Counts an unknown flow, and returns true if the source has exceeded its rate. As long as all
+ * sources together stay below the rate of a single one on this CPU, the source's own cell is not
+ * read. */
 HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 {
 	__u32 key = HF_CPU_FLOWS;
@@ -154,14 +167,18 @@ HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 	       hf_source_exceeds_rate(source, family, HF_LIMITED_UNKNOWN);
 }
 
-#define HF_STRAY_EPOCHS 4096 /* some minutes, or seconds if lbnode is busy */
+/* How long hf_is_dropping_strays() stays true: some minutes, or seconds if lbnode is busy. */
+#define HF_STRAY_EPOCHS 4096
 
+/* The flow history is a lossy set of pairs of a flow hash and a key. A new pair may overwrite
+ * another. */
 HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 key)
 {
 	return &flow_history[((flow_hash >> 8) + key) & (HF_HISTORY_CELLS - 1)];
 }
 
-/* Notes that the flow has sent a packet, or that the backend `by` has returned one. */
+/* Adds a pair to the history. The key HF_NO_BACKEND records that the flow has sent a packet. A
+ * backend's id records that this backend has returned one. */
 HF_INLINE void hf_history_add(__u64 flow_hash, __u16 key)
 {
 	*hf_history_cell(flow_hash, key) = flow_hash >> 32;
@@ -178,19 +195,20 @@ HF_INLINE void hf_history_remove(__u64 flow_hash, __u16 key)
 		*hf_history_cell(flow_hash, key) = ~(flow_hash >> 32);
 }
 
-/* In place of `by`: a SYN has gone past the flow's pin to this backend. */
+/* Returns the history key which records that a SYN has bypassed the flow's pin to this backend. */
 HF_INLINE __u16 hf_history_key_bypass(__u16 backend)
 {
 	return ~backend;
 }
 
-/* In place of `by`: the backend was tried as one of the rest of its pool. */
+/* Returns the history key which records that this backend was tried in a scan of its whole pool. */
 HF_INLINE __u16 hf_history_key_scan(__u16 backend)
 {
 	return backend ^ 0x8000;
 }
 
-/* The other half of the burst is for the packets that are on their way. */
+/* Whether a new scan of a pool may start. It may use only half of the burst; the rest is for scans
+ * in progress. */
 HF_INLINE bool hf_may_scan_pool(void)
 {
 	return hf_rate_next_time(&pool_tries_until, HF_LIMIT_POOL_TRIES_US,
@@ -208,8 +226,9 @@ HF_INLINE bool hf_is_dropping_strays(void)
 	return stray_drop_end_epoch - epoch - 1 < HF_STRAY_EPOCHS;
 }
 
-/* True: this CPU has had too many strays of the service. A flood has a new flow in each packet. A
- * real client sends again, so only a flow's first packet counts. */
+/* Counts a stray packet (one that no backend has a connection for), and returns true if this CPU
+ * has had too many for the service. Only a flow's first packet counts: a flood has a new flow in
+ * each packet, while a real client retransmits. */
 HF_INLINE bool hf_exceeds_stray_rate(__u64 flow_hash, __u16 service)
 {
 	const bool is_known = hf_history_has(flow_hash, HF_NO_BACKEND);
@@ -237,9 +256,9 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
 			 : hf_rate_next_time(cell, HF_SAMPLE_US, HF_SAMPLE_BURST) != 0;
 }
 
-/* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
- * an answer, so each backend and each service has a sample of up to ten per second. A backend that
- * `reports` can do with fewer. */
+/* Whether a new connection that needs no pin gets one anyway, as a sample. Pins show whether
+ * clients get a reply, so each backend and each service has up to ten samples per second. A backend
+ * that reports its own health needs fewer. */
 HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bool reports_health)
 {
 	const bool is_costly =

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Services of the configuration as keys of the service table, for lbnode. */
+/* Converts configured services to keys of the data plane's service table (a hash table of cells),
+ * and finds their cells. Used by lbnode. */
 #ifndef HF_LBNODE_BPF_SERVICE_KEY_H
 #define HF_LBNODE_BPF_SERVICE_KEY_H
 
@@ -11,8 +12,8 @@
 
 _Static_assert(HF_PROTOCOL_ALL == HF_OTHER_PROTOCOLS, "one number for both");
 
-/* The key of the service's cell. A service of all protocols has several cells, and this is the key
- * of the last one. */
+/* Returns the key of the service's cell. A service of all protocols has several cells, and this is
+ * the key of the last one. */
 static inline struct hf_service hf_service_key(const struct hf_config_service *s)
 {
 	struct hf_service key = {
@@ -36,7 +37,8 @@ static inline struct hf_prefix hf_service_vips(const struct hf_service *s)
 	return vips;
 }
 
-/* Which search finds cells with this key (struct hf_lookup_pass); 0: none. */
+/* Returns the number of the look-up pass (struct hf_lookup_pass) that finds cells with this key, or
+ * 0 if there is none. */
 static inline uint8_t hf_service_pass_of(const struct hf_service_table *table,
 					 const struct hf_service *key)
 {
@@ -50,8 +52,8 @@ static inline uint8_t hf_service_pass_of(const struct hf_service_table *table,
 	return 0;
 }
 
-/* The index of the key's cell, or of the empty cell where it belongs. -1: there is no room, or no
- * search finds such cells. */
+/* Returns the index of the key's cell, or of the empty cell where it belongs. Returns -1 if all its
+ * probe positions are in use, or no look-up pass finds such cells. */
 static inline int hf_service_cell_index(const struct hf_service_table *table,
 					const struct hf_service *key)
 {
@@ -71,7 +73,7 @@ static inline int hf_service_cell_index(const struct hf_service_table *table,
 	return -1;
 }
 
-/* The cell with the same key; NULL: there is none. */
+/* Returns the cell with this key, or NULL. */
 static inline const struct hf_service *hf_service_find_key(const struct hf_service_table *table,
 							   const struct hf_service *key)
 {

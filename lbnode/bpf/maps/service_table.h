@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The service look-up, shared by BPF and C: finds the service for a packet's destination. Services
- * may overlap, and the most specific one wins: an address before a prefix, a longer prefix before a
- * shorter one; then a port before a range, and a narrower range before a wider one; then one
- * protocol before all protocols.
+ * The service look-up, for both BPF and user space: finds the service for a packet's destination.
+ * Services may overlap, and the most specific one wins: an address before a prefix, a longer prefix
+ * before a shorter one; then a port before a range, and a narrower range before a wider one; then
+ * one protocol before all protocols.
  *
  * Most packets are for a service on one port of one address, which is usually found in the first
- * cell. A service that is leaving is found only if there is no other one.
+ * cell of the hash table. Each prefix length needs a further pass over the table (struct
+ * hf_lookup_pass). A draining service is found only if there is no other one.
  */
 #ifndef HF_LBNODE_BPF_SERVICE_TABLE_H
 #define HF_LBNODE_BPF_SERVICE_TABLE_H
@@ -14,9 +15,9 @@
 #include "lib/packet/flow_hash.h"
 #include "lbnode/bpf/maps/types.h"
 
-/* What to look for in the cells. */
+/* The key that a look-up compares with the table's cells. */
 struct hf_service_query {
-	__u64 low, high; /* the address */
+	__u64 low, high; /* the two halves of the address */
 	__be16 port;
 	__u8 protocol;
 	__u8 pass;
@@ -52,7 +53,7 @@ HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
 	return (__u16)(bpf_ntohs(port) - first) <= (__u16)(bpf_ntohs(s->last_port) - first);
 }
 
-/* The service on just this port. */
+/* Returns the service that has exactly this one port, or NULL. */
 HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_table *table,
 						      const struct hf_service_query *query)
 {
@@ -61,7 +62,7 @@ HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_ta
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
-		HF_OPAQUE(s); /* or the compiler computes it again for each field */
+		HF_OPAQUE(s); /* otherwise the compiler computes the address again for each field */
 		if (HF_LIKELY(s->ports == ports && hf_service_matches(s, query)))
 			return s;
 		if (!s->pass)
@@ -70,8 +71,8 @@ HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_ta
 	return NULL;
 }
 
-/* The first service whose range of ports includes this one. The builder puts narrow ranges
- * first. */
+/* Returns the first service whose range of ports includes the wanted port, or NULL. lbnode inserts
+ * narrow ranges first. */
 HF_INLINE const struct hf_service *hf_service_on_range(const struct hf_service_table *table,
 						       const struct hf_service_query *query)
 {
@@ -97,15 +98,17 @@ HF_INLINE bool hf_is_other_protocol(__u8 protocol)
 	       protocol != IPPROTO_IPV6;
 }
 
-/* In BPF, these are functions of their own, each of which the verifier checks once per program. */
+/* In BPF, functions with this attribute are not inlined, so that the verifier checks each only once
+ * per program. */
 #ifdef __bpf__
 #define HF_SERVICE_FUNCTION __attribute__((noinline))
 #else
 #define HF_SERVICE_FUNCTION HF_INLINE
 #endif
 
-/* Does one search for a service. `what`: port, protocol and the number of the search (struct
- * hf_lookup_pass), from the lowest bit on. Returns the cell's index + 1; 0: there is none. */
+/* Runs one look-up pass. From its lowest bit on, `packed_key` holds the port, the protocol and the
+ * number of the pass (struct hf_lookup_pass). Returns the cell's index + 1, or 0 if there is no
+ * match. */
 HF_SERVICE_FUNCTION __u32 hf_service_run_pass(const struct hf_service_table *table, __u64 low,
 					      __u64 high, __u32 packed_key)
 {
@@ -125,8 +128,8 @@ HF_SERVICE_FUNCTION __u32 hf_service_run_pass(const struct hf_service_table *tab
 	return s ? s - table->cell + 1 : 0;
 }
 
-/* Does all searches in the table's list: for prefixes, and for services that are leaving. `what`
- * has the family in place of the search's number. */
+/* Runs all passes in the table's list: those for prefixes, and those for draining services.
+ * `packed_key` has the family in place of the pass number. */
 HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_table *table,
 						      __u64 low, __u64 high, __u32 packed_key)
 {
@@ -153,7 +156,7 @@ HF_INLINE __u32 hf_pack_service_key(__u8 family, __be16 port, __u8 protocol)
 	return (__u32)family << 24 | protocol << 16 | port;
 }
 
-/* The cell for the result of either function; NULL: none was found. */
+/* Converts the result of a pass (index + 1, or 0) to the service, or NULL. */
 HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_service_table *table,
 							  __u32 found)
 {
@@ -174,7 +177,8 @@ HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_servic
 	return hf_service_from_result(table, found);
 }
 
-/* Finds most services: those on one port of one address that are in their first cell. */
+/* Checks only the first cell. That finds most services: those on one port of one address, unless
+ * they have collided. */
 HF_INLINE const struct hf_service *hf_service_first_probe(const struct hf_service_table *table,
 							  const struct hf_packet *p)
 {
@@ -188,8 +192,9 @@ HF_INLINE const struct hf_service *hf_service_first_probe(const struct hf_servic
 											     : NULL;
 }
 
-/* The service of a packet of any protocol. Protocols other than TCP and UDP have no ports here.
- * Protocol 0 is not used by IPv4 and marks VIPs, so packets with it have no service. */
+/* Returns the service of a packet of any protocol, or NULL. Protocols other than TCP and UDP have
+ * no ports here. Protocol 0 is not used by IPv4 and marks VIPs in the table, so packets with it
+ * have no service. */
 HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table *table,
 						   const struct hf_packet *p)
 {
@@ -200,7 +205,7 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 						 p->destination_port, p->protocol);
 }
 
-/* The same for the hot path, which handles only TCP and UDP. */
+/* Like hf_service_find(), but for the hot path, which handles only TCP and UDP. */
 HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_table *table,
 							const struct hf_packet *p)
 {
@@ -219,8 +224,8 @@ HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_
 			       hf_pack_service_key(p->family, p->destination_port, p->protocol)));
 }
 
-/* Nearly all addresses that are looked up are not VIPs. The cells take 1 MB, and these bits 4
- * KB. */
+/* Tests the bitmap of VIPs; false means that the address is not a VIP. Nearly all addresses that
+ * are looked up are not, and the bitmap takes 4 KB where the cells take 1 MB. */
 HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
 			       const struct hf_service_query *query)
 {
@@ -229,8 +234,8 @@ HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
 	return table->has_vip[at / 64] >> at % 64 & 1;
 }
 
-/* The same for VIPs that are prefixes, whose first addresses have such a bit. The cells that mark
- * VIPs are never leaving. */
+/* Whether the address may be in a prefix of VIPs. Each prefix has a bit for its first address in
+ * the bitmap. The cells that mark VIPs are never draining. */
 HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
 					      __u64 high)
 {
@@ -246,8 +251,8 @@ HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *tab
 	return false;
 }
 
-/* The first address of the widest prefix that a service may have, around this address. Each prefix
- * of VIPs has a bit for that, too, so one test serves for all lengths. */
+/* Returns the first address of the widest allowed prefix that contains this address. Each prefix of
+ * VIPs also sets the bit for that address, so one test serves for all lengths. */
 HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __u8 family)
 {
 	return (struct hf_service_query){
@@ -257,7 +262,7 @@ HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __
 	};
 }
 
-/* False: the address has no service. */
+/* A quick test that may give false positives. Returns false only if the address has no service. */
 HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 address[4],
 			     __u8 family)
 {

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Fragments to a VIP. Only a datagram's first fragment has ports, and so a flow. It goes where its
- * flow goes, and leaves a note of its backend, which the other fragments follow. A fragment that
- * arrives before the first one is given to lbnode. lbnode runs `holdfast_held` on it when the note
- * exists, or when the time is up (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016,
- * section 4.3) and nfqlb do the same.
+ * Forwards IP fragments to a VIP. Only a datagram's first fragment has ports, and so a flow. It
+ * goes where its flow goes, and its backend is stored in the map `fragments` for the other
+ * fragments. A fragment that arrives before the first one is queued in lbnode. lbnode runs
+ * `holdfast_held` on it when the entry exists, or after a timeout
+ * (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016, section 4.3) and nfqlb do the
+ * same.
  *
- * While a flow is searched for, the first fragment passes several nodes or backends. The others
- * must not overtake it, since they find no note there. Linux also gives a datagram up if 64 other
- * fragments of its source come in between. So all fragments of a datagram take one network path,
- * and queue behind the first one if lbnode has to split that (too_big.h).
+ * During the search for an unknown flow, the first fragment passes several nodes or backends. The
+ * others must not overtake it, since they would find no entry there. Linux also discards a datagram
+ * if 64 other fragments from its source come in between. So all fragments of a datagram take one
+ * network path, and queue behind the first one if lbnode has to split that (too_big.h).
  *
- * An attacker can't cause more notes than the map has room for, and a note is valid for no longer
+ * An attacker can't create more entries than the map holds, and an entry is valid for no longer
  * than hosts wait for the rest of a datagram.
  */
 #ifndef HF_LBNODE_BPF_FRAGMENT_H
@@ -21,12 +22,13 @@
 #include "lbnode/bpf/hot/classify.h"
 #include "lib/packet/icmp.h"
 
-/* RFC 791's upper bound of 15 s. After that, an id may be used again. */
+/* Lifetime of a datagram's entry: RFC 791's upper bound of 15 s. After that, its id may be used
+ * again. */
 #define HF_DATAGRAM_TIMEOUT_US 15000000
 #define HF_DATAGRAM_MAX	       65535
 
-/* A hash of the fields that identify a datagram: RFC 791 section 3.2, RFC 8200 section 4.5. Not
- * static: the verifier looks at it once. */
+/* Hashes the fields that identify a datagram: RFC 791 section 3.2, RFC 8200 section 4.5. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u64 hf_datagram_key(const struct hf_packet *p)
 {
 	struct hf_sip sip;
@@ -42,8 +44,9 @@ __attribute__((noinline)) __u64 hf_datagram_key(const struct hf_packet *p)
 	return hf_sip_final(&sip);
 }
 
-/* Linux 6.1's verifier forgets the bounds of a length that was kept on the stack, and understands
- * only two separate comparisons. So the compiler must neither remove nor merge them. */
+/* Copies `length` bytes of the frame, if they fit. Linux 6.1's verifier forgets the bounds of a
+ * length that was on the stack, and understands only two separate comparisons. So the compiler must
+ * neither remove nor merge them. */
 HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 capacity, __u64 length)
 {
 	HF_OPAQUE(length);
@@ -53,8 +56,8 @@ HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 capacity, __u64 le
 	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, to, length) == 0;
 }
 
-/* Gives a copy of the packet to lbnode, which holds it. The packet is counted as `held_as`, or as
- * `lost_as` if it can't be held. */
+/* Gives a copy of the packet to lbnode, which queues it. Increments `held_counter`, or
+ * `drop_counter` if the packet can't be queued. */
 HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_packet_meta *meta,
 					   enum hf_counter held_counter,
 					   enum hf_counter drop_counter)
@@ -85,8 +88,8 @@ HF_INLINE void hf_store_datagram(const struct hf_packet_meta *meta, struct hf_da
 	hf_growing_update(fragments, &meta->datagram_key, &entry);
 }
 
-/* The note of the packet's datagram, or NULL. A stale one is deleted, since lbnode would take it
- * for a new one. */
+/* Returns the entry of the packet's datagram, or NULL. Deletes an expired entry, since lbnode would
+ * mistake it for a new one. */
 HF_INLINE const struct hf_datagram_entry *hf_lookup_datagram(const struct hf_packet_meta *meta)
 {
 	const struct hf_datagram_entry *entry = hf_growing_lookup(fragments, &meta->datagram_key);
@@ -97,7 +100,7 @@ HF_INLINE const struct hf_datagram_entry *hf_lookup_datagram(const struct hf_pac
 	return NULL;
 }
 
-/* Whether the first fragment has gone to a backend that keeps it. */
+/* Whether the first fragment has gone to a backend that will not send it back. */
 HF_INLINE bool hf_has_final_backend(const struct hf_datagram_entry *entry)
 {
 	return entry && entry->backend && !entry->peer && !entry->ttl;
@@ -116,7 +119,7 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
-	/* The kernel gets the rest, too. */
+	/* An entry without a backend passes the other fragments to the kernel, too. */
 	hf_store_datagram(meta, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
 	return hf_pass();
 }
@@ -150,9 +153,9 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
 	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
 }
 
-/* `is_held`: lbnode has held or made the fragment, which is now either forwarded or dropped. The
- * kernel gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings.
- */
+/* Handles any fragment. `is_held` means that lbnode has queued or created it, so it must now be
+ * forwarded or dropped. The kernel gets fragments that are not for a VIP, and fragments of ICMP,
+ * which are large pings. */
 HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -164,18 +167,19 @@ HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 	p = &meta->packet;
 	if (!hf_is_vip(table, p->destination, p->family) || hf_is_icmp(p))
 		return hf_pass();
-	/* The headers may exceed the packet, but not by so much that this goes wrong. */
+	/* The header length may exceed the packet length, but not by enough to break this test. */
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	meta->datagram_key = hf_datagram_key(p);
-	/* A part of a repeated first fragment must go where the datagram has gone already. */
+	/* If lbnode has split a retransmitted first fragment, its parts must go where the datagram
+	 * has already gone. */
 	if (p->fragment_offset || (is_held && hf_has_final_backend(hf_lookup_datagram(meta))))
 		return hf_handle_later_fragment(ctx, meta, is_held);
 	return hf_handle_first_fragment(ctx, meta);
 }
 
-/* Finds the datagram of a fragment that has come out of a tunnel, and the flow of a first one.
- * False: it is malformed. */
+/* Finds the datagram of a decapsulated fragment, and the flow if it is the first fragment. Returns
+ * false if it is malformed. */
 HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	meta->datagram_key = hf_datagram_key(&meta->packet);

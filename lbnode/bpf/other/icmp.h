@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * This folder handles the packets that are not whole TCP or UDP packets of a flow, and the answers
- * that a node sends itself. Each file has one kind. Start here, or with fragment.h.
+ * Handles ICMP to a VIP. The node answers pings itself. An ICMP error is about a packet that a
+ * backend sent to a client from the VIP. It is forwarded to that backend, which learns from it a
+ * path's MTU, or that a client is gone. The error may arrive at any node, since ECMP does not hash
+ * the flow that it quotes. Errors may be forged, so they neither create nor change pins (flow table
+ * entries).
  *
- * ICMP to a VIP. Pings are answered here. An error is about a packet that a backend sent to a
- * client from the VIP. It goes to that backend, which learns from it a path's MTU, or that a client
- * is gone. It may arrive at any node, since ECMP does not know the flow that it quotes. Errors may
- * be forged, so they neither create nor change pins.
+ * This folder handles the packets that are not whole TCP or UDP packets of a flow, and the replies
+ * that a node sends itself. Each file has one kind. Start here, or with fragment.h.
  */
 #ifndef HF_LBNODE_BPF_ICMP_H
 #define HF_LBNODE_BPF_ICMP_H
@@ -65,14 +66,15 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 				 : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
+/* Whether the error `p` is addressed to the VIP of the flow that it quotes. */
 HF_INLINE bool hf_quotes_own_destination(const struct hf_packet *p, const struct hf_packet *flow)
 {
 	return hf_get_word_pair(p->destination) == hf_get_word_pair(flow->destination) &&
 	       hf_get_word_pair(p->destination + 2) == hf_get_word_pair(flow->destination + 2);
 }
 
-/* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
- * that flow from the client. */
+/* Sends an error about the flow in `cached` where the flow's next packet would go. `flow` is a
+ * packet of that flow from the client. */
 HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_packet_meta *meta,
 						  struct hf_flow *f, struct hf_cached_flow *cached,
 						  const struct hf_packet *flow, __u8 family)
@@ -93,7 +95,8 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 	return hf_forward_to_backend(ctx, f);
 }
 
-/* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
+/* Validates and forwards an ICMP error. `family` is passed as a constant, so that IPv4 addresses
+ * take one register. */
 HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_packet_meta *meta,
 						 const struct hf_service_table *table, __u8 family)
 {
@@ -104,7 +107,8 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 	struct hf_cached_flow *cached;
 
 	error.family = family;
-	/* IPv6's extension headers would be too much for the verifier here. */
+	/* Inline only the IPv4 parser: IPv6's extension headers would be too complex for the
+	 * verifier here. */
 	if (!hf_has_flow(family == 4 ? (int)hf_parse_quoted(&error, data, end, &flow)
 				     : hf_parse_icmp_quote(ctx, &flow)))
 		return hf_drop_if_vip(table, f.packet, HF_COUNT_DROP_ICMP);
@@ -118,11 +122,12 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_filtered_out(f.service, &flow))
 		return hf_drop(HF_COUNT_DROP_DENIED);
-	cached = hf_cache_lookup(&flow); /* each packet of a window causes an error */
+	/* The cache helps: each packet of a TCP window causes an error. */
+	cached = hf_cache_lookup(&flow);
 	if (!cached)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	f.flow_hash = cached->flow_hash;
-	/* The pin is fetched while the source's rate is checked. */
+	/* Prefetch the pin while the source's rate is checked. */
 	hf_bucket_prefetch(hf_get_flow_table(), hf_primary_bucket(f.flow_hash, bucket_count));
 	if (hf_source_exceeds_rate(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);

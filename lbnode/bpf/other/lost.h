@@ -2,8 +2,8 @@
 /*
  * Counts packets that the XDP program forwarded, but that a device did not send. XDP_TX and
  * redirects return no result to the program, and the kernel reports failures only through
- * tracepoints. These cover the whole machine, so only devices in this node's network namespace are
- * counted.
+ * tracepoints. The tracepoints cover the whole machine, so only devices in this node's network
+ * namespace are counted.
  */
 #ifndef HF_LBNODE_BPF_LOST_H
 #define HF_LBNODE_BPF_LOST_H

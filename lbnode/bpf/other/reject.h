@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Answers a client whose packet no backend can take, so that it need not wait for its own timeout:
- * with a reset (RFC 9293 section 3.10.7.1) or "port unreachable" (RFC 1122 section 4.1.3.1). The
- * answer comes from the VIP, and is rate-limited by source like all answers.
+ * Rejects a packet that no backend can serve, so that the client need not wait for its own timeout.
+ * The reply is a TCP reset (RFC 9293 section 3.10.7.1) or "port unreachable" (RFC 1122 section
+ * 4.1.3.1). It comes from the VIP, and is rate-limited by source like all replies.
  */
 #ifndef HF_LBNODE_BPF_REJECT_H
 #define HF_LBNODE_BPF_REJECT_H
@@ -23,7 +23,8 @@ struct hf_reset6 {
 	struct tcphdr tcp;
 };
 
-/* The header of the datagram, and its ports: the least that an error must quote. */
+/* A "port unreachable" error. It quotes the required minimum: the datagram's IP header and its
+ * ports. */
 struct hf_unreachable4 {
 	struct iphdr ip;
 	struct hf_icmp icmp;
@@ -36,7 +37,7 @@ struct hf_unreachable6 {
 	__u8 quote[sizeof(struct ipv6hdr) + HF_ICMP_QUOTED_L4];
 };
 
-/* The reset that answers the segment, without its checksum. */
+/* Returns the TCP header of the reset for this segment, without its checksum. */
 HF_INLINE struct tcphdr hf_make_reset_header(const struct hf_packet *p, const struct tcphdr *tcp)
 {
 	__u32 sequence_length = p->length - p->l4_offset - tcp->doff * 4 + tcp->syn + tcp->fin;
@@ -56,7 +57,7 @@ HF_INLINE struct tcphdr hf_make_reset_header(const struct hf_packet *p, const st
 	return reset;
 }
 
-/* Turns the segment's frame into the reset, which is never longer. */
+/* Rewrites the segment's frame into a reset, which is never longer than the segment. */
 HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
@@ -126,7 +127,7 @@ HF_INLINE bool hf_reply_unreachable(hf_context *ctx, const struct hf_packet *p)
 	return true;
 }
 
-/* Answers a whole packet of a flow. */
+/* Rejects the current packet, which must not be a fragment or an ICMP error. */
 HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();

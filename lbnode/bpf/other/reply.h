@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Builds the answers that a node sends to clients from the VIP: new headers, followed by the
+/* Builds the replies that a node itself sends to clients from the VIP: new headers, followed by the
  * beginning of the client's packet. */
 #ifndef HF_LBNODE_BPF_OTHER_REPLY_H
 #define HF_LBNODE_BPF_OTHER_REPLY_H
@@ -8,7 +8,7 @@
 #include "lib/packet/l2.h"
 
 #define HF_REPLY_TTL	 64
-#define HF_CSUM_DIFF_MAX 512 /* the most that bpf_csum_diff() takes */
+#define HF_CSUM_DIFF_MAX 512 /* maximum bytes for one call of bpf_csum_diff() */
 
 /* Adds `bytes` bytes to the checksum `sum`. `bytes` must be a constant and a multiple of 4. */
 HF_INLINE __u16 hf_csum_bytes(void *from, __u32 bytes, __u64 sum)
@@ -25,8 +25,8 @@ HF_INLINE __u16 hf_csum_bytes(void *from, __u32 bytes, __u64 sum)
 	return hf_checksum_fold(sum);
 }
 
-/* Cuts the packet down to the `quote` bytes that the answer quotes, and makes room for `headers`
- * bytes in front. Both must be constants. Returns where the answer begins, or NULL. */
+/* Trims the packet to the `quote` bytes that the reply quotes, and adds `headers` bytes of space in
+ * front. Both must be constants. Returns the start of the reply, or NULL. */
 HF_INLINE void *hf_resize_for_reply(hf_context *ctx, const struct hf_packet *p, __u32 quote,
 				    __u32 headers)
 {
@@ -56,7 +56,8 @@ HF_INLINE void hf_write_reply4(struct iphdr *ip, const struct hf_packet *p, __u8
 	ip->check = hf_csum_bytes(ip, sizeof(*ip), 0);
 }
 
-/* Returns the sum of the pseudo-header, for the checksum of the payload. */
+/* Writes the reply's IPv6 header. Returns the sum of the pseudo-header, for the checksum of the
+ * payload. */
 HF_INLINE __u64 hf_write_reply6(struct ipv6hdr *ip, const struct hf_packet *p, __u8 protocol,
 				__u16 payload)
 {
@@ -75,7 +76,7 @@ HF_INLINE __u64 hf_write_reply6(struct ipv6hdr *ip, const struct hf_packet *p, _
 	return sum;
 }
 
-/* The caller adds the checksum. */
+/* Writes the header of an ICMP error. The caller adds the checksum. */
 HF_INLINE void hf_write_icmp_error(struct hf_icmp *icmp, __u8 type, __u8 code, __u16 mtu)
 {
 	__builtin_memset(icmp, 0, sizeof(*icmp));

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The answer to a packet that, with its outer header, exceeds the path's MTU: ICMP "fragmentation
- * needed" (RFC 1191) or ICMPv6 "packet too big" (RFC 8201), with the size that fits. It comes from
- * the VIP, which every return path lets pass, and quotes as much of the packet as is allowed: 576
- * bytes in all (RFC 1812 section 4.3.2.3), or 1,280 (RFC 4443 section 3.2).
+ * Handles a packet that, with its outer header, exceeds the path's MTU. The reply is ICMP
+ * "fragmentation needed" (RFC 1191) or ICMPv6 "packet too big" (RFC 8201), with the size that fits.
+ * It comes from the VIP, which every return path lets pass, and quotes as much of the packet as is
+ * allowed: 576 bytes in all (RFC 1812 section 4.3.2.3), or 1,280 (RFC 4443 section 3.2).
  *
  * An IPv4 packet without "don't fragment" must still arrive (RFC 791). BPF can't make two packets
- * out of one, so lbnode gets a copy, and runs the data plane on its fragments. Its sender gets no
- * answer, which would fail a connected socket's next call. Beyond lbnode's rate the packet is
- * dropped and answered, and most senders then send smaller ones.
+ * out of one, so lbnode gets a copy, and runs the data plane on its fragments. The sender gets no
+ * ICMP error, which would fail a connected socket's next call. Beyond lbnode's rate limit, the
+ * packet is dropped and the error is sent, and most senders then send smaller packets.
  */
 #ifndef HF_LBNODE_BPF_TOO_BIG_H
 #define HF_LBNODE_BPF_TOO_BIG_H
@@ -16,12 +16,12 @@
 #include "lbnode/bpf/other/reply.h"
 #include "lbnode/bpf/other/fragment.h"
 
-/* If lbnode has missed four turns, it may never read a copy. */
+/* If lbnode has been stalled for this long (four ticks), it may never read a queued copy. */
 #define HF_LBNODE_LATE_MS 200
 
 #define HF_IPV6_MTU_MIN 1280
-#define HF_QUOTE4	548  /* + 20 + 8 = 576 */
-#define HF_QUOTE6	1232 /* + 40 + 8 = 1280 */
+#define HF_QUOTE4	548  /* bytes quoted: 576 minus the IPv4 and ICMP headers */
+#define HF_QUOTE6	1232 /* bytes quoted: 1,280 minus the IPv6 and ICMPv6 headers */
 
 struct hf_too_big4 {
 	struct iphdr ip;
@@ -70,8 +70,9 @@ HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u1
 	return reply != NULL;
 }
 
-/* An IPv6 host can't be asked for packets smaller than those that every link must carry (RFC 8200
- * section 5). Later fragments get no answer (RFC 1122 section 3.2.2). */
+/* Whether the sender gets an ICMP error. An IPv6 host can't be asked for packets smaller than those
+ * that every link must carry (RFC 8200 section 5). Non-first fragments get no error (RFC 1122
+ * section 3.2.2). */
 HF_INLINE bool hf_should_send_too_big(const struct hf_packet_meta *meta)
 {
 	const struct hf_packet *p = &meta->packet;
@@ -81,7 +82,7 @@ HF_INLINE bool hf_should_send_too_big(const struct hf_packet_meta *meta)
 	return p->family == 4 ? p->length >= HF_QUOTE4 : meta->max_length >= HF_IPV6_MTU_MIN;
 }
 
-/* `room` must be a constant. */
+/* Copies the frame into the ring for lbnode. `capacity` must be a constant. */
 HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *meta, __u32 capacity)
 {
 	const __u64 length = meta->packet.l2_length + meta->packet.length;
@@ -108,7 +109,8 @@ HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta 
 	return hf_copy_oversized(ctx, meta, HF_OVERSIZED_MAX);
 }
 
-/* The fragments of a whole packet must not follow an earlier datagram that had the same id. */
+/* Deletes the entry of an earlier datagram with the same id, so that the fragments of this whole
+ * packet don't go to that datagram's backend. */
 HF_INLINE void hf_delete_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
 {
 	meta->packet.fragment_id = ip->id;
@@ -116,8 +118,8 @@ HF_INLINE void hf_delete_datagram(struct hf_packet_meta *meta, const struct iphd
 	hf_growing_delete(fragments, &meta->datagram_key);
 }
 
-/* Returns whether lbnode gets the packet to fragment. Not static: the verifier looks at it once.
- */
+/* Gives the packet to lbnode to be fragmented, if that is allowed, and returns whether it did. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -136,8 +138,9 @@ __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
-/* Gives lbnode a fragment whose datagram's first one is there already. `fits`: as for that one.
- * Not static, as above. */
+/* Queues a fragment in lbnode behind its datagram's first fragment, which is there already.
+ * `max_length` is the same as for that one. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_length)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -148,7 +151,8 @@ __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_l
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
-/* For lbnode, which reports senders whose packets keep being too big. */
+/* Records an oversized packet for lbnode, which reports senders whose packets keep being too
+ * big. */
 HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
 {
 	if (is_fragmented &&
@@ -159,7 +163,8 @@ HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
 	too_big_sender = is_fragmented ? 0 : hf_address_hash(p->source);
 }
 
-/* Handles a packet that is larger than s->fits. An ICMP error gets no answer either. */
+/* Handles a packet that is larger than meta->max_length. An oversized ICMP error is dropped without
+ * a reply. */
 HF_INLINE struct hf_outcome hf_handle_too_big(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Gives probes for VIPs to lbnode. */
+/* Recognises VIP probes, the test packets that nodes send to a VIP by way of a router, and reports
+ * them to lbnode. */
 #ifndef HF_LBNODE_BPF_VIP_PROBE_H
 #define HF_LBNODE_BPF_VIP_PROBE_H
 
 #include "lbnode/bpf/hot/classify.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 
-/* Whether the current packet, from a port of probes, is one. Not static: it is verified once. */
+/* If the current packet, which comes from a probe port, is a valid probe, gives it to lbnode and
+ * returns true. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The node's part of cookies (lib/packet/cookie.h): a packet of an unknown flow goes to the backend
- * that its TCP timestamps name, without asking another node.
+ * Routes by TCP cookies (lib/packet/cookie.h), with which backends encode their server ID in their
+ * TCP timestamps. A packet of an unknown flow goes to the backend that its echoed timestamp
+ * identifies, without a query to another node.
  *
- * The echoed timestamp can be too old to be read, or the connection may have begun without a
- * cookie. Then it names an arbitrary backend, or none. So that backend is only the first to try
- * (tries.h).
+ * The echoed timestamp can be too old to be decoded, or the connection may have begun without a
+ * cookie. Then it identifies an arbitrary backend, or none. So that backend is only the first to
+ * try (tries.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
 #define HF_LBNODE_BPF_COOKIE_H
@@ -14,8 +15,8 @@
 #include "lib/packet/cookie.h"
 #include "lib/packet/load_options.h"
 
-/* The backend's ID in the packet's timestamps; 2^HF_COOKIE_BITS_MAX if there are no timestamps. Not
- * static: the verifier looks at it once. */
+/* Returns the server ID in the packet's timestamps, or 2^HF_COOKIE_BITS_MAX if it has no
+ * timestamps. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
@@ -39,7 +40,7 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 			    format->bits);
 }
 
-/* The backend that the packet's timestamps name; HF_NO_BACKEND: none. */
+/* Returns the backend that the packet's timestamps identify, or HF_NO_BACKEND. */
 HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *service)
 {
 	const struct hf_server_id key = { .pool = service->pool, .id = { hf_read_cookie(ctx) } };
@@ -49,7 +50,7 @@ HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *serv
 									: HF_NO_BACKEND;
 }
 
-/* Handles a packet of an unknown flow, of a pool whose backends have cookies. */
+/* Handles a packet of an unknown flow, in a pool whose backends use cookies. */
 HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();

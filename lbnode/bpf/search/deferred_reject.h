@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Refuses a packet for which the search has found no backend.
+ * Rejects a packet for which the search has found no backend, if the packet did not come straight
+ * from the router.
  *
- * An answer goes to the sender of the frame (reject.h). After a second chance or a return, that may
- * be a node or a backend on this link, which would not pass it on. Only the packet's origin gets
- * frames from the client's side. So the packet goes back there, and the origin answers the flow's
- * next packet without another search.
+ * A reset or ICMP error goes to the sender of the frame (reject.h). If another node or a backend on
+ * this link has relayed the packet, it would not pass the reply on. Only the packet's origin, the
+ * node that first received it, gets frames from the client's side. So the packet goes back to the
+ * origin, which rejects the flow's next packet without another search.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
 #define HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
@@ -20,7 +21,8 @@ HF_INLINE __u64 *hf_deferred_reject_cell(const struct hf_packet_meta *meta)
 	return bpf_map_lookup_elem(&refusals, &cell);
 }
 
-/* Whether this packet from a client gets the answer that an earlier one could not get. */
+/* Whether this packet from a client is to be rejected in place of an earlier one of its flow. If
+ * so, clears that mark. */
 HF_INLINE bool hf_consume_deferred_reject(const struct hf_packet_meta *meta,
 					  const struct hf_search_facts *f)
 {
@@ -35,7 +37,8 @@ HF_INLINE bool hf_consume_deferred_reject(const struct hf_packet_meta *meta,
 	return true;
 }
 
-/* Not static: the verifier looks at it once. */
+/* Whether any other node is on a link of this node. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_has_peer_on_link(void)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -46,15 +49,17 @@ __attribute__((noinline)) int hf_has_peer_on_link(void)
 	return false;
 }
 
-/* Whether an answer to the frame's sender may not reach the client. */
+/* Whether the frame may come from a node or backend on this link, so that a reply to its sender
+ * would not reach the client. */
 HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
 {
 	return meta->hops ? hf_has_peer_on_link() : meta->was_returned && has_backends_on_link;
 }
 
-/* Notes the refusal. Returns the index of the node to which the packet goes back; 0: it ends here.
- * A packet without an envelope does not name its origin, so each node takes a note. Not static, as
- * above. */
+/* Marks the flow so that its next packet is rejected. Returns the index of the node to which this
+ * packet goes back, or 0 to drop it here. A packet without an envelope (the header between nodes)
+ * does not identify its origin, so each node marks the flow. Not static, so that the verifier
+ * checks it only once. */
 __attribute__((noinline)) __u32 hf_defer_reject(void)
 {
 	const struct hf_cluster *c = hf_active_cluster();

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * UDP packets to the tunnels' port that are for no service: envelopes from other nodes and claims
- * from backends, either of which may be forged. An envelope is removed here, and unknown.h handles
- * the packet that was in it.
+ * Handles UDP packets to the tunnel port that are for no service: envelopes and claims, either of
+ * which may be forged. An envelope is the authenticated tunnel header in which another node passes
+ * on a packet of a flow that it does not know. It is removed here, and unknown.h handles the inner
+ * packet. A claim is a backend's report that it has a connection.
  */
 #ifndef HF_LBNODE_BPF_ENVELOPE_H
 #define HF_LBNODE_BPF_ENVELOPE_H
@@ -13,8 +14,8 @@
 #include "lbnode/bpf/other/fragment.h"
 #include "lbnode/bpf/search/returned.h"
 
-/* The EtherType of the packet in the envelope; 0: it is not an envelope that this node
- * understands. */
+/* Returns the EtherType of the packet in the envelope, or 0 if this is not an envelope that this
+ * node understands. */
 HF_INLINE __be16 hf_envelope_ethertype(const struct hf_gue_header *gue, const struct hf_envelope *e)
 {
 	__u16 words_protocol = bpf_ntohs(gue->version_length_protocol);
@@ -35,7 +36,8 @@ HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
 			    HF_GUE_BYTES + sizeof(struct hf_envelope), (void *)(long)ctx->data_end);
 
-	HF_OPAQUE(udp); /* as below */
+	/* Clang 19 would test one copy of `udp` for NULL, and read through another. */
+	HF_OPAQUE(udp);
 	return udp && hf_envelope_ethertype(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
 }
 
@@ -48,7 +50,8 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 				      (void *)(long)ctx->data_end);
 	__be16 ethertype;
 
-	HF_OPAQUE(udp); /* clang 19 would test one copy of it for NULL, and read through another */
+	/* Clang 19 would test one copy of `udp` for NULL, and read through another. */
+	HF_OPAQUE(udp);
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	*e = *(const struct hf_envelope *)(udp + HF_GUE_BYTES);
@@ -60,7 +63,8 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 	return hf_continue();
 }
 
-/* Not static: the verifier looks at it once, and not for each key. */
+/* Whether the envelope's authentication tag was made with this key. Not static, so that the
+ * verifier checks it only once, and not for each key. */
 __attribute__((noinline)) int hf_tag_matches_key(const struct hf_envelope *e, __u64 flow_hash,
 						 __u64 k0, __u64 k1)
 {
@@ -77,8 +81,8 @@ HF_INLINE bool hf_is_tag_valid(const struct hf_cluster *c, const struct hf_envel
 	return false;
 }
 
-/* Finds the flow of the current packet, whatever kind of packet it is. False: envelopes never hold
- * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
+/* Finds the flow of the current packet, whatever its kind. Returns false for kinds that envelopes
+ * never carry. A packet for no service gets the flow hash 0, for which nodes make no tags. */
 HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	switch (hf_parse_current(ctx)) {
@@ -120,8 +124,8 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
-/* The id of the node with this MAC address, if it may know the flow; otherwise 0. Not static, as
- * above. */
+/* Returns the id of the node with this MAC address if that node may know the flow, or else 0. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -140,8 +144,9 @@ __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash
 	return 0;
 }
 
-/* Takes a packet that another node has passed on without an envelope. It has no tag, since whoever
- * is on the link can send to the backends anyway. Other frames of its EtherTypes pass. */
+/* Handles a bare packet: one that another node has passed on under a special EtherType, without an
+ * envelope. It has no authentication tag, since whoever is on the link can send to the backends
+ * anyway. Other frames with these EtherTypes go to the kernel. */
 HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * QUIC packets that name their backend. A connection outlives its addresses and ports: its client
- * moves to another network, or a NAT gives it another port (RFC 9000 section 9). Then no node has a
- * pin for the new flow. But the server has chosen the connection ID, which may name that server
- * (lib/packet/quic_lb.h). The flow is pinned to it, and no other node needs to be asked or told.
+ * Routes QUIC packets by the server ID in their connection ID. A connection outlives its addresses
+ * and ports: its client moves to another network, or a NAT gives it another port (RFC 9000 section
+ * 9). Then no node has a pin (flow table entry) for the new flow. But the server has chosen the
+ * connection ID, which may identify that server (lib/packet/quic_lb.h). The flow is pinned to it,
+ * and no other node needs to be queried or informed.
  *
  * Clients choose the first IDs themselves (section 7.2). These must not select a backend, or
- * anybody could select one (section 21.13). Such packets go to their slot's choice, as without IDs.
+ * anybody could select one (section 21.13). Such packets go by the Maglev table, as if there were
+ * no IDs.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
 #define HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
@@ -28,9 +30,9 @@ HF_INLINE bool hf_is_quic_handshake(const __u8 *quic)
 	return (version == HF_QUIC_V1 && type == 2) || (version == HF_QUIC_V2 && type == 3);
 }
 
-/* Copies the ID and some bytes after it. Every packet has these, since header protection needs 20
- * bytes after the ID (RFC 9001 section 5.4.2). Returns the maximum length of the ID; 0: the server
- * has not chosen it. */
+/* Copies the connection ID and some bytes after it. Every packet has these, since header protection
+ * needs 20 bytes after the ID (RFC 9001 section 5.4.2). Returns the maximum length of the ID, or 0
+ * if the server has not chosen it. */
 HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
 				     struct hf_quic_id *id)
 {
@@ -52,7 +54,8 @@ HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
 	return quic[HF_QUIC_LONG_ID_OFFSET - 1];
 }
 
-/* The backend that the ID names; HF_NO_BACKEND: none, or one that no longer has the connection. */
+/* Returns the backend that the connection ID identifies. Returns HF_NO_BACKEND if there is none, or
+ * if it can no longer have the connection. */
 HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, struct hf_quic_id *id,
 					    __u8 length)
 {
@@ -90,8 +93,8 @@ HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_fl
 	return hf_forward_to_backend(ctx, f);
 }
 
-/* Handles a packet of a pool whose connection IDs name backends. Its flow has no pin, or the packet
- * renews the pin. */
+/* Handles a packet of a pool whose connection IDs identify backends. Either its flow has no pin, or
+ * the packet is about to refresh the pin. */
 HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 {
 	__u32 zero = 0;

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Unwraps what backends send back (lib/packet/returns.h). Probes go to lbnode, other packets to the
- * next backend to try (search.h). They are accepted only from a backend that is tried for their
- * flow. Whoever forges its address gains nothing over forging the client's.
+ * Handles returned packets, which a backend has sent back because it has no such connection
+ * (lib/packet/returns.h). They are decapsulated here. This node's own probes go to lbnode, and
+ * other packets to the next backend to try (search.h). A packet is accepted only from a backend
+ * that is tried for its flow. Whoever forges that backend's address gains nothing over forging the
+ * client's.
  */
 #ifndef HF_LBNODE_BPF_RETURNED_H
 #define HF_LBNODE_BPF_RETURNED_H
@@ -12,7 +14,8 @@
 #include "lbnode/bpf/other/fragment.h"
 #include "lib/packet/returns.h"
 
-/* The protocol of the packet in a tunnel without private data; anything else if there is some. */
+/* Returns the protocol of the packet inside the tunnel. If a GUE header has private data, the
+ * result is no valid protocol. */
 HF_INLINE __u16 hf_inner_protocol(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_gue_header *gue =
@@ -28,8 +31,8 @@ HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
 	return p->l4_offset + (p->protocol == IPPROTO_UDP ? HF_GUE_BYTES : 0);
 }
 
-/* Whether a tunnel holds a probe, or a packet to a VIP. Not static: the verifier looks at it
- * once. */
+/* Whether a tunnel carries a probe, or a packet to a VIP. Not static, so that the verifier checks
+ * it only once. */
 __attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inner_protocol)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -52,7 +55,7 @@ __attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inn
 	       hf_is_vip(table, inner.destination, inner.family);
 }
 
-/* Whether a tunnel may be for this machine's own backend, as far as its TTL tells. */
+/* Whether a tunnel packet may be for the backend on this machine, judging by its TTL. */
 HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 ttl = hf_outer_ttl(hf_l3_header(p, (void *)(long)ctx->data), p->family,
@@ -61,7 +64,9 @@ HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 	return backend_interface && (ttl < HF_RETURNED_TTL_MIN || ttl > HF_RETURNED_TTL);
 }
 
-/* Without node.addresses, tunnels come from the node's own address, which may have others, too. */
+/* Whether the tunnel packet is one that a backend has returned. Without node.addresses, tunnels
+ * come from the node's own address, which may have other tunnels, too. So the inner packet is
+ * checked in that case. */
 HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *table,
 			      const struct hf_packet *p)
 {
@@ -90,7 +95,8 @@ HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 	       bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0) == 0;
 }
 
-/* Finds the flow of a returned packet. False: backends don't return such packets. */
+/* Finds the flow of a returned packet. Returns false for kinds of packets that backends never
+ * return. */
 HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta,
 				    enum hf_parsed parsed)
 {
@@ -109,8 +115,9 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
 	}
 }
 
-/* A later fragment comes back behind the first one, which has moved the note on. If that one was
- * lost or dropped, the note still names `host`, which would return the fragment for ever. */
+/* Handles a returned non-first fragment. It comes back behind the first fragment, which has already
+ * updated the datagram's entry. If that one was lost or dropped, the entry still points to `host`,
+ * which would return this fragment for ever, so it is dropped. */
 HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_meta *meta,
 							__u32 host)
 {
@@ -125,7 +132,8 @@ HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_m
 		       : hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
-/* Returns HF_CONTINUE for a probe: it is this node's own, so it is neither counted nor traced. */
+/* Decapsulates a returned packet and hands it to the search. Returns HF_CONTINUE for this node's
+ * own probe, which is neither counted nor traced. */
 HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();

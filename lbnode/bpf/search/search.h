@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * This folder finds the backend of a flow that the node does not know. Start here. search_facts.h
- * gathers the facts, unknown.h calls the search, and target.h sends the packet.
+ * gathers the facts, unknown.h calls the search and executes its result, and target.h sends the
+ * packet.
  *
- * The search for a flow that has no reliable pin. Facts go in; the packet's next step and a change
- * of its pin come out. No maps and no I/O: search_facts.h gathers the facts, and unknown.h carries
- * the step out. XDP, `lbctl explain` and tests/sim/flows/ all run this source.
+ * This file is the search for a flow that has no reliable pin (flow table entry). Facts go in; the
+ * packet's next step and a change of its pin come out. It uses no maps and no I/O. XDP, `lbctl
+ * explain` and tests/sim/flows/ all run this source.
  *
  * THE RULE
  *
- * A flow is at its slot's home, or some node has a pin for it. Lists and records only keep that
- * true while pools and nodes change (docs/internals/connections.md). Both homes and pins can be out
- * of date, and a wrong backend resets the connection. So:
+ * A flow is at the home of its slot (Maglev table entry), or some node has a pin for it. The home
+ * is the backend of the slot's unpinned connections, and the slot's choice is the backend for new
+ * ones. Backends' connection lists, and records (copies of pins on the flow's owner nodes), only
+ * keep that true while pools and nodes change (docs/internals/connections.md). Both homes and pins
+ * can be out of date, and a wrong backend resets the connection. So:
  *
  *	A backend gets a doubtful packet for good only after everyone who could know better has
  *	been asked. If they can't be asked just now, the packet is dropped, and its client sends
@@ -19,16 +22,17 @@
  *
  * THE ORDER, which is hf_search() at the end of this file
  *
- *  1. Backends, for TCP. Each returns the packet unless it has the connection. The pin's backend
- *     comes first, then the slot's home, its choice, and less likely ones (tries.h). The rest of
- *     the pool follows, since any of them may have had the slot on another node a moment ago.
+ *  1. Backends, for TCP. Each one's agent, lbhost, returns the packet unless it has the connection;
+ *     the backend has then "denied" it. The pin's backend comes first, then the slot's home, its
+ *     choice, and less likely ones (tries.h). A scan of the rest of the pool follows, since any of
+ *     them may have had the slot on another node a moment ago.
  *  2. The pin, unless its backend has denied having the connection, or that connection has ended.
  *  3. Other nodes: one that owns the flow's record, and from there one more.
  *  4. The most likely backend, for good. If the first node, the packet's origin, knows better which
  *     one that is, the packet goes back there.
  *
- * A node remembers nothing between steps. Whoever has sent the packet shows how far it has come.
- * A first fragment takes the same steps, and the others follow it (other/fragment.h).
+ * A node remembers nothing between steps. The sender of the packet shows how far the search has
+ * come. A first fragment takes the same steps, and the others follow it (other/fragment.h).
  *
  * THREE PACKETS
  *
@@ -40,13 +44,13 @@
  *	lb2 --TRY--> web1 --returns--> lb2 --TRY--> web3, which keeps it
  *
  * - An ACK of an old connection at web1, if the backends have no lbhost and so can't be tried.
- *   Meanwhile lb2 asks for the record, and makes a pin of it for the next packets.
+ *   Meanwhile lb2 queries the record, and makes a pin of it for the next packets.
  *
- *	lb2 --ASK_PEER--> lb1 --FOLLOW_PIN--> web1
+ *	lb2 --TO_PEER--> lb1 --USE_PIN--> web1
  *
  * - The first datagram of a UDP flow, which looks like any other. lb2 pins it in the last step.
  *
- *	lb2 --ASK_PEER--> lb1 --ASK_PEER--> lb3 --SEND_BACK--> lb2 --GIVE_UP--> web3
+ *	lb2 --TO_PEER--> lb1 --TO_PEER--> lb3 --SEND_BACK--> lb2 --LAST_RESORT--> web3
  */
 #ifndef HF_LBNODE_BPF_SEARCH_H
 #define HF_LBNODE_BPF_SEARCH_H
@@ -54,97 +58,113 @@
 #include "lbnode/bpf/maps/packet_meta.h"
 #include "lbnode/bpf/search/tries.h"
 
-/* A backend, as the packet's service sees it. */
+/* What the search knows about a backend, with respect to the packet's service. */
 struct hf_backend_facts {
-	__u32 host; /* as in struct hf_tries */
+	__u32 host; /* hf_address_hash() of the backend; 0: it can't return the packet */
 	__u16 id;
 	__u8 member_state; /* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such
 			      backend */
 	bool has_next_hop;
-	/* Its lbhost can tell whether it has a connection of the service. */
+	/* The backend's lbhost can see whether it has a connection of the service. */
 	bool are_sockets_visible;
-	bool is_unresponsive; /* dead or cut off, so it can't return a packet */
+	bool is_unresponsive; /* dead or unreachable, so it can't return a packet */
 	bool has_conn_list;
-	bool has_stopped;	 /* its lbhost has ended */
-	bool has_hidden_sockets; /* it has had sockets that its lbhost can't see */
+	bool has_stopped;	 /* the backend's lbhost has exited */
+	bool has_hidden_sockets; /* the backend has had sockets that its lbhost can't see */
 };
 
-/* The backends of the pool that are not among the tries. They are tried in the order of hosts. */
+/* The state of a scan of the pool's remaining backends, which are not in struct hf_tries. They are
+ * tried in ascending order of their host hashes. */
 struct hf_pool_scan {
-	__u32 last_host, next_host; /* the host that was tried last, or 0; and the next one */
-	__u16 last, next;	    /* their backends; HF_NO_BACKEND: none */
-	bool is_incomplete; /* a backend that should return packets can't be asked just now */
+	/* The host that was tried last, or 0; and the host to try next. */
+	__u32 last_host, next_host;
+	__u16 last, next;   /* the backends on those two hosts; HF_NO_BACKEND: none */
+	bool is_incomplete; /* a backend that should return packets can't be tried just now */
 };
 
 struct hf_search_facts {
-	/* The packet. */
+	/* Facts about the packet. */
 	__u8 kind; /* enum hf_packet_kind */
-	__u8 hops; /* 0: it comes from a router or a backend, not from another node */
+	__u8 hops; /* 0: the packet comes from a router or a backend, not from another node */
 	bool is_reset;
-	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
+	/* The packet may be from the middle of a TCP flow of a stateful service. */
+	bool continues_tcp;
 	bool begins_flow;
-	bool fits_tunnel;	/* to hf_newer_conn_backend() its pin */
-	bool origin_wants_back; /* by its origin, the node that the router chose */
-	bool is_back_at_origin; /* to this node, its origin */
-	__u16 cookie_backend;	/* the backend that its cookie names */
-	bool was_returned;	/* by any backend, to this node or to an earlier one */
+	/* The packet fits the tunnel to the backend from hf_newer_conn_backend(). */
+	bool fits_tunnel;
+	/* The origin (the node that the router chose) wants the packet back if no node knows its
+	 * flow. */
+	bool origin_wants_back;
+	/* This node is the origin, and other nodes have sent the packet back. */
+	bool is_back_at_origin;
+	__u16 cookie_backend; /* the backend that the packet's TCP cookie identifies */
+	/* Some backend has returned the packet, to this node or to an earlier one. */
+	bool was_returned;
 	bool is_return_unexpected;
-	__u32 returned_by; /* the host that has just returned it to this node; 0: none */
+	__u32 returned_by; /* the host that has just returned the packet to this node; 0: none */
 
-	/* Its service and flow. */
+	/* Facts about the packet's service and flow. */
 	bool is_stateless;
 	bool has_homes;
-	bool refuses_unknown;	     /* it drains, and an unknown flow would be a new one */
-	bool has_search_just_failed; /* a search among backends, on this node */
-	bool pin_was_returned;	     /* the pin's backend has returned an earlier packet */
-	__u64 pin;		     /* 0: none */
+	bool refuses_unknown; /* the service drains, and an unknown flow would be a new one */
+	/* On this node, all backends have just returned a packet of the flow. */
+	bool has_search_just_failed;
+	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
+	__u64 pin;	       /* the flow's pin; 0: none */
 	struct hf_slot slot;
 	__u16 new_flow_backend; /* the slot's choice, unless new flows must avoid it */
 
-	/* Backends, only if the packet continues TCP. `former` is the flow's home before its
-	 * service got another table. `next` is the next one of `tries`. */
+	/* Facts about backends, set only if continues_tcp. `previous_home` is the flow's home
+	 * before its service got another table. `next` is the next backend in `tries`. */
 	struct hf_backend_facts pinned, home, choice, previous_home, next;
 	struct hf_tries tries;
 	struct hf_pool_scan scan;
 
-	/* This node. */
+	/* Facts about this node. */
 	bool is_lbnode_stalled;
 	bool is_backend;
-	bool has_older_peers;	   /* which send no packet back */
-	bool have_nodes_changed;   /* one has just come, gone, or become unreachable */
-	bool has_unreachable_peer; /* that may know the flow */
-	__u16 peer;		   /* the next node to ask; 0: none */
-	__u16 origin;		   /* if it wants the packet back, and no other node is left */
+	bool has_older_peers; /* some nodes run a release that sends no packet back to its origin */
+	bool have_nodes_changed;   /* a node has just joined, left, or become unreachable */
+	bool has_unreachable_peer; /* a node that may know the flow is unreachable */
+	__u16 peer;		   /* index of the next node that may know the flow; 0: none */
+	/* Index of the origin, if it wants the packet back and no other node is left. */
+	__u16 origin;
 };
 
 enum hf_search_action {
-	HF_SEARCH_DROP,	     /* a return that this node has not asked for */
-	HF_SEARCH_TRY,	     /* the backend is to return the packet unless it has the connection */
-	HF_SEARCH_SCAN_POOL, /* the same, for one of the rest of the pool */
+	HF_SEARCH_DROP, /* a backend has returned a packet although this node did not try it */
+	/* Send to a backend, which returns the packet unless it has the connection. */
+	HF_SEARCH_TRY,
+	HF_SEARCH_SCAN_POOL, /* like HF_SEARCH_TRY, for one of the pool's remaining backends */
 	HF_SEARCH_USE_PIN,
-	HF_SEARCH_TO_PEER,     /* or, beyond a rate limit, give up */
-	HF_SEARCH_SEND_BACK,   /* to its origin */
-	HF_SEARCH_LAST_RESORT, /* the backend gets the packet for good */
+	HF_SEARCH_TO_PEER,     /* pass to another node; beyond a rate limit, use the last resort */
+	HF_SEARCH_SEND_BACK,   /* send the packet back to its origin */
+	HF_SEARCH_LAST_RESORT, /* the most likely backend gets the packet for good */
 };
 
+/* Whether a try also creates a tentative pin, and whether it queries the flow's owners. */
 enum hf_try_effect { HF_TRY_ONLY, HF_TRY_AND_PIN, HF_TRY_PIN_AND_QUERY, HF_TRY_AND_QUERY };
 
 struct hf_search_step {
 	enum hf_search_action action;
-	enum hf_try_effect try_effect; /* with a try */
+	enum hf_try_effect try_effect; /* only for HF_SEARCH_TRY */
 	__u16 backend;
-	bool must_drop;	      /* the backend must not get the packet yet, so it is dropped */
-	bool requests_return; /* it gets the packet, but is asked to return it after all */
-	bool creates_pin;     /* for the backend, when the search gives up */
-	bool is_stray;	      /* the slot's backends have denied it; it may be part of a flood */
-	bool queries_owners;  /* for the flow's record, although it has a pin */
+	bool must_drop; /* the backend must not get the packet yet, so it is dropped */
+	/* The backend gets the packet, but must return it rather than reset the connection. */
+	bool requests_return;
+	bool creates_pin; /* pin the flow to the backend of the last resort */
+	/* The slot's backends have denied the packet, which may be part of a flood. */
+	bool is_stray;
+	/* Query the owners for the flow's record, although the flow has a pin. */
+	bool queries_owners;
 	bool is_returned_by_pinned;
-	bool origin_wants_back, has_tried_backends; /* for the envelope */
-	__u64 pin;				    /* what is left of the flow's pin */
+	/* Flags to send along if the packet goes to another node. */
+	bool origin_wants_back, has_tried_backends;
+	__u64 pin; /* the flow's pin after this step; 0: none */
 };
 
-/* Whether it is a segment, whole or its first fragment, that a wrong backend answers with a reset.
- */
+/* Whether the packet is a TCP segment, whole or its first fragment, that a wrong backend would
+ * answer with a reset. */
 HF_INLINE bool hf_risks_reset(const struct hf_search_facts *f)
 {
 	return f->continues_tcp && f->kind != HF_KIND_ICMP_ERROR && !f->is_reset;
@@ -155,7 +175,8 @@ HF_INLINE bool hf_is_returned_by_pinned(const struct hf_search_facts *f)
 	return f->returned_by && f->returned_by == f->pinned.host;
 }
 
-/* Whether the backend has returned the packet, and can tell that it lacks the connection. */
+/* Whether the backend has returned the packet, and can see its sockets, so that it really lacks the
+ * connection. */
 HF_INLINE bool hf_has_denied(const struct hf_search_facts *f,
 			     const struct hf_backend_facts *backend)
 {
@@ -172,21 +193,21 @@ HF_INLINE bool hf_is_out_of_reach(const struct hf_backend_facts *backend)
 	return backend->id && !backend->has_next_hop && backend->member_state < HF_IN_POOL_DOWN;
 }
 
-/* Whether the slot's home or choice may have the connection, but this node has no route to ask. */
+/* Whether the slot's home or choice may have the connection, but this node has no route to it. */
 HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
 {
 	return hf_is_out_of_reach(&f->home) || hf_is_out_of_reach(&f->choice);
 }
 
-/* Whether the backend would return the packet unless it has the connection. A new one has no socket
- * yet by which to show that it sees them. */
+/* Whether the backend would return the packet only if it lacks the connection. A new backend
+ * counts, although it has no socket yet that proves its sockets visible. */
 HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
 {
 	return backend->host && (backend->are_sockets_visible || !backend->has_hidden_sockets);
 }
 
-/* Whether a backend that this node can't ask may have the connection. That
- * lasts some seconds at most. */
+/* Whether a backend that this node can't try just now may have the connection. That lasts some
+ * seconds at most. */
 HF_INLINE bool hf_has_untriable_backend(const struct hf_search_facts *f)
 {
 	return hf_risks_reset(f) && f->scan.is_incomplete;
@@ -194,9 +215,10 @@ HF_INLINE bool hf_has_untriable_backend(const struct hf_search_facts *f)
 
 /* Step 1: backends. */
 
-/* A newer connection at the slot's home has no record that would replace the pin. If the pin's
- * backend returns nothing, or hides its sockets, it would reset that connection. But if lbhost was
- * removed there, it may just have been removed from the home, too, which would keep the packet. */
+/* Whether the pin may hide a newer connection at the slot's home, which has no record that would
+ * replace the pin. If the pin's backend returns no packets, or has hidden sockets, it would reset
+ * that connection. The exception is a backend whose lbhost was removed: it may just have been
+ * removed from the home, too, which would then not return the packet. */
 HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely =
@@ -209,16 +231,18 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 }
 
 /*
+ * Whether this node tries backends for the packet.
+ *
  * A pin may be left from an earlier connection with the same ports. So a node with a pin also tries
- * backends for another node, which may have other tables, or may not reach the slot's home. After a
- * return it goes on as if the router had chosen it. If it then asks other nodes, and they send the
- * packet back, it does not try again.
+ * backends on behalf of another node, which may have other tables, or may not reach the slot's
+ * home. After a backend returns the packet, this node continues as if the router had chosen it. If
+ * it then passes the packet to other nodes, and they send it back, it does not try again.
  */
 HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 {
 	if (!f->continues_tcp || f->is_back_at_origin)
 		return false;
-	/* The hot path does this for whole packets, and sees no fragment. */
+	/* The hot path tries the pin's backend for whole packets, but it never sees fragments. */
 	if (!f->hops && f->kind == HF_KIND_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
 		return true;
 	if (!f->hops)
@@ -232,10 +256,11 @@ HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 	return !f->was_returned && hf_can_deny(&f->choice);
 }
 
-/* Whether a flow without a pin is pinned to the backend that is tried, and its owners are asked. A
- * list makes both unnecessary. If the return is lost or late, the guess stays, so the backend must
- * be able to deny it. Owners are asked all the same, because the backend may be dead. A fragment
- * makes no pin, since the connection's end may pass another node. */
+/* Decides whether a flow without a pin gets a tentative pin for the tried backend, and whether its
+ * owners are queried. A connection list makes both unnecessary. If the returned packet is lost or
+ * late, the tentative pin stays, so the backend must be able to deny the connection. Owners are
+ * queried anyway, because the backend may be dead. A fragment creates no pin, since the
+ * connection's end may pass another node. */
 HF_INLINE enum hf_try_effect hf_effect_of_try(const struct hf_search_facts *f,
 					      const struct hf_backend_facts *tried)
 {
@@ -254,8 +279,10 @@ HF_INLINE bool hf_is_pinned_without_returns(const struct hf_search_facts *f)
 	return f->pin && !f->pinned.host && !f->pinned.is_unresponsive && !f->scan.is_incomplete;
 }
 
-/* A home that hides sockets may stay for long after other nodes have given it up. So in a slot that
- * has just changed, a flow without a pin may be at a former choice that this node has forgotten. */
+/* Whether the likely backend may have returned the packet only because its socket is hidden from
+ * lbhost. A home with hidden sockets may stay long after other nodes have dropped it. So this is
+ * not assumed for an unpinned flow in a slot that has just changed: the flow may be at an earlier
+ * choice that this node has forgotten. */
 HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely = f->pin ? &f->pinned : &f->home;
@@ -265,14 +292,15 @@ HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 	return likely->has_hidden_sockets && !likely->are_sockets_visible;
 }
 
-/* Not if a hidden socket explains the return, since each of its packets would come here. */
+/* Whether to try the pool's remaining backends. Not if a hidden socket explains why the packet was
+ * returned, since each packet of that connection would cause a scan. */
 HF_INLINE bool hf_should_scan_pool(const struct hf_search_facts *f)
 {
 	return f->scan.next && f->returned_by && hf_risks_reset(f) &&
 	       !hf_is_explained_by_hidden_socket(f) && !hf_is_pinned_without_returns(f);
 }
 
-/* Returns whether that has decided the step. */
+/* Selects the next backend to try. Returns true if that has decided the step. */
 HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	if (f->is_return_unexpected)
@@ -290,7 +318,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 		step->try_effect = step->pin ? HF_TRY_ONLY : hf_effect_of_try(f, &f->next);
 		return true;
 	}
-	/* The pin's backend was not tried if the pin came after the packet had left. */
+	/* The pin's backend has not been tried if the pin was created after the packet had left. */
 	if (f->returned_by && f->pinned.host && !step->is_returned_by_pinned &&
 	    !f->pin_was_returned) {
 		step->backend = f->pinned.id;
@@ -311,8 +339,9 @@ HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
 	       !f->begins_flow && !f->is_stateless;
 }
 
-/* Whether owners may know a newer connection, which the pin's backend would reset. An owner whose
- * own pin is spent knows no better than an origin that wants the packet back. */
+/* Whether the pin is obsolete and owners may know a newer connection, which the pin's backend would
+ * reset. An owner whose own pin is obsolete knows no better than an origin that wants the packet
+ * back. */
 HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 {
 	if (!hf_pin_is_obsolete(f->pin) || !f->continues_tcp || f->kind != HF_KIND_WHOLE ||
@@ -323,12 +352,12 @@ HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 	return !f->pinned.host && !f->has_older_peers && (f->peer || hf_is_cut_off_from_owners(f));
 }
 
-/* Whether other nodes are asked although the flow has a pin. */
+/* Whether the packet goes to other nodes although the flow has a pin. */
 HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 {
 	if (hf_distrusts_obsolete_pin(f))
 		return true;
-	/* A guess that was denied is weaker evidence than the slot's home. */
+	/* A tentative pin that its backend has denied is weaker evidence than the slot's home. */
 	if (hf_pin_state(f->pin) == HF_PIN_TENTATIVE && hf_can_deny(&f->pinned) &&
 	    f->was_returned && hf_can_deny(&f->home))
 		return true;
@@ -343,20 +372,23 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 		f->pinned.id == f->slot.home);
 }
 
-/* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
- * Until checks and gossip agree again, no backend may reset a connection that another one has. */
+/* Whether the cluster is still adapting to a change of nodes that are also backends. If such a node
+ * is cut off, its backend and its pins are both lost. Until health checks and gossip agree again,
+ * no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_cluster_converging(const struct hf_search_facts *f)
 {
 	return f->is_backend && f->have_nodes_changed && f->kind != HF_KIND_ICMP_ERROR &&
 	       f->continues_tcp && f->has_homes;
 }
 
-/* Whether the pin's backend might reset a connection that a later search would find elsewhere. */
+/* Whether to drop the packet, because the pin's backend might reset a connection that a later
+ * search would find elsewhere. */
 HF_INLINE bool hf_must_drop_despite_pin(const struct hf_search_facts *f)
 {
 	const bool was_returned = f->hops ? f->has_search_just_failed : f->was_returned;
 
-	/* An lbnode that has just started has no list yet that shows any socket. */
+	/* An lbnode that has just started has no connection list yet that proves any socket
+	 * visible. */
 	if (was_returned && hf_is_slot_out_of_reach(f) &&
 	    (f->pinned.are_sockets_visible || hf_can_deny(&f->pinned)))
 		return true;
@@ -366,23 +398,23 @@ HF_INLINE bool hf_must_drop_despite_pin(const struct hf_search_facts *f)
 
 /* Steps 3 and 4: other nodes, and the most likely backend. */
 
-/* The slot's choice, unless its home may still have the connection. */
+/* Returns the slot's choice, unless its home may still have the connection. */
 HF_INLINE __u16 hf_last_resort_backend(const struct hf_search_facts *f,
 				       const struct hf_backend_facts *home)
 {
-	/* A home that still returns probes is alive, whatever its checks say. */
+	/* A home that still returns probes is alive, whatever its health checks say. */
 	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.host && !home->host)
 		return f->slot.backend;
-	/* If both have denied it, the packet is odd, or NAT has lost track of its connection. A new
-	 * backend has no socket yet by which to show that it sees them. */
+	/* If both choice and home have denied the packet, it is invalid, or NAT has lost track of
+	 * its connection. A new backend has no socket yet that proves its sockets visible. */
 	if (hf_has_denied(f, &f->choice) ||
 	    (f->choice.host && f->choice.has_conn_list && !f->choice.has_hidden_sockets))
 		return home->id;
 	return hf_has_denied(f, home) ? f->slot.backend : home->id;
 }
 
-/* Other nodes are asked even if the slot has not changed for hours: the flow may be older than its
- * last change. */
+/* Selects the next node, and the backend of last resort. Other nodes are tried even if the slot has
+ * not changed for hours: the flow may be older than its last change. */
 HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *home = f->previous_home.id ? &f->previous_home : &f->home;
@@ -401,20 +433,22 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
 	if (has_home || !step->backend || f->is_stateless || f->is_reset ||
 	    hf_has_denied(f, &f->choice))
 		return;
-	/* The flow is pinned only if nobody can be asked later either. */
+	/* The flow is pinned only if no other node can be queried later either. */
 	step->creates_pin =
 		f->begins_flow || (f->is_back_at_origin && !f->continues_tcp) ||
 		(!f->peer && !f->has_unreachable_peer && !f->hops && f->kind != HF_KIND_ICMP_ERROR);
-	/* Beyond the rate of second chances, most datagrams begin a flow, too. */
+	/* Beyond the rate limit for passing packets to other nodes, most datagrams start a new
+	 * flow, too. */
 	if (!f->continues_tcp && (step->creates_pin || (!f->hops && f->kind == HF_KIND_WHOLE)))
 		step->backend = f->new_flow_backend;
 }
 
 /*
- * Whether the origin decides if no other node knows the flow. A new UDP flow must go where the
- * origin will pin it, although other nodes may have other tables. A denied TCP pin is still the
- * best evidence if it names the slot's choice, or the slot's backends have denied the packet, too.
- * Without a pin, that is the home of a changing slot, which a new node has never heard of.
+ * Whether the packet must come back to its origin if no other node knows the flow. A new UDP flow
+ * must go where the origin will pin it, although other nodes may have other tables. A denied TCP
+ * pin is still the best evidence if it points to the slot's choice, or if the slot's backends have
+ * denied the packet, too. Without a pin, the best evidence is the home of a changing slot, which a
+ * new node does not know.
  */
 HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 				    const struct hf_search_step *step)
@@ -434,8 +468,8 @@ HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 		(hf_can_deny(&f->choice) && (!f->slot.home || hf_can_deny(&f->home))));
 }
 
-/* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a
- * denial by all of them. Otherwise it tries them itself. */
+/* Whether this node may report to the next one that backends have returned the packet. The next
+ * node treats that as a denial by all backends. Otherwise it tries them itself. */
 HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 {
 	if (!f->was_returned || f->hops)
@@ -445,7 +479,7 @@ HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 	return !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f));
 }
 
-/* Of a step that may give the packet away for good. */
+/* Returns the facts about the backend to which the step may send the packet for good. */
 HF_INLINE const struct hf_backend_facts *hf_facts_of_target(const struct hf_search_facts *f,
 							    const struct hf_search_step *step)
 {
@@ -456,8 +490,9 @@ HF_INLINE const struct hf_backend_facts *hf_facts_of_target(const struct hf_sear
 	return step->backend == f->home.id ? &f->home : &f->choice;
 }
 
-/* A backend that this node has no answer from may well have the connection. If it returns the
- * packet instead, that is refused, and the client sends it again. */
+/* Prevents a reset while a backend that can't be tried may have the connection. The packet is
+ * dropped, or its target is requested to return it. Such a returned packet is dropped, too, and the
+ * client retransmits. */
 HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *to = hf_facts_of_target(f, step);
@@ -466,9 +501,11 @@ HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf
 		return;
 	step->must_drop |= hf_can_deny(to);
 	step->requests_return = !to->host && !to->has_hidden_sockets;
-	step->creates_pin &= !step->requests_return; /* the next packet would follow it for good */
+	/* With a pin, the next packet would go to that backend for good. */
+	step->creates_pin &= !step->requests_return;
 }
 
+/* Decides the packet's next step. */
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	*step = (struct hf_search_step){ HF_SEARCH_DROP, .pin = f->pin };

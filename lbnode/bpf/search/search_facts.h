@@ -1,6 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Reads from the maps what the search (search.h) needs to know about the current packet. The
- * verifier checks the functions that are not static only once. */
+/*
+ * Reads from the maps what the search for an unknown flow's backend (search.h) needs to know about
+ * the current packet. Some functions are not static, so that the verifier checks them only once.
+ *
+ * A pin is a flow table entry. A slot is a Maglev table entry; its choice gets new flows, and its
+ * home has its unpinned connections. To try a backend is to send it the packet, which its agent,
+ * lbhost, returns unless the connection is there.
+ */
 #ifndef HF_LBNODE_BPF_SEARCH_FACTS_H
 #define HF_LBNODE_BPF_SEARCH_FACTS_H
 
@@ -8,16 +14,17 @@
 #include "lbnode/bpf/search/old_host/last_chance.h"
 #include "lbnode/bpf/search/search.h"
 
-/* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
+/* Other nodes are queried about a flow at most once per tick of 2^17 us, 131 ms. */
 #define HF_QUERY_TICK_SHIFT 17
-/* A search that has failed is not repeated for another node within a second. */
+/* A failed search is not repeated for another node within this many ticks, about a second. */
 #define HF_FAILED_SEARCH_TICKS 8
-#define HF_QUERY_TIME_MASK     ((HF_QUERY_TIME_CELLS << 8) - 1ULL) /* bits of a cell */
-#define HF_CONVERGENCE_NS      10000000000ULL
-#define HF_LBNODE_STALLED_MS   1000
-#define HF_LBNODE_GONE_MS      10000
+/* The bits of a cell in `asked` that hold the time. */
+#define HF_QUERY_TIME_MASK   ((HF_QUERY_TIME_CELLS << 8) - 1ULL)
+#define HF_CONVERGENCE_NS    10000000000ULL
+#define HF_LBNODE_STALLED_MS 1000
+#define HF_LBNODE_GONE_MS    10000
 
-/* One element, which is too large for the stack. */
+/* A one-element map, because the facts are too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_search_facts, 1) search_facts SEC(".maps");
 
 HF_INLINE struct hf_search_facts *hf_current_facts(void)
@@ -27,8 +34,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 	return bpf_map_lookup_elem(&search_facts, &zero);
 }
 
-/* The index of the next node that may know the flow; 0: there is none. It is never the node that
- * the spine chose. Nodes that can't be reached are skipped. */
+/* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin (the
+ * node that the router chose), and unreachable nodes, for which it sets *has_skipped. */
 HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
 				  bool *has_skipped)
 {
@@ -52,7 +59,7 @@ HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_pa
 	return 0;
 }
 
-/* The index of the node with this id; 0: there is none. */
+/* Returns the index of the node with this id, or 0. */
 __attribute__((noinline)) __u32 hf_find_peer(__u32 id)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -63,7 +70,8 @@ __attribute__((noinline)) __u32 hf_find_peer(__u32 id)
 	return 0;
 }
 
-/* The index of the packet's origin; 0: an envelope of this size can't reach it. */
+/* Returns the index of the packet's origin, or 0 if the packet would be too big for the tunnel to
+ * that node. */
 HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packet_meta *meta)
 {
 	const __u32 index = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
@@ -73,8 +81,8 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packe
 		       : index;
 }
 
-/* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
- * was within the last `steps` of the clock. */
+/* Returns the cell that records the flow's last query, or NULL if that was within the last `ticks`.
+ * Stores in *now the cell's value for a query made now. */
 HF_INLINE __u64 *hf_query_cell_if_older(__u64 flow_hash, __u32 ticks, __u64 *now)
 {
 	__u32 cell = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
@@ -90,8 +98,8 @@ HF_INLINE __u64 *hf_query_cell_if_due(const struct hf_packet_meta *meta, __u64 *
 	return hf_query_cell_if_older(meta->flow_hash, 1, now);
 }
 
-/* Another cell says when all backends last returned one of its packets. Without it, nodes would
- * pass the packet to each other for ever. */
+/* Records when all backends last returned a packet of the flow, in the cell of the inverted flow
+ * hash. Without this, nodes would pass the packet to each other for ever. */
 HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 {
 	__u64 now, *last = hf_query_cell_if_older(~meta->flow_hash, 1, &now);
@@ -100,7 +108,8 @@ HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 		*(volatile __u64 *)last = now;
 }
 
-/* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
+/* Only the packets of a QUIC handshake have long headers (RFC 9000 section 17.2), so they start a
+ * flow. */
 HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 *first =
@@ -110,7 +119,8 @@ HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *
 	return first && (*first & 0xc0) == 0xc0;
 }
 
-/* Whether the packet begins its flow, although it looks like one from the middle. */
+/* Whether the packet starts its flow, although it was handed to the search like one from the
+ * middle. */
 HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta *meta,
 				   const struct hf_service *service)
 {
@@ -119,7 +129,7 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
 	flags = hf_effective_slot_flags(service, meta->slot_hash, meta->packet.destination_port);
-	/* If connection IDs may name backends, all slots have that doubt. */
+	/* If QUIC connection IDs may identify backends, all slots have HF_SLOT_USES_SERVER_IDS. */
 	if (meta->kind == HF_KIND_WHOLE)
 		return flags == HF_SLOT_USES_SERVER_IDS ||
 		       (meta->flow_protocol == IPPROTO_UDP &&
@@ -127,7 +137,8 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
 }
 
-/* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
+/* Returns the flow's home before its service got another table, or HF_NO_BACKEND if there was no
+ * such change. */
 __attribute__((noinline)) __u32 hf_previous_home(void)
 {
 	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
@@ -145,7 +156,8 @@ __attribute__((noinline)) __u32 hf_previous_home(void)
 	return slot ? slot->home : HF_NO_BACKEND;
 }
 
-/* Whether the backend's lbhost is too old to return the packet, although it returns whole ones. */
+/* Whether the packet is a first fragment, and the backend's lbhost is so old that it returns only
+ * whole packets. */
 HF_INLINE bool hf_cannot_return_fragment(const struct hf_backend *backend)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -154,7 +166,7 @@ HF_INLINE bool hf_cannot_return_fragment(const struct hf_backend *backend)
 	       backend->return_support < HF_RETURNS_FRAGMENTS_TOO;
 }
 
-/* The backend's host, as struct hf_tries has it. */
+/* Returns the hf_address_hash() of the backend if it can return the current packet, or else 0. */
 __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 {
 	const struct hf_service service = { .pool = pool };
@@ -190,7 +202,7 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	return 0;
 }
 
-/* Returns the same as hf_tries_next(). */
+/* Fills f->tries, and returns the result of hf_tries_next(). */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
 	struct hf_extra_candidates others = {
@@ -208,7 +220,7 @@ __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 poo
 	return hf_tries_next(&f->tries, f->returned_by);
 }
 
-/* Takes the backend at one place of `askable` into f->rest. */
+/* Updates f->scan with the backend at one index of `returning_backends`. */
 __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 						    const struct hf_service *service, __u32 index)
 {
@@ -243,8 +255,8 @@ HF_INLINE union hf_span hf_returning_span_of(const struct hf_service *service)
 	return (union hf_span){ .bits = *(const volatile __u32 *)&span->bits };
 }
 
-/* Fills f->rest, whose `after` is set. Beyond the rate limit, a pool has no rest. Nor has it
- * without lbnode, which would take dead backends out. */
+/* Fills f->scan, whose `last_host` must be set. There is no scan beyond the rate limit, nor while
+ * lbnode is gone, since only lbnode removes dead backends. */
 __attribute__((noinline)) int hf_read_pool_scan(struct hf_search_facts *f,
 						const struct hf_service *service)
 {
@@ -268,8 +280,8 @@ HF_INLINE bool hf_fits_tunnel(__u16 id, __u32 length)
 	return to && nexthop && length + hf_outer_length(to->encapsulation) <= nexthop->mtu;
 }
 
-/* Where a penalty of the slot's choice would have sent the connection; HF_NO_BACKEND: it has had
- * none lately. */
+/* Returns the backend that the connection would have got if the slot's choice had a penalty, or
+ * HF_NO_BACKEND if that has had none lately. */
 HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 				      const struct hf_service *service, __u16 choice)
 {
@@ -280,8 +292,9 @@ HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 	return hf_rehash_choice(service, meta->slot_hash, port, choice);
 }
 
-/* A return from outside the tries counts only if that backend was tried as one of the rest. If the
- * tries have changed meanwhile, the search would otherwise skip some of them. */
+/* Finds the next backend to try. A packet returned by a backend outside f->tries counts only if
+ * that backend was tried in a pool scan. Otherwise, if f->tries has changed meanwhile, the search
+ * would skip some of its backends. */
 HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				const struct hf_service *service)
 {
@@ -301,7 +314,7 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 		  hf_history_has(meta->flow_hash, hf_history_key_scan(f->scan.last)));
 }
 
-/* What matters only for packets that continue TCP. */
+/* Reads the facts that matter only for packets from the middle of a TCP connection. */
 HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				 const struct hf_service *service)
 {
@@ -321,19 +334,22 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 	hf_read_backend_facts(&f->home, service, f->slot.home);
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
 	hf_read_backend_facts(&f->previous_home, service, hf_previous_home());
-	/* Just after a start, backends are askable before any has answered its probe. */
+	/* Just after a start, `returning_backends` has entries before any backend has answered its
+	 * probe. */
 	if (has_returning_backends || f->returned_by || hf_returning_span_of(service).count)
 		hf_read_next_try(f, meta, service);
 }
 
-/* After a failover no node can know a better backend, and clients are waiting for their resets. */
+/* Whether nodes have changed so recently that searches for the service are unreliable. False after
+ * a failover: then no node can know a better backend, and clients are waiting for their resets. */
 HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
 {
 	return !has_failed_over[service->pool & (HF_MAX_POOLS - 1)] &&
 	       bpf_ktime_get_ns() - nodes_changed_ns < HF_CONVERGENCE_NS;
 }
 
-/* Fills hf_current_facts(). `pin` is the flow's, or 0. Returns false after an internal error. */
+/* Fills hf_current_facts(). `pin` is the flow's pin, or 0. Returns false after an internal
+ * error. */
 __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 {
 	struct hf_search_facts *f = hf_current_facts();

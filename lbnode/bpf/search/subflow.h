@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Subflows of MPTCP connections (lib/packet/mptcp.h). Each has other addresses or ports, but all
- * must go to the same backend. So the connection's token has a pin of its own, which is shared with
- * other nodes like any pin:
+ * Routes the subflows of MPTCP connections (lib/packet/mptcp.h). Each has other addresses or ports,
+ * but all must go to the same backend. So the connection's token has a pin (flow table entry) of
+ * its own, which is shared with its owner nodes like any pin:
  *
- *	first subflow	SYN -------------> by its slot's choice, as all flows
+ *	first subflow	SYN -------------> by the Maglev table, as all flows
  *			ACK, with keys --> the token is pinned to the flow's backend, and the
- *					   owners of its shard are told at once
+ *					   pin is exported to its owners at once
  *	another one	SYN, with token -> by the token's pin; if it has none here the owners are
- *					   asked, and the packet waits (flows/core/fragment_queue.h)
+ *					   queried, and lbnode queues the packet
  *
  * Only the one packet that ends a handshake creates such a pin, and the rate per source is limited
  * (rate_limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An
@@ -22,8 +22,8 @@
 #include "lib/packet/load_options.h"
 #include "lib/packet/mptcp.h"
 
-/* Reads the TCP options of the current packet. Returns an enum hf_mptcp, and from bit 32 on the
- * token. Not static: the verifier looks at it once. */
+/* Reads the TCP options of the current packet. Returns an enum hf_mptcp in the lower half, and the
+ * token in the upper half. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
@@ -37,8 +37,8 @@ __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 	return (__u64)token << 32 | option;
 }
 
-/* The digest that stands for a connection in the flow table and in records. No flow can have it,
- * since it is made with protocol 0. */
+/* Returns the flow hash that stands for a connection in the flow table and on other nodes. No real
+ * flow has it, since it is computed with protocol 0. */
 HF_INLINE __u64 hf_connection_hash(__u32 token)
 {
 	const struct hf_packet none = { .source = { token }, .family = 4 };
@@ -46,8 +46,8 @@ HF_INLINE __u64 hf_connection_hash(__u32 token)
 	return hf_packet_flow_hash(&none);
 }
 
-/* The backend of the connection; HF_NO_BACKEND: this node does not know the connection, or its
- * backend does not belong to the service. */
+/* Returns the connection's backend and refreshes its pin. Returns HF_NO_BACKEND if this node does
+ * not know the connection, or if its backend does not belong to the service. */
 HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 connection)
 {
 	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), connection, &pin);
@@ -64,7 +64,7 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 #define HF_HANDSHAKE_SHIFT     20
 #define HF_HANDSHAKE_MAX_TICKS 60
 
-/* The cell for the flow's handshake. Stores in *now the value of the cell for a handshake that
+/* Returns the cell for the flow's handshake. Stores in *now the cell's value for a handshake that
  * begins now. */
 HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 {
@@ -74,7 +74,7 @@ HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 	return bpf_map_lookup_elem(&handshakes, &cell);
 }
 
-/* Records a SYN from a port whose former connection still has a pin, since that pin does not show
+/* Records a SYN from a port whose previous connection still has a pin, since that pin does not show
  * the new handshake. */
 HF_INLINE void hf_record_handshake(__u64 flow_hash)
 {
@@ -84,7 +84,7 @@ HF_INLINE void hf_record_handshake(__u64 flow_hash)
 		*(volatile __u64 *)cell = now;
 }
 
-/* Whether the packet ends its flow's handshake, which only one packet does. `pin`: the flow's pin
+/* Whether the packet ends its flow's handshake, which only one packet does. `pin` is the flow's pin
  * before this packet. */
 HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 {
@@ -100,8 +100,8 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 	return true;
 }
 
-/* Pins a new connection, and has lbnode tell other nodes at once. If the token has a pin already,
- * that one stays. Not static: the verifier looks at it once. */
+/* Pins a new connection's token, and requests lbnode to export the pin at once. If the token has a
+ * pin already, that one stays. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 {
 	__u64 pin = hf_pin(connection, backend, HF_PIN_ESTABLISHED), found = 0;
@@ -112,13 +112,14 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 	hf_put_pin(connection, pin);
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
 	if (!urgent)
-		return 0; /* they are told a second later */
+		return 0; /* the regular export reaches other nodes a second later */
 	urgent->flow_hash = connection;
 	bpf_ringbuf_submit(urgent, 0);
 	return 0;
 }
 
-/* Handles the keys of a new connection. The rate limit keeps a source from filling the table. */
+/* Pins the token of a new connection whose keys have arrived. The rate limit keeps one source from
+ * filling the table. */
 HF_INLINE void hf_register_connection(const struct hf_packet_meta *meta, __u64 connection,
 				      __u16 backend)
 {
@@ -128,8 +129,8 @@ HF_INLINE void hf_register_connection(const struct hf_packet_meta *meta, __u64 c
 		hf_pin_connection(connection, backend);
 }
 
-/* Asks the owners about the connection, and holds the packet until they have answered, but only
- * once. */
+/* Queries the owner nodes about the connection, and has lbnode queue the packet until they reply. A
+ * packet is queued only once. */
 HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_service *service, __u64 connection)
 {
@@ -149,7 +150,7 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
 	       !hf_syn_may_replace_pin(pin, backend, hf_find_member_state(f->service, backend, id));
 }
 
-/* Begins a subflow of a known connection, whose backend is f->backend_id. */
+/* Pins a new subflow of a known connection, whose backend is f->backend_id. */
 HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	f->fallback = hf_validate_new_flow(f->table, f->packet);
@@ -161,8 +162,8 @@ HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u6
 }
 
 /* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
- * flow's pin `old`. A node that is alone can't ask about a connection, and uses the slot's
- * choice. */
+ * flow's pin `old`. A node without a cluster can't query an unknown token, and uses the Maglev
+ * table. */
 HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_packet_meta *meta,
 						  struct hf_flow *f, __u64 *cell, __u64 old)
 {
@@ -181,7 +182,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	}
 	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
-		/* The flow's next packet must come here as well, since it may have the keys. */
+		/* Make the flow's next packet come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_armed(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
@@ -206,7 +207,8 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 	return hf_continue();
 }
 
-/* Handles a packet of a service with MPTCP that begins a flow, or is the first one for a while. */
+/* Handles a packet of an MPTCP service that starts a flow, or is the flow's first packet for a
+ * while. */
 HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Sends a packet of an unknown flow where search.h has decided: in an envelope to a node that may
- * know the flow, or to a backend.
+ * Sends a packet of an unknown flow where search.h has decided: to a backend, or to another node (a
+ * peer) that may know the flow. A packet for a node travels in an envelope, which is a GUE header
+ * with authenticated private data.
  */
 #ifndef HF_LBNODE_BPF_TARGET_H
 #define HF_LBNODE_BPF_TARGET_H
@@ -13,15 +14,15 @@
 
 /* Where a packet goes. */
 struct hf_target {
-	__u16 peer;		/* the node's index in the cluster's table; 0: to a backend */
-	__u16 backend;		/* its id */
-	bool is_tentative;	/* nobody knows whether the flow is that backend's */
-	bool is_pool_scan;	/* so the packet does not count as that backend's traffic */
-	bool origin_wants_back; /* by its origin, if no node knows the flow */
-	__u8 ttl;		/* as in struct hf_outer_header */
+	__u16 peer;    /* the node's index in the cluster table; 0: the packet goes to a backend */
+	__u16 backend; /* the backend's id */
+	bool is_tentative; /* no node knows whether this backend has the flow */
+	bool is_pool_scan; /* an unlikely backend, so the packet does not count as its traffic */
+	bool origin_wants_back; /* the first node wants the packet back if no node knows the flow */
+	__u8 ttl;		/* outer TTL, as in struct hf_outer_header */
 };
 
-/* The envelope's flags for the packet in it. */
+/* Returns the envelope flags that describe this kind of packet. */
 HF_INLINE __u8 hf_envelope_flags(const struct hf_packet_meta *meta)
 {
 	switch (meta->kind) {
@@ -35,15 +36,16 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_packet_meta *meta)
 	}
 }
 
-/* All fragments of a datagram get the same outer headers, so that they stay in order. */
+/* Like hf_inner_of(), but gives all fragments of a datagram the same outer headers, so that they
+ * stay in order. */
 HF_INLINE struct hf_inner_info hf_inner_of_meta(const struct hf_packet_meta *meta)
 {
 	return hf_inner_of(&meta->packet, meta->kind == HF_KIND_FIRST_FRAGMENT ? meta->datagram_key
 									       : meta->flow_hash);
 }
 
-/* Notes where the other fragments go, and which backend may return them. Not static: the verifier
- * looks at it once. */
+/* Records where the datagram's other fragments must go, and which backend may return them. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_record_first_fragment(__u16 peer, __u16 id, __u8 ttl)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -58,8 +60,10 @@ __attribute__((noinline)) int hf_record_first_fragment(__u16 peer, __u16 id, __u
 	return 0;
 }
 
-/* Backends without a tunnel have no lbhost that would make clients send smaller packets. And an
- * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
+/* Whether a packet that is too big for an envelope goes to an on-link node without one. That is
+ * needed in two cases. Backends without a tunnel have no agent (lbhost) that makes clients send
+ * smaller packets. And an ICMP error goes back to the frame's sender, which must be a router, not a
+ * backend or a node. */
 HF_INLINE bool hf_must_omit_envelope(const struct hf_backend *node,
 				     const struct hf_packet_meta *meta)
 {
@@ -143,7 +147,8 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	return hf_transmit(ctx, &inner, backend, encapsulation, &option);
 }
 
-/* If this returns HF_PROG_TOO_BIG, the packet is unchanged. */
+/* Sends the packet to a node or backend. If this returns HF_PROG_TOO_BIG, the packet is
+ * unchanged. */
 HF_INLINE struct hf_outcome hf_send_to_target(hf_context *ctx, const struct hf_cluster *c,
 					      const struct hf_packet_meta *meta,
 					      const struct hf_target *to)

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Handles packets from the middle of flows that this node does not know, and first fragments, which
- * can't be told from them. search.h decides; this file writes pins, counts, and limits rates.
+ * can't be distinguished from them. search.h decides; this file writes pins (flow table entries),
+ * counts, and limits rates.
  *
- * An envelope leaves no pin on the nodes that it passes. The node that the spine chose asks for the
- * flow's record (hf_send_query) and pins the flow to the backend in the answer, so that later
- * packets go straight there.
+ * A packet that is passed between nodes creates no pin on the nodes that it passes. The node that
+ * the router chose queries the flow's record, which is the copy of its pin on its owner nodes
+ * (hf_send_query). It pins the flow to the backend in the reply, so that later packets go straight
+ * there.
  */
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
@@ -15,7 +17,7 @@
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
 
-/* Asks lbnode for the flow's record. */
+/* Sends lbnode a query for the flow's record. */
 HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_service *service)
 {
 	struct hf_flow_query *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
@@ -29,12 +31,12 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 	q->service = service->id;
 	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;
 	q->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
-	q->is_join = hf_starts_flow(&meta->packet); /* other SYNs are never asked about */
+	q->is_join = hf_starts_flow(&meta->packet); /* only MPTCP joins cause a query for a SYN */
 	bpf_ringbuf_submit(q, 0);
 }
 
-/* Returns HF_CONTINUE or a drop. ICMP errors create no pins, and icmp.h has already checked
- * them. */
+/* Validates a packet that may create a pin. Returns HF_CONTINUE or a drop. ICMP errors create no
+ * pins, and icmp.h has already checked them. */
 HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -46,7 +48,8 @@ HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *met
 	return hf_validate_new_flow(table, &meta->packet);
 }
 
-/* The packet goes where its datagram's first fragment went, or waits for that one. */
+/* Sets *to to where the datagram's first fragment went, or queues the fragment until that is
+ * known. */
 HF_INLINE struct hf_outcome
 hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, struct hf_target *to)
 {
@@ -69,7 +72,7 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 	return hf_continue();
 }
 
-/* The packet goes to the backend of its flow's pin, which may be a guess. */
+/* Sets *to to the backend of the flow's pin, which may be tentative, and refreshes the pin. */
 HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
 				struct hf_target *to)
 {
@@ -84,10 +87,10 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, 
 }
 
 /*
- * Counts a packet that the spine sent here against the rate limits, and returns false beyond them.
- * From time to time (HF_QUERY_TICK_SHIFT), a packet of the flow is checked closely, and lbnode is
- * asked about the flow. The other packets only count towards the node's rate. ICMP errors ask for
- * nothing, and icmp.h has limited their sources.
+ * Counts a packet from the router against the rate limits, and returns false if it exceeds them. At
+ * most once per tick (HF_QUERY_TICK_SHIFT), a packet of the flow is validated, and a query is sent
+ * to lbnode. The other packets only count towards the node's rate. ICMP errors cause no query, and
+ * icmp.h has already limited their sources.
  */
 HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 				      const struct hf_service *service)
@@ -109,7 +112,7 @@ HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 	return true;
 }
 
-/* Not static: the verifier looks at it once. */
+/* Wraps hf_search(). Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
 					    struct hf_search_step *step)
 {
@@ -119,6 +122,7 @@ __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
 	return true;
 }
 
+/* Counts a packet that a backend has returned, and records what that means for the flow's pin. */
 HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
 				  const struct hf_service *service, const struct hf_search_facts *f,
 				  const struct hf_search_step *step)
@@ -128,12 +132,14 @@ HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pinned) {
 		hf_history_add(meta->flow_hash, f->pinned.id);
-	} else if (f->pin) { /* the packet has gone past it */
+	} else if (f->pin) { /* the packet had bypassed the pin, so make later packets use it */
 		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
 		hf_history_remove(meta->flow_hash, hf_history_key_bypass(f->pinned.id));
 	}
 }
 
+/* Queries the flow's owners, creates a tentative pin for backend `id`, or both, as `effect`
+ * says. */
 HF_INLINE void hf_apply_try_effect(const struct hf_packet_meta *meta,
 				   const struct hf_service *service, enum hf_try_effect effect,
 				   __u16 id)
@@ -151,6 +157,7 @@ HF_INLINE __u8 hf_final_ttl(const struct hf_search_step *step)
 	return step->requests_return ? HF_RETURN_TTL : 0;
 }
 
+/* Sets *to to the most likely backend, after the search has found no better one. */
 HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *meta,
 						  const struct hf_service *service,
 						  const struct hf_search_step *step,
@@ -189,7 +196,8 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
 	return hf_continue();
 }
 
-/* `cell` holds the flow's pin, if it has one. */
+/* Executes the step that the search has decided, and fills *to. `cell` holds the flow's pin, if it
+ * has one. */
 HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 					    const struct hf_service *service,
 					    const struct hf_search_facts *f,
@@ -255,7 +263,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	if (step.action == HF_SEARCH_DROP)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_consume_deferred_reject(meta, f))
-		return hf_continue(); /* to no backend */
+		return hf_continue(); /* *to has no backend, so the packet is rejected */
 	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_validate_unknown(meta)
 								 : hf_continue();
 	if (!hf_should_continue(checked))
@@ -271,7 +279,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	return hf_execute_step(meta, service, f, &step, cell, to);
 }
 
-/* Handles a packet of an unknown flow that does not name its backend. */
+/* Handles a packet of an unknown flow: runs one step of the search, and sends the packet on. */
 HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 {
 	const struct hf_cluster *c = hf_active_cluster();

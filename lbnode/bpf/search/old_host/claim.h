@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Claims: a backend that received a packet with a last chance, and has a socket for it, tells the
- * node. Only the token proves this. Only this node can have made the token, for this flow, within
- * the last minute or two. So the flow was unknown to this node, and the claim comes from a host
- * that was sent a packet of it. lbnode recognises the backend by its address, and pins the flow to
- * it.
+ * Handles claims. A claim is a backend's report that it has the socket for a packet that the node
+ * sent with a last chance (last_chance.h). Only the token in the claim proves this: only this node
+ * can have made it, for this flow, within the last minute or two. So the flow was unknown to this
+ * node, and the claim comes from a host that was sent a packet of it. lbnode recognises the backend
+ * by its address, and pins the flow to it (creates a flow table entry).
  *
- * A claim with a token of zeros is about no flow. The backend's lbhost has received a last chance
- * without a question, and says that it understands questions. A forged claim of this kind can do
- * little harm: a backend whose lbhost is too old for questions gets no last chance any more.
+ * A claim with a token of zeros is for no flow. The backend's agent, lbhost, has received a last
+ * chance without a token, and announces that it supports claims. A forged claim of this kind can do
+ * little harm: a backend whose lbhost is too old for tokens gets no last chance any more.
  */
 #ifndef HF_LBNODE_BPF_CLAIM_H
 #define HF_LBNODE_BPF_CLAIM_H
@@ -33,8 +33,8 @@ HF_INLINE bool hf_is_token_valid(const struct hf_cluster *c, const struct hf_tok
 	return false;
 }
 
-/* Returns the service of the claimed flow, and describes the flow in *flow. NULL: backends are not
- * asked about this service's flows. */
+/* Returns the service of the claimed flow, and describes the flow in *flow. Returns NULL if
+ * backends are not requested to claim this service's flows. */
 HF_INLINE const struct hf_service *hf_service_of_claim(const struct hf_service_table *table,
 						       const struct hf_claim *claim,
 						       struct hf_packet *flow)
@@ -71,8 +71,8 @@ HF_INLINE bool hf_report_claim(const struct hf_packet *p, __be16 port, __u64 flo
 	return true;
 }
 
-/* Checks a claim. Returns HF_CONTINUE if lbnode may have it, or a drop. If the claim is about a
- * flow, stores the flow's digest and its slot's choice. */
+/* Validates a claim. Returns HF_CONTINUE if it may go to lbnode, or a drop. If the claim is for a
+ * flow, stores the flow's hash, and in *choice the backend that the Maglev table has for it. */
 HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 					   const struct hf_claim *claim, __u64 *flow_hash,
 					   __u16 *choice)
@@ -109,7 +109,7 @@ HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 	       claim->kind == HF_ENVELOPE_CLAIM;
 }
 
-/* Handles such a packet to this node. */
+/* Handles a claim that is addressed to this node. */
 HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -130,7 +130,7 @@ HF_INLINE struct hf_outcome hf_handle_claim(hf_context *ctx)
 	checked = hf_check_claim(table, claim, &flow_hash, &choice);
 	if (!hf_should_continue(checked))
 		return checked;
-	/* A claim that is sent again stays valid for a while, so there is a rate limit. */
+	/* A replayed claim stays valid for a while, so there is a rate limit. */
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_CLAIMS) ||
 	    !hf_report_claim(&meta->packet, port, flow_hash, choice))
 		return hf_drop(HF_COUNT_DROP_CLAIM);

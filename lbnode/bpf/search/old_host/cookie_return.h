@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Asks an lbhost that returns nothing else about a packet whose cookie names it. It claims the flow
- * (claim.h), or sends the packet back, and the node handles it as it would without cookies. A node
- * that is alone has no tokens. It pins the flow as a guess, which gets the last chance.
+ * Routes by TCP cookie (search/cookie.h) to a backend whose agent, lbhost, does not return other
+ * packets. The packet carries a token that requests a reply. The backend claims the flow (claim.h),
+ * or sends the packet back, and the node then handles it as it would without cookies. A node
+ * without a cluster can't make tokens. It creates a tentative pin (flow table entry) instead, and
+ * the packet gets a last chance (last_chance.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_RETURN_H
 #define HF_LBNODE_BPF_COOKIE_RETURN_H
@@ -24,7 +26,8 @@ HF_INLINE __u64 *hf_cookie_try_cell(const struct hf_packet_meta *meta)
 	return bpf_map_lookup_elem(&tried, &cell);
 }
 
-/* Whether the flow's cookie may be used: for the first time, or shortly after that. */
+/* Whether the flow's cookie may be used: for the first time, or shortly after that. Records the
+ * time of the first use. */
 HF_INLINE bool hf_may_try_cookie(const struct hf_packet_meta *meta)
 {
 	__u64 *cell = hf_cookie_try_cell(meta), last = cell ? *(volatile __u64 *)cell : 0;
@@ -38,7 +41,7 @@ HF_INLINE bool hf_may_try_cookie(const struct hf_packet_meta *meta)
 	return true;
 }
 
-/* The packet has come back, so the cookie is ignored for the flow's next ones. */
+/* Makes the flow's next packets ignore the cookie, after the backend has sent one back. */
 HF_INLINE void hf_stop_trying_cookie(const struct hf_packet_meta *meta)
 {
 	__u64 *cell = hf_cookie_try_cell(meta);
@@ -48,7 +51,8 @@ HF_INLINE void hf_stop_trying_cookie(const struct hf_packet_meta *meta)
 					  (__u32)(hf_clock_ms() - HF_COOKIE_TRY_MS - 1);
 }
 
-/* Sends the packet to the backend that it names, and asks that backend to answer. */
+/* Sends the packet to the backend that its cookie identifies, with a token that requests a
+ * reply. */
 HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_cluster *c,
 					      const struct hf_packet_meta *meta,
 					      const struct hf_backend *backend)

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * This folder and flows/old_host.c ask backends whose lbhost returns nothing. They can go when no
- * such lbhost is left.
+ * The last chance, a form of daisy chaining: if the node has only guessed a packet's backend, the
+ * GUE header carries the address of a second one. The backend's agent, lbhost, forwards the packet
+ * there if it has no socket for it (lib/packet/envelope.h).
  *
- * The last chance: a packet whose backend is only a guess names another one, to which lbhost
- * forwards it if it has no socket for it (lib/packet/envelope.h).
+ * This folder and flows/old_host.c serve backends whose lbhost does not return packets to the node.
+ * They can be removed when no such lbhost is left.
  */
 #ifndef HF_LBNODE_BPF_LAST_CHANCE_H
 #define HF_LBNODE_BPF_LAST_CHANCE_H
 
 #include "lbnode/bpf/hot/classify.h"
 
-/* Writes the other backend that the flow may belong to into the option. This is the slot's previous
- * backend or, if `backend` is a guess from before the slot changed, the slot's choice. Returns the
- * number of words written; 0: there is no other backend. */
+/* Writes the second backend into the option. That is the previous backend of the flow's slot
+ * (Maglev table entry) or, if `backend` was guessed before the slot changed, its current backend.
+ * Returns the number of words written, or 0 if there is no second backend. */
 HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 				      const struct hf_packet_meta *meta, __u16 backend)
 {
@@ -32,7 +33,8 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 				     slot->backend == backend ? slot->previous : slot->backend);
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
-	/* It has been tried, or it has had no connection here for a while. */
+	/* Omit the second backend if it has been tried already, or has had no connection in this
+	 * slot for a while. */
 	if (meta->was_returned &&
 	    (other->return_support ||
 	     (slot->home == slot->backend && !(slot->flags & ~HF_SLOT_UDP_EXCEPTIONS))))
@@ -53,10 +55,10 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 	return HF_LAST_CHANCE6_WORDS;
 }
 
-/* Adds the question whether the backend has the flow's connection (claim.h) after the other
- * backend's name, which has `words` words. Returns the number of words added. 0: this node has no
- * key for tokens, or `to` is not known to understand questions. An old lbhost would not even read
- * the name then. */
+/* Appends a token that requests the backend to claim the connection if it has it (claim.h). The
+ * option already has `words` words. Returns the number of words added. Returns 0 if this node has
+ * no key for tokens, or if `to` is not known to support claims: an old lbhost would then ignore the
+ * second backend, too. */
 HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 				   const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
@@ -86,8 +88,8 @@ HF_INLINE __u32 hf_max_option_words(const struct hf_backend *to, __u32 length)
 	return nexthop && nexthop->mtu > used ? (nexthop->mtu - used) / 4 : 0;
 }
 
-/* Writes as much into the option as fits: the other backend's name and the
- * question, the name alone, or nothing. Returns the number of words written. */
+/* Writes as much into the option as fits: the second backend and the token, the second backend
+ * alone, or nothing. Returns the number of words written. */
 HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_packet_meta *meta,
 				   const struct hf_backend *to, __u16 id)
 {
