@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Runs `lbctl catch-up` as a child process, to fetch and apply a configuration that this node has
+ * missed. */
 #include "lbnode/config/catch_up.h"
 
 #include <inttypes.h>
@@ -17,7 +19,8 @@ void hf_catch_up_stop(struct hf_catch_up *c)
 	hf_lbctl_process_close(&c->lbctl);
 }
 
-/* It has logged its errors, and the configuration in force shows whether it has succeeded. */
+/* The exit status is not needed: lbctl has logged its errors, and the active configuration shows
+ * whether it has succeeded. */
 static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 {
 	struct hf_catch_up *c = process->data;

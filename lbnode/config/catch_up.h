@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Runs `lbctl catch-up`, which fetches another node's sections and applies them here. */
+/* Runs `lbctl catch-up` when this node has missed a configuration change. That command fetches the
+ * shared (cluster-wide) sections from another node, and applies them here. */
 #ifndef HF_LBNODE_CATCH_UP_H
 #define HF_LBNODE_CATCH_UP_H
 
@@ -9,13 +10,14 @@
 
 #include "lib/config/text_digest.h"
 
-/* All zero at first. */
+/* Zero-initialize before use. */
 struct hf_catch_up {
-	uv_process_t *lbctl;		/* NULL: it does not run */
-	struct hf_shared_digest digest; /* that it fetches */
+	uv_process_t *lbctl;		/* the child process; NULL: not running */
+	struct hf_shared_digest digest; /* digest of the sections that are being fetched */
 };
 
-/* Does nothing while it still runs. `is_quiet`: its errors are not logged again. */
+/* Starts lbctl, unless it is still running. `is_quiet` discards its error output, so that the same
+ * errors are not logged again. */
 void hf_catch_up_run(struct hf_catch_up *catch_up, uv_loop_t *loop, const char *instance,
 		     struct hf_shared_digest digest, bool is_quiet);
 void hf_catch_up_stop(struct hf_catch_up *catch_up);

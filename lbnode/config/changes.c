@@ -1,4 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/*
+ * The queue of configuration requests (reload, confirm, rollback), and the I/O that each one needs.
+ * core/rollout.h makes the decisions.
+ *
+ * A revision is one change in the cluster's history, which is gossiped in the key-value (KV) store.
+ * The journal lists the configuration texts that this node has loaded. The goal is the revision
+ * that this node should run.
+ */
 #include "lbnode/config/changes.h"
 
 #include <errno.h>
@@ -23,16 +31,18 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 
-#define REQUESTS_MAX	16 /* further ones are refused */
-#define POLL_MS		1000
-#define CLIENTS_IDLE_MS 10000 /* after its last packet, a node has no clients */
+#define REQUESTS_MAX 16 /* further requests are refused */
+#define POLL_MS	     1000
+/* A node counts as having no clients this long after its last packet. */
+#define CLIENTS_IDLE_MS 10000
 
 struct request {
-	enum { RELOAD, CONFIRM, ROLLBACK, RESTORE_GOAL /* the core's own goal */ } kind;
-	struct hf_requester requester;	 /* without answer(): nobody waits */
-	struct hf_reload_request reload; /* other kinds use its revision and its author */
+	enum { RELOAD, CONFIRM, ROLLBACK, RESTORE_GOAL /* internal request */ } kind;
+	struct hf_requester requester; /* if `reply` is NULL, nobody waits for the result */
+	/* For RELOAD; the other kinds use only its revision and author. */
+	struct hf_reload_request reload;
 	bool is_staged;
-	bool restores_goal; /* otherwise the file counts as edited */
+	bool restores_goal; /* loads the rollout's goal; otherwise the file counts as edited */
 	Holdfast__RollbackWay rollback_mode;
 	uint64_t signature, target, parent;
 	bool aborts;
@@ -46,11 +56,13 @@ struct hf_changes {
 	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
 	uint32_t count;
-	bool is_busy;		       /* with the first request */
-	bool has_rollback_file;	       /* which has written the rollback file */
-	struct hf_restored restored;   /* by that request */
-	bool has_unreported_edits;     /* the last request has kept some, and had nobody to tell */
-	enum hf_unrecorded unrecorded; /* until the journal is on disk */
+	bool is_busy;		     /* queue[0] is being executed */
+	bool has_rollback_file;	     /* queue[0] has written the rollback file */
+	struct hf_restored restored; /* what queue[0] has done to the file while restoring it */
+	/* The last request saved unloaded edits aside, but had no requester to warn. */
+	bool has_unreported_edits;
+	/* The change to the file that the journal on disk does not show yet. */
+	enum hf_unrecorded unrecorded;
 	struct hf_staging staging;
 	struct hf_rollback_file rollback_file;
 	uv_work_t work;
@@ -70,7 +82,8 @@ static void publish_entry(void *changes, struct hf_kv_entry entry)
 	hf_health_publish(c->deps.health, entry, hf_now());
 }
 
-/* The board goes first: a journal must not be ahead of the revisions that it names. */
+/* Saves the KV store first: a journal on disk must not name revisions that the saved store
+ * lacks. */
 static void save_journal(void *changes, const struct hf_journal *journal)
 {
 	struct hf_changes *c = changes;
@@ -100,6 +113,7 @@ static void export_revision(void *changes, const struct hf_revision *revision)
 	hf_compat_export(&((struct hf_changes *)changes)->rollout, revision);
 }
 
+/* Removes queue[0], and sends its result to the requester. */
 static void finish_request(struct hf_changes *c, const char *error, const char *remark)
 {
 	const struct request done = c->queue[0];
@@ -121,6 +135,8 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 				     &(struct hf_outcome){ error, remark, warning });
 }
 
+/* Stores on disk that lbnode has changed the file in a way that the saved journal does not show
+ * yet. */
 static void set_unrecorded(struct hf_changes *c, enum hf_unrecorded action)
 {
 	if (action != c->unrecorded)
@@ -138,6 +154,7 @@ static void save_config_text(const struct hf_changes *c, bool was_unconfirmed)
 				     lbnode->config->text_length);
 }
 
+/* Records a successful reload in the saved texts, the file watch and the rollout. */
 static void record_reload(struct hf_changes *c, const struct request *q)
 {
 	const struct hf_reload *reload = c->deps.reload;
@@ -152,7 +169,7 @@ static void record_reload(struct hf_changes *c, const struct request *q)
 	else
 		hf_rollout_on_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
 				       hf_now());
-	/* An operator has decided again. */
+	/* An operator has made a new decision, so stop reporting the lost one. */
 	if (q->requester.reply && !q->reload.catches_up)
 		c->lost_decision.report_until.ms = 0;
 }
@@ -181,6 +198,7 @@ static void commit_and_reload(struct hf_changes *c)
 		hf_reload_schedule(c->deps.reload, c->deps.lbnode->config_path, on_reloaded, c);
 }
 
+/* Runs in a worker thread. */
 static void write_rollback_file(uv_work_t *work)
 {
 	hf_rollback_file_write(&((struct hf_changes *)work->data)->rollback_file);
@@ -219,7 +237,7 @@ static void start_reload(struct hf_changes *c, struct request *q)
 	uv_queue_work(lbnode->loop, &c->work, write_rollback_file, on_rollback_file_written);
 }
 
-/* Restores the core's goal, or else the text before the one in force. */
+/* Writes the rollout's goal, or else the previous configuration, to the file, and reloads it. */
 static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
@@ -246,18 +264,21 @@ static void restore_and_reload(struct hf_changes *c, struct request *q, bool res
 			   on_reloaded, c);
 }
 
+/* Returns when the staged sections passed their dry run, or 0 if none wait to be applied. */
 static struct hf_ms staged_at(const struct hf_changes *c)
 {
 	return c->staging.state == HF_STAGING_PASSED ? c->staging.passed_at : HF_MS(0);
 }
 
-/* Returns whether this node must restore its goal. */
+/* Runs a tick of the rollout, and starts or stops a catch-up. Returns whether this node must
+ * restore its goal from a stored text. */
 static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 {
 	struct hf_rollout *r = &c->rollout;
 	const enum hf_rollout_step step = hf_rollout_tick(r, staged, hf_now());
 
-	/* What is no longer wanted would count as a change of this node alone. */
+	/* Stop fetching a configuration that is no longer the goal: loading it would count as a
+	 * change made by this node alone. */
 	if (!hf_shared_digest_equal(c->catch_up.digest, r->goal.digest))
 		hf_catch_up_stop(&c->catch_up);
 	if (step == HF_ROLLOUT_FETCH)
@@ -266,7 +287,8 @@ static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 	return step == HF_ROLLOUT_RESTORE;
 }
 
-/* Returns whether a node that need not change has had its part in the rollback already. */
+/* Passes a rollback request to the rollout. Returns whether the rollback concerns this node, which
+ * decides the reply if the node has nothing left to restore. */
 static bool publish_rollback(struct hf_changes *c, const struct request *q)
 {
 	struct hf_rollout *r = &c->rollout;
@@ -311,7 +333,7 @@ static void start_rollback(struct hf_changes *c, struct request *q)
 					   : "left as it is: the last change did not change it");
 }
 
-/* A node that had rolled back alone takes the change again. */
+/* Confirms a change. A node that has already rolled back on its own loads the change again. */
 static void start_confirm(struct hf_changes *c, struct request *q)
 {
 	if (!hf_rollout_confirm(&c->rollout, q->reload.revision)) {
@@ -357,7 +379,8 @@ static void enqueue_request(struct hf_changes *c, const struct request *q,
 	}
 }
 
-/* Signals share a reload that has not begun yet. */
+/* A request without a requester, as from SIGHUP, is merged with a queued reload that has not
+ * started yet. */
 void hf_changes_reload(struct hf_changes *c, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_requester *requester)
 {
@@ -397,6 +420,7 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 	enqueue_request(c, &q, NULL);
 }
 
+/* Polls the configuration file, and records whether a start may load its unloaded edits. */
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_text_digest *running = &c->deps.reload->digest;
@@ -468,7 +492,7 @@ struct hf_changes *hf_changes_new(const struct hf_changes_deps *deps)
 	return c;
 }
 
-/* Says how the text in force differs from that of lbnode's last run. */
+/* Summarizes how the active configuration differs from that of lbnode's last run. */
 static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMMARY_SIZE])
 {
 	const struct hf_config *config = lbnode->config;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Polls the configuration file for edits that are not loaded, and remembers on disk an edit that
+ * was rejected (failed canary, or no confirmation), so that a restart does not load it. */
 #include "lbnode/config/file_watch.h"
 
 #include <inttypes.h>
@@ -17,7 +19,8 @@
 #define POLL_MS	      500
 #define FILE_MAX      (64 << 20)
 
-/* A text that is `known` already is not parsed again. */
+/* Returns the digests of the file. If its bytes match `cached`, which may be NULL, it is not parsed
+ * again. */
 static struct hf_text_digest digest_file(const char *path, const struct hf_text_digest *cached)
 {
 	struct hf_text_digest digest = { .bytes = 0 };

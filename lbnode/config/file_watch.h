@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Watches whether the configuration file is what lbnode runs, and keeps a start from loading a file
- * that was rejected.
+ * Watches whether the configuration file still matches what lbnode runs, and prevents a start from
+ * loading a rejected file: one with a change that has failed its canary or was not confirmed.
  *
- * INSTANCE.rejected has the digest of the edit (hf_text_edit_digest()) that leads from the text in
- * force to the rejected one, in hexadecimal.
+ * The state file INSTANCE.rejected holds, in hexadecimal, the digest of the edit
+ * (hf_text_edit_digest()) that leads from the running configuration to the rejected one.
  */
 #ifndef HF_LBNODE_FILE_WATCH_H
 #define HF_LBNODE_FILE_WATCH_H
@@ -17,32 +17,36 @@
 
 struct hf_file_watch {
 	const struct hf_lbnode *lbnode;
-	struct hf_text_digest file; /* as it was last read; `bytes` 0: it can't be read */
-	uint64_t rejected_edit;	    /* as in INSTANCE.rejected; 0: none */
+	/* Digest of the file when last read; `bytes` is 0 if it is unreadable. */
+	struct hf_text_digest file;
+	uint64_t rejected_edit; /* the value in INSTANCE.rejected; 0: none */
+	/* Hash of the file's inode number and ctime at the last poll. */
 	uint64_t stat_digest;
 	struct hf_ms polled_at;
 	uv_work_t work;
-	struct hf_text_digest read_result; /* by that work */
+	struct hf_text_digest read_result; /* written by the worker thread */
 	bool is_reading, is_read_stale;
 };
 
 void hf_file_watch_init(struct hf_file_watch *watch, const struct hf_lbnode *lbnode,
 			const struct hf_text_digest *running);
-/* Reads the file in another thread, if it has changed. */
+/* Polls the file, and reads it in a worker thread if it has changed. */
 void hf_file_watch_tick(struct hf_file_watch *watch, struct hf_ms now);
-/* The file has just been loaded, so it is not rejected any more. */
+/* Call this when the file has just been loaded. Clears any rejection. */
 void hf_file_watch_on_loaded(struct hf_file_watch *watch, const struct hf_text_digest *running);
-/* No start is to load the file as it is now. */
+/* Marks the file's current contents as rejected, so that no start loads them. */
 void hf_file_watch_reject(struct hf_file_watch *watch, const struct hf_text_digest *running);
-/* A start is to load it after all. */
+/* Clears the rejection, so that a start loads the file. */
 void hf_file_watch_accept(struct hf_file_watch *watch);
 
-/* Says for `lbctl status` how the file differs from the text in force; "": no value does. */
+/* Describes for `lbctl status` how the file differs from the running configuration. Returns "" if
+ * no value differs. */
 const char *hf_file_watch_describe(const struct hf_file_watch *watch,
 				   const struct hf_text_digest *running);
 
-/* For a start. The first function replaces `path`, that of the configuration file, by that of the
- * text in force, if the file is rejected. The second one rejects it in favour of `instead`. */
+/* These two functions are for lbnode's start. If the configuration file at `path` is rejected, the
+ * first replaces `path` by that of the saved copy of the last running configuration. The second
+ * marks the file as rejected in favour of the file `replacement`. */
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX]);
 void hf_file_reject_at_start(const char *instance, const char *path, const char *replacement);
 

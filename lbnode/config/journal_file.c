@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Saves and loads the journal (the list of configuration texts that this node has loaded) and those
+ * texts, as state files of the instance. Also writes the fields that releases up to 0.4.0 read, and
+ * migrates their files. */
 #include "lbnode/config/journal_file.h"
 
 #include <inttypes.h>
@@ -12,8 +15,9 @@
 #include "lib/base/format.h"
 #include "lib/cluster/change_id.h"
 
-#define JOURNAL_FILE	 "change"
-#define APPLIED_FILE	 "applied" /* of release 0.3.0: the version of the order, as text */
+#define JOURNAL_FILE "change"
+/* For release 0.3.0: the version of the apply log (core/compat.h), as text. */
+#define APPLIED_FILE	 "applied"
 #define ROLLBACK_MARKER	 "going-back"
 #define WRITE_MARKER	 "applying"
 #define TEXT_FILE_FORMAT "text-%016" PRIx64
@@ -94,7 +98,8 @@ void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 							    old_journal->list[i].text.bytes));
 }
 
-/* The caller frees it. NULL: it is missing or invalid. */
+/* Loads the journal file. The caller frees the result. Returns NULL if the file is missing or
+ * invalid. */
 static Holdfast__ChangeRecord *load_record(const char *instance)
 {
 	size_t length;
@@ -146,7 +151,7 @@ struct hf_journal hf_journal_file_load(const char *instance)
 	return has_valid_ids(&j) ? j : (struct hf_journal){ .count = 0 };
 }
 
-/* `text` may be NULL. */
+/* Stores a text for the journal, and returns its digests. `text` may be NULL. */
 static struct hf_text_digest migrate_text(const char *instance, const char *text, size_t length)
 {
 	if (!text)

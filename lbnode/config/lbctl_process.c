@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Spawns lbctl as a child process of lbnode. */
 #include "lbnode/config/lbctl_process.h"
 
 #include <grp.h>
@@ -26,7 +27,7 @@ static uv_stdio_container_t make_stdio(int fd)
 	return (uv_stdio_container_t){ .flags = fd < 0 ? UV_IGNORE : UV_INHERIT_FD, .data.fd = fd };
 }
 
-/* Without the readers' group, the daemons answer only root. */
+/* The child gets the readers' group, since the daemons answer only that group and root. */
 static void set_unprivileged_user(uv_process_options_t *options)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
@@ -37,7 +38,8 @@ static void set_unprivileged_user(uv_process_options_t *options)
 	options->flags |= UV_PROCESS_SETUID | UV_PROCESS_SETGID;
 }
 
-/* lbctl gets no more of the environment, so that it can't speak to systemd in lbnode's name. */
+/* lbctl inherits only PATH from the environment, so that it can't notify systemd in lbnode's
+ * name. */
 int hf_lbctl_process_start(uv_process_t **process, uv_loop_t *loop, const struct hf_lbctl_run *run)
 {
 	const char *arguments[] = { "lbctl",	  "--instance",	 run->instance,

@@ -8,17 +8,16 @@
 
 struct hf_lbctl_run {
 	const char *instance, *command;
-	const char *argument; /* NULL: none */
-	/* Descriptors for its output and its errors; -1: they are discarded. */
-	int stdout_fd, stderr_fd;
-	bool is_unprivileged; /* it runs as the status page's user, if lbnode may change users */
+	const char *argument;	  /* NULL: none */
+	int stdout_fd, stderr_fd; /* the child's output and error streams; -1: discard */
+	bool is_unprivileged;	  /* run as the status page's user, if lbnode may change users */
 	uv_exit_cb exit_cb;
-	void *data; /* of the process */
+	void *data; /* stored in the process handle's `data` */
 };
 
-/* Returns 0, or libuv's error with *process set to NULL. */
+/* Spawns lbctl. Returns 0, or a libuv error with *process set to NULL. */
 int hf_lbctl_process_start(uv_process_t **process, uv_loop_t *loop, const struct hf_lbctl_run *run);
-/* Frees the handle and sets it to NULL. It does not end the process. */
+/* Frees the handle, and sets *process to NULL. Does not kill the process. */
 void hf_lbctl_process_close(uv_process_t **process);
 
 #endif

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Log messages about configuration changes (revisions) and overrides (drains and weights set with
+ * lbctl). A decision is lost if a conflicting one, made on a node that did not know of it, has won.
+ * `lbctl status` shows a lost decision for an hour. */
 #include "lbnode/config/messages.h"
 
 #include <stdlib.h>
@@ -65,6 +68,7 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 	}
 }
 
+/* Returns why this node leaves the revision that it has loaded. */
 static const char *explain_restore(const struct hf_rollout *r)
 {
 	const struct hf_revision *loaded =

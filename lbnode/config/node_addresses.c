@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Keeps service files (files with more services, besides the configuration) from using the address
+ * of a node or of its gateway as a VIP. Each node publishes its addresses in the gossiped key-value
+ * (KV) store, and collects those of all others. */
 #include "lbnode/config/node_addresses.h"
 
 #include <string.h>
@@ -29,8 +32,9 @@ static void collect_gateways(struct hf_address_kv *own, uint32_t family)
 		hf_address_kv_add(own, &match.path[i].via);
 }
 
-/* A second IPv4 address in a subnet may be a VIP that keepalived or an operator has added. That
- * must not end its service on all nodes. */
+/* Whether the address is IPv6, or the first IPv4 address of this host in its subnet. A second IPv4
+ * address may be a VIP that keepalived or an operator has added, and publishing it would end its
+ * service on all nodes. */
 static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *address)
 {
 	const struct hf_prefix host = hf_prefix_of(address, 32);
@@ -89,7 +93,8 @@ static void add_published_addresses(void *all, const struct hf_kv_entry *entry)
 		add_node_address(all, address);
 }
 
-/* Older nodes post no notice, and a notice has only addresses with a subnet. */
+/* Adds the addresses that nodes gossip from. Older nodes publish no KV entry, and an entry lists
+ * only addresses that have a subnet. */
 static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_cluster *cluster)
 {
 	struct hf_address own = { .family = cluster->own_family };
@@ -128,7 +133,7 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;
 }
 
-/* VIPs that are local have no subnet. */
+/* Local addresses without a subnet are not reserved, since VIPs are configured that way. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *local = NULL;
@@ -154,7 +159,8 @@ bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struc
 	return false;
 }
 
-/* A pool of a former lbnode or of another node has "?" for a name, and its file is not known. */
+/* A pool inherited from the previous lbnode or from another node is named "?", and its origin is
+ * unknown. */
 static bool may_be_from_service_file(const struct installed_pool *pool)
 {
 	return pool->file || pool->name[0] == '?';

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reloads the configuration, or only the watched files (service files and client lists) when those
+ * change. Both take the same steps: a worker thread reads the files, the Maglev tables of the new
+ * plan (the pools' backends and weights) are computed in advance, and then the event loop switches
+ * to the new configuration. */
 #include "lbnode/config/reload.h"
 
 #include <errno.h>
@@ -25,9 +29,8 @@
 
 #define POLL_INTERVAL_MS  100
 #define ADDRESS_CHECK_MS  1000
-#define MIN_CHANGE_GAP_MS 250 /* between changes, which take much time with thousands of services \
-			       */
-#define FNV_PRIME 0x100000001b3ULL /* of the hash FNV */
+#define MIN_CHANGE_GAP_MS 250 /* between changes, which are slow with thousands of services */
+#define FNV_PRIME	  0x100000001b3ULL
 
 int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *lbnode)
 {
@@ -74,13 +77,15 @@ static bool prefers_native_xdp(const struct hf_config *config)
 	       config->node.xdp_mode == HF_CONFIG_XDP_NATIVE;
 }
 
-/* `auto` and `native` differ only in what the next start does if a driver refuses. */
+/* Whether a reload would change the hook. `auto` and `native` count as the same, since they differ
+ * only in what the next start does if a driver refuses. */
 static bool hook_differs(const struct hf_config *current, const struct hf_config *next)
 {
 	return current->node.xdp_mode != next->node.xdp_mode &&
 	       !(prefers_native_xdp(current) && prefers_native_xdp(next));
 }
 
+/* Settings that a reload must not change. */
 static const struct hf_fixed_key fixed_keys[] = {
 	HF_FIXED_TEXT("cluster", cluster.key_file),
 	HF_FIXED_VALUE("cluster", cluster.insecure),
@@ -187,6 +192,7 @@ static void log_faults(const struct hf_config *config)
 		hf_warning("not in force: %s", config->learned.faults[i].text);
 }
 
+/* Finishes a reload, or a change of the watched files. */
 static void finish_change(struct hf_reload *r, int err)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
@@ -198,7 +204,7 @@ static void finish_change(struct hf_reload *r, int err)
 		finish_reload(r, err);
 	} else if (err) {
 		hf_error("can't put the service files in force: %s", strerror(-err));
-		r->files_digest = 0; /* to try again */
+		r->files_digest = 0; /* makes the next poll try again */
 	} else {
 		hf_saved_config_update_files(lbnode->instance, lbnode->config);
 		hf_planner_log(r->deps.planner, lbnode->config->service_file_count
@@ -235,6 +241,7 @@ static void digest_next_config(struct hf_reload *r)
 				    next->text_length, r->summary);
 }
 
+/* Runs in a worker thread. */
 static void read_watched_files(uv_work_t *work)
 {
 	struct hf_reload *r = work->data;
@@ -269,7 +276,8 @@ static void on_watched_files_read(uv_work_t *work, int status)
 		finish_change(r, r->work_err ? r->work_err : -ENOMEM);
 }
 
-/* Files are polled, so they may be replaced, be missing for a while, or lie on any file system. */
+/* Returns a digest of the watched files' inodes, sizes and times. The files are polled, so that
+ * they may be replaced, be missing for a while, or lie on any file system. */
 static uint64_t digest_file_stats(const struct hf_config *config)
 {
 	uint64_t digest = 1;
@@ -286,7 +294,8 @@ static uint64_t digest_file_stats(const struct hf_config *config)
 	return digest;
 }
 
-/* Returns whether they have changed. The next lbnode reads them from the saved notices. */
+/* Updates the nodes' addresses, and returns whether they have changed. If so, saves the KV store,
+ * from which the next lbnode reads them. */
 static bool update_node_addresses(struct hf_reload *r)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
@@ -298,7 +307,8 @@ static bool update_node_addresses(struct hf_reload *r)
 	return true;
 }
 
-/* `next` NULL: for the configuration in force. */
+/* Has a worker thread load the watched files into `next`. If `next` is NULL, it loads them into a
+ * fresh copy of the active configuration. */
 static void start_loading_files(struct hf_reload *r, const struct hf_config *next)
 {
 	r->next = next;
@@ -306,7 +316,8 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	free(r->tables_in_use);
 	r->tables_in_use = hf_pools_list_tables(r->deps.forwarding->pools);
 	r->tables_digest = hf_pools_tables_digest(r->deps.forwarding->pools);
-	/* Without service files, recheck_constraints() has not collected the nodes' addresses. */
+	/* While there were no service files, recheck_constraints() has not collected the nodes'
+	 * addresses. */
 	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
 		update_node_addresses(r);
 	r->files_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
@@ -324,7 +335,7 @@ static void on_config_read(void *context, const struct hf_config *config,
 	finish_change(context, -EINVAL);
 }
 
-/* Begins the change that is due, if there is one. */
+/* Starts the pending reload, or loads the watched files if they have changed. */
 static void start_due_change(void *context)
 {
 	struct hf_reload *r = context;
@@ -358,8 +369,8 @@ void hf_reload_schedule(struct hf_reload *r, const char *path,
 	start_due_change(r);
 }
 
-/* Marks the files as changed if they would give another result now. A node may have come with the
- * address of a VIP, or the reason for leaving out an entry may be gone. */
+/* Marks the service files as changed if loading them would give another result now. A node may have
+ * joined whose address is a VIP, or the reason for skipping an entry may be gone. */
 static void recheck_constraints(struct hf_reload *r)
 {
 	const struct hf_config *config = r->deps.lbnode->config;

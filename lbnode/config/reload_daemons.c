@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sends a reload request to syncd and lbbgp after lbnode has restored the configuration file, which
+ * they read, too. */
 #include "lbnode/config/reload_daemons.h"
 
 #include "lib/socket/client.h"
@@ -20,7 +22,7 @@ static void send_reload_request(void *context, const Holdfast__NodeHello *hello)
 					       : &to_lbbgp.base);
 }
 
-/* The answer is not needed: the other program has logged it. */
+/* Closes the connection. The reply is not needed, since the daemon has logged its result. */
 static void on_reload_reply(void *context, const ProtobufCMessage *answer)
 {
 	struct hf_daemon_reload *reload = context;
@@ -30,7 +32,7 @@ static void on_reload_reply(void *context, const ProtobufCMessage *answer)
 	reload->client = NULL;
 }
 
-/* The other program does not run. It reads the file when it starts. */
+/* The daemon is not running. It will read the file when it starts. */
 static void on_daemon_gone(void *context, int err)
 {
 	(void)err;

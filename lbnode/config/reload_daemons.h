@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Has syncd and lbbgp reload after a rollback, since they read the same file. */
+/* Makes syncd and lbbgp reload after a rollback, since they read the same configuration file as
+ * lbnode. */
 #ifndef HF_LBNODE_RELOAD_DAEMONS_H
 #define HF_LBNODE_RELOAD_DAEMONS_H
 
 #include <stdint.h>
 #include <uv.h>
 
-/* All zero at first. */
+/* Zero-initialize before use. */
 struct hf_daemon_reloads {
 	struct hf_daemon_reload {
 		uint32_t program;
-		struct hf_client *client; /* NULL: it is not being asked */
+		struct hf_client *client; /* NULL: no request is in progress */
 	} daemon[2];
 };
 

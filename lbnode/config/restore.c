@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes an earlier configuration back to the configuration file: either the rollout's goal (the
+ * revision that this node should run), or simply the previous text. */
 #include "lbnode/config/restore.h"
 
 #include <stdlib.h>
@@ -11,7 +13,9 @@
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
 
-/* Returns the own sections of the text in force, and the shared ones of `stored`; or NULL. */
+/* Returns a text with the node-local ("own") sections of the running configuration and the
+ * cluster-wide ("shared") sections of `stored`, or NULL. *length is that of `stored` on entry, and
+ * that of the result on return. */
 static char *combine_sections(const struct hf_config *running, const char *stored, size_t *length)
 {
 	const size_t stored_length = *length;
@@ -28,7 +32,8 @@ static char *combine_sections(const struct hf_config *running, const char *store
 	return NULL;
 }
 
-/* Without a text, `bytes` says which one is wanted. */
+/* Replaces the configuration file by `text`. If `text` is NULL, `bytes_digest` identifies the
+ * wanted text, which only the rollback file may still have. */
 static int write_config_file(const struct hf_lbnode *lbnode, const char *text, size_t length,
 			     uint64_t bytes_digest, struct hf_restored *restored)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds the stored text that a node returns to, and writes it to the configuration file. Functions
- * return 0 or a negative errno, logged. */
+/* Finds the stored configuration text that this node must return to, and writes it to the
+ * configuration file. The functions return 0, or a logged negative errno. */
 #ifndef HF_LBNODE_RESTORE_H
 #define HF_LBNODE_RESTORE_H
 
@@ -10,15 +10,18 @@
 
 struct hf_lbnode;
 
+/* What a restore has done. */
 struct hf_restored {
-	bool has_saved_edits;	  /* the replaced file had some that were never loaded */
-	char copy_path[PATH_MAX]; /* to load in place of a read-only file; "": load the file */
+	bool has_saved_edits; /* the replaced file had unloaded edits, which were saved in a copy */
+	char copy_path[PATH_MAX]; /* the copy to load if the file is read-only; "": load the file */
 };
 
-/* After HF_ROLLOUT_RESTORE. */
+/* Restores the rollout's goal: the revision that this node should run. Call this after
+ * HF_ROLLOUT_RESTORE. */
 int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *rollout,
 		    struct hf_restored *restored);
-/* The text that was in force before this one, even if they differ only in a comment. */
+/* Restores the text that was active before the current one, even if they differ only in a
+ * comment. */
 int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored);
 
 #endif

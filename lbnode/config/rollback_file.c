@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes, removes and restores .FILE.rollback, the copy of the previous configuration that lies
+ * next to the configuration file while a change waits for its confirmation. A draft is any such
+ * hidden file that can be renamed over the configuration file. */
 #include "lbnode/config/rollback_file.h"
 
 #include <errno.h>
@@ -62,7 +65,8 @@ static void set_write_error(struct hf_rollback_file *w, const char *location, in
 		 location, strerror(-err));
 }
 
-/* Writes the text beside the file, and then the state file `marker`. */
+/* Writes the text to a draft next to the configuration file, and then writes the state file
+ * `marker`. */
 static void write_files(struct hf_rollback_file *w, const char *suffix, const char *marker,
 			struct paths *p)
 {
@@ -109,7 +113,7 @@ void hf_rollback_file_drop(const char *instance, const char *config_path)
 	hf_state_remove(instance, UNCONFIRMED_FILE);
 }
 
-/* Returns hf_text_digest.bytes, or 0. */
+/* Returns hf_text_digest.bytes of the file, or 0 if it can't be read. */
 static uint64_t digest_file(const char *path)
 {
 	uint64_t bytes = 0;
@@ -122,7 +126,8 @@ static uint64_t digest_file(const char *path)
 	return bytes;
 }
 
-/* A later version may have kept a text that this version refuses. */
+/* Checks that the draft is a valid configuration: a newer release may have saved a text that this
+ * release refuses. */
 static int validate_draft(const char *draft)
 {
 	const struct hf_config *config = NULL;
@@ -158,7 +163,8 @@ static int write_draft(const struct hf_restore *r, const struct paths *p)
 	return err ? report_failure(p->file, err) : 0;
 }
 
-/* A link needs no room on the disk. */
+/* Saves the file as FILE.unloaded if it has edits that were never loaded, and returns whether it
+ * did. Uses a hard link, which needs no disk space. */
 static bool save_unloaded_edits(const struct hf_restore *r, const char *path)
 {
 	const uint64_t bytes = digest_file(path);
@@ -207,7 +213,8 @@ static int restore_unconfirmed(const char *instance, const char *config_path, bo
 	} else if (!err) {
 		restore.text_digest = digest_file(p.draft);
 	}
-	/* Without the draft, the wait had just ended. */
+	/* If the draft is missing, the wait for the confirmation had just ended, so there is
+	 * nothing to restore. */
 	err = restore.text_digest ? hf_rollback_file_restore(&restore) : -ENOENT;
 	free(text);
 	return err;

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Stages the configuration that `lbctl apply` sends: combines the received shared (cluster-wide)
+ * sections with this node's own sections in FILE.next, checks that they name no new command or
+ * file, and swaps the result with the configuration file. */
 #include "lbnode/config/staging.h"
 
 #include <errno.h>
@@ -68,7 +71,8 @@ static bool has_staged_sections(const struct hf_staging *s, const struct hf_conf
 	return is_same;
 }
 
-/* Edits of the node's own sections are not lost, since the new file gets them. */
+/* Whether applying the staged sections would lose unloaded edits of the file. Edits of the node's
+ * own sections are not lost, since the new file copies those sections. */
 static bool would_lose_edits(const struct hf_staging *s, const struct hf_config *file,
 			     const struct hf_text_digest *running)
 {
@@ -118,7 +122,8 @@ static bool is_unset_or_same(const char *name, const char *allowed)
 	return !name || (allowed && strcmp(name, allowed) == 0);
 }
 
-/* Whether pool `a` names no program or file that `b` does not name in the same place. */
+/* Whether each command and file that pool `a` names is also named by pool `b`, in the same
+ * setting. */
 static bool adds_no_paths(const struct hf_config_pool *a, const struct hf_config_pool *b)
 {
 	bool is_allowed =
@@ -161,7 +166,8 @@ const char *hf_staging_check_allowed(const struct hf_config *current, const stru
 		       "run `lbctl reload`";
 	if (current->announces && !next->announces && !next->bgp.local_as)
 		return "without the section `announce` no packet would reach the VIPs; keep it";
-	/* YAML has ways to begin a section that lib/config/sections.h does not see. */
+	/* The section bgp is checked, too, since YAML can begin a section in ways that
+	 * lib/config/sections.h does not detect. */
 	if (!is_unset_or_same(next->bgp.include, current->bgp.include) ||
 	    !is_unset_or_same(next->bgp.bird_socket, current->bgp.bird_socket))
 		return "the section bgp names a new file; run `lbctl reload` first";

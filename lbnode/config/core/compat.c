@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Translates between configuration revisions and the formats of releases up to 0.4.0, so that both
+ * can run in one cluster. Those releases gossip an apply log (the digests of the last applied
+ * configurations) and a ruling on each change (unconfirmed, done or undone) in the key-value (KV)
+ * store. Each node also stores a record of its last change. compat.h describes the formats. */
 #include "lbnode/config/core/compat.h"
 
 #include <stdio.h>
@@ -14,21 +18,22 @@
 #define LOG_DIGESTS_MAX (HF_KV_BODY_MAX / DIGEST_SIZE - 1)
 #define SERIALS		32
 #define RULING_KEYS	256
-/* A request of lbctl, or its revision, may follow the notice that an older node has made of it. */
+/* Rulings are imported late, since lbctl's request, or its revision, may arrive after the KV entry
+ * that an older node has made for it. */
 #define IMPORT_DELAY_MS 1000
 #define LEGACY_AUTHOR	"an older release"
 
 enum apply_log_flags {
 	ISOLATION_MASK = 3,
-	IS_UNDONE = 1 << 2, /* the first two digests have changed places */
-	OVERRULES = 1 << 3, /* the order was posted again, in place of a lone node's */
+	IS_UNDONE = 1 << 2, /* the first two digests are swapped */
+	OVERRULES = 1 << 3, /* the log was republished, to replace that of an isolated node */
 	IS_EXPORTED = 1 << 4,
 };
 
 enum ruling_state { NO_RULING, UNCONFIRMED, DONE, EXPIRED, UNDONE };
 
 struct log {
-	uint64_t version, author; /* version 0: there is none */
+	uint64_t version, author; /* version 0: there is no apply log */
 	uint64_t digest[LOG_DIGESTS_MAX + 1];
 	uint32_t count;
 	uint64_t change;
@@ -91,6 +96,7 @@ static void append_digest(struct log *log, uint64_t digest)
 		log->digest[log->count++] = digest;
 }
 
+/* Returns the second byte of the key of a change's ruling. */
 static uint8_t ruling_key_of(uint64_t change)
 {
 	return hf_change_id_serial(change) % SERIALS + SERIALS * (change % (RULING_KEYS / SERIALS));
@@ -110,6 +116,7 @@ static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
 	return ruling;
 }
 
+/* Returns the ruling on a change. Its state is NO_RULING if there is none. */
 static Holdfast__Ruling read_ruling(const struct hf_rollout *r, uint64_t change)
 {
 	const Holdfast__Ruling found = read_ruling_at(r, ruling_key_of(change)).body;
@@ -117,7 +124,7 @@ static Holdfast__Ruling read_ruling(const struct hf_rollout *r, uint64_t change)
 	return change && found.change == change ? found : (Holdfast__Ruling)HOLDFAST__RULING__INIT;
 }
 
-/* Exporting */
+/* Exporting revisions to old releases. */
 
 static enum ruling_state state_for_ruling(const struct hf_rollout *r, const struct hf_revision *v)
 {
@@ -156,6 +163,8 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 							 .version = 0 });
 }
 
+/* Publishes an apply log that begins with this revision's digest, unless the log is current or
+ * newer. */
 static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *v)
 {
 	const struct log known = read_apply_log(r);
@@ -170,7 +179,7 @@ static void export_apply_log(const struct hf_rollout *r, const struct hf_revisio
 	publish_apply_log(r, &log);
 }
 
-/* Does to the order what 0.4.0 does when its apply is undone, or made again. */
+/* Swaps the first two digests of the apply log if its apply was undone or redone, as 0.4.0 does. */
 static void align_apply_log(const struct hf_rollout *r)
 {
 	struct log log = read_apply_log(r);
@@ -186,7 +195,8 @@ static void align_apply_log(const struct hf_rollout *r)
 	publish_apply_log(r, &log);
 }
 
-/* Returns whether the rollback has undone an apply, or has made one again. */
+/* Exports the rulings that a rollback has changed. Returns whether it has undone or redone an
+ * apply. */
 static bool export_rollback(const struct hf_rollout *r, const struct hf_revision *rollback)
 {
 	bool concerns_apply = false;
@@ -221,9 +231,9 @@ void hf_compat_export(struct hf_rollout *r, const struct hf_revision *published)
 		export_apply_log(r, v);
 }
 
-/* Requests */
+/* Requests of an old lbctl. */
 
-/* Returns the entry of the latest revision that has changed this node, or NULL. */
+/* Returns the journal entry of the latest revision that has changed this node, or NULL. */
 static const struct hf_journal_entry *find_last_change(const struct hf_journal *j)
 {
 	const struct hf_journal_entry *last = NULL;
@@ -234,6 +244,7 @@ static const struct hf_journal_entry *find_last_change(const struct hf_journal *
 	return last;
 }
 
+/* Returns 0.4.0's digest of the last edit, if that was reloaded on this node alone; otherwise 0. */
 static uint64_t last_change_signature(const struct hf_rollout *r)
 {
 	const struct hf_journal_entry *last = find_last_change(&r->journal), *e = r->journal.list;
@@ -244,6 +255,7 @@ static uint64_t last_change_signature(const struct hf_rollout *r)
 	return hf_hash_mix64(last->text.lines - e[last == e].text.lines) | 1;
 }
 
+/* Undoes or redoes a change, unless it is in that state already. */
 static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const char *author,
 		       const char *reason)
 {
@@ -275,7 +287,7 @@ bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signatu
 	return hf_journal_find(&r->journal, change);
 }
 
-/* Importing */
+/* Importing from old releases. */
 
 static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64_t id,
 					      uint64_t digest, uint64_t previous)
@@ -294,7 +306,8 @@ static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64
 	return revision;
 }
 
-/* An order of 0.3.0, and one that overrules, may name no change. */
+/* Returns the id of the apply log's change. A log of 0.3.0, or one that overrules another, may name
+ * no id, so one is derived. */
 static uint64_t find_change_id(const struct hf_rollout *r, const struct log *log)
 {
 	const struct hf_revision *head = r->history.list;
@@ -371,7 +384,8 @@ static void import_unconfirmed_apply(struct hf_rollout *r, const struct ruling *
 	hf_rollout_refresh(r);
 }
 
-/* The lbctl of those releases decides only about the latest change. */
+/* Imports the latest ruling only, since the lbctl of old releases decides only about the latest
+ * change. */
 static void import_ruling(struct hf_rollout *r)
 {
 	const struct ruling latest = find_latest_ruling(r);
@@ -403,7 +417,8 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 		c->digest = digest_legacy_entries(r);
 		c->import_at.ms = now.ms + IMPORT_DELAY_MS;
 		hf_rollout_refresh(r);
-		import_apply_log(r); /* at once, since a node that is behind must not serve */
+		/* Without delay, since a node with an outdated configuration must not serve. */
+		import_apply_log(r);
 	}
 	if (!c->import_at.ms || now.ms < c->import_at.ms)
 		return;
@@ -412,7 +427,7 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 	import_ruling(r);
 }
 
-/* Records */
+/* The ChangeRecord that each node stores on disk. */
 
 void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *to)
 {
@@ -441,8 +456,8 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	to->reached_digest = log.digest[0];
 }
 
-/* Returns the id of the node's last change. Without a record, it follows the order if the node has
- * had that. */
+/* Returns the id of the node's last change. If the record has none, the id is derived from the
+ * apply log, provided that the node has reached the log's version. */
 static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__ChangeRecord *record,
 				 uint64_t edit)
 {
@@ -481,7 +496,8 @@ void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *s
 			   const struct hf_text_digest *previous_text,
 			   const struct hf_text_digest *last_text, const char *summary)
 {
-	/* Release 0.3.0 leaves a record of 0.4.0 as it is, so that may be outdated. */
+	/* Ignore a record that is about another text: release 0.3.0 does not update a record of
+	 * 0.4.0, so that may be outdated. */
 	Holdfast__ChangeRecord record = stored->text == last_text->bytes
 						? *stored
 						: (Holdfast__ChangeRecord){ .change = 0 };

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The journal: a short list of the configuration texts that this node has loaded, by their digests,
+ * with the active one first. Each entry names the revision (change in the cluster's history) that
+ * it belongs to. */
 #include "lbnode/config/core/journal.h"
 
 #include <string.h>

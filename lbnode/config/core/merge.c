@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Computes a node's goal: the configuration that it should run. The inputs are the cluster's
+ * history of revisions (applies, reloads and rollbacks, the latest first) and the node's journal
+ * (the texts that it has loaded). "Values" are the settings in the shared, cluster-wide sections,
+ * compared by digest. merge.h states the rule. */
 #include "lbnode/config/core/merge.h"
 
+/* Whether a revision is in effect for this node: not undone, and either confirmed or still waiting
+ * for its confirmation. */
 static bool is_effective(const struct hf_revisions *history, const struct hf_journal *journal,
 			 const struct hf_revision *r)
 {
@@ -13,8 +19,9 @@ static bool is_effective(const struct hf_revisions *history, const struct hf_jou
 	       (r->id == journal->unconfirmed || r == history->list);
 }
 
-/* Returns the entry of the latest revision that counts, or NULL. Of revisions that the history no
- * longer has, it is unknown which were undone, so the one that was loaded last stands for them. */
+/* Returns the journal entry of the latest effective revision, or NULL. For revisions that were
+ * pruned from the history it is unknown whether they were undone, so the most recently loaded one
+ * represents them. */
 static const struct hf_journal_entry *find_effective_entry(const struct hf_revisions *history,
 							   const struct hf_journal *journal)
 {
@@ -35,8 +42,9 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 	return best;
 }
 
-/* A node can't have loaded a reload while it was away, or before it has joined. If a rollback
- * returns to that time, it takes what the others had. */
+/* Whether a reload applies to this node although the node never loaded it, because it was away or
+ * had not joined yet. If a rollback returns to that time, the node adopts what the other nodes
+ * had. */
 static bool inherits_reload(const struct hf_revisions *history, const struct hf_journal *journal,
 			    const struct hf_revision *r)
 {
@@ -58,7 +66,8 @@ static struct hf_goal make_missed_goal(const struct hf_journal *journal, uint64_
 				 .is_missed = true };
 }
 
-/* Returns the latest revision after the entry that counts and is for the node, or NULL. */
+/* Returns the latest revision after entry `e` that is effective and applies to this node, or
+ * NULL. */
 static const struct hf_revision *find_missed_revision(const struct hf_revisions *history,
 						      const struct hf_journal *journal,
 						      const struct hf_journal_entry *e)
@@ -71,7 +80,7 @@ static const struct hf_revision *find_missed_revision(const struct hf_revisions 
 	return NULL;
 }
 
-/* Whether other nodes have reloaded the entry's values after this revision. */
+/* Whether other nodes have reloaded the entry's values in a revision later than `after_id`. */
 static bool was_reloaded_elsewhere(const struct hf_revisions *history,
 				   const struct hf_journal *journal,
 				   const struct hf_journal_entry *e, uint64_t after_id)
@@ -84,7 +93,7 @@ static bool was_reloaded_elsewhere(const struct hf_revisions *history,
 	return false;
 }
 
-/* Whether no other node is known to have had the entry's values. */
+/* Whether the entry's values are a local edit: no other node is known to have had them. */
 static bool is_edited_by_hand(const struct hf_revisions *history, const struct hf_journal_entry *e)
 {
 	HF_EACH_REVISION (r, history)
@@ -96,7 +105,7 @@ static bool is_edited_by_hand(const struct hf_revisions *history, const struct h
 	return !e->is_applied;
 }
 
-/* Returns the values that the cluster has while no apply or reload counts. */
+/* Returns the values that the cluster has when no apply or reload is effective. */
 static struct hf_shared_digest find_initial_values(const struct hf_revisions *history)
 {
 	uint64_t earliest = UINT64_MAX;
@@ -129,7 +138,7 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found)
 {
-	bool existed_before = false; /* than the revisions so far */
+	bool existed_before = false; /* the values predate the revisions visited so far */
 
 	for (uint32_t i = history->count; i-- > 0;) {
 		const struct hf_revision *r = &history->list[i];

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Cluster membership for configuration changes: which nodes are reachable, which are missing, and
+ * whether a change made by an isolated node is accepted. Each member has an entry in the gossiped
+ * key-value (KV) store. It is FORGOTTEN if an operator has removed it, and LAPSED if it has been
+ * missing for a day. */
 #include "lbnode/config/core/node_membership.h"
 
 #include <stdio.h>
@@ -8,9 +12,10 @@
 
 #define KEY_LENGTH 9
 
-/* A node that has been heard for so long has had the time to tell of its changes. */
+/* A node that has been reachable this long has had the time to gossip its changes. */
 #define PEER_SYNCED_MS 10000
-#define FRESH_START_MS 20000 /* a node has not served on its own by then */
+/* A node younger than this has not served on its own. */
+#define FRESH_START_MS 20000
 /* As long as syncd remembers a dead member. */
 #define MISSING_TIMEOUT_MS (86400 * INT64_C(1000))
 #define LAPSED_TTL	   (30U * 86400 * HF_STAMPS_PER_SECOND)
@@ -67,7 +72,7 @@ static struct hf_known_peer *find_peer(const struct hf_node_membership *m, uint6
 	return NULL;
 }
 
-/* Returns NULL if there is no room. */
+/* Returns the peer's record, and adds it if it is new. Returns NULL if the table is full. */
 static struct hf_known_peer *track_peer(struct hf_node_membership *m, uint64_t id, struct hf_ms now)
 {
 	struct hf_known_peer *peer = find_peer(m, id);
@@ -123,7 +128,8 @@ static bool has_synced_peer_except(const struct hf_node_membership *m, uint64_t 
 	return false;
 }
 
-/* Members that stay away are no longer missed, although no operator has forgotten them. */
+/* Marks members as LAPSED after MISSING_TIMEOUT_MS. They then no longer count as missing, although
+ * no operator has forgotten them. */
 static void expire_missing_members(struct hf_node_membership *m, struct hf_stamp stamp,
 				   struct hf_ms now)
 {
@@ -148,7 +154,8 @@ void hf_node_membership_tick(struct hf_node_membership *m, const char *name, boo
 
 	m->is_in_service = is_in_service;
 	m->cluster_time = stamp;
-	/* The others must judge the changes of a forgotten node before it is a member again. */
+	/* A forgotten node waits before it rejoins, so that the others can first accept or overrule
+	 * its changes. */
 	if (m->reachable_count && own_state != MEMBER &&
 	    (own_state != FORGOTTEN || has_synced_peer_except(m, 0, now)))
 		publish_member(m, m->self, MEMBER, name, HF_STAMP(0));

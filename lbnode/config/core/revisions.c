@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads the cluster's history of configuration changes (revisions) from the gossiped key-value (KV)
+ * store, publishes revisions there, and answers queries about the history. The list is sorted with
+ * the latest revision first. A rollback undoes the revisions after its `target`, up to its
+ * `parent`. */
 #include "lbnode/config/core/revisions.h"
 
 #include <stdio.h>
@@ -9,7 +13,8 @@
 #include "lib/cluster/change_id.h"
 
 #define KEY_LENGTH 9
-#define PRUNED_TTL (60 * HF_STAMPS_PER_SECOND) /* time enough for all nodes to hear of its end */
+/* Long enough for all nodes to learn of the pruning. */
+#define PRUNED_TTL (60 * HF_STAMPS_PER_SECOND)
 #define PRUNE_FROM (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
 
 void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)
@@ -79,7 +84,7 @@ static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)
 	memcpy(key + 1, &id, sizeof(id));
 }
 
-/* Returns false if the notice is of another kind, invalid, or pruned. */
+/* Parses a KV entry. Returns false if it is no revision, is invalid, or was pruned. */
 static bool read_revision(const struct hf_kv_entry *entry, struct hf_revision *r)
 {
 	Holdfast__Revision *body;
@@ -127,7 +132,8 @@ static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
 	h->list[at] = *r;
 }
 
-/* A node's copy of a rollback counts only while the original is lost. */
+/* Whether the revision is a node's copy of a rollback whose original is in the history. A copy
+ * counts only while the original is lost. */
 static bool is_redundant_copy(const struct hf_revisions *h, const struct hf_revision *copy)
 {
 	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
@@ -148,7 +154,8 @@ void hf_revisions_read(struct hf_revisions *h, const struct hf_kv_store *store)
 	for (uint64_t cursor = 0; (entry = hf_kv_next(store, &cursor));)
 		if (read_revision(entry, &r))
 			insert_revision(h, &r);
-	/* Only later revisions can undo one, and these are marked by then. */
+	/* One pass is enough: only a later revision can undo another, and later ones are marked
+	 * first. */
 	for (uint32_t i = 0; i < h->count; i++)
 		h->list[i].is_undone = hf_revisions_is_undone(h, h->list[i].id) ||
 				       is_redundant_copy(h, &h->list[i]);
@@ -254,8 +261,8 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *h,
 	return latest;
 }
 
-/* Whether the revision is a rollback that has undone all revisions since its target. One that its
- * author did not know stays in force. */
+/* Whether the revision is a rollback that has undone all revisions since its target. A revision
+ * that the rollback's author did not know stays in effect. */
 static bool has_returned_to_target(const struct hf_revisions *h, const struct hf_revision *r)
 {
 	const struct hf_revision *previous = r + 1;
@@ -264,15 +271,16 @@ static bool has_returned_to_target(const struct hf_revisions *h, const struct hf
 	       (previous == h->list + h->count || previous->id <= r->parent);
 }
 
-/* Returns the point just before a change. A rollback there is replaced by its own target, so that
- * no chain of rollbacks leads beyond the revisions that are kept. */
+/* Returns the id to roll back to in order to undo a change. If that is itself a rollback, its
+ * target is returned, so that no chain of rollbacks leads beyond the revisions that are kept. */
 static uint64_t find_id_before(const struct hf_revisions *h, const struct hf_revision *change)
 {
 	const struct hf_revision *r = hf_revisions_find(h, change->parent);
 
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
-	/* Unless it had expired before the rollback, nodes were running it. */
+	/* An expired revision is skipped if it expired before the rollback. Otherwise nodes were
+	 * still running it. */
 	if (r->state == HF_REVISION_EXPIRED &&
 	    !hf_shared_digest_equal(r->digest, change->previous_digest))
 		return change->id - 1;

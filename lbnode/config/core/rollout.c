@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The part of the configuration rollout (rollout.h) that handles requests and lbnode's start. Each
+ * change becomes a revision in the cluster's history, whose latest revision is the head, and an
+ * entry in this node's journal, whose list[0] is the active text. A text has shared (cluster-wide)
+ * sections and the node's own sections. The goal is the revision that this node should run. */
 #include "lbnode/config/core/rollout.h"
 
 #include <stdio.h>
@@ -21,7 +25,7 @@ void hf_rollout_refresh(struct hf_rollout *r)
 		return;
 	r->history_digest = hf_kv_kind_digest(store, HF_KV_REVISION);
 	hf_revisions_read(&r->history, store);
-	r->changed_at.ms = 0; /* the next tick has the time */
+	r->changed_at.ms = 0; /* the next tick sets it to the current time */
 }
 
 void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision)
@@ -92,8 +96,8 @@ bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *requ
 	return request->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
 }
 
-/* Returns the head if loading this text is the same change, as when nodes are reloaded one by one.
- * Otherwise it returns NULL. */
+/* Returns the head if loading this text repeats the head's change, as when nodes are reloaded one
+ * by one. Otherwise returns NULL. */
 static const struct hf_revision *find_same_change(const struct hf_rollout *r,
 						  const struct hf_text_digest *text)
 {
@@ -114,7 +118,8 @@ static const struct hf_revision *find_same_change(const struct hf_rollout *r,
 		       : NULL;
 }
 
-/* Nodes that load the same edit at the same moment choose the same id, unless it has a timer. */
+/* Chooses the revision id for a reload. Nodes that load the same edit at the same moment choose the
+ * same id, unless the reload needs a confirmation. */
 static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *request,
 			  const struct hf_text_digest *text)
 {
@@ -161,7 +166,8 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 	hf_rollout_publish(r, created);
 }
 
-/* An apply that changes nothing is a revision only if absent nodes would not get its values. */
+/* Whether the head is a final apply of these values. An apply that changes nothing needs a revision
+ * only if absent nodes would otherwise not get its values. */
 static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_digest *text)
 {
 	const struct hf_revision *head = r->history.list;
@@ -171,8 +177,9 @@ static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_
 	       hf_shared_digest_equal(head->digest, text->shared);
 }
 
-/* Comments are no change. An edit of the node's own sections is one only if all nodes were asked to
- * reload, or if it ends the wait for a confirmation. */
+/* Whether loading the text counts as a change. An edit of comments never does. An edit of the
+ * node's own sections does only if the reload was requested of all nodes, or if a confirmation is
+ * involved. */
 static bool is_change(const struct hf_rollout *r, const struct hf_reload_request *request,
 		      const struct hf_text_digest *text)
 {
@@ -207,7 +214,8 @@ static void update_active_text(struct hf_rollout *r, const struct hf_text_digest
 	r->journal.list[0].text = *text;
 }
 
-/* A change replaces one that waits for its confirmation, so a rollback skips both. */
+/* Records a change, and returns its revision id. The change replaces any that still waits for its
+ * confirmation, so a rollback undoes both. */
 static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request request,
 			      const struct hf_text_digest *text, const char *summary)
 {
@@ -229,7 +237,7 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request req
 	return id;
 }
 
-/* Returns the revision that the request has made or joined, or 0. */
+/* Records a reload. Returns the id of the revision that the request has created or joined, or 0. */
 static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_request *request,
 			      const struct hf_text_digest *text, const char *summary)
 {
@@ -292,7 +300,7 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 		return false;
 	hf_rollout_refresh(r);
 	hf_rollout_advance(r, id, HF_REVISION_FINAL);
-	/* Nodes that were reloaded one by one have a timer and a revision each. */
+	/* Nodes that were reloaded one by one each have their own timer and revision. */
 	revision = hf_revisions_find(&r->history, unconfirmed_id);
 	if (revision && revision->is_local)
 		hf_rollout_advance(r, unconfirmed_id, HF_REVISION_FINAL);
@@ -364,8 +372,9 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 	hf_rollout_refresh(r);
 }
 
-/* The file has gone back, but perhaps no disk has the revision that says so. A rollback that made
- * a change again is not repeated: its copy would precede the rollbacks that undo it. */
+/* Publishes a copy of a rollback: the file was restored, but the rollback's revision may not have
+ * reached any disk. A rollback that redid a change is not repeated, since its copy would precede
+ * the rollbacks that undo it. */
 static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
@@ -402,7 +411,9 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 	}
 }
 
-/* A start restores the former file unless the change was confirmed, which a full disk may hide. */
+/* Whether lbnode has started with the unconfirmed text. That means that the change was confirmed,
+ * since a start otherwise restores the previous file. A full disk may have kept the journal from
+ * showing it. */
 static bool still_runs_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
 {
 	return hf_shared_digest_equal(j->list[0].text.shared, text->shared) &&

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shared by rollout.c, which handles requests, and rollout_tick.c, which handles time and
- * gossip. */
+/* Internal functions of the configuration rollout (rollout.h). They are shared by rollout.c, which
+ * handles requests, and rollout_tick.c, which handles timers and gossip. */
 #ifndef HF_LBNODE_CONFIG_ROLLOUT_INTERNAL_H
 #define HF_LBNODE_CONFIG_ROLLOUT_INTERNAL_H
 
 #include "lbnode/config/core/rollout.h"
 
-/* Posts the revision, and reads the history again. Pointers into that become invalid. */
+/* Publishes the revision, and rereads the history. This invalidates all pointers into
+ * r->history. */
 void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision);
-/* Does nothing if the history lacks the revision, or has it in a later state. */
+/* Moves a revision to a later state, and publishes it. Does nothing if the history lacks the
+ * revision, or if it has reached that state already. */
 void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_state state);
+/* Stops this node's confirmation timer, and removes the rollback file. */
 void hf_rollout_stop_timer(struct hf_rollout *r);
+/* Has the caller save the journal. */
 void hf_rollout_save(struct hf_rollout *r);
 
 #endif

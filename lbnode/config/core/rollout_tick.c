@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The part of rollout.h that reacts to time and to gossip. */
+/*
+ * The part of the configuration rollout (rollout.h) that reacts to time and to gossip. It expires
+ * unconfirmed revisions, reviews those that isolated nodes have made, and decides when this node
+ * must load its goal: the revision that it should run.
+ *
+ * The head is the latest revision in the cluster's history. The journal lists the texts that this
+ * node has loaded, with the active one first.
+ */
 #include <sys/param.h>
 
 #include "lbnode/config/core/rollout_internal.h"
@@ -8,11 +15,11 @@
 #define QUICK_RETRY_MS 1000
 #define SLOW_RETRY_MS  30000
 #define DISK_RETRY_MS  10000
-/* For each node: how long `lbctl apply` may take until it has come to this one. */
+/* How long `lbctl apply` may take for each node, before it reaches this one. */
 #define APPLY_MS_PER_NODE 5000
-/* How long after its timeout nodes that run no timer for a revision let it expire. */
+/* How long after a revision's timeout the nodes that run no timer for it let it expire. */
 #define EXPIRY_GRACE_MS 5000
-/* After so long without a change, a node assumes that it has heard of all revisions. */
+/* After this long without a change, a node assumes that it has received all revisions. */
 #define STABLE_MS 3000
 
 static void notify(struct hf_rollout *r, enum hf_rollout_event event)
@@ -25,6 +32,7 @@ static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
 	return r->peers.reachable_count && now.ms - r->changed_at.ms >= STABLE_MS;
 }
 
+/* When the history or the peers have changed, resets the retries and prunes the history. */
 static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 {
 	if (r->changed_at.ms && r->peer_changes == r->peers.change_count)
@@ -35,8 +43,9 @@ static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 	hf_revisions_prune(&r->history, &r->peers.publisher, r->peers.cluster_time);
 }
 
-/* If this node has made a change while it was alone, too, it has no better claim than its own. A
- * rollback only returns to what the cluster has had, so it needs less evidence than a new file. */
+/* Whether this node accepts a revision that another node made while isolated. It does if it has
+ * itself made a change while at least as isolated, since it then has no better claim. A rollback
+ * only returns to what the cluster has had, so it needs less evidence than a new file. */
 static bool accepts_isolated_revision(const struct hf_rollout *r,
 				      const struct hf_revision *isolated, struct hf_ms now)
 {
@@ -62,7 +71,7 @@ static const struct hf_revision *find_unreviewed(const struct hf_rollout *r)
 	return NULL;
 }
 
-/* Accepts or overrules the next revision that another node has made alone. */
+/* Accepts or overrules the next revision that another node made while isolated. */
 static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 {
 	const struct hf_revision *isolated = find_unreviewed(r);
@@ -79,8 +88,9 @@ static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 	hf_rollout_publish(r, reviewed);
 }
 
-/* Also nodes that have restarted, or were confirmed alone, see to it that the head's wait ends. If
- * no node has let it expire at its timeout, all were confirmed one by one. */
+/* Ends the head's wait for a confirmation, also on nodes that have no timer because they have
+ * restarted or were confirmed alone. If no node has let the head expire at its timeout, all were
+ * confirmed one by one, and it becomes final. */
 static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const struct hf_revision *head = r->history.list;
@@ -99,7 +109,8 @@ static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 				   is_confirmed_locally ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
 }
 
-/* Ends this node's timer, unless it must restore its file first. */
+/* Expires this node's unconfirmed revision at its deadline. Stops the timer once the revision is
+ * decided, unless the node must restore its file first. */
 static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const uint64_t id = r->journal.unconfirmed;
@@ -122,9 +133,10 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 	hf_rollout_save(r);
 }
 
-/* A reinstalled node, or one whose file was edited while it was off, may have the values of a
- * revision. It then shares that revision's fate. A node may hear of the origin of its first text
- * at any time, since those that it meets first may not know it either. */
+/* Tries to match a text that was found at a start to a revision. A reinstalled node, or one whose
+ * file was edited while it was off, may have the values of a revision. The text is then kept or
+ * undone along with that revision. The node's first text can be matched at any time, since the
+ * nodes that it meets first may not know its origin either. */
 static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
 	struct hf_journal *j = &r->journal;
@@ -180,14 +192,16 @@ static void report_why_behind(struct hf_rollout *r)
 		notify(r, HF_CONFIG_EVENT_BEHIND);
 }
 
-/* The text just before the one in force returns as a whole. An older one, or one from before an
- * edit of the node's own sections, would bring back own sections that nobody has asked for. */
+/* Decides whether to restore the goal from a stored text, or to fetch it. The text just before the
+ * active one is restored as a whole. Of an older text, or one from before an edit of the node's own
+ * sections, only the shared sections are restored: its own sections are not wanted. */
 static enum hf_rollout_step choose_step(struct hf_rollout *r)
 {
 	const struct hf_revision *revision = hf_revisions_find(&r->history, r->goal.revision);
 	const struct hf_journal_entry *active = r->journal.list, *stored = r->goal.stored;
 
-	/* Only a reload secures the text in force for a timer. */
+	/* An unconfirmed revision must be fetched, since only a reload saves the active text for a
+	 * rollback. */
 	if (!stored ||
 	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
 		return r->peers.reachable_count || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
@@ -198,6 +212,7 @@ static enum hf_rollout_step choose_step(struct hf_rollout *r)
 	return HF_ROLLOUT_RESTORE;
 }
 
+/* Whether a staged `lbctl apply` may still bring the missed revision. */
 static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	return r->goal.is_missed && staged_at.ms &&
