@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What all answers to operators share (proto/control.proto). A function that answers sends one
- * message. If it returns false, that could not be sent, and the connection must end. */
+/* Shared by all handlers of lbctl's commands (proto/control.proto). A handler sends one reply. If
+ * it returns false, the reply could not be sent, and the connection must be closed. */
 #ifndef HF_LBNODE_ANSWER_H
 #define HF_LBNODE_ANSWER_H
 
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-/* A FromNode with this body, valid until the end of the block. `NAME`: the field in capitals. */
+/* Builds a FromNode message with this body, valid until the end of the enclosing block. `NAME` is
+ * `field` in capitals. */
 #define HF_ANSWER(NAME, field, body)                                       \
 	((const ProtobufCMessage *)&(Holdfast__FromNode){                  \
 		PROTOBUF_C_MESSAGE_INIT(&holdfast__from_node__descriptor), \

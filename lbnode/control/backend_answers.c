@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the reply to `lbctl backends`, one page at a time. Each backend's entry has its health
+ * check, the cluster's verdict (agreed health), its traffic, any penalty (ejection by passive
+ * health checks) and any override (a drain or weight set by an operator). */
 #include "lbnode/control/backend_answers.h"
 
 #include "lbnode/config/changes.h"
@@ -17,9 +20,9 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES 100 /* entries: far less than a packet */
+#define PAGE_ENTRIES 100 /* backends in a reply; far below the message size limit */
 
-/* Storage of a page, too large for a stack. */
+/* Storage for one page, static because it is too large for the stack. */
 static struct {
 	Holdfast__BackendState states[PAGE_ENTRIES], *listed[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
 	Holdfast__OverrideState overrides[PAGE_ENTRIES];
@@ -57,7 +60,7 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 	return to;
 }
 
-/* Fills in the backend's check, in the page's entry `at`. */
+/* Fills in the backend's health check and verdict, in entry `row` of the page. */
 static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
 		       const struct hf_usable *backend, const struct hf_evidence *evidence,
 		       uint32_t row)
@@ -106,7 +109,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->next_try_s = seconds_to_next_try(t, backend);
 }
 
-/* Fills in how the backend serves its clients. Not called for pools with `passive: off`. */
+/* Fills in how well the backend answers its clients. Not called for pools with `passive: off`. */
 static void fill_passive_health(const struct hf_flows *f, const struct hf_config_pool *pool,
 				uint16_t id, const struct hf_evidence *evidence, uint32_t row)
 {
@@ -127,7 +130,7 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 	to->remedy = page.findings[row].remedy;
 }
 
-/* A backend is shown as down if its penalties cover all services of its pool. */
+/* Fills in the backend's penalties. It is shown as down if they cover all services of its pool. */
 static void fill_penalty(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 			 const struct hf_usable *backend, const struct hf_evidence *evidence,
 			 uint32_t row)
@@ -175,13 +178,15 @@ static void fill_traffic(const struct hf_backend_answers_deps *n, uint16_t id,
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
 	to->learnt_mtu = n->forwarding->path[id].mtu;
-	/* Without slots and flows nothing is sent to it, so no next hop is kept. */
+	/* A backend without weight and without flows gets no packets and has no next hop, so it
+	 * does not count as unreachable. */
 	to->unreached = (to->weight || hf_home_updater_has_flows(n->home_updater, id)) &&
 			!hf_forwarding_reaches(n->forwarding, id);
 	to->answers_pings = hf_path_probes_has_replied(n->path_probes, id);
 }
 
-/* A node that is missed may be cut off, and still send clients to a backend that is out here. */
+/* Fills in whether an out-of-service backend still gets clients. That can happen while a node is
+ * missing: it may be partitioned, and still use the backend. */
 static void fill_gets_clients(const struct hf_backend_answers_deps *n,
 			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
@@ -194,7 +199,7 @@ static void fill_gets_clients(const struct hf_backend_answers_deps *n,
 		to->gets_clients = labels[hf_passive_query_arrivals(n->passive, backend)];
 }
 
-/* Fills in the page's entry `at`. */
+/* Fills in entry `row` of the page. */
 static void fill_backend(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 			 const struct hf_usable *backend, uint32_t row)
 {
@@ -250,7 +255,8 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->override = &page.overrides[row];
 }
 
-/* Adds the pool's backends to the page, from the entry `from` on. *index counts all entries. */
+/* Adds the pool's backends to the page, skipping those before index `start`. *index counts the
+ * backends of all pools. */
 static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
 		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports the backends: their checks, traffic and faults. */
+/* Answers `lbctl backends`: reports each backend's health checks, traffic and faults. */
 #ifndef HF_LBNODE_BACKEND_ANSWERS_H
 #define HF_LBNODE_BACKEND_ANSWERS_H
 
@@ -19,7 +19,7 @@ struct hf_backend_answers_deps {
 	struct hf_passive *passive;
 };
 
-/* A page of backends, beginning with the one of this index. */
+/* Replies with one page of backends, beginning at index `start`. */
 bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
 			struct hf_connection *to);
 

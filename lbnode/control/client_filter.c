@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The filter of `lbctl clients`: decides whether a sampled packet belongs to one of the services
+ * and backends that the operator has named. */
 #include "lbnode/control/client_filter.h"
 
 #include <string.h>
@@ -40,7 +42,8 @@ static void select_services(struct hf_client_filter *filter, const struct hf_for
 	}
 }
 
-/* A frame for a backend without a tunnel names it only by its MAC address. */
+/* Looks up the MAC addresses of a backend without a tunnel, since nothing else in its frames
+ * identifies it. */
 static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwarding *f)
 {
 	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;

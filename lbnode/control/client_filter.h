@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The services and backends whose clients an operator has asked for. */
+/* The filter of `lbctl clients`: selects the sampled packets that belong to the requested services
+ * and backends. */
 #ifndef HF_LBNODE_CLIENT_FILTER_H
 #define HF_LBNODE_CLIENT_FILTER_H
 
@@ -11,16 +12,18 @@ struct hf_forwarding;
 
 struct hf_client_filter {
 	bool is_for_any_service;
-	bool has_service[HF_MAX_SERVICES]; /* by id */
+	bool has_service[HF_MAX_SERVICES]; /* indexed by service id */
 	uint32_t backend_count;		   /* 0: any backend */
 	struct hf_filtered_backend {
 		struct hf_address address;
 		bool is_direct;
-		uint8_t macs[12]; /* if so: as in the frames that it gets */
+		/* If is_direct (no tunnel): destination and source MAC of the backend's frames. */
+		uint8_t macs[12];
 	} backends[HF_CLIENTS_BACKENDS_MAX];
 };
 
-/* Services that this node does not have match nothing. The filter must be zeroed. */
+/* Builds the filter from a request. `filter` must be zeroed. Services that this node does not have
+ * match nothing. */
 void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
 			   const Holdfast__ClientsAsk *request);
 

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Answers `lbctl clients`: samples the data plane's packets, and counts the busiest clients
+ * (core/top_clients.h). lbctl begins a session, keeps it alive by further requests, and gets the
+ * result when it ends the session. */
 #include "lbnode/control/client_sampling.h"
 
 #include <math.h>
@@ -12,8 +15,9 @@
 #include "lbnode/dataplane/sampler.h"
 #include "lbnode/forwarding/forwarding.h"
 
-#define TICK_MS		   100	/* with HF_SAMPLES_EXACT, 40,000 packets a second are all counted */
-#define SESSION_TIMEOUT_MS 5000 /* lbctl asks each second */
+/* With HF_SAMPLES_EXACT samples a tick, up to 40,000 packets a second are counted exactly. */
+#define TICK_MS		   100
+#define SESSION_TIMEOUT_MS 5000 /* lbctl sends a request each second */
 
 _Static_assert(SESSION_TIMEOUT_MS < HF_SAMPLER_TIMEOUT_MS, "no session outlasts the sampler");
 
@@ -46,7 +50,7 @@ static void count_sample(void *context, const struct hf_sample *sample)
 	}
 }
 
-/* Moves the last session to this index. */
+/* Frees a session, and moves the last one to its index. Closes the sampler if none is left. */
 static void remove_session(struct hf_sampling *sampling, uint32_t index)
 {
 	free(sampling->sessions[index]);
@@ -89,7 +93,7 @@ void hf_sampling_stop(struct hf_sampling *sampling)
 	uv_close((uv_handle_t *)&sampling->tick_timer, NULL);
 }
 
-/* Returns why that is not possible, or "". */
+/* Returns an error message, or "" on success. */
 static const char *begin_session(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request)
 {
 	struct hf_sampling_session *s;
@@ -107,7 +111,8 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 		uv_timer_start(&sampling->tick_timer, on_tick, TICK_MS, TICK_MS);
 	}
 	s->id = request->session;
-	s->started_at = s->last_request_at = hf_now(); /* after the program has been loaded */
+	/* Read the clock now, since loading the sampler takes time. */
+	s->started_at = s->last_request_at = hf_now();
 	randombytes_buf(&s->top.seed, sizeof(s->top.seed));
 	hf_client_filter_init(&s->filter, sampling->forwarding, request);
 	sampling->sessions[sampling->session_count++] = s;
@@ -142,7 +147,8 @@ static void fill_clients(const struct hf_sampling_session *s, Holdfast__Clients 
 		HF_APPEND(body, clients, make_load(&report->clients[i]));
 }
 
-/* Returns why that is not possible, or "". */
+/* Keeps a session alive, or ends it and fills in its result. Returns an error message, or "" on
+ * success. */
 static const char *continue_session(struct hf_sampling *sampling,
 				    const Holdfast__ClientsAsk *request, struct hf_ms now,
 				    Holdfast__Clients *body)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Counts the packets of each client for `lbctl clients`. Each asker has a session with its own
- * filter and counts. All sessions share one sampler, which runs only while there is a session. */
+/* Counts the packets of each client for `lbctl clients`. Each running lbctl has a session with its
+ * own filter and counts. All sessions share one packet sampler, which runs only while there is a
+ * session. */
 #ifndef HF_LBNODE_CONTROL_CLIENT_SAMPLING_H
 #define HF_LBNODE_CONTROL_CLIENT_SAMPLING_H
 
@@ -9,9 +10,9 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-#define HF_SAMPLING_SESSIONS 8 /* each takes about 1 MB, and time for each sample */
+#define HF_SAMPLING_SESSIONS 8 /* a session costs about 1 MB, and CPU time for each sample */
 
-/* Its fields are client_sampling.c's own. */
+/* The fields are private to client_sampling.c. */
 struct hf_sampling {
 	const struct hf_forwarding *forwarding;
 	struct hf_tap *tap;
@@ -25,7 +26,7 @@ void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
 		       const struct hf_forwarding *forwarding, struct hf_tap *tap);
 void hf_sampling_stop(struct hf_sampling *sampling);
 
-/* Begins, continues or ends a session. False: no answer can be sent. */
+/* Begins, continues or ends a session. Returns false if no reply can be sent. */
 bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request,
 			struct hf_connection *to);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* lbnode's control socket: receives lbctl's commands (proto/control.proto), and dispatches each to
+ * its handler. */
 #include "lbnode/control/control.h"
 
 #include <errno.h>
@@ -42,6 +44,7 @@ static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 	return hf_defer_entries(&c->deferred, &entry, entry ? 1 : 0, to);
 }
 
+/* Returns false if the connection must be closed. */
 static bool dispatch_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
 {
 	const Holdfast__ToNode *message = (const Holdfast__ToNode *)any;
@@ -105,7 +108,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_LEARN:
 		return hf_answer_import(&n->import, message->learn, from);
 	case HOLDFAST__TO_NODE__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a command of a later release */
 		return false;
 	}
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder answers operators: lbctl's commands (proto/control.proto), and scrapes of the metrics
- * (node_metrics.h). Start with take_command() in control.c, which leads to a file for each kind of
- * command.
+ * lbnode's control socket. This folder answers lbctl's commands (proto/control.proto) and scrapes
+ * of the metrics (node_metrics.h). Start with dispatch_command() in control.c, which leads to one
+ * file for each kind of command.
  */
 #ifndef HF_LBNODE_CONTROL_H
 #define HF_LBNODE_CONTROL_H
@@ -25,7 +25,7 @@ struct hf_control_deps {
 	const struct hf_reload *reload;
 	struct hf_check_runner *check_runner;
 	struct hf_changes *changes;
-	/* These are only passed on: */
+	/* Dependencies of the command handlers, which are only passed on: */
 	struct hf_drain_answers_deps drain;
 	struct hf_backend_answers_deps backends;
 	struct hf_service_answers_deps services;
@@ -36,10 +36,11 @@ struct hf_control_deps {
 	struct hf_import_deps import;
 };
 
-/* Binds the socket, before rights are dropped. Close *control even if that fails. */
+/* Binds the control socket. Call this before privileges are dropped. The caller must close *control
+ * even if this fails. */
 int hf_control_open(struct hf_control **control, const char *instance);
 void hf_control_close(struct hf_control *control);
-/* Between these two, commands are answered. */
+/* Starts and stops answering commands. */
 void hf_control_start(struct hf_control *control, const struct hf_control_deps *deps);
 void hf_control_stop(struct hf_control *control);
 

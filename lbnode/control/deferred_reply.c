@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Defers replies to lbctl until the gossiped key-value (KV) store, with the request's effect in it,
+ * is on disk. A timer polls the thread that writes state files (state_file.h). If the write fails
+ * or takes too long, the reply says so in `keep_error`. */
 #include "lbnode/control/deferred_reply.h"
 
 #include <errno.h>
@@ -13,7 +16,7 @@
 #include "proto/kv_message.h"
 
 #define POLL_MS 2
-/* lbctl waits for 5 s, and a reload has taken some of that. */
+/* lbctl waits for 5 s, and a reload has already used part of that. */
 #define RESULT_TIMEOUT_MS 4000
 #define DONE_TIMEOUT_MS	  2000
 
@@ -32,7 +35,8 @@ static void free_reply(struct hf_reply_queue *replies, struct hf_queued_reply *r
 	free(reply);
 }
 
-/* The text is lent to the message, which frees all that it has. */
+/* Sends the reply with `err` as its keep_error. The original string is put back afterwards, since
+ * freeing the message frees all its strings. */
 static void send_reply(const struct hf_queued_reply *reply, int err)
 {
 	Holdfast__FromNode *message = reply->message;
@@ -65,7 +69,7 @@ static void on_poll_timer(uv_timer_t *timer)
 		uv_timer_stop(timer);
 }
 
-/* Returns NULL without memory. */
+/* Returns a deep copy, or NULL if out of memory. */
 static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
 {
 	uint8_t *bytes = malloc(protobuf_c_message_get_packed_size(message));
@@ -78,6 +82,7 @@ static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
 	return copy;
 }
 
+/* Saves the KV store, and queues a copy of the message until the store is on disk. */
 static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *message,
 			struct hf_deferred_reply to, int64_t timeout_ms)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Holds answers back until what their requests have decided is on disk, or can't be written.
- * Functions that return false have sent no answer, and the connection must end. */
+/* Defers the reply to an operator's request until its effect is on disk, or the write has failed.
+ * The effect is a set of entries in the gossiped key-value (KV) store, such as an override. If a
+ * function returns false, it has sent no reply, and the connection must be closed. */
 #ifndef HF_LBNODE_CONTROL_DEFERRED_REPLY_H
 #define HF_LBNODE_CONTROL_DEFERRED_REPLY_H
 
@@ -11,12 +12,12 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-/* The notices in one answer. Gossip spreads any others. */
+/* Limit on the KV entries in one reply. Gossip spreads any others. */
 #define HF_REPLY_ENTRIES_MAX 32
 
 struct hf_reply_queue {
 	const struct hf_lbnode *lbnode;
-	struct hf_check_runner *check_runner; /* whose health has the board */
+	struct hf_check_runner *check_runner; /* gives access to the KV store */
 	TAILQ_HEAD(, hf_queued_reply) pending;
 	uv_timer_t timer;
 };
@@ -25,18 +26,18 @@ void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode
 			  struct hf_check_runner *check_runner);
 void hf_reply_queue_stop(struct hf_reply_queue *replies);
 
-/* Saves the board, and then answers with a Result that has these notices. The first function takes
- * its other fields from `body`. */
+/* These two functions save the KV store, and then reply with a Result that lists `entries`. The
+ * first copies the Result's other fields from `body`. */
 bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
 		     const struct hf_kv_entry *const *entries, uint32_t count,
 		     struct hf_connection *to);
 bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *const *entries,
 		      uint32_t count, struct hf_connection *to);
-/* Takes another node's notices, saves the board, and then answers with a Result. */
+/* Merges KV entries from another node, saves the store, and then replies with a Result. */
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
 		      struct hf_connection *to);
-/* Saves the board, and then answers with a Done. That has no error if the board can't be
- * written, since the configuration file is on disk already. */
+/* Saves the KV store, and then replies with a Done. Its `error` stays empty even if the store can't
+ * be written, since the configuration file is on disk already. */
 void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const char *warning,
 		   struct hf_deferred_reply to);
 

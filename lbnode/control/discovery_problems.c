@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Describes problems with the source from which a pool discovers its backends: a file, a DNS name,
+ * or holdfast-feed, which writes such files from Kubernetes. Each problem has a text and a remedy
+ * for the operator. */
 #include "lbnode/control/discovery_problems.h"
 
 #include "lbnode/discovery/discovery.h"
@@ -6,7 +9,7 @@
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
 
-/* Returns the trouble of the feed that writes the pool's file, or NULL. */
+/* Returns the error of the holdfast-feed that writes the pool's file, or NULL. */
 static const char *find_feed_error(const struct hf_config_discover *d, struct hf_feed_status *feed)
 {
 	if (!d->file || !hf_feed_file_read(d->file, feed) || !feed->error[0])

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What is wrong with the source of a pool's members, for `lbctl status` and the metrics. */
+/* Describes problems with the source from which a pool discovers its backends (a file, DNS or
+ * holdfast-feed), for `lbctl status` and the metrics. */
 #ifndef HF_LBNODE_CONTROL_DISCOVERY_PROBLEMS_H
 #define HF_LBNODE_CONTROL_DISCOVERY_PROBLEMS_H
 
@@ -16,7 +17,7 @@ struct hf_discovery_problem {
 	char text[HF_FORMAT_SIZE], remedy[HF_FORMAT_SIZE];
 };
 
-/* Returns whether the pool with this index has one, and then fills it in. */
+/* Returns whether the pool with this index has a problem, and if so fills in *problem. */
 bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t pool,
 			       struct hf_discovery_problem *problem);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Names of pools and backends for operators, as the plan in force has them. */
+/* Looks up the names of pools and backends that are shown to operators, in the active plan (the
+ * current pools and their backends). */
 #ifndef HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 #define HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 
@@ -14,18 +15,20 @@ struct hf_plan;
 struct hf_pools;
 struct hf_service;
 
-/* Writes "POOL/NAME" to `text`, or the backend's address if it is in no pool any more; "": there is
- * no such backend. Returns `text`. */
+/* Writes "POOL/NAME" to `text`, or the backend's address if it is no longer in any pool, or "" if
+ * there is no such backend. Returns `text`. */
 const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
 				    uint16_t id, char text[HF_BACKEND_NAME_SIZE]);
-/* The same for the backend at an address: the one in this pool if there is one, otherwise any. */
+/* Writes "POOL/NAME" of the backend at `address` to `text`, or "". Prefers a backend of `pool`.
+ * Returns `text`. */
 const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct hf_address *address,
 				       const char *pool, char text[HF_BACKEND_NAME_SIZE]);
 
-/* Returns the service of packets to this address; NULL: none. The port is in host order. */
+/* Returns the service that receives packets to this address and port, or NULL. The port is in host
+ * order. */
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,
 					 uint16_t port, uint8_t protocol);
-/* Returns the name of the service's pool; "": for NULL. */
+/* Returns the name of the service's pool, or "" if `service` is NULL. */
 const char *hf_service_pool_name(const struct hf_pools *pools, const struct hf_service *service);
 
 /* If the frame goes to a backend without a tunnel, stores that backend's address in *to. */

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Drains and undrains this node at an operator's request, and reports the state from which lbctl
+ * tells whether the drain is complete. */
 #include "lbnode/control/drain_answers.h"
 
 #include <stdio.h>
@@ -15,7 +17,8 @@
 #include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 
-/* "": there is none. */
+/* Returns the name of a backend whose connections are at risk (hf_home_updater_is_at_risk()), or ""
+ * if there is none. */
 static const char *find_backend_at_risk(const struct hf_drain_answers_deps *n,
 					char name[HF_BACKEND_NAME_SIZE])
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Drains this node at an operator's request, and reports how far that has come. */
+/* Answers `lbctl drain node` and `lbctl undrain node`: drains this node, and reports how far the
+ * drain has progressed. */
 #ifndef HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
 #define HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
 
@@ -19,7 +20,7 @@ struct hf_drain_answers_deps {
 
 bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connection *to);
 
-/* Both answer with the state. */
+/* Both functions reply with the node's state, as hf_answer_state() does. */
 bool hf_answer_drain(const struct hf_drain_answers_deps *deps, const Holdfast__Drain *request,
 		     struct hf_connection *to);
 bool hf_answer_undrain(const struct hf_drain_answers_deps *deps, const Holdfast__Undrain *request,

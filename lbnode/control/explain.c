@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Answers `lbctl explain`, which reports what this node would do with a given packet. The reply is
+ * built from the tables, the flow table, and a test run of the XDP program (explainer.h).
+ *
+ * A flow's hash selects a slot (Maglev bucket). The slot's choice is the backend for its new flows,
+ * and its home is the backend that has its unpinned connections. A pin is a flow table entry.
+ * Owners are the nodes that store copies of a flow's pin.
+ */
 #include "lbnode/control/explain.h"
 
-/* Explains what would happen to a packet: from the plan, the flow table, the records' owners, and a
- * run of the XDP program (explainer.h). */
 #include <arpa/inet.h>
 #include <linux/bpf.h>
 #include <net/if.h>
@@ -26,7 +32,7 @@
 #include "lib/packet/flow_hash.h"
 #include "lib/packet/shard.h"
 
-/* One question, and the memory of its answer's texts. */
+/* One request in progress, with the storage for the strings of its reply. */
 struct explain_job {
 	const struct hf_explain_deps *deps;
 	struct hf_deferred_reply deferred;
@@ -110,7 +116,7 @@ static void explain_owners(struct explain_job *e, uint64_t flow_hash)
 	}
 }
 
-/* Where the frame would leave: the device, and the Ethernet address of its next hop. */
+/* Fills in where the frame would leave: the device, and the MAC address of its next hop. */
 static void explain_next_hop(struct explain_job *e)
 {
 	uint8_t *mac = e->run.frame;
@@ -152,7 +158,8 @@ static void explain_run(struct explain_job *e)
 		e->reply.error = e->error;
 		return;
 	}
-	/* The program passed the packet only for the kernel to send it, or for lbhost. */
+	/* A forwarded packet gets XDP_PASS only so that the kernel sends it, or so that the local
+	 * lbhost gets it. Report that as a redirect. */
 	if (e->run.verdict == XDP_PASS && e->run.counters[HF_COUNT_FORWARDED])
 		e->run.verdict = XDP_REDIRECT;
 	e->reply.verdict = (char *)hf_xdp_action_name(e->run.verdict);
@@ -231,7 +238,7 @@ static void explain_filter(struct explain_job *e, const struct hf_service *servi
 	}
 }
 
-/* Fills in what is known before the program runs. */
+/* Fills in what is known about the flow without running the XDP program. */
 static void explain_flow(struct explain_job *e, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *request)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Says what would happen to a packet, for `lbctl explain`. */
+/* Answers `lbctl explain`, which reports what this node would do with a given packet. */
 #ifndef HF_LBNODE_EXPLAIN_H
 #define HF_LBNODE_EXPLAIN_H
 
@@ -18,7 +18,7 @@ struct hf_explain_deps {
 	struct hf_l2_election *l2_election;
 };
 
-/* Mostly answers later. `needs` must outlive the explainer. */
+/* Usually replies later, after the test run. `needs` must outlive the explainer. */
 bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *explainer,
 		       const Holdfast__ExplainAsk *request, struct hf_connection *to);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds a synthetic client packet (TCP, UDP, QUIC or another protocol) for `lbctl explain`, and
+ * reads the IP destination of a forwarded frame. */
 #include "lbnode/control/explain_frame.h"
 
 #include <arpa/inet.h>
@@ -15,8 +17,8 @@
 
 #define TTL		    64
 #define QUIC_SHORT_HEADER   0x40
-#define OTHER_HEADER_LENGTH 8 /* of a packet of another protocol */
-/* With what aligns them: RFC 7323, appendix A. */
+#define OTHER_HEADER_LENGTH 8 /* for protocols other than TCP and UDP */
+/* The TCP option with its padding: RFC 7323, appendix A. */
 #define TIMESTAMPS_LENGTH 12
 #define QUIC_MIN_LENGTH	  (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
 

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Makes Ethernet frames as they come from clients, and reads the destination of those that
- * leave. */
+/* Builds the Ethernet frame of a client's packet for `lbctl explain`, and reads the destination of
+ * the frame that the data plane would send. */
 #ifndef HF_LBNODE_EXPLAIN_FRAME_H
 #define HF_LBNODE_EXPLAIN_FRAME_H
 
 #include "proto/control.pb-c.h"
 
-/* Makes the client's packet that is asked for in `frame`, which must have room for a header of each
- * layer. Returns its length in bytes; 0: it would not be a packet of TCP or UDP. */
+/* Builds the requested packet in `frame`, which must be large enough for a header of each layer.
+ * Returns its length in bytes, or 0 if the request does not describe a valid packet. */
 size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame);
 
-/* Copies the outer destination of a frame. Returns its length, 4 or 16; 0: it has none. */
+/* Copies a frame's outer IP destination. Returns the address's length, 4 or 16, or 0 if the frame
+ * has none. */
 size_t hf_explain_frame_destination(const uint8_t *frame, size_t length, uint8_t destination[16]);
 
 #endif

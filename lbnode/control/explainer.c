@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Starts the explainer, the helper process that runs packets through a copy of the XDP program for
+ * `lbctl explain`. Sends it the packets over a socket pair, and passes each result to its
+ * callback. */
 #include "lbnode/control/explainer.h"
 
 #include <errno.h>
@@ -8,10 +11,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define TIMEOUT_MS  30000 /* after this time the process is taken to hang */
+#define TIMEOUT_MS  30000 /* after this time the process is considered hung */
 #define PENDING_MAX 8
 
-/* A packet that the process runs, or will run. */
+/* The callback for a packet that was sent to the process. */
 struct pending {
 	void (*done)(void *context, const struct hf_test_run *run);
 	void *context;
@@ -19,11 +22,11 @@ struct pending {
 
 struct hf_explainer_process {
 	struct hf_explainer *explainer;
-	int socket; /* to it */
+	int socket; /* connected to the process */
 	uv_poll_t poll;
-	uv_timer_t timer;		   /* of the oldest errand */
-	int open_handles;		   /* that are not closed yet */
-	struct pending queue[PENDING_MAX]; /* a ring */
+	uv_timer_t timer;		   /* timeout of the oldest pending run */
+	int open_handles;		   /* libuv handles that are not closed yet */
+	struct pending queue[PENDING_MAX]; /* a ring buffer */
 	uint32_t first, pending_count;
 };
 
@@ -75,7 +78,7 @@ static void on_result(uv_poll_t *poll, int status, int events)
 	(void)events;
 	if (length < 0 && (errno == EAGAIN || errno == EINTR) && status >= 0)
 		return;
-	/* The process has ended, as it does when it is not used. */
+	/* The process has exited, as it does when it is idle. */
 	if (length != (ssize_t)sizeof(run) || !process->pending_count) {
 		hf_explainer_stop(process->explainer);
 		return;
@@ -86,7 +89,7 @@ static void on_result(uv_poll_t *poll, int status, int events)
 	complete_run(process, &run);
 }
 
-/* Forks twice, so that the process is not lbnode's child, which lbnode would have to wait for. */
+/* Forks twice, so that the explainer is not lbnode's child, and lbnode need not reap it. */
 static int fork_twice(const struct hf_explainer *explainer, const int sockets[2])
 {
 	static const int signals[] = { SIGTERM, SIGINT, SIGHUP };
@@ -98,8 +101,8 @@ static int fork_twice(const struct hf_explainer *explainer, const int sockets[2]
 		waitpid(child, NULL, 0);
 		return 0;
 	}
-	/* The process must keep nothing of lbnode's open, above all its lock. libuv's signal
-	 * handlers would write to pipes that are closed. */
+	/* Close all of lbnode's descriptors, above all its lock. Reset the signals first, since
+	 * libuv's handlers would write to pipes that are closed. */
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
 		signal(signals[i], SIG_DFL);
 	dup2(sockets[1], STDIN_FILENO);

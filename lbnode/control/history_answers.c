@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Answers `lbctl history` from the cluster's list of revisions (configuration changes), and serves
+ * the configuration texts in this node's journal (the texts that it has loaded). */
 #include "lbnode/control/history_answers.h"
 
 #include <stdlib.h>
@@ -17,7 +19,8 @@ struct packed_entry {
 	Holdfast__SharedDigest digests[2];
 };
 
-/* Whether the node has a text of the revisions from `first` to `r`, or one with their values. */
+/* Whether the node has stored the text of a revision from `first` to `r`, or a text with the same
+ * values as `r`. */
 static bool is_stored(const struct hf_journal *j, uint64_t first, const struct hf_revision *r)
 {
 	for (uint32_t i = 0; i < j->count; i++)
@@ -26,7 +29,7 @@ static bool is_stored(const struct hf_journal *j, uint64_t first, const struct h
 	return hf_journal_find_values(j, r->digest);
 }
 
-/* Whether a later change has ended its wait for a confirmation. */
+/* Whether the revision was never confirmed, and a later change has ended its wait. */
 static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *r)
 {
 	return r->state == HF_REVISION_UNCONFIRMED && r != rollout->history.list &&

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Imports the open connections of another load balancer, which lbctl sends as a list of flows with
+ * their backends. Each flow is reported to its owners (the nodes that store its record), so that it
+ * keeps its backend when its VIP moves here. */
 #include "lbnode/control/import_connections.h"
 
 #include <arpa/inet.h>
@@ -16,7 +19,7 @@
 #include "lib/cluster/keys.h"
 #include "lib/packet/flow_hash.h"
 
-/* Returns false if it is not a flow. */
+/* Returns false if the message is not a valid flow. */
 static bool parse_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct hf_address *backend)
 {
 	size_t length = f->client.len;
@@ -35,7 +38,7 @@ static bool parse_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct 
 	return true;
 }
 
-/* The pool's backend at this address; HF_NO_BACKEND: it has none there. */
+/* Returns the id of the pool's backend with this address, or HF_NO_BACKEND. */
 static uint16_t find_backend_in_pool(const struct hf_plan *plan, const struct hf_backends *backends,
 				     const char *pool, const struct hf_address *address)
 {

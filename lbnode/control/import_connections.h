@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Takes over open connections of another load balancer, whose VIPs move here. */
+/* Imports the open connections of another load balancer, whose VIPs are moving to this cluster. */
 #ifndef HF_LBNODE_CONTROL_IMPORT_CONNECTIONS_H
 #define HF_LBNODE_CONTROL_IMPORT_CONNECTIONS_H
 
@@ -14,8 +14,8 @@ struct hf_import_deps {
 	struct hf_sync_client *sync;
 };
 
-/* Reports these flows to their owners, and answers how many there are. Also false if the message is
- * wrong. */
+/* Sends each flow and its backend to the flow's owners (the nodes that store its record), and
+ * replies with the counts. Also returns false if the message is malformed. */
 bool hf_answer_import(const struct hf_import_deps *deps, const Holdfast__LearnFlows *flows,
 		      struct hf_connection *to);
 

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Answers `lbctl probe`, which tests a service on demand: whether routers deliver test packets for
+ * its VIP, and whether each backend accepts a TCP connection through its tunnel. lbctl begins a
+ * session, and then polls for the results. */
 #include "lbnode/control/manual_probe.h"
 
 #include <net/if.h>
@@ -13,7 +16,7 @@
 #include "lbnode/reach/vip_probes.h"
 
 #define SESSION_TIMEOUT_MS 10000
-#define PROBES_PER_ROUTER  16 /* to each router */
+#define PROBES_PER_ROUTER  16
 
 static void close_sockets(struct hf_manual_probe *manual)
 {
@@ -111,7 +114,7 @@ static void fill_result(struct hf_manual_probe_backend *b, Holdfast__ProbedBacke
 		to->error = strerror(b->probe.error);
 }
 
-/* False: the pool has changed since the session began. */
+/* Fills in the backends' results. Returns false if the pool has changed since the session began. */
 static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 				 uint32_t from, Holdfast__Probed *to)
 {
@@ -137,7 +140,7 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 	return true;
 }
 
-/* The service of the configuration that gets the goal's packets; NULL: there is none. */
+/* Returns the configured service that receives packets for the target, or NULL. */
 static const struct hf_config_service *
 find_target_service(const struct hf_manual_probe_deps *n, const struct hf_probe_destination *target)
 {
@@ -155,7 +158,8 @@ find_target_service(const struct hf_manual_probe_deps *n, const struct hf_probe_
 	return NULL;
 }
 
-/* Returns an error, or "". */
+/* Begins a session if requested, and fills in the results so far. Returns an error message, or
+ * "". */
 static const char *run_request(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
 			       Holdfast__Probed *to)
 {

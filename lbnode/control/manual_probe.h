@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Answers `lbctl probe`. Sends probes for a service to this node's routers, and connects to the
- * service through the tunnel of each backend. Nothing waits: the caller asks again for results.
+ * Answers `lbctl probe`. Sends test packets for a service to this node's routers, and connects to
+ * the service through the tunnel of each backend. Nothing blocks: lbctl repeats its request to poll
+ * for the results.
  */
 #ifndef HF_LBNODE_CONTROL_MANUAL_PROBE_H
 #define HF_LBNODE_CONTROL_MANUAL_PROBE_H
@@ -16,15 +17,15 @@ struct hf_manual_probe_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
-	struct hf_health_setup *checks; /* which have the tunnels */
+	struct hf_health_setup *checks; /* owns the probe tunnel */
 };
 
-/* Its fields are manual_probe.c's own. */
+/* The current session. Its fields are private to manual_probe.c. */
 struct hf_manual_probe {
 	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
 	uint32_t session, count;
-	uint32_t routers_sent; /* a bit for each */
+	uint32_t routers_sent; /* bitmap of the routers to which probes were sent */
 	struct hf_manual_probe_backend {
 		uint64_t identity;
 		struct hf_tunnel_probe probe;

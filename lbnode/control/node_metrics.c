@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes lbnode's Prometheus metrics. put_all() is called for each scrape. A pin is a flow table
+ * entry, a verdict is the health on which the nodes have agreed, and a penalty is an ejection by
+ * passive health checks. */
 #include "lbnode/control/node_metrics.h"
 
 #include <string.h>
@@ -29,7 +32,7 @@
 
 #define DROP_PREFIX "DROP_"
 
-/* Puts "FLOWS_NEW" as holdfast_flows_new_total. */
+/* Writes a counter; "FLOWS_NEW", for example, becomes holdfast_flows_new_total. */
 static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t value)
 {
 	char lower[HF_COUNTER_NAME_SIZE], name[80];
@@ -88,7 +91,7 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 			f->flood.connections);
 }
 
-/* A backend of the plan. */
+/* The backend that a metric is about. */
 struct backend_ref {
 	const struct hf_node_metrics_deps *deps;
 	const struct hf_config_pool *pool;
@@ -96,7 +99,7 @@ struct backend_ref {
 	uint16_t id;
 };
 
-/* NULL: this node does not check it. */
+/* Returns this node's health check of the backend, or NULL if this node does not check it. */
 static const struct hf_health_target *find_own_check(const struct backend_ref *s)
 {
 	const struct hf_health_target *t = hf_health_find_target(
@@ -129,7 +132,7 @@ static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
 					  &plan->pools[s->pool - plan->config->pools], s->backend);
 }
 
-/* A backend's value of a metric; -1: it has none. */
+/* Returns a backend's value of a metric, or -1 if the metric is absent for it. */
 static int64_t measure_backend(const struct backend_ref *s, enum quantity quantity)
 {
 	const struct hf_node_metrics_deps *n = s->deps;
@@ -265,7 +268,7 @@ static void put_interfaces(const struct hf_interfaces *all, FILE *out)
 
 static const struct service_metric {
 	const char *name, *text;
-	size_t offset; /* in struct hf_traffic */
+	size_t offset; /* offset of the value in struct hf_traffic */
 } service_metrics[] = {
 	{ "holdfast_service_packets_total", "packets that the service's backends got",
 	  offsetof(struct hf_traffic, packets) },
@@ -400,7 +403,8 @@ static void put_held_addresses(const struct hf_l2_election *s, FILE *out)
 					      hf_address_format(&hop->address, text), (char *)NULL);
 }
 
-/* Scrape configurations often list lbbgp's port for all nodes. */
+/* Marks lbbgp's metrics port as unused on a node without BGP, since scrape configurations often
+ * list that port for all nodes. */
 static void put_unused_port(const struct hf_config *config, FILE *out)
 {
 	static const char name[] = "holdfast_unused_metrics_port";

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Serves metrics (docs/operation/monitoring.md) at the address in the configuration. If that fails,
- * a warning is logged. */
+/* Serves lbnode's Prometheus metrics (docs/operation/monitoring.md) at the configured address. If
+ * that address can't be used, a warning is logged. */
 #ifndef HF_LBNODE_NODE_METRICS_H
 #define HF_LBNODE_NODE_METRICS_H
 

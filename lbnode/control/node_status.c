@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the NodeFacts message, this node's part of `lbctl status`: its configuration and pending
+ * changes, readiness, interfaces, counters, virtual next hops, and the problems with its setup. A
+ * pin is a flow table entry. */
 #include "lbnode/control/node_status.h"
 
 #include <arpa/inet.h>
@@ -40,7 +43,7 @@
 #include "proto/control.pb-c.h"
 
 #define SETUP_PROBLEMS_MAX 24
-#define RECENT_MS	   5000 /* by then, all nodes have a change */
+#define RECENT_MS	   5000 /* a change has reached all nodes after this time */
 #define MISSING_PEERS_MAX  64
 
 static Holdfast__Counter *make_counter(const char *name, const char *text, uint64_t count)
@@ -107,8 +110,9 @@ static bool is_recent(struct hf_ms time)
 	return hf_now().ms - time.ms < RECENT_MS;
 }
 
-/* A node that leaves some VIPs to the others differs from them on purpose. So may files for former
- * releases, whose status must stay "fine". */
+/* Whether the shared settings may differ from other nodes' without that being a problem. A node
+ * that leaves some VIPs to the others differs on purpose. So may a file written for an older
+ * release, whose status must stay "fine". */
 static bool may_settings_differ(const struct hf_config *c)
 {
 	for (uint32_t i = 0; i < c->vip_range_count; i++)
@@ -117,6 +121,8 @@ static bool may_settings_differ(const struct hf_config *c)
 	return !c->node.sets_up && !c->announces;
 }
 
+/* Fills in the state of configuration changes: the last one, an unconfirmed one, and missing
+ * nodes. */
 static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *r = hf_changes_rollout(n->changes);
@@ -220,6 +226,7 @@ static void fill_hop(const struct hf_node_status_deps *n, const struct hf_l2_add
 	out->rival_ms = hf_now().ms - hop->claimed_at.ms;
 }
 
+/* Fills in the virtual next hops and VIPs that nodes announce by ARP or ND. */
 static void fill_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_l2_election *s = n->l2_election;
@@ -273,6 +280,7 @@ static void add_setup_problem(Holdfast__NodeFacts *to, Holdfast__Problem code, c
 	out->code = code;
 }
 
+/* Reports kernel state that another program has removed, for good or repeatedly. */
 static void fill_repairs(Holdfast__NodeFacts *to)
 {
 	const struct hf_repair *r;
@@ -327,6 +335,7 @@ static void fill_failed_uplinks(const struct hf_uplinks *all, Holdfast__NodeFact
 					  "Check the routes and filters of that router.");
 }
 
+/* Reports the problems of holdfast-feed, which writes this service file from Kubernetes. */
 static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to)
 {
 	struct hf_feed_status feed;
@@ -378,7 +387,8 @@ static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__N
 			add_setup_problem(to, source.code, source.text, source.remedy);
 }
 
-/* A backend that has left its pool keeps its next hop while it drains, but may be off for good. */
+/* Reports unresolved next hops only if a current backend is affected. A backend that has left its
+ * pool keeps its next hop while it drains, but may be switched off for good. */
 static void fill_unresolved_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(n->planner);

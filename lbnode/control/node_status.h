@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports this node's facts, its configuration and its log. */
+/* Reports this node's status (a NodeFacts message) and its log to lbctl. */
 #ifndef HF_LBNODE_CONTROL_NODE_STATUS_H
 #define HF_LBNODE_CONTROL_NODE_STATUS_H
 
@@ -25,7 +25,7 @@ struct hf_node_status_deps {
 };
 
 bool hf_answer_node_status(const struct hf_node_status_deps *deps, struct hf_connection *to);
-/* The log's lines after this one, as many as fit. */
+/* Replies with the log lines after line number `after`, as many as fit in one message. */
 bool hf_answer_log(uint64_t after, struct hf_connection *to);
 
 #endif

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Handles lbctl's commands that set and list overrides: drains, weights and other administrative
+ * states of backends. A hold is a named drain, which coexists with other overrides. A target is
+ * "POOL/BACKEND", "+/BACKEND" for all pools, or, for a hold, a node. Overrides are entries in the
+ * gossiped key-value (KV) store. */
 #include "lbnode/control/overrides.h"
 
 #include <errno.h>
@@ -15,12 +19,13 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES  100 /* entries: far less than a packet */
+#define PAGE_ENTRIES  100 /* overrides in a reply; far below the message size limit */
 #define DISPLACED_MAX 8
 
-/* What a request has done. */
+/* The KV entries that a request has written, and the overrides that it has displaced. */
 struct effect {
-	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX]; /* valid until the board changes */
+	/* Valid until the KV store changes. */
+	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX];
 	uint32_t count;
 	struct hf_override displaced[DISPLACED_MAX];
 	uint32_t displaced_count;
@@ -47,7 +52,8 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 	return NULL;
 }
 
-/* lbctl knows which nodes there are. */
+/* Whether the target exists. A node always counts as existing, since lbctl checks the names of
+ * nodes. */
 static bool has_target(const struct hf_plan *plan, const char *target, bool may_be_removed)
 {
 	if (hf_hold_node_of(target))
@@ -77,7 +83,8 @@ static bool parse_action(const char *name, enum hf_override_action *action)
 	return false;
 }
 
-/* Returns why the backend can't become the active one of its pools; NULL: it does. */
+/* Makes the backend the active one in its pools with `active: one`. Returns NULL on success, or an
+ * error message. */
 static const char *activate_backend(const struct hf_plan *plan, struct hf_health *health,
 				    const Holdfast__OverrideSet *request, struct effect *effect)
 {
@@ -87,7 +94,8 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 		const struct hf_usable *backend = find_in_pool(pool, request->target);
-		struct hf_override latest; /* the plan follows it a moment later */
+		/* Read from the KV store, since the plan lags a moment behind. */
+		struct hf_override latest;
 
 		if (!backend || !pool->config->has_one_active)
 			continue;
@@ -118,8 +126,8 @@ static void add_displaced(struct effect *effect, const struct hf_health *health,
 		effect->displaced[effect->displaced_count++] = parts.decision;
 }
 
-/* An override for one pool, and one for all pools, do not replace each other. But only the newer
- * one counts. */
+/* Collects the overrides that `o` displaces. An override for one pool and one for all pools are
+ * stored separately, but only the newer of the two takes effect. */
 static void find_displaced(struct effect *effect, const struct hf_plan *plan,
 			   const struct hf_health *health, const struct hf_override *o)
 {
@@ -135,7 +143,7 @@ static void find_displaced(struct effect *effect, const struct hf_plan *plan,
 			      HF_FORMAT("%s%s", plan->config->pools[i].name, backend), "");
 }
 
-/* Returns why the request is not valid; NULL: `o` has it. */
+/* Parses the request into `o`. Returns NULL on success, or an error message. */
 static const char *parse_override(const Holdfast__OverrideSet *request, struct hf_stamp stamp,
 				  struct hf_override *o)
 {
@@ -168,8 +176,8 @@ static void log_override(const struct hf_override *o)
 		  o->reason[0] ? ": " : "", o->reason);
 }
 
-/* Returns why a request about a target that no pool has is refused; NULL: it is not. Ending a hold
- * twice is no error, but a misspelt or former name must not look like success. */
+/* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error message.
+ * Ending a hold twice is no error, but a misspelt or outdated name must not look like success. */
 static const char *check_unknown_target(const struct hf_health *health, const struct hf_override *o)
 {
 	const struct hf_kv_entry *entry =
@@ -184,7 +192,7 @@ static const char *check_unknown_target(const struct hf_health *health, const st
 	return NULL;
 }
 
-/* Returns why the override is refused; NULL: it is set. */
+/* Sets the override. Returns NULL on success, or an error message. */
 static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
 				const Holdfast__OverrideSet *request, struct effect *effect)
 {
@@ -209,7 +217,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	return NULL;
 }
 
-/* Returns why the request is refused; NULL: it is done. */
+/* Returns NULL on success, or an error message. */
 static const char *execute_request(const struct hf_plan *plan, struct hf_health *health,
 				   const Holdfast__OverrideSet *request, struct effect *effect)
 {
@@ -258,7 +266,8 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
-/* One that an edit has moved is listed under its new target. */
+/* Whether lbctl lists the override. If an edit has renamed its backend, it is listed under the new
+ * target only. */
 static bool is_listed(const struct hf_plan *plan, const struct hf_override *o)
 {
 	return o->action != HF_OVERRIDE_NONE && (!o->is_moved || is_target_known(plan, o->target));

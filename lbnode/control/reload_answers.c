@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Handlers of lbctl's commands that change the configuration: stage (upload the sections of `lbctl
+ * apply`), dry run, reload, confirm and rollback. The last three are queued in config/changes.h,
+ * and answered when they have finished. */
 #include "lbnode/control/reload_answers.h"
 
 #include <errno.h>
@@ -90,16 +93,17 @@ bool hf_rollback_answer(const struct hf_reload_answers_deps *n, const Holdfast__
 	return true;
 }
 
+/* A dry run in progress. A worker thread loads the file, and the event loop then checks it. */
 struct dry_run {
 	const struct hf_reload_answers_deps *deps;
-	struct hf_staging *staging;	       /* NULL: the file is tried as it is */
-	struct hf_rollback_file rollback_file; /* without a text if none is needed */
+	struct hf_staging *staging;	       /* NULL: test the file as it is */
+	struct hf_rollback_file rollback_file; /* rollback_file.text is NULL if none is needed */
 	struct hf_deferred_reply deferred;
 	uv_work_t work;
-	const struct hf_config *config; /* NULL: it is not valid */
+	const struct hf_config *config; /* NULL: the file is invalid */
 	struct hf_config_error error;
 	struct hf_text_digest running;
-	struct hf_shared_digest digest; /* of the staged sections */
+	struct hf_shared_digest digest; /* digest of the staged sections */
 };
 
 static void load_dry_run(uv_work_t *work)
@@ -117,7 +121,7 @@ static void load_dry_run(uv_work_t *work)
 		hf_rollback_file_dry_run(&run->rollback_file);
 }
 
-/* Returns why the file can't be taken, or "". */
+/* Returns why a reload would refuse the file, or "". */
 static const char *evaluate_dry_run(const struct dry_run *run)
 {
 	const uint64_t log_mark = hf_log_last_number();

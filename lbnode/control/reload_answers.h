@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Operators' requests about the configuration (config/changes.h). Most are answered later. False:
- * no answer can be sent. */
+/* Handles lbctl's requests to change the configuration, and passes them on to config/changes.h.
+ * Most are answered later. If a function returns false, no reply can be sent. */
 #ifndef HF_LBNODE_RELOAD_ANSWERS_H
 #define HF_LBNODE_RELOAD_ANSWERS_H
 
@@ -13,11 +13,12 @@ struct hf_reload_answers_deps {
 	struct hf_reply_queue *replies;
 };
 
+/* Stores a chunk of the sections that `lbctl apply` sends. */
 bool hf_stage_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Stage *chunk,
 		     struct hf_connection *to);
 
-/* Answers whether the configuration file, as it stands now or as staged, could be taken. Nothing
- * changes. `needs` must outlive the event loop. */
+/* Replies whether a reload would accept the configuration file, as it is now or with the staged
+ * sections. Nothing is changed. `needs` must outlive the event loop. */
 bool hf_dry_run_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		       struct hf_connection *to);
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A bump allocator for the protobuf messages and strings of one reply to lbctl. It is reset before
+ * each command. */
 #include "lbnode/control/scratch.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static uint64_t arena[1 << 18]; /* 2 MB: several times what the largest page takes */
+static uint64_t arena[1 << 18]; /* 2 MB: several times what the largest reply needs */
 static size_t used_words;
 
 void hf_scratch_clear(void)
@@ -35,7 +37,7 @@ void *hf_scratch_message(const ProtobufCMessageDescriptor *type)
 	return message;
 }
 
-/* A list is full when its length is a power of two. */
+/* The capacity doubles, so an array is full exactly when its length is a power of two. */
 void *hf_scratch_grow(void *list, size_t count)
 {
 	if (!count)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Memory for the parts of an answer, valid until the next command calls hf_scratch_clear(). Answers
- * are limited to pages, so it does not run out. */
+/* An arena allocator for the parts of a reply to lbctl. Its memory is valid until the next command
+ * calls hf_scratch_clear(). Replies are paginated, so the arena does not run out. */
 #ifndef HF_LBNODE_SCRATCH_H
 #define HF_LBNODE_SCRATCH_H
 
@@ -8,20 +8,21 @@
 
 #include "lib/net/address.h"
 
-/* Appends a pointer to a repeated field, which must be filled in this way only. Returns it. */
+/* Appends a pointer to a repeated protobuf field, and returns the pointer. The field must be filled
+ * only by this macro. */
 #define HF_APPEND(to, field, item)                                    \
 	((to)->field = hf_scratch_grow((to)->field, (to)->n_##field), \
 	 (to)->field[(to)->n_##field++] = (item))
-/* A new message, of the type that holdfast__TYPE__descriptor describes. */
+/* Allocates a protobuf message of the type that holdfast__TYPE__descriptor describes. */
 #define HF_NEW(type) hf_scratch_message(&holdfast__##type##__descriptor)
-/* The text of an address or a prefix, by one of the functions of lib/net/address.h. */
+/* Formats an address or a prefix into the arena, with one of the functions of lib/net/address.h. */
 #define HF_TEXT_BY(format, value) ((char *)format(value, hf_scratch(HF_ADDRESS_TEXT)))
 
 void hf_scratch_clear(void);
 void *hf_scratch(size_t size);
 char *hf_scratch_copy(const char *text);
 void *hf_scratch_message(const ProtobufCMessageDescriptor *type);
-/* Returns a list with the same `count` pointers, and room for one more. */
+/* Returns an array with the same `count` pointers as `list`, and space for one more. */
 void *hf_scratch_grow(void *list, size_t count);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the list of services for lbctl, one page at a time: each service's pool, its traffic, and
+ * the results of the probes that test whether routers deliver packets for its VIP. */
 #include "lbnode/control/service_answers.h"
 
 #include "lbnode/control/scratch.h"
@@ -10,8 +12,9 @@
 #include "lbnode/reach/vip_probes.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES 100 /* entries: far less than a packet */
+#define PAGE_ENTRIES 100 /* services in a reply; far below the message size limit */
 
+/* Fills in when clients' packets last arrived, and whether the service has answered them. */
 static void fill_arrivals(const struct hf_arrival *arrival, Holdfast__ServiceState *to)
 {
 	to->quiet_ms = arrival->last_packet_at.ms ? hf_now().ms - arrival->last_packet_at.ms : 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports the services: their traffic, and whether routers deliver it. */
+/* Answers `lbctl services`: reports each service's traffic, and whether routers deliver its
+ * packets. */
 #ifndef HF_LBNODE_SERVICE_ANSWERS_H
 #define HF_LBNODE_SERVICE_ANSWERS_H
 
@@ -14,7 +15,7 @@ struct hf_service_answers_deps {
 	const struct hf_service_probes *service_probes;
 };
 
-/* A page of services, beginning with the one of this index. */
+/* Replies with one page of services, beginning at index `start`. */
 bool hf_answer_services(const struct hf_service_answers_deps *deps, uint32_t start,
 			struct hf_connection *to);
 

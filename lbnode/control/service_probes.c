@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tells a service that is down from one that is only being scanned or flooded. If a service has
+ * clients but has never answered one, this node opens TCP connections to its backends through their
+ * tunnels, and stores the best result as the service's verdict. */
 #include "lbnode/control/service_probes.h"
 
 #include <netinet/in.h>
@@ -15,9 +18,10 @@
 
 #define IDLE_MS	   1000
 #define POLL_MS	   100
-#define TIMEOUT_MS 2500 /* a lost SYN is sent again at least once */
+#define TIMEOUT_MS 2500 /* long enough for one retransmission of a lost SYN */
 
-/* The tunnel's programs see all packets of this machine, so they are attached only while needed. */
+/* Acquires or releases the probe tunnel. Its BPF programs see all packets of this machine, so they
+ * are attached only while needed. */
 static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 {
 	if (is_needed && !p->holds_tunnel)
@@ -27,7 +31,8 @@ static void set_tunnel(struct hf_service_probes *p, bool is_needed)
 	p->holds_tunnel = is_needed;
 }
 
-/* Connects to serving backends: to this machine if `own` is set, and otherwise to the others. */
+/* Connects to the pool's serving backends: to the one on this machine if `is_local` is set, and
+ * otherwise to the others. */
 static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *pool,
 			const struct hf_probe_destination *target, bool is_local)
 {
@@ -58,7 +63,8 @@ static void probe_service(struct hf_service_probes *p, const struct hf_plan *pla
 	p->silent_since = p->deps.flows->arrivals[id].unanswered_since;
 	p->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
 	open_probes(p, &plan->pools[service->pool], &target, false);
-	/* A connection to this machine passes other firewall rules than those of clients do. */
+	/* Probe this machine only if there is no other backend: a local connection passes other
+	 * firewall rules than clients' connections do. */
 	if (!p->count)
 		open_probes(p, &plan->pools[service->pool], &target, true);
 }

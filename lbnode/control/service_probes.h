@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Connects to the backends of services that have clients but have never answered one
- * (core/service_verdict.h), one service at a time. `lbctl status` uses the results. */
+/* Probes services that have clients but have never answered one (core/service_verdict.h), by
+ * connecting to their backends, one service at a time. `lbctl status` shows the results. */
 #ifndef HF_LBNODE_SERVICE_PROBES_H
 #define HF_LBNODE_SERVICE_PROBES_H
 
@@ -12,16 +12,16 @@ struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
-	struct hf_health_setup *checks; /* which have the tunnels */
+	struct hf_health_setup *checks; /* owns the probe tunnel */
 };
 
-/* All zero at first. Its fields are private. */
+/* Zero-initialize before use. The fields are private. */
 struct hf_service_probes {
 	struct hf_service_probes_deps deps;
 	uv_timer_t timer;
 	bool holds_tunnel;
-	uint32_t next_service; /* index in the configuration's services */
-	struct hf_service_verdict verdict[HF_MAX_SERVICES]; /* by the service's id */
+	uint32_t next_service; /* index into the configuration's services */
+	struct hf_service_verdict verdict[HF_MAX_SERVICES]; /* indexed by service id */
 
 	/* The service that is being probed, unless `count` is 0: */
 	uint32_t service_id, count;
@@ -33,7 +33,8 @@ void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,
 			     const struct hf_service_probes_deps *deps);
 void hf_service_probes_stop(struct hf_service_probes *probes);
 
-/* Returns ServiceState.backend_probe for the service with this id. */
+/* Returns the last probe's result for the service with this id, for ServiceState.backend_probe; ""
+ * if there is no valid one. */
 const char *hf_service_probes_result(const struct hf_service_probes *probes, uint32_t id);
 
 #endif

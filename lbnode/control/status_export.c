@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Runs `lbctl export-status` periodically while metrics are being scraped, and caches its output,
+ * the cluster's status as metrics, for the next scrape. */
 #include "lbnode/control/status_export.h"
 
 #include <errno.h>
@@ -16,11 +18,12 @@
 #include "lib/config/config.h"
 
 #define MIN_PAUSE_MS 5000
-#define PAUSE_FACTOR 5 /* times the duration of a run, which is long in a large cluster */
-#define IDLE_TIMEOUT_MS                                                                   \
-	150000	       /* the alert rules need a scrape each minute, and one may get lost \
-			*/
-#define EXIT_UNKNOWN 3 /* docs/reference/exit-statuses.md */
+/* Pause this many times a run's duration, which is long in a large cluster. */
+#define PAUSE_FACTOR 5
+/* Stop after this long without a scrape; the alert rules need one each minute, and one may be
+ * lost. */
+#define IDLE_TIMEOUT_MS 150000
+#define EXIT_UNKNOWN	3 /* docs/reference/exit-statuses.md */
 
 static void on_export_timer(uv_timer_t *timer);
 
@@ -81,7 +84,7 @@ static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 	schedule_run(e);
 }
 
-/* Returns 0 or a negative errno. */
+/* Spawns lbctl. Returns 0 or a negative errno. */
 static int start_run(struct hf_status_export *e)
 {
 	const struct hf_lbctl_run run = {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Runs the XDP program on a packet without sending or changing anything: a second copy of
- * the program has its own maps for everything that it writes. Its flow table has the
- * minimal size and only the flow's own pin, so a crowded table and rate limits are not
- * considered.
+ * The explainer process (explainer.h), which serves `lbctl explain`. It runs the XDP program on a
+ * packet without sending or changing anything: a second copy of the program has its own maps for
+ * everything that it writes. The copy's flow table has the minimum size, and holds only the flow's
+ * own pin (flow table entry). So table pressure and rate limits are not considered.
  */
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
@@ -24,7 +24,8 @@
 #define IDLE_TIMEOUT_MS 60000
 #define BUCKETS		HF_BUCKETS_MIN
 
-/* Shares the maps that the program only reads, unless the packet is a fragment. */
+/* Makes the copy share the live maps that the program only reads, unless the packet is a
+ * fragment. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
 {
 	struct bpf_map *const maps[] = {
@@ -55,7 +56,8 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 	return err;
 }
 
-/* Puts the flow's pin in its place, and empties the rest of both buckets. */
+/* Writes the flow's pin to its first bucket in the flow table, and clears the rest of both its
+ * buckets. */
 static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	uint32_t primary = hf_primary_bucket(run->flow_hash, BUCKETS);
@@ -71,7 +73,7 @@ static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 					  sizeof(bucket), BPF_ANY);
 }
 
-/* Makes the data plane take the packet for the first one of its flow that has a cookie. */
+/* Makes the data plane treat the packet as the first of its flow that carries a cookie. */
 static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	const uint32_t cell = hf_tried_cell(run->flow_hash);
@@ -81,8 +83,8 @@ static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
 				    BPF_ANY);
 }
 
-/* All of them, so that the search has the same facts as in the data plane. Without MAC addresses,
- * the copy accepts any frame. */
+/* Copies all global variables, so that the backend lookup sees the same state as in the live data
+ * plane. The MAC addresses are cleared, so that the copy accepts any frame. */
 static void copy_variables(struct lb_bpf *bpf, const struct lb_bpf *live)
 {
 	memcpy(bpf->bss, live->bss, sizeof(*bpf->bss));
@@ -142,7 +144,7 @@ void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int sock
 			copy_variables(bpf, live);
 			run_once(bpf, &run);
 		}
-		/* If the program could not be loaded, the next process tries again. */
+		/* Exit if the program could not be loaded, so that the next process tries again. */
 		if (send(socket, &run, sizeof(run), MSG_NOSIGNAL) < 0 || err)
 			break;
 	}

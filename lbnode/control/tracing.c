@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Answers `lbctl trace`: reads the packets that the data plane has traced, and says for each where
+ * it went and why. A slot is a Maglev bucket, and a pin is a flow table entry. A second chance is a
+ * packet of an unknown flow that is passed to other nodes, in an envelope (a tunnel header). */
 #include "lbnode/control/tracing.h"
 
 #include <net/if.h>
@@ -17,7 +20,7 @@
 #include "proto/state.h"
 
 #define IDLE_TIMEOUT_MS 3000
-#define PAGE_PACKETS	100 /* packets in an answer: half of what it has room for */
+#define PAGE_PACKETS	100 /* packets in a reply; half of what would fit */
 #define KIND_TEXT	48
 
 struct traced_page {
@@ -33,7 +36,7 @@ static bool add_to_page(void *context, const struct hf_trace_event *packet)
 	return page->count < PAGE_PACKETS;
 }
 
-/* Writes them as tcpdump does. */
+/* Formats TCP flags as tcpdump does. */
 static void write_flags(uint8_t flags, char text[8])
 {
 	static const struct {
@@ -72,8 +75,8 @@ static void write_kind(const struct hf_trace_event *t, char text[KIND_TEXT])
 	}
 }
 
-/* Why a packet went to its backend or node: the first of these counters that it has raised
- * tells. */
+/* Why a packet went to its backend or node. The first of these counters that the packet has
+ * incremented gives the reason. */
 static const struct {
 	enum hf_counter counter;
 	const char *text;
@@ -235,7 +238,7 @@ static void parse_endpoint(const ProtobufCBinaryData *address, uint32_t port,
 	endpoint->port = htons(port);
 }
 
-/* Begins a trace, or continues it. Returns why that is not possible, or "". */
+/* Begins a trace, or continues the running one. Returns an error message, or "" on success. */
 static const char *ensure_tracer(struct hf_tracing *tracing, const Holdfast__TraceAsk *request)
 {
 	struct hf_trace_filter filter = { .drops_only = request->drops };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports what happens to packets, one by one, as they arrive. */
+/* Answers `lbctl trace`: reports what the data plane does with each packet that matches a
+ * filter. */
 #ifndef HF_LBNODE_TRACING_H
 #define HF_LBNODE_TRACING_H
 
@@ -8,20 +9,21 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-/* Its fields are tracing.c's own. */
+/* The fields are private to tracing.c. */
 struct hf_tracing {
 	const struct hf_forwarding *forwarding;
 	struct hf_tap *tap;
 	struct hf_tracer *tracer; /* NULL: no trace is running */
 	uint64_t session;
-	uv_timer_t idle_timer; /* ends the trace when nobody asks for packets any more */
+	uv_timer_t idle_timer; /* ends the trace when lbctl stops requesting packets */
 };
 
 void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
 		      const struct hf_forwarding *forwarding, struct hf_tap *tap);
 void hf_tracing_stop(struct hf_tracing *tracing);
 
-/* Answers with the packets that have come since the last question. False: no answer can be sent. */
+/* Replies with the packets that have arrived since the last request. Returns false if no reply can
+ * be sent. */
 bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *request,
 		       struct hf_connection *to);
 

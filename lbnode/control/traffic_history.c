@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Records the packet rates of this node, its services and its backends. Each id is sampled once per
+ * HF_RATE_INTERVAL_MS, at a point in that interval that is proportional to the id. */
 #include "lbnode/control/traffic_history.h"
 
 #include "lbnode/bpf/maps/counters.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The last ten minutes' rates of this node, its services and its backends. */
+/* The packet rates of this node, its services and its backends over the last ten minutes. */
 #ifndef HF_LBNODE_CONTROL_TRAFFIC_HISTORY_H
 #define HF_LBNODE_CONTROL_TRAFFIC_HISTORY_H
 
@@ -10,14 +10,15 @@ struct hf_backends;
 struct hf_dataplane;
 struct hf_pools;
 
-/* 18 MB, of which only the ids in use take memory. */
+/* This struct spans 18 MB, but only the entries of ids in use occupy memory. */
 struct hf_traffic_history {
-	/* By id. */
+	/* Indexed by id. */
 	struct hf_rate_history node, services[HF_MAX_SERVICES], backends[HF_MAX_BACKENDS];
-	uint32_t next_backend; /* the next backend to note */
+	uint32_t next_backend; /* id of the next backend to sample */
 };
 
-/* Notes some of the services and backends, so that no call takes long. */
+/* Samples the counters of some services and backends. The work is spread over the sampling
+ * interval, so that no call takes long. */
 void hf_traffic_history_tick(struct hf_traffic_history *history,
 			     const struct hf_dataplane *dataplane,
 			     const struct hf_backends *backends, const struct hf_pools *pools);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the reply with the packet rates of the last ten minutes, for this node, its services and
+ * its backends, one page at a time. */
 #include "lbnode/control/traffic_history_answers.h"
 
 #include "lbnode/control/scratch.h"
@@ -10,14 +12,15 @@
 #include "lib/net/protocol.h"
 #include "proto/control.pb-c.h"
 
-#define PAGE_ENTRIES 100 /* entries: a quarter of a packet */
+#define PAGE_ENTRIES 100 /* entries in a reply; a quarter of the message size limit */
 
 static struct {
 	Holdfast__Past *body;
-	uint32_t from, index; /* the first entry to send, and the next one */
+	uint32_t from, index; /* index of the first entry to send, and of the next entry */
 } page;
 
-/* Returns the next entry, if it is on this page, otherwise NULL. `past` may be NULL. */
+/* Appends the next entry and returns it, or returns NULL if it is not on this page. `history` may
+ * be NULL. */
 static Holdfast__PastRates *add_entry(const struct hf_rate_history *history)
 {
 	Holdfast__PastRates *to;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports the rates of the last ten minutes. */
+/* Reports to lbctl the packet rates of the last ten minutes (traffic_history.h). */
 #ifndef HF_LBNODE_CONTROL_TRAFFIC_HISTORY_ANSWERS_H
 #define HF_LBNODE_CONTROL_TRAFFIC_HISTORY_ANSWERS_H
 
@@ -12,7 +12,8 @@ struct hf_traffic_history_answers_deps {
 	const struct hf_traffic_history *history;
 };
 
-/* A page of past rates, from that entry on: the node, its services, its backends. */
+/* Replies with one page of packet rates, beginning at entry `from`. The entries are the node, then
+ * its services, then its backends. */
 bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *deps, uint32_t from,
 			       struct hf_connection *to);
 

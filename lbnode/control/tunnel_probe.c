@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Opens a non-blocking TCP connection to a VIP through one particular backend's tunnel, and polls
+ * for the result. A mark on the socket makes the probe tunnel's BPF program send its packets to
+ * that backend. */
 #include "lbnode/control/tunnel_probe.h"
 
 #include <errno.h>
@@ -13,14 +16,14 @@
 #include "lbnode/reach/vip_probes.h"
 #include "lib/net/sockaddr.h"
 
-/* The socket connects to a stand-in, which the tunnel's program replaces by the VIP. Returns an
- * errno. */
+/* Connects the socket to a placeholder address, which the tunnel's BPF program replaces by the VIP.
+ * Returns 0 or a positive errno. */
 static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t index,
 				  const struct hf_pool_member *member,
 				  const struct hf_probe_destination *target, int *fd)
 {
 	const uint16_t id = hf_backends_id(c->forwarding->backends, member->identity);
-	/* Checks take their numbers from the other end. */
+	/* Count down from the top, since health checks use the low target numbers. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
 	const uint32_t mark =
 		c->tunnel ? hf_probe_tunnel_mark(c->tunnel, tunnel_target, id, &target->address)
@@ -37,7 +40,8 @@ static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t inde
 	if (placeholder.family != target->address.family)
 		hf_address_parse(target->address.family == 4 ? "192.0.0.8" : "100::1",
 				 &placeholder);
-	/* This machine's own packets can't take a tunnel to itself. */
+	/* A backend on this machine is connected to directly, since local packets can't be
+	 * tunnelled to the same machine. */
 	length = is_own ? hf_sockaddr_set(&to, &target->address,
 					  member->port ? member->port : target->port)
 			: hf_sockaddr_set(&to, &placeholder, target->port);
@@ -78,7 +82,8 @@ enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *p)
 		p->error = error;
 		hf_tunnel_probe_close(p);
 	}
-	/* A server that has accepted the connection may reset it. */
+	/* A reset also counts as an answer: a server may reset a connection that it has
+	 * accepted. */
 	if (!p->error || p->error == ECONNRESET || p->error == EPIPE)
 		return HF_CONNECT_ANSWERED;
 	if (p->error == ECONNREFUSED)

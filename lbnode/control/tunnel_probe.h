@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A TCP connection to a VIP through one backend's tunnel. Nothing waits: the caller polls. */
+/* A test TCP connection to a VIP through one backend's tunnel. Nothing blocks: the caller polls for
+ * the result. */
 #ifndef HF_LBNODE_TUNNEL_PROBE_H
 #define HF_LBNODE_TUNNEL_PROBE_H
 
@@ -9,17 +10,18 @@ struct hf_health_setup;
 struct hf_pool_member;
 struct hf_probe_destination;
 
-/* The numbers of probes that may be open at once: the first for `lbctl probe`, the others for
- * service_probes.h. */
+/* How many probes may be open at once: for `lbctl probe`, and for service_probes.h. Each open probe
+ * needs its own index, and those for `lbctl probe` come first. */
 #define HF_MANUAL_PROBES    64
 #define HF_AUTOMATIC_PROBES 8
 
 struct hf_tunnel_probe {
 	int socket; /* -1: the result is final */
-	int error;  /* 0: the backend has answered; EINPROGRESS: not yet; or another errno */
+	/* 0: the backend has answered; EINPROGRESS: no answer yet; otherwise the error. */
+	int error;
 };
 
-/* The caller must have called hf_health_setup_acquire_tunnel(). */
+/* Starts a connection. The caller must have called hf_health_setup_acquire_tunnel(). */
 struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
 					    const struct hf_pool_member *member,
 					    const struct hf_probe_destination *target);

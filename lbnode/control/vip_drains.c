@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Answers `lbctl drain service` and `lbctl undrain service`. The drain of a VIP is published in the
+ * gossiped key-value (KV) store, so that it applies to all nodes. */
 #include "lbnode/control/vip_drains.h"
 
 #include <string.h>
@@ -27,7 +29,8 @@ static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_
 	return false;
 }
 
-/* A drain of an unknown VIP is not recorded, since it would strike when that VIP is added. */
+/* A drain of an unknown VIP is not recorded, since it would take effect unexpectedly when that VIP
+ * is added. */
 bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to)
 {

@@ -5,7 +5,8 @@
 
 #include "lbnode/control/deferred_reply.h"
 
-/* Returns false if no answer was sent, and the connection must end. */
+/* Drains or undrains a VIP. Returns false if no reply was sent, and the connection must be
+ * closed. */
 bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to);
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A ring buffer of the packet rates of the last ten minutes, computed from samples of a counter. */
 #include "lbnode/control/core/rate_history.h"
 
 #include <sys/param.h>

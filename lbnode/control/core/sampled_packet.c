@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Parses the head of an outgoing packet that the data plane has sampled, for `lbctl clients`. The
+ * packet may be in a tunnel to its backend. */
 #include "lbnode/control/core/sampled_packet.h"
 
 #include <string.h>
@@ -6,6 +8,7 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/packet/summary_parse.h"
 
+/* Supplies the sample's bytes to the packet parser that is shared with BPF programs. */
 HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length)
 {
 	const struct hf_sample *sample = frame;
@@ -24,8 +27,8 @@ static struct hf_address address_of(const __u32 words[4], __u8 family)
 	return address;
 }
 
-/* Reads the IP header at r->at. Returns the packet's length; 0: there is no such header. Sets
- * *has_l4 if the next header follows, which it does not in a later fragment. */
+/* Parses the IP header at the reader's position. Returns the packet's length, or 0 if there is no
+ * IP header. Sets *has_l4 if the transport header follows, which is not so in a later fragment. */
 static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser *r, bool is_ipv6,
 			bool *has_l4)
 {
@@ -45,7 +48,7 @@ bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_tab
 	bool has_l4;
 
 	if (type != bpf_htons(ETH_P_IP) && type != bpf_htons(ETH_P_IPV6))
-		return false; /* a second chance without an envelope */
+		return false; /* a packet that is passed to another node without a tunnel header */
 	*packet = (struct hf_sampled_packet){ .is_new_connection = sample->is_new_flow };
 	packet->bytes = read_ip(sample, &r, type == bpf_htons(ETH_P_IPV6), &has_l4);
 	if (packet->bytes && !hf_is_vip(services, p->destination, p->family)) {

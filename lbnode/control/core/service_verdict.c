@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Decides when a service is probed by connecting to its backends, and whether the last result (the
+ * verdict) is still valid. A service is silent while its clients get no answer; struct hf_arrival
+ * tracks that. */
 #include "lbnode/control/core/service_verdict.h"
 
 #include <netinet/in.h>
 
 #define RETRY_AFTER_FAILURE_MS 3000
-#define RETRY_AFTER_ANSWER_MS  30000 /* the application sees such a probe, and may log it */
+/* longer, since the application sees a successful probe, and may log it. */
+#define RETRY_AFTER_ANSWER_MS 30000
 
 const char *hf_connect_result_name(enum hf_connect_result result)
 {
@@ -16,7 +20,8 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 	return names[result];
 }
 
-/* Of a range of ports or addresses, backends need not serve the one that would be probed. */
+/* Services with a range of ports or addresses are not probed, since their backends need not serve
+ * the one that a probe would use. */
 bool hf_service_is_suspect(const struct hf_config_service *service,
 			   const struct hf_arrival *arrival)
 {

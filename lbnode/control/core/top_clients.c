@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds the busiest clients from packet samples in fixed memory, by a variant of the Space-Saving
+ * algorithm; top_clients.h describes it. A measure is packets, bytes or new connections. A
+ * measure's floor is the most that a client outside the table can have had. */
 #include "lbnode/control/core/top_clients.h"
 
 #include <string.h>
@@ -8,7 +11,7 @@
 
 #define INDEX_SIZE (2 * HF_TOP_CAPACITY)
 
-/* Returns the client's cell of the index, or the empty one where it belongs. */
+/* Returns the client's cell in the hash index, or the empty cell where it belongs. */
 static uint16_t *find_index_cell(struct hf_top_clients *top, const struct hf_address *address)
 {
 	const uint32_t *word = address->word;
@@ -96,7 +99,7 @@ static struct hf_top_client *find_or_add_client(struct hf_top_clients *top,
 	return client;
 }
 
-/* What one sample adds to the variance of a sum (Horvitz and Thompson, 1952). */
+/* Returns what one sample adds to the variance of a sum (Horvitz and Thompson, 1952). */
 static double variance_of(double amount, double weight)
 {
 	return weight * (weight - 1) * amount * amount;
@@ -126,8 +129,9 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *add
 	}
 }
 
-/* A client may have had packets that were not sampled, even if all its samples have the weight 1.
- * So each variance gets that of one more sample, of the largest weight and amount. */
+/* Adds the variance of one more sample, of the largest weight and amount, to each of the client's
+ * tallies. A client may have had packets that were not sampled, even if all its samples have the
+ * weight 1. */
 static struct hf_top_client with_unsampled(const struct hf_top_clients *top,
 					   struct hf_top_client client)
 {

@@ -2,8 +2,9 @@
 /*
  * Finds the clients with the most packets, bytes and new connections, in fixed memory. No I/O.
  *
- * Invariant, for each measure: the samples of a client add up to at least its `count`, and at most
- * `count + missed`. Those of a client that is not in the table add up to at most `floor`.
+ * Invariant, for each of these three measures: the samples of a client add up to at least its
+ * `count`, and at most `count + missed`. The samples of a client that is not in the table add up to
+ * at most `floor`.
  *
  * This is a variant of Space-Saving (Metwally, Agrawal and El Abbadi, 2005) that evicts in batches.
  * When the table is full, each floor rises until at most HF_TOP_KEPT clients may be above it. The
@@ -18,13 +19,14 @@
 #include "lib/net/address.h"
 #include "proto/measure.h"
 
-#define HF_TOP_KEPT	1024
-#define HF_TOP_CAPACITY (8 * HF_TOP_KEPT) /* so an eviction frees more than half of the table */
+#define HF_TOP_KEPT 1024
+/* Large enough for an eviction to free more than half of the table. */
+#define HF_TOP_CAPACITY (8 * HF_TOP_KEPT)
 
 struct hf_tally {
-	uint64_t count;	 /* the weighted sum of its samples */
-	uint64_t missed; /* the most that may have been evicted */
-	double variance; /* of `count` as an estimate; 0: all packets were sampled */
+	uint64_t count;	 /* the weighted sum of the client's samples */
+	uint64_t missed; /* upper bound on what was lost while the client was evicted */
+	double variance; /* variance of `count` as an estimate; 0: all packets were sampled */
 };
 
 struct hf_top_client {
@@ -37,26 +39,28 @@ struct hf_top_clients {
 	uint64_t seed; /* random, so that senders can't choose addresses that collide */
 	struct hf_top_client total;
 	uint64_t floor[HF_MEASURES];
-	uint64_t weight_max;		  /* of all samples */
-	uint64_t amount_max[HF_MEASURES]; /* the same */
+	uint64_t weight_max;		  /* the largest weight of any sample */
+	uint64_t amount_max[HF_MEASURES]; /* the largest amount of any sample */
 	uint32_t count;
 	struct hf_top_client clients[HF_TOP_CAPACITY];
-	uint16_t index[2 * HF_TOP_CAPACITY]; /* open addressing: a place in `clients` + 1, or 0 */
+	/* Hash table with open addressing: index into `clients` + 1, or 0. */
+	uint16_t index[2 * HF_TOP_CAPACITY];
 };
 
 struct hf_top_report {
 	struct hf_top_client total;
-	struct hf_top_client unlisted; /* holds for each client that is not in the list */
+	/* Bounds that hold for each client that is not in the list. */
+	struct hf_top_client unlisted;
 	uint32_t count;
-	struct hf_top_client clients[HF_MEASURES * HF_CLIENTS_MAX]; /* in no order */
+	struct hf_top_client clients[HF_MEASURES * HF_CLIENTS_MAX]; /* unsorted */
 };
 
 /* Adds a sample that stands for `weight` packets, each with these amounts. */
 void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *client,
 			const uint32_t amounts[HF_MEASURES], uint32_t weight);
 
-/* Notes the weight of a sample that is not added. Above 1, it shows that packets were skipped,
- * which may have been of any client. */
+/* Records the weight of a sample that is not added. A weight above 1 shows that packets were
+ * skipped, and these may have come from any client. */
 void hf_top_clients_record_weight(struct hf_top_clients *top, uint32_t weight);
 
 /* Lists the HF_CLIENTS_MAX busiest clients by each measure. */
