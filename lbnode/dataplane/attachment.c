@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Stages, commits or rolls back the bpffs pins of the data plane's program and maps, so that a new
+ * lbnode replaces the previous one's program without a gap. */
 #include "lbnode/dataplane/attachment.h"
 
 #include <bpf/libbpf.h>
@@ -31,9 +33,11 @@ struct unpin_filter {
 	const char *instance;
 	char *const *interfaces;
 	uint32_t count;
-	bool removes_all; /* maps and the program, too */
+	bool removes_all; /* remove the maps and the program, too */
 };
 
+/* Whether to remove this file from bpffs. If it belongs to an interface that is no longer wanted,
+ * also detaches that interface's tc filters. */
 static bool should_unpin(void *context, const char *bpffs_pin)
 {
 	const struct unpin_filter *filter = context;
@@ -91,8 +95,8 @@ int hf_attachment_remove(const char *instance)
 	return err;
 }
 
-/* Interfaces get the previous lbnode's program back. If there was none, they get none, and all pins
- * are removed. */
+/* Gives interfaces the previous lbnode's program back. If there was none, detaches from them, and
+ * removes all bpffs pins. */
 static void roll_back(struct hf_attachment *a)
 {
 	if (a->previous_fd < 0) {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Allocates and reads the per-CPU counters of backends. Low backend ids are in arrays, and higher
+ * ones overflow into a hash map. */
 #include "lbnode/dataplane/backend_counts.h"
 
 #include <bpf/bpf.h>

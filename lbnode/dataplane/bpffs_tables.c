@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Pins the inner tables of maps of maps in bpffs, so that the next lbnode can open them without
+ * CAP_SYS_ADMIN. */
 #include "lbnode/dataplane/bpffs_tables.h"
 
 #include <bpf/bpf.h>
@@ -23,7 +25,7 @@ int hf_bpffs_table_pin(const char *instance, int table, uint32_t *id)
 	return err ? err : hf_bpffs_pin(instance, HF_FORMAT(PREFIX "%u", info.id), table);
 }
 
-/* Releases up to 0.2.0 pin no tables. */
+/* Falls back to opening by id, because releases up to 0.2.0 pin no tables. */
 int hf_bpffs_table_open(const char *instance, uint32_t id)
 {
 	int table = hf_bpffs_open(instance, HF_FORMAT(PREFIX "%u", id));

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The names under which operators see the data plane's counters and the states of flow table
+ * entries. */
 #include "lbnode/dataplane/counter_info.h"
 
 #include <ctype.h>

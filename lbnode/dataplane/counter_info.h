@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Names and explanations of the data plane's counters and of pins' states, as operators see them.
- */
+/* Names and explanations of the data plane's counters, and names of the states of pins (flow table
+ * entries), as operators see them. */
 #ifndef HF_LBNODE_COUNTER_INFO_H
 #define HF_LBNODE_COUNTER_INFO_H
 
@@ -19,7 +19,7 @@ struct hf_counter_info {
 
 extern const struct hf_counter_info hf_counter_info[HF_COUNTER_END];
 extern const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END];
-/* Former names of counters, which are exported, too, for dashboards and scripts. */
+/* An old name of a counter, which is still exported for dashboards and scripts. */
 struct hf_counter_alias {
 	struct hf_counter_info info;
 	enum hf_counter counter;
@@ -30,15 +30,15 @@ extern const struct hf_counter_alias hf_counter_aliases[HF_COUNTER_ALIASES];
 
 extern const char *const hf_pin_state_names[HF_PIN_STATES];
 
-/* Writes the name in small letters, as operators see it, to `text`, and returns that. */
+/* Writes the name in lower case, as operators see it, to `text`, and returns `text`. */
 const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME_SIZE]);
 
 /*
- * `lbnode --stats`: an instance's counters, read from its pinned maps, even if no lbnode runs.
- * Prints a text for people, or one JSON object: {"instance", "flows": {state: n}, "counters":
+ * Implements `lbnode --stats`: reads an instance's counters from its maps in bpffs, even if no
+ * lbnode runs. Prints plain text, or one JSON object: {"instance", "flows": {state: n}, "counters":
  * {name: n}, "services": [{"protocol", "address", "port", "packets", "bytes", "flows"}],
  * "backends": [{"address", "encapsulation", "packets", "bytes", "flows"}]}; a service on all ports
- * has port 0. 0 or a negative errno, logged.
+ * has port 0. Returns 0, or logs and returns a negative errno.
  */
 int hf_show_statistics(FILE *out, const char *instance, bool json);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Loads the BPF data plane, takes over the previous lbnode's flow table, and reads and writes the
+ * maps and global variables (bpf/maps/maps.h). */
 #include "lbnode/dataplane/dataplane.h"
 
 #include <bpf/bpf.h>
@@ -45,7 +47,8 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 	bpf->rodata->bucket_count = buckets;
 	bpf->rodata->jiffy_us = hf_jiffy_us();
 	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
-	bpf_map__set_max_entries(bpf->maps.flows, buckets); /* fails only after loading */
+	/* Can only fail once the program is loaded. */
+	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
 	bpf_program__set_autoload(bpf->progs.holdfast_unsent, may_trace);
 	bpf_program__set_autoload(bpf->progs.holdfast_exception, may_trace);
@@ -129,7 +132,7 @@ static int remove_entry(struct bpf_map *map, uint32_t key)
 	return bpf_map__delete_elem(map, &key, sizeof(key), 0);
 }
 
-/* Without this, packets that devices refuse are lost without being counted. */
+/* Attaches the tracepoint programs that count the packets which devices refuse to send. */
 static void attach_loss_counters(struct hf_dataplane *dp)
 {
 	const struct bpf_program *const programs[] = { dp->bpf->progs.holdfast_lost,
@@ -150,7 +153,8 @@ static void attach_loss_counters(struct hf_dataplane *dp)
 	}
 }
 
-/* A former lbnode's table of the same size is used as it is. One of another size is copied. */
+/* Takes over the previous lbnode's flow table. A table of the same size is used as it is, and one
+ * of another size is copied. */
 static void adopt_old_flow_table(struct hf_dataplane *dp, const struct hf_previous_flows *previous)
 {
 	const struct hf_flow_table flows = { dp->flows, dp->buckets };
@@ -203,7 +207,7 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	if (!dp)
 		return;
 	if (dp->bpf) {
-		hf_dataplane_advance_epoch(dp); /* a program in force keeps forwarding */
+		hf_dataplane_advance_epoch(dp); /* an attached program keeps forwarding */
 		dp->bpf->bss->lacks_fragmenter = true;
 	}
 	hf_attachment_close(&dp->attachment);
@@ -224,7 +228,8 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	free(dp);
 }
 
-/* Other tables that are pinned are those of an lbnode that has failed to start. */
+/* Finds the tables that the previous lbnode used, and removes all others from bpffs. Those are left
+ * from an lbnode that failed to start. */
 static void find_previous_tables(struct hf_dataplane *dp, const char *instance)
 {
 	const int err = hf_takeover_find_tables(instance, &dp->previous_tables);
@@ -344,7 +349,8 @@ void hf_dataplane_reinject(struct hf_dataplane *dp, const struct hf_held_packet 
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
 
-/* For maps that other processes read. `id` is the map's part of dp->tables. */
+/* Pins the extension of a map that has grown in bpffs, so that other processes can read it. `id` is
+ * the map's field in dp->tables. */
 static int bpffs_pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map,
 			       uint32_t *id)
 {
@@ -354,7 +360,7 @@ static int bpffs_pin_extension(struct hf_dataplane *dp, const struct hf_growing_
 		return 0;
 	err = hf_bpffs_table_pin(dp->attachment.instance, map->extension, id);
 	if (err)
-		*id = 0; /* so that the next call tries again */
+		*id = 0; /* the next call tries again */
 	return err;
 }
 
@@ -545,7 +551,8 @@ static int write_tables(const struct bpf_map *map, struct hf_outer_entry *entrie
 	return err;
 }
 
-/* For tables that the next lbnode takes over. `ids` is the map's part of dp->tables. */
+/* Installs tables that the next lbnode takes over, and pins them in bpffs first. `ids` is the map's
+ * field in dp->tables. */
 static int write_tables_with_bpffs_pins(struct hf_dataplane *dp, const struct bpf_map *map,
 					uint32_t *ids, struct hf_outer_entry *entries,
 					uint32_t count)
@@ -613,7 +620,7 @@ int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)
 	if (!zeros)
 		return -ENOMEM;
 	err = update_entry(dp->bpf->maps.service_answers, id, zeros, cpus * sizeof(*zeros));
-	if (!err) /* its values are smaller */
+	if (!err) /* the values of service_traffic are smaller, so the buffer is large enough */
 		err = update_entry(dp->bpf->maps.service_traffic, id, zeros,
 				   cpus * sizeof(struct hf_traffic));
 	free(zeros);

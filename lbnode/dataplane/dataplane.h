@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder loads the BPF programs, attaches them, and reads and writes their maps. It decides
- * nothing about their contents. Start here; takeover.h has what a new lbnode gets from the former
- * one.
- *
- * The program, its maps and its links, in the kernel and in bpffs.
+ * Loads the data plane (the BPF programs that forward packets), and reads and writes its maps. This
+ * folder decides nothing about their contents. Start here; takeover.h has what a new lbnode gets
+ * from the previous one.
  *
  * The directory /sys/fs/bpf/holdfast/<instance>/ has `program`, one `link-<interface>` for each
- * interface, and the maps by their names. What is pinned forwards with or without lbnode. A new
- * lbnode loads its own program with maps of its own, and fills them. Only the flow table is taken
- * over, if `layout` says that it means the same. Then lbnode replaces the old program link by link,
- * so that no packet meets a half-filled table.
+ * interface, and the maps by their names. What is pinned there forwards with or without lbnode. A
+ * new lbnode loads its own program with maps of its own, and fills them. Only the flow table is
+ * taken over, if the map `layout` shows that it is compatible. Then lbnode replaces the old program
+ * link by link, so that no packet meets a half-filled table.
  *
- * Functions return 0 or a negative errno, and have then logged what happened and what to do.
+ * Functions return 0 or a negative errno. On failure they log what happened and what to do.
  */
 #ifndef HF_LBNODE_DATAPLANE_H
 #define HF_LBNODE_DATAPLANE_H
@@ -32,24 +30,30 @@
 #include "lib/bpf/growing_map.h"
 #include "lib/config/config.h"
 
-/* Others may use its fields, but only dataplane.c sets them, except for the rings' callbacks. */
+/* Other modules may use these fields, but only dataplane.c sets them, except for the rings'
+ * callbacks. */
 struct hf_dataplane {
 	struct lb_bpf *bpf;
-	struct hf_attachment attachment; /* its pins in bpffs and its links to interfaces */
-	struct hf_rings rings;		 /* with fragments that must wait, questions and claims */
+	struct hf_attachment attachment; /* the files in bpffs, and the links to interfaces */
+	struct hf_rings rings; /* ring buffers with fragments to queue, flow queries and claims */
 	struct hf_resender resender;
-	bool took_over;	     /* a former lbnode's pins, and so the ids of its backends */
-	bool has_new_tables; /* so former ones are still pinned (bpffs_tables.h) */
-	struct hf_table_ids tables, previous_tables; /* this lbnode's, and the former lbnode's */
+	bool took_over; /* the previous lbnode's flow table and backend ids were adopted */
+	/* Tables were replaced, and the old ones are still in bpffs (bpffs_tables.h). */
+	bool has_new_tables;
+	/* Kernel ids of this lbnode's tables, and of the previous lbnode's. */
+	struct hf_table_ids tables, previous_tables;
 	struct hf_growing_map member_states, server_ids, fragments, more_counts;
-	/* Mapped: */
-	struct hf_bucket *flows;		      /* the flow table */
-	struct hf_bucket_export_state *export_states; /* lbnode's marks, one for each bucket, */
-	uint64_t *counters;			      /* and its counters (HF_SHARING_COUNTERS) */
-	uint32_t buckets;			      /* of the flow table */
-	struct hf_old_table old_table;		      /* until this lbnode's program is in force */
-	struct bpf_link *loss_links[3];		      /* count what devices did not send */
-	/* The program's own arrays (bpf/maps/maps.h): */
+	/* Maps that are mapped into memory: */
+	struct hf_bucket *flows; /* the flow table */
+	/* What was exported of each flow; one element per bucket. */
+	struct hf_bucket_export_state *export_states;
+	uint64_t *counters; /* lbnode's own counters (HF_SHARING_COUNTERS) */
+	uint32_t buckets;   /* number of buckets in the flow table */
+	/* The previous lbnode's flow table, until this lbnode's program is attached. */
+	struct hf_old_table old_table;
+	/* Tracepoint programs that count what devices did not send. */
+	struct bpf_link *loss_links[3];
+	/* Pointers to the program's global variables (bpf/maps/maps.h): */
 	uint8_t *pool_modes;
 	struct hf_pin_ranges *pin_ranges;
 	struct hf_unlisted_backends *unlisted_backends;
@@ -63,71 +67,73 @@ struct hf_dataplane {
 struct hf_dataplane_settings {
 	const char *instance;
 	uint64_t flow_key[2];
-	uint64_t limit_key[2]; /* random */
-	uint8_t secret[16];    /* of frames that the kernel is to send (bpf/hot/by_kernel.h) */
-	uint32_t buckets;      /* of the flow table */
-	uint32_t backends;     /* in the configuration; more may come later */
+	uint64_t limit_key[2]; /* random key for the rate limiters' hash */
+	uint8_t secret[16];    /* marks frames that the kernel is to send (bpf/hot/by_kernel.h) */
+	uint32_t buckets;      /* number of buckets in the flow table */
+	uint32_t backends;     /* number of configured backends; more may come later */
 	bool is_in_tc;
-	bool drops_other_ports; /* of VIPs */
+	bool drops_other_ports; /* drop packets for a VIP's ports that have no service */
 };
 
 /*
- * Loads the program. If a former lbnode's flow table can be taken over, calls adopt(context, id,
- * entry) for each backend that its pins may name. Nothing is attached or pinned yet.
+ * Loads the program. If the previous lbnode's flow table can be taken over, calls adopt(context,
+ * id, entry) for each backend to which that table may refer. Nothing is attached or pinned in bpffs
+ * yet.
  */
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
 		      hf_adopt_backend_callback adopt, void *context);
 
-/* Closes it. The program in force stays, and keeps forwarding (hf_attachment_close()). NULL is
- * fine. */
+/* Frees the data plane; accepts NULL. The attached program stays, and keeps forwarding
+ * (hf_attachment_close()). */
 void hf_dataplane_close(struct hf_dataplane *dataplane);
 
-/* To be called once this lbnode's program is on all interfaces, and the former lbnode's on none. If
- * the former flow table has another size, copies the pins made there since hf_dataplane_open(). */
+/* Call this once this lbnode's program is on all interfaces, and the previous lbnode's on none. If
+ * the previous flow table has another size, copies the entries made there since
+ * hf_dataplane_open(). */
 void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
 
 /* Opens the program for this kernel, without loading it. Returns NULL and sets errno on failure. */
 struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets, bool is_in_tc);
 
-/* Sums over all CPUs since this lbnode started: of a counter (bpf/maps/counters.h), and what was
- * sent to a backend, or for a service, by their ids. */
+/* These return sums over all CPUs since this lbnode started: of a counter (bpf/maps/counters.h), of
+ * the traffic to a backend, and of the traffic for a service. */
 uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dataplane, uint32_t counter);
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 
-/* The same for TCP connections, by backend. */
+/* Returns a backend's counters of TCP connections, summed over all CPUs. */
 struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dataplane,
 							 uint16_t id);
-/* And by service. */
+/* Returns a service's counters of TCP connections, summed over all CPUs. */
 struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
 							 uint16_t id);
 
-/* Copies at most `max` flows that the CPUs have just seen. Returns their number. */
+/* Copies at most `max` entries of the CPUs' caches of recent flows, and returns their number. */
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
 				      struct hf_cached_flow *flows, uint32_t max);
 
-/* Makes each CPU decide again about flows that it has just seen (bpf/maps/flow_cache.h). To be
- * called after each turn of lbnode's loop, whatever was done in it. */
+/* Invalidates each CPU's cache of forwarding decisions (bpf/maps/flow_cache.h). Call this after
+ * each iteration of lbnode's event loop, whatever was done in it. */
 void hf_dataplane_advance_epoch(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 			     const struct hf_backend *backend);
-/* Sets the state of a backend that `is_divided` in a pool. hf_dataplane_prune_member_states()
- * removes the states for which no_more() returns true. */
+/* Sets the state in one pool of a backend with `has_per_pool_state`.
+ * hf_dataplane_prune_member_states() removes the states for which is_stale() returns true. */
 int hf_dataplane_set_member_state(struct hf_dataplane *dataplane, uint16_t pool, uint16_t backend,
 				  enum hf_pool_member_state member_state);
 void hf_dataplane_prune_member_states(struct hf_dataplane *dataplane,
 				      bool (*is_stale)(void *context, uint16_t pool,
 						       uint16_t backend),
 				      void *context);
-/* Sets how the connection IDs of a pool are read; NULL: not at all. hf_dataplane_set_server_id()
- * sets which backend a name in them means; NULL: none. */
+/* Sets the formats of a pool's QUIC connection IDs; with NULL, the IDs are not read.
+ * hf_dataplane_set_server_id() maps a server ID in them to a backend, or with NULL to none. */
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dataplane, uint16_t pool,
 				  const struct hf_quic_formats *formats);
-/* Sets how the pool's cookies are read. If format->bits is 0, they are not. */
+/* Sets the format of the pool's TCP cookies. If format->bits is 0, cookies are not read. */
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dataplane, uint16_t pool,
 				   const struct hf_cookie_format *format);
-/* Tells the data plane the time of day, which cookies contain. Call it every few minutes. */
+/* Gives the data plane the time of day, which TCP cookies contain. Call this every few minutes. */
 void hf_dataplane_update_time(struct hf_dataplane *dataplane);
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id,
 			       const __u32 *backend);
@@ -149,45 +155,49 @@ void hf_dataplane_set_macs(struct hf_dataplane *dataplane, const uint64_t macs[H
 /* Lets next hops leave by the device. */
 int hf_dataplane_add_device(struct hf_dataplane *dataplane, uint32_t ifindex);
 
-/* Puts tables (kernel_table.h) in force, each in one step, or removes them. The keys are pools'
- * ids. On return, no packet uses a former table any more. Each call waits in the kernel
- * (outer_map.h), so pass all tables at once. */
+/* Installs or removes tables (kernel_table.h), each atomically. The keys are pool ids. On return,
+ * no packet uses a replaced table any more. Each call waits in the kernel (outer_map.h), so pass
+ * all tables at once. */
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
 			   uint32_t count);
 int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
 			       struct hf_outer_entry *entries, uint32_t count);
-/* `which`: HF_SERVICES_ACTIVE or HF_SERVICES_PREVIOUS. `table` -1: there is none any more. */
+/* Installs a service table, or removes it if `table` is -1. `table_key` is HF_SERVICES_ACTIVE or
+ * HF_SERVICES_PREVIOUS. */
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t table_key, int table);
-/* The lists of clients. `table` -1: there are none any more. */
+/* Installs the table of `allow` and `deny` lists, or removes it if `table` is -1. */
 int hf_dataplane_set_filters(struct hf_dataplane *dataplane, int table);
-/* Sets a service's traffic to 0, before another one gets its id. */
+/* Resets a service's counters, before another service gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 
-/* Puts the cluster's table in force, as above. */
+/* Installs the table of the cluster's nodes. Waits in the kernel like hf_dataplane_set_pools(). */
 int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_cluster *cluster);
 
 /* Whether the datagram's first fragment has arrived. */
 bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram_key);
-/* Gives a held fragment back to the data plane, as if it had just arrived. It is forwarded, or
- * counted and dropped, but not held again. */
+/* Gives a queued fragment back to the data plane, as if it had just arrived. It is forwarded, or
+ * counted and dropped, but not queued again. */
 void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment);
 
-/* Notes the time if the number of living nodes has changed. */
+/* Sets the number of live nodes. If that has changed, records the time for the data plane. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
-/* Takes the result of hf_hosts_was_visible() for the backend. */
+/* Sets the services whose sockets the backend's agent has seen, as hf_hosts_was_visible() returns
+ * them. */
 void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
-/* Notes the time if more nodes than before have no next hop. */
+/* Sets the number of nodes without a next hop. If that has risen, records the time for the data
+ * plane. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
-/* Sets whether some node may run a release that never sends a packet back to its origin. */
+/* Sets whether some node may run a release that never sends a packet back to the node that passed
+ * it on. */
 void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers);
 
-/* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
- * a backend, of HF_NODE_LINK and of HF_HOST_LINK. */
+/* Sets three ifindexes: of the interface on which this machine's lbhost receives tunnel packets (0
+ * if the machine is not a backend), of HF_NODE_LINK, and of HF_HOST_LINK. */
 void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t interface,
 				  uint32_t node_link, uint32_t host_link);
 
-/* The length of the longest packet that was too big since the last call; 0: none was. *sender
- * becomes `too_big_sender` of bpf/maps/maps.h. */
+/* Returns and resets the length of the longest packet that was too big, or 0 if none was. Stores
+ * `too_big_sender` of bpf/maps/maps.h in *sender. */
 uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dataplane, uint32_t *sender);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Attaches the data plane to interfaces, in XDP or in tc, and switches between programs and hooks
+ * without a gap. A file in bpffs records each attachment. */
 #include "lbnode/dataplane/hooks.h"
 
 #include <errno.h>
@@ -37,7 +39,8 @@ static int attach_and_save_tc(const char *instance, const char *interface, int p
 	return err ? err : hf_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface), program);
 }
 
-/* A program can only move to the front by being removed first, so another one stands in for it. */
+/* A tc program can only move to the front by being removed first, so holdfast_send substitutes for
+ * it meanwhile. */
 static int attach_in_tc(const char *instance, const char *interface, const struct lb_bpf *bpf)
 {
 	const bool must_move =
@@ -53,8 +56,9 @@ static int attach_in_tc(const char *instance, const char *interface, const struc
 	return err;
 }
 
-/* A second node would take the first one's envelopes and returns. And behind lbhost's XDP program,
- * a node would balance the packets that come out of tunnels. */
+/* Two instances can't share an interface: the second would consume the packets that other nodes and
+ * backends send to the first. And behind lbhost's XDP program, a node would balance the packets
+ * that come out of tunnels. */
 int hf_node_hooks_check(const char *instance, const char *interface)
 {
 	uint32_t node;
@@ -86,8 +90,8 @@ int hf_node_hooks_attach(const char *instance, const char *interface, const stru
 		return err;
 	if (mode == HF_CONFIG_XDP_TC)
 		return attach_in_tc(instance, interface, bpf);
-	/* This comes first, since the XDP program relies on it. Without it the node still works,
-	 * unless a next hop needs it. */
+	/* Attach the tc helper first, since the XDP program relies on it. Without it the node still
+	 * works, unless a next hop needs it. */
 	hf_tc_filter_attach(&send_filter, instance, interface,
 			    bpf_program__fd(bpf->progs.holdfast_send));
 	return hf_xdp_attach(instance, interface, bpf_program__fd(bpf->progs.holdfast),
@@ -141,7 +145,7 @@ bool hf_node_hooks_is_attached(const char *instance, const char *interface)
 	       has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface));
 }
 
-/* The interfaces on which an instance works from tc. */
+/* The interfaces on which an instance runs in tc. */
 struct tc_interfaces {
 	char name[HF_MACS_MAX][IF_NAMESIZE];
 	uint32_t count;
@@ -162,7 +166,8 @@ bool hf_node_hooks_is_running(const char *instance, int program)
 	struct tc_interfaces in_tc = { .count = 0 };
 
 	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
-	/* An lbnode that dies between attaching and pinning leaves a program that is not found. */
+	/* An lbnode that dies between attaching and pinning leaves a program that can't be found,
+	 * so assume that it is this one. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
 		    !hf_tc_node_program_id(in_tc.name[i]))

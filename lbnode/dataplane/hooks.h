@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Puts the data plane on interfaces, in XDP or in tc. To change the hook, the new program is
+ * Attaches the data plane to interfaces, in XDP or in tc. To change the hook, the new program is
  * attached first and the old one is removed afterwards, so no packet for a VIP reaches the kernel.
  */
 #ifndef HF_LBNODE_HOOKS_H
@@ -12,30 +12,33 @@
 
 struct lb_bpf;
 
-/* Returns 0 if the interface exists and no other instance has it, or a negative errno, logged. */
+/* Returns 0 if the interface exists and no other instance uses it. Otherwise logs and returns a
+ * negative errno. */
 int hf_node_hooks_check(const char *instance, const char *interface);
 
-/* Attaches the programs, in place of those that the instance has in the same hook. `mode` must suit
- * them. Returns 0 or a negative errno, logged. */
+/* Attaches the programs, in place of those that the instance has in the same hook. They must be
+ * built for `mode`. Returns 0, or logs and returns a negative errno. */
 int hf_node_hooks_attach(const char *instance, const char *interface, const struct lb_bpf *bpf,
 			 enum hf_config_xdp_mode mode);
 
-/* Attaches the tc program again if another one has removed it, or has got in front of it. */
+/* Attaches the tc program again if other software has removed it, or has put a program in front of
+ * it. */
 void hf_node_hooks_restore(const char *instance, const char *interface, const struct lb_bpf *bpf,
 			   enum hf_config_xdp_mode mode);
 
-/* Removes the tc programs. An XDP program goes with its pin. */
+/* Removes the tc programs. An XDP program is detached by removing its bpffs pin. */
 void hf_node_hooks_detach_filters(const char *instance, const char *interface);
 
-/* Each interface has a pin for each of its hooks. Returns false for other pins. */
+/* Extracts the interface from the name of a hook's file in bpffs. Each interface has one for each
+ * of its hooks. Returns false for other files. */
 bool hf_node_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE]);
 bool hf_node_hooks_is_attached(const char *instance, const char *interface);
 
-/* Whether an interface runs the program, an open descriptor. */
+/* Whether any interface runs the program with this descriptor. */
 bool hf_node_hooks_is_running(const char *instance, int program);
 
-/* Gives the program to all interfaces that use its hook, and frees their other hook. Returns false
- * if that failed for one of them. */
+/* Attaches the program to all interfaces that use its hook, and detaches from their other hook.
+ * Returns false if that failed for one of them. */
 bool hf_node_hooks_switch_to(const char *instance, int program);
 
 #endif

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Creates BPF arrays for the data plane's maps of maps, and maps them into memory. */
 #include "lbnode/dataplane/kernel_table.h"
 
 #include <bpf/bpf.h>

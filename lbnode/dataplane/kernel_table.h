@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Creates and fills tables in the kernel that no packet uses yet. The data plane puts them in force
- * (dataplane.h). Functions return a descriptor, which the caller closes, or a negative errno,
- * logged.
+ * Creates and fills BPF arrays that no packet uses yet. dataplane.h installs them. The functions
+ * that create one return its descriptor, which the caller closes, or log and return a negative
+ * errno.
  */
 #ifndef HF_LBNODE_KERNEL_TABLE_H
 #define HF_LBNODE_KERNEL_TABLE_H
@@ -13,20 +13,22 @@
 #include "lbnode/bpf/maps/filter_types.h"
 #include "lbnode/bpf/maps/types.h"
 
-/* A pool's table with `size` slots, all 0. *slots is set to their mapping. They may be written
- * while the table is in force, until the caller unmaps them. */
+/* Creates a pool's Maglev table with `size` slots, all 0, and maps it at *slots. The slots may be
+ * written while the table is installed, until the caller unmaps them. */
 int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots);
-/* The same for a pool's summary. */
+/* Creates the summary (compact copy) of a Maglev table with `size` slots, and maps it at
+ * *summary. */
 int hf_kernel_table_create_summary(uint32_t size, struct hf_summary **summary);
-/* The same for the lists of clients. */
+/* Creates the table of `allow` and `deny` lists, and maps it at *cells. */
 int hf_kernel_table_create_filters(uint32_t count, union hf_filter_cell **cells);
 
-/* Maps any array for reading and writing. NULL: that failed, which is not logged; see errno. */
+/* Maps any array for reading and writing. On failure, returns NULL and sets errno, without
+ * logging. */
 void *hf_kernel_table_map(int table, size_t bytes);
-/* NULL is fine. */
+/* Does nothing for NULL. */
 void hf_kernel_table_unmap(void *mapped, size_t bytes);
 
-/* A table with one entry of `bytes` bytes, which are copied. */
+/* Creates a table with one entry of `bytes` bytes, which are copied from `value`. */
 int hf_kernel_table_create_single(const char *name, const void *value, uint32_t bytes);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Disables large receive offload (LRO) on an interface's NICs, since its merged packets can't be
+ * forwarded. Each change is recorded, so that it can be undone. */
 #include "lbnode/dataplane/lro.h"
 
 #include <linux/ethtool.h>
@@ -8,7 +10,7 @@
 #include "lib/nic/ethtool.h"
 #include "lib/nic/nic.h"
 
-/* Returns whether it has changed. */
+/* Returns whether the setting was changed. */
 static bool set_lro(const char *nic, bool on)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Copies the pins (entries) of the previous lbnode's flow table into a table of another size. */
 #include "lbnode/dataplane/old_table.h"
 
 #include <errno.h>
@@ -26,8 +27,8 @@ void hf_old_table_close(struct hf_old_table *old)
 	*old = (struct hf_old_table){ .buckets = NULL };
 }
 
-/* The number of a flow's state rises as the flow goes on. A pin that was adopted after the table
- * was copied is a guess. */
+/* Whether `pin` should replace `other`. The number of a pin's state rises as its flow proceeds. A
+ * flow that the new table picked up after the first copy has only a tentative pin. */
 static bool is_more_advanced(uint64_t pin, uint64_t other)
 {
 	return hf_pin_state(other) == HF_PIN_TENTATIVE || hf_pin_state(pin) > hf_pin_state(other);
@@ -53,7 +54,7 @@ static void copy_pin(uint64_t flow_hash, uint64_t pin, struct hf_export_state ex
 	export_states[index / HF_BUCKET_PINS].cell[index % HF_BUCKET_PINS] = export_state;
 }
 
-/* Both tables are in the order of the flows' digests, so neighbours stay neighbours. */
+/* Both tables are sorted by flow hash, so neighbours stay neighbours. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 		       struct hf_bucket_export_state *export_states)
 {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads and writes many entries of a BPF map of maps in parallel threads. Each access may wait for
+ * an RCU grace period, and threads that wait together share one. */
 #include "lbnode/dataplane/outer_map.h"
 
 #include <bpf/bpf.h>
@@ -15,7 +17,7 @@ struct outer_job {
 	int map;
 	struct hf_outer_entry *entries;
 	uint32_t count;
-	atomic_uint next; /* the first entry that no thread has taken */
+	atomic_uint next; /* the first entry that no thread has started on */
 };
 
 static int read_outer_entry(int map, struct hf_outer_entry *entry)

@@ -19,7 +19,7 @@
 
 struct hf_outer_entry {
 	uint32_t key;
-	int table;   /* to be written: a descriptor, or -1 to empty the entry */
+	int table;   /* for writing: a descriptor, or -1 to empty the entry */
 	uint32_t id; /* the kernel's id of the table that was read; 0: the entry is empty */
 	int err;
 };

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes the BPF map `penalties`, which limits the share of new flows for backends that fail their
+ * clients. */
 #include "lbnode/dataplane/penalty_map.h"
 
 #include <bpf/bpf.h>

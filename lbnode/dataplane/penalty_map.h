@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Writes the penalties of passive health to the data plane (lbnode/bpf/maps/penalties.h). */
+/* Writes penalties to the data plane (lbnode/bpf/maps/penalties.h). Passive health checks give a
+ * penalty to a backend that fails its clients, which limits its share of new flows. */
 #ifndef HF_LBNODE_DATAPLANE_PENALTY_MAP_H
 #define HF_LBNODE_DATAPLANE_PENALTY_MAP_H
 
@@ -12,7 +13,7 @@ struct hf_penalty_entry {
 	uint32_t share;
 };
 
-/* Replaces the map's entries by these, which it sorts. Errors are logged. */
+/* Replaces the map's contents with `entries`, and sorts that array. Logs errors. */
 void hf_penalty_map_write(struct lb_bpf *bpf, struct hf_penalty_entry *entries, uint32_t count);
 
 #endif

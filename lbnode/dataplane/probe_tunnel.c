@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Loads the tc programs that send health checks (probes) through the backends' tunnels
+ * (bpf/probe.bpf.c), and keeps them attached as interfaces come and go. */
 #include "lbnode/dataplane/probe_tunnel.h"
 
 #include <bpf/libbpf.h>
@@ -18,17 +20,18 @@
 #include "lb.skel.h"
 #include "probe.skel.h"
 
-/* Each interface costs time, and a host may have thousands for its containers. So the last places
- * are kept for those that probes are likely to use. */
+/* Limits on the number of attached interfaces. Each costs time, and a host may have thousands for
+ * its containers. So the higher limits apply only to interfaces that probes are likely to use. */
 #define LIMIT_FOR_ANY	  256
 #define LIMIT_WITH_SUBNET 512
 #define INTERFACES_MAX	  (LIMIT_WITH_SUBNET + HF_MACS_MAX)
 
-/* Attaching waits in the kernel. So when many interfaces appear at once, the rest wait for the next
- * turn after this long. */
+/* Attaching waits in the kernel. If many interfaces appear at once, the rest wait for the next tick
+ * once this much time is used. */
 #define ATTACH_BUDGET_MS 100
 
-/* Up to this rate, the small map knows each probe for some minutes. */
+/* Up to this rate of probes, the initial size of the reply map keeps each entry for some
+ * minutes. */
 #define MINUTE_MS		  60000
 #define GROW_AT_PROBES_PER_MINUTE (HF_PROBES_INITIAL / 4)
 
@@ -37,13 +40,13 @@ struct hf_probe_tunnel {
 	struct probe_bpf *bpf;
 	struct hf_growing_map reply_map;
 	struct hf_ms minute_began;
-	uint32_t probes;		   /* in this minute */
+	uint32_t probes;		   /* number of probes in this minute */
 	uint32_t attached[INTERFACES_MAX]; /* ifindexes */
 	uint32_t count;
-	bool has_pending; /* some interfaces wait for the next turn */
+	bool has_pending; /* some interfaces wait for the next tick */
 };
 
-/* The kernel cuts programs' names at 15 letters. */
+/* The kernel truncates program names to 15 characters. */
 static const struct hf_tc_filter egress_filter = { "holdfast_probe_",
 						   "the program of checks through tunnels",
 						   HF_TC_HANDLE_CHECKS, true };
@@ -59,7 +62,8 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 	return false;
 }
 
-/* The list has an entry for each link, and one for each address. */
+/* Whether this interface may still be attached to. getifaddrs() gives one entry for each link, and
+ * one for each address. */
 static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddrs *entry)
 {
 	struct hf_address address;

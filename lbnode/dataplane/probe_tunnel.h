@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The tc programs that send probes through the tunnels (bpf/probe.bpf.c). They are on all
- * interfaces except the loopback, since the kernel may send a probe by any of them, and a probe
- * that leaves without a tunnel proves nothing about it. They use the data plane's backends and next
- * hops. They are removed when lbnode stops, since nobody probes then.
+ * Manages the tc programs that send health checks (probes) through the backends' tunnels
+ * (bpf/probe.bpf.c). They are on all interfaces except the loopback, since the kernel may send a
+ * probe by any of them, and a probe that leaves without a tunnel proves nothing about it. They use
+ * the data plane's backends and next hops. They are removed when lbnode stops, since nobody probes
+ * then.
  */
 #ifndef HF_LBNODE_PROBE_TUNNEL_H
 #define HF_LBNODE_PROBE_TUNNEL_H
@@ -12,23 +13,23 @@
 
 struct hf_probe_tunnel;
 
-/* Loads the programs, and attaches them, in place of a former lbnode's. 0 or a negative errno,
- * logged. */
+/* Loads the programs, and attaches them in place of the previous lbnode's. Returns 0, or logs and
+ * returns a negative errno. */
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 			 struct hf_dataplane *dataplane);
-/* To be called when the network has changed: follows interfaces that come and go. */
+/* Attaches to new interfaces and forgets removed ones. Call this when the network has changed. */
 void hf_probe_tunnel_update(struct hf_probe_tunnel *tunnel);
-/* To be called every second: goes on if that has had no time for all of them. */
+/* Continues hf_probe_tunnel_update() if that ran out of time. Call this every second. */
 void hf_probe_tunnel_catch_up(struct hf_probe_tunnel *tunnel);
-/* Attaches them again where another program has removed them. To be called when tc's filters have
- * changed. */
+/* Attaches the programs again where other software has removed them. Call this when tc's filters
+ * have changed. */
 void hf_probe_tunnel_restore(struct hf_probe_tunnel *tunnel);
-/* Removes them; NULL is fine. */
+/* Detaches and frees the programs; accepts NULL. */
 void hf_probe_tunnel_close(struct hf_probe_tunnel *tunnel);
 
-/* Returns the socket mark (SO_MARK) that sends packets to `vip` through the backend's tunnel; 0:
- * there is no such backend. `target` is a number below HF_PROBE_TARGETS, which stands for this
- * backend and VIP until it is given again. */
+/* Returns the socket mark (SO_MARK) that sends packets to `vip` through the backend's tunnel, or 0
+ * if there is no such backend. `target` is a number below HF_PROBE_TARGETS, which stands for this
+ * backend and VIP until it is reused. */
 uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *tunnel, uint32_t target, uint16_t backend,
 			      const struct hf_address *vip);
 

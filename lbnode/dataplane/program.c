@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Opens the data plane's BPF object for XDP or tc, and runs its programs on single frames with
+ * BPF_PROG_TEST_RUN. */
 #include "lbnode/dataplane/program.h"
 
 #include <bpf/bpf.h>

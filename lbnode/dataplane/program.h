@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The data plane's programs for either hook, XDP or tc. */
+/* Opens the data plane's BPF object for either hook, XDP or tc, and runs its programs on single
+ * frames. */
 #ifndef HF_LBNODE_PROGRAM_H
 #define HF_LBNODE_PROGRAM_H
 
@@ -9,7 +10,7 @@
 struct bpf_program;
 struct lb_bpf;
 
-/* Opens them, without loading them. Returns NULL and sets errno on failure. */
+/* Opens the programs, without loading them. Returns NULL and sets errno on failure. */
 struct lb_bpf *hf_program_open(bool is_in_tc);
 
 bool hf_program_is_in_tc(const struct lb_bpf *bpf);
@@ -17,12 +18,13 @@ bool hf_program_is_in_tc(const struct lb_bpf *bpf);
 struct hf_frame_run {
 	const void *in;
 	uint32_t in_length;
-	uint32_t ifindex; /* on which it has arrived; 0: the loopback device */
+	uint32_t ifindex; /* ingress interface; 0: the loopback device */
 	uint8_t *out;
-	uint32_t out_length; /* the room there, and then the length of the result */
+	/* Before the run: the capacity of `out`; after it: the length of the result. */
+	uint32_t out_length;
 };
 
-/* Runs one of them on a frame, without sending it. Returns an enum xdp_action, in tc too, or a
+/* Runs a program on a frame, without sending the frame. Returns an enum xdp_action, in tc too, or a
  * negative errno. */
 int hf_program_run(const struct bpf_program *program, struct hf_frame_run *run);
 

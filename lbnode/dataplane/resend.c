@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Runs the data plane on a fragment that lbnode has queued, and sends the resulting frame through a
+ * packet socket. */
 #include "lbnode/dataplane/resend.h"
 
 #include <errno.h>
@@ -14,7 +16,8 @@
 
 void hf_resender_open(struct hf_resender *r)
 {
-	r->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0); /* only sends */
+	/* Protocol 0: receives nothing. */
+	r->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (r->fd < 0)
 		hf_warning("can't open a packet socket: %s; fragments that arrive before their "
 			   "datagram's first one are lost, and so are packets that need "

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads the BPF ring buffers from the data plane. A message's size shows its type, and selects the
+ * callback. */
 #include "lbnode/dataplane/rings.h"
 
 #include <bpf/libbpf.h>
@@ -15,7 +17,7 @@ static int dispatch_held(void *context, void *data, size_t size)
 		r->on_held(r->context, data);
 	else
 		r->on_oversized(r->context, data);
-	return ++r->consumed < r->max_count ? 0 : -EAGAIN; /* only ends the call */
+	return ++r->consumed < r->max_count ? 0 : -EAGAIN; /* only stops ring_buffer__consume() */
 }
 
 static int dispatch_query(void *context, void *data, size_t size)

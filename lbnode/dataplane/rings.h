@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reads what the data plane sends to lbnode through the kernel's ring buffers: fragments that must
- * wait (flows/core/fragment_queue.h), packets to fragment, questions about unknown flows, and
- * backends' claims.
+ * Reads what the data plane sends to lbnode through BPF ring buffers: fragments that must wait
+ * (flows/core/fragment_queue.h), packets to fragment, queries about unknown flows, and claims
+ * (backends' reports that they have a connection).
  */
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H
@@ -15,33 +15,35 @@
 #include "lib/packet/returns.h"
 
 struct hf_rings {
-	struct ring_buffer *held, *queries; /* claims are read with `questions` */
-	int held_fd, queries_fd;	    /* readable while there is something to take */
-	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
-	 * gets a struct hf_flow_query, hf_urgent_export or hf_early_export, which differ in
-	 * size. */
+	struct ring_buffer *held, *queries; /* the ring of claims is read together with `queries` */
+	int held_fd, queries_fd;	    /* readable while a ring has data */
+	/* Callbacks, which the caller sets before it consumes anything. Pointers are valid only
+	 * during the call. on_query() gets a struct hf_flow_query, hf_urgent_export or
+	 * hf_early_export, which differ in size. */
 	void (*on_held)(void *context, const struct hf_held_packet *fragment);
 	void (*on_oversized)(void *context, const struct hf_oversized *packet);
 	void (*on_query)(void *context, const void *record, size_t size);
 	void (*on_claim)(void *context, const struct hf_claim_event *claim);
 	void *context;
-	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
+	/* Callbacks for probes that a backend has returned, and for VIP probes that have
+	 * arrived. */
 	void (*on_return_probe)(void *context, const struct hf_return_probe *probe);
 	void *probe_context;
 	void (*on_vip_probe)(void *context, const struct hf_vip_probe *probe);
 	void *vip_probe_context;
-	uint32_t consumed, max_count; /* during hf_rings_consume_held() */
+	uint32_t consumed, max_count; /* used during hf_rings_consume_held() */
 };
 
-/* Maps the rings. The maps' descriptors stay the caller's. 0 or -ENOMEM, logged. */
+/* Maps the rings. The maps' descriptors stay the caller's. Returns 0, or logs and returns
+ * -ENOMEM. */
 int hf_rings_open(struct hf_rings *rings, int held, int queries, int claims);
-/* Also if that has failed. */
+/* Call this even if hf_rings_open() has failed. */
 void hf_rings_close(struct hf_rings *rings);
 
-/* Calls a function for each question, claim and probe. */
+/* Calls the callback for each waiting query, claim and probe. */
 void hf_rings_consume_queries(struct hf_rings *rings);
 
-/* Calls hold() or fragment() for at most `most` packets, and returns their number. */
+/* Calls on_held() or on_oversized() for at most `max_count` packets, and returns their number. */
 uint32_t hf_rings_consume_held(struct hf_rings *rings, uint32_t max_count);
 
 #endif

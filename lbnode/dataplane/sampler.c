@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Loads the BPF program that samples forwarded packets, hooks it into the data plane's tap (tap.h),
+ * and reads its ring buffer. */
 #include "lbnode/dataplane/sampler.h"
 
 #include <bpf/libbpf.h>
@@ -22,7 +24,8 @@ struct hf_sampler {
 	void *context;
 };
 
-/* In a flood the ring never runs empty. So a read ends at the first sample that is newer. */
+/* In a flood the ring never runs empty. So a read ends at the first sample that was made after the
+ * read began. */
 static int on_sample(void *context, void *data, size_t size)
 {
 	const struct hf_sampler *s = context;
@@ -40,7 +43,7 @@ static void extend_timeout(struct hf_sampler *s)
 		(hf_now().ms + HF_SAMPLER_TIMEOUT_MS) * 1000000;
 }
 
-/* A tail call leads only to a program of the same hook. */
+/* Opens the sampler for the data plane's hook, XDP or tc, since a tail call can't cross hooks. */
 static int open_sampler(struct hf_sampler *s)
 {
 	s->bpf = calloc(1, sizeof(*s->bpf));

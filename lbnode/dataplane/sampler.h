@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Samples forwarded packets in the data plane (bpf/sample.bpf.c) while it is open. */
+/* Samples forwarded packets in the data plane (bpf/sample.bpf.c) for as long as a sampler is
+ * open. */
 #ifndef HF_LBNODE_SAMPLER_H
 #define HF_LBNODE_SAMPLER_H
 
 #include "lbnode/bpf/sample_types.h"
 #include "lbnode/dataplane/tap.h"
 
-/* The data plane stops sampling by itself when hf_sampler_read() was not called for so long. */
+/* The data plane stops sampling by itself if hf_sampler_read() is not called for this long. */
 #define HF_SAMPLER_TIMEOUT_MS 6000
 
 struct hf_sampler;
 
 typedef void hf_sample_handler(void *context, const struct hf_sample *sample);
 
-/* Starts sampling. A tap can have one sampler at a time. Returns 0 or a negative errno, logged. */
+/* Starts sampling. A tap (tap.h) can have one sampler at a time. Returns 0, or logs and returns a
+ * negative errno. */
 int hf_sampler_open(struct hf_sampler **sampler, struct hf_tap *tap, hf_sample_handler *handler,
 		    void *context);
 /* Does nothing for NULL. */

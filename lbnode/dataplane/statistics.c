@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Implements `lbnode --stats`: reads an instance's counters from its maps in bpffs, even if no
+ * lbnode runs, and prints them as text or JSON. */
 #include "lbnode/bpf/maps/backend_entry.h"
 
 #include <arpa/inet.h>
@@ -19,6 +21,7 @@
 #include "lib/bpf/percpu.h"
 #include "lib/net/address.h"
 
+/* The descriptors of the maps to read, and where to print. */
 struct report {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads the previous lbnode's flow table, backends and other tables from bpffs, so that a new
+ * lbnode can continue with them. */
 #include "lbnode/dataplane/takeover.h"
 
 #include <bpf/bpf.h>
@@ -42,7 +44,8 @@ void hf_takeover_close(struct hf_previous_flows *previous)
 	previous->flows = previous->export_states = -1;
 }
 
-/* Whether the former table exists, and its pins mean the same. Then it notes its layout. */
+/* Whether the previous flow table exists and is compatible. If so, stores its version and size in
+ * *previous. */
 static bool check_layout(const char *instance, int layout, const struct hf_layout *wanted,
 			 struct hf_previous_flows *previous)
 {
@@ -71,7 +74,8 @@ static bool check_layout(const char *instance, int layout, const struct hf_layou
 	return true;
 }
 
-/* Returns how many they were; -ENOENT without their map. */
+/* Calls adopt() for each of the previous lbnode's backends. Returns their number, or -ENOENT if
+ * their map is missing. */
 static int adopt_backends(const char *instance, hf_adopt_backend_callback adopt, void *context)
 {
 	int map = hf_bpffs_open_map(instance, "backends", sizeof(struct hf_backend)), count = 0;
@@ -107,7 +111,7 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 		backends = adopt_backends(instance, adopt, context);
 	if (layout >= 0)
 		close(layout);
-	/* Pins mean something only together with the ids of their backends. */
+	/* The flow table is useless without the backends to which its ids refer. */
 	if (backends < 0)
 		hf_takeover_close(previous);
 	return backends > 0;
@@ -134,7 +138,7 @@ static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t
 	return inner;
 }
 
-/* Stores the ids of the entries' tables in ids[key]. A map that is not there has no tables. */
+/* Stores the ids of the entries' tables in ids[key]. A missing outer map counts as empty. */
 static int find_ids(const char *instance, const char *outer_name, struct hf_outer_entry *entries,
 		    uint32_t count, uint32_t *ids)
 {
@@ -245,7 +249,8 @@ static void read_member_states(int map, hf_member_state_callback callback, void 
 			callback(context, key >> 16, key, member_state);
 }
 
-/* That of an earlier release does not. An extension beside it is left from before a downgrade. */
+/* Whether the map of member states can have an extension. Older releases create this map at full
+ * size. An extension beside such a map predates a downgrade, and must be ignored. */
 static bool is_growable_map(int map)
 {
 	struct bpf_map_info info = { 0 };
@@ -268,7 +273,7 @@ void hf_takeover_member_states(const char *instance, hf_member_state_callback ca
 
 /* An lbnode that died during its takeover has left it incomplete. If its program already runs on an
  * interface, the takeover is completed, otherwise it is undone. Either way, all links run one
- * program before any pin is removed. */
+ * program before any bpffs pin is removed. */
 int hf_takeover_recover(const char *instance)
 {
 	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_BPFFS_PIN);

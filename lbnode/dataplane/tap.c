@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Chains the packet sampler and the tracer behind the data plane by tail calls, and sets the gate:
+ * the coarse filter that decides which packets reach them. */
 #include "lbnode/dataplane/tap.h"
 
 #include <bpf/bpf.h>

@@ -5,7 +5,8 @@
  *
  *	data plane --> sampler --> tracer
  *
- * Either may be missing. The sampler needs all packets, so a trace's gate applies only without it.
+ * Either may be missing. The sampler needs all packets, so a trace's gate (its coarse filter in the
+ * hot path) applies only while there is no sampler.
  */
 #ifndef HF_LBNODE_TAP_H
 #define HF_LBNODE_TAP_H
@@ -21,16 +22,17 @@ struct hf_tap {
 	struct lb_bpf *data_plane;
 	const struct bpf_program *tracer, *sampler; /* NULL: not loaded */
 	struct hf_trace_gate trace_gate;
-	const struct bpf_map *after_sampler; /* the sampler's own tail call */
+	/* The program array through which the sampler calls the tracer. */
+	const struct bpf_map *after_sampler;
 };
 
 /* Both functions return 0 or a negative errno. */
 
-/* Puts the tap's fields in force. */
+/* Applies the tap's fields to the data plane. */
 int hf_tap_update(const struct hf_tap *tap);
 
-/* Copies the data plane's counters to a program's map, so that the program does not take its first
- * packet to have raised them. */
+/* Copies the data plane's counters to a program's map, so that the program does not attribute all
+ * earlier counts to its first packet. */
 int hf_tap_copy_counters(const struct hf_tap *tap, const struct bpf_map *to);
 
 #endif

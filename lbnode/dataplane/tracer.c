@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Loads the BPF program that traces packets, hooks it into the data plane's tap (tap.h), and reads
+ * its ring buffer. */
 #include "lbnode/dataplane/tracer.h"
 
 #include <bpf/bpf.h>
@@ -16,13 +18,13 @@
 #include "trace.skel.h"
 #include "trace_tc.skel.h"
 
-#define TIMEOUT_MS 5000 /* without this process the data plane stops tracing by then */
+#define TIMEOUT_MS 5000 /* the data plane stops tracing if nothing is read for this long */
 
 struct hf_tracer {
 	struct hf_tap *tap;
 	struct trace_bpf *bpf;
 	struct ring_buffer *ring;
-	/* During hf_tracer_read(): */
+	/* Set during hf_tracer_read(): */
 	bool (*handler)(void *context, const struct hf_trace_event *packet);
 	void *context;
 };
@@ -33,7 +35,7 @@ static int on_trace_event(void *context, void *data, size_t size)
 
 	if (size < sizeof(struct hf_trace_event))
 		return 0;
-	return t->handler(t->context, data) ? 0 : -EAGAIN; /* only ends the call */
+	return t->handler(t->context, data) ? 0 : -EAGAIN; /* only stops ring_buffer__consume() */
 }
 
 static void extend_timeout(struct hf_tracer *t)
@@ -41,7 +43,7 @@ static void extend_timeout(struct hf_tracer *t)
 	*(volatile __u64 *)&t->bpf->bss->deadline_ns = (hf_now().ms + TIMEOUT_MS) * 1000000;
 }
 
-/* A tail call leads only to a program of the same hook. */
+/* Opens the tracer for the data plane's hook, XDP or tc, since a tail call can't cross hooks. */
 static int open_tracer(struct hf_tracer *t)
 {
 	t->bpf = calloc(1, sizeof(*t->bpf));
@@ -78,7 +80,8 @@ static int load_tracer(struct hf_tracer *t, struct hf_tap *tap,
 	return t->ring ? 0 : -errno;
 }
 
-/* A client has fewer packets than a VIP. */
+/* Returns the coarse filter for the hot path. It prefers the client's address and port, which match
+ * fewer packets than a VIP's. */
 static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 {
 	const struct hf_trace_endpoint *endpoint =

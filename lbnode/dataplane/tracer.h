@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Traces packets in the data plane (bpf/trace.bpf.c) while it is open. */
+/* Traces packets in the data plane (bpf/trace.bpf.c) for as long as a tracer is open. */
 #ifndef HF_LBNODE_TRACER_H
 #define HF_LBNODE_TRACER_H
 
@@ -11,21 +11,21 @@
 
 struct hf_tracer;
 
-/* Starts tracing the packets that match the filter. A tap can have one tracer at a time.
- * Tracing ends by itself when nobody has taken packets for some seconds. Returns 0 or a negative
- * errno, logged. */
+/* Starts tracing the packets that match the filter. A tap (tap.h) can have one tracer at a time.
+ * Tracing ends by itself if nobody reads packets for some seconds. Returns 0, or logs and returns a
+ * negative errno. */
 int hf_tracer_open(struct hf_tracer **tracer, struct hf_tap *tap,
 		   const struct hf_trace_filter *filter);
 /* Does nothing for NULL. */
 void hf_tracer_close(struct hf_tracer *tracer);
 
-/* Calls take() for packets that have arrived, until it returns false. The packet of that last call
- * counts as taken. */
+/* Calls handler() for the packets that have arrived, until it returns false. The packet of that
+ * last call is consumed, too. */
 void hf_tracer_read(struct hf_tracer *tracer,
 		    bool (*handler)(void *context, const struct hf_trace_event *packet),
 		    void *context);
 
-/* How many matching packets were lost because nobody took them in time. */
+/* Returns the number of matching packets that were lost because nobody read them in time. */
 uint64_t hf_tracer_missed(const struct hf_tracer *tracer);
 
 #endif
