@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Holds the source (member file or DNS name) of each pool that discovers its backends, and carries
+ * the sources' lists over to the next configuration at a reload. */
 #include "lbnode/discovery/discovery.h"
 
 #include <errno.h>
@@ -15,6 +17,7 @@ struct hf_discovery {
 	void (*on_change)(void *context);
 	void *context;
 	bool started;
+	/* The last good list of each pool's source, by pool index. */
 	struct hf_endpoint_list *lists;
 	struct hf_source *sources;
 };
@@ -63,6 +66,7 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 	return d;
 }
 
+/* Copies the state and the list of a source that a reload has not changed. */
 static int copy_source_state(struct hf_source *source, const struct hf_source *old)
 {
 	source->history = old->history;
@@ -70,8 +74,9 @@ static int copy_source_state(struct hf_source *source, const struct hf_source *o
 	return hf_endpoint_list_set(source->list, old->list->member, old->list->count);
 }
 
-/* Adds the backends of `former` that the source's pool does not list. A backup is left out, since a
- * list can't say that it is one. */
+/* Adds the backends of `old` to the source's list, so that they serve until the new source answers.
+ * Skips configured backends that the new pool lists itself. Also skips backups, since a discovered
+ * list can't mark a backend as one. */
 static int inherit_backends(struct hf_source *source, const struct hf_source *old)
 {
 	const struct hf_config_pool *pool = old->pool;
@@ -100,13 +105,14 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 	return err;
 }
 
-/* `pairs` are the pool's `count` predecessors. Returns 0 or -ENOMEM. */
+/* Initialises a source from the old configuration. `predecessors` are the `count` old pools whose
+ * flows this pool inherits. Returns 0 or -ENOMEM. */
 static int inherit_source(struct hf_source *source, const struct hf_discovery *old,
 			  const struct hf_predecessor *predecessors, uint32_t count)
 {
 	int err = 0;
 
-	/* A pool that was there before needs no other pool's backends. */
+	/* A pool that existed before under the same name inherits only from itself. */
 	if (count && !predecessors[0].has_other_name)
 		count = 1;
 	for (uint32_t i = 0; i < count; i++) {
@@ -120,7 +126,7 @@ static int inherit_source(struct hf_source *source, const struct hf_discovery *o
 		err = inherit_backends(source, &old->sources[predecessors[i].old_pool]);
 	if (!count)
 		hf_stored_list_load(source, old->instance, false);
-	/* On a running node, a feed's file is as current as it will get. */
+	/* On a running node, a file from holdfast-feed is already as current as it can be. */
 	source->history.state.is_unconfirmed = !old->started || source->pool->discover.dns;
 	return err == -ENOMEM ? err : 0;
 }

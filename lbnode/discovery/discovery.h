@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder finds the members of pools that the configuration does not list. Start here;
- * core/members.h joins them with those that it does list.
+ * Service discovery: this folder finds the pool members (backends) that the configuration does not
+ * list. Start here; core/members.h merges them with the configured backends.
  *
- * Follows the sources of pools' members: files and DNS. It looks at a file twice a second, and asks
- * DNS again when an answer expires.
+ * Each pool can have one source of members: a file or a DNS name. A file is polled twice a second,
+ * and DNS is queried again when an answer expires.
  *
- * If a source fails, or reports no members, its last good report stays in use. That report is kept
- * in /var/lib/holdfast, so it outlives restarts. A pool that gets another source keeps its former
- * backends until that has answered.
+ * If a source fails, or reports no members, its last good list stays in use. That list is stored in
+ * /var/lib/holdfast, so it survives restarts. A pool whose source is changed keeps its old backends
+ * until the new source has answered.
  */
 #ifndef HF_LBNODE_DISCOVERY_DISCOVERY_H
 #define HF_LBNODE_DISCOVERY_DISCOVERY_H
@@ -20,35 +20,40 @@
 struct hf_discovery;
 
 /*
- * Returns the sources as the previous lbnode left them, which had this configuration. `config` and
- * `instance` must outlive the result, which the caller frees with hf_discovery_delete(). Returns
- * NULL without memory.
+ * Loads the sources' lists as the previous lbnode process stored them. `config` is the
+ * configuration which that process had. `config` and `instance` must outlive the result, which the
+ * caller frees with hf_discovery_delete(). Returns NULL if out of memory.
  */
 struct hf_discovery *hf_discovery_load(const struct hf_config *config, const char *instance);
 
-/* The same for the next configuration. It takes over what `former` knows, and reads the files.
- * After hf_discovery_start() changed() is called whenever the members must be made again. */
+/* Creates the discovery state for the next configuration, with the same ownership rules as
+ * hf_discovery_load(). Copies what `old` knows, and reads the member files. After
+ * hf_discovery_start(), on_change() is called whenever the members must be rebuilt. */
 struct hf_discovery *hf_discovery_new(const struct hf_config *config,
 				      const struct hf_discovery *old,
 				      void (*on_change)(void *context), void *context);
-/* Follows the sources from now on. A source for which there is no memory is not followed: its last
- * report stays in use. */
+/* Starts watching the sources. If memory runs out for a source, it is not watched, and its last
+ * list stays in use. */
 void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
-/* Accepts NULL. After hf_discovery_start() the loop must run once more. */
+/* Frees the state; accepts NULL. If hf_discovery_start() was called, the event loop must run once
+ * more afterwards. */
 void hf_discovery_delete(struct hf_discovery *discovery);
 
-/* Makes the members of all pools with the last reports, as hf_all_members_new() does. */
+/* Builds the members of all pools from the sources' last lists. For `skipped` and the result, see
+ * hf_all_members_new(). */
 struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *discovery,
 						  uint32_t *skipped);
-/* Notes that those members are in force, and stores the lists that have changed. */
+/* Records that the members last built are now in force, and saves the lists that have changed. */
 void hf_discovery_commit(struct hf_discovery *discovery);
-/* Refuses the longest of the lists that have changed since then, for this reason. Returns false if
- * there is none. */
+/* Rolls back the longest of the lists that have changed since the last commit, and logs `reason`.
+ * Returns false if no list has changed. */
 bool hf_discovery_reject_longest_list(struct hf_discovery *discovery, const char *reason);
 
-/* Why the members of the pool with this index may be outdated, or NULL. Both accept NULL. */
+/* Returns why the members of the pool with this index may be outdated, or NULL. `discovery` may be
+ * NULL. */
 const char *hf_discovery_error(const struct hf_discovery *discovery, uint32_t pool);
-/* Whether the pool has the backends from before its source changed. */
+/* Whether the pool still uses the backends that it had before its source was changed. `discovery`
+ * may be NULL. */
 bool hf_discovery_is_switching_source(const struct hf_discovery *discovery, uint32_t pool);
 
 #endif

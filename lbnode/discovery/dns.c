@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Members from DNS: all addresses of a name, or of the targets of its SRV records. A round asks for
- * all addresses of the families that this node can reach. The next round begins when the first of
- * the answers expires. Until then, questions that have failed are repeated.
+ * Discovers pool members by DNS: all addresses of a name, or of the targets of its SRV records.
+ *
+ * A **round** queries all addresses of the families that this node can reach. The next round starts
+ * when the first answer expires. Until then, queries that have failed are repeated in further
+ * **passes**.
  */
 #include "lbnode/discovery/dns.h"
 
@@ -14,17 +16,17 @@
 #include "lbnode/discovery/dns_client.h"
 #include "lbnode/discovery/dns_targets.h"
 
-#define TTL_MIN	 1   /* s */
-#define TTL_MAX	 300 /* s: so new addresses are found in time */
+#define TTL_MIN	 1   /* seconds */
+#define TTL_MAX	 300 /* seconds; the cap ensures that new addresses are found in time */
 #define RETRY_MS 5000
 
-/* Servers drop what does not fit their socket, so each further question waits for an answer. But a
- * server may ignore some questions, and these must not hold up the rest for their whole time-out.
- */
+/* At most QUERY_WINDOW queries are sent at once, because servers drop what overflows their socket
+ * buffer. Each answer allows one more query. A server may also ignore some queries, so the window
+ * reopens after STALLED_MS without an answer, instead of after their full timeout. */
 #define QUERY_WINDOW 32
 #define STALLED_MS   200
 
-/* The other questions are numbered by target and family. */
+/* The ID of the SRV query. Address queries have the ID target * HF_DNS_FAMILIES + family. */
 #define SRV_QUERY_ID UINT32_MAX
 
 struct hf_dns_watcher {
@@ -32,16 +34,17 @@ struct hf_dns_watcher {
 	uv_loop_t *loop;
 	struct hf_dns_client *client;
 	struct hf_dns_targets targets;
-	uv_timer_t timer;		/* for the next step, whichever that is */
-	uv_getaddrinfo_t server_lookup; /* looks the server up */
-	int open_handles;		/* how many of these two are still in use */
+	uv_timer_t timer;		/* starts the next round or pass, or sends more queries */
+	uv_getaddrinfo_t server_lookup; /* resolves the DNS server's own name */
+	int open_handles; /* how many of `timer` and `server_lookup` are still in use */
 	bool closing;
-	/* About this round: */
+	/* State of the current round: */
 	bool has_answer, is_nxdomain;
-	uint64_t first_pass_end; /* uv_now() when its first pass ended; 0: it has not */
-	/* About this pass over the questions: */
+	/* uv_now() when the round's first pass ended; 0: it has not ended. */
+	uint64_t first_pass_end;
+	/* State of the current pass over the queries: */
 	uint32_t next_query, outstanding;
-	uint32_t credit; /* how many more may be sent now */
+	uint32_t credit; /* number of queries that may still be sent now */
 	char last_error[128];
 };
 
@@ -67,8 +70,8 @@ static const char *describe_error(const struct hf_dns_watcher *dns, int err)
 	return dns->is_nxdomain ? "Domain name not found" : "the name has no addresses";
 }
 
-/* The round has ended without members. `failure` is that of a question; NULL or "": all were
- * answered. */
+/* Reports a round that has found no members, and schedules a retry. `failure` is the error of a
+ * query; NULL or "" means that all queries were answered. */
 static void end_round_without_members(struct hf_dns_watcher *dns, const char *failure, int err)
 {
 	if (failure && failure[0]) {
@@ -81,6 +84,8 @@ static void end_round_without_members(struct hf_dns_watcher *dns, const char *fa
 	}
 }
 
+/* Reports the members found so far. Then schedules another pass if a query has failed, or else the
+ * next round. */
 static void end_pass(struct hf_dns_watcher *dns)
 {
 	struct hf_endpoint_list members = { NULL, 0 };
@@ -140,7 +145,8 @@ static void start_pass(uv_timer_t *timer)
 	send_queries(timer);
 }
 
-/* `err` is the result of setting the targets. */
+/* Schedules address queries for all targets. `err` is the result of setting the targets; an error
+ * ends the round. */
 static void query_targets(struct hf_dns_watcher *dns, int err)
 {
 	if (err) {
@@ -222,7 +228,8 @@ static void on_server_resolved(uv_getaddrinfo_t *request, int status, struct add
 	uv_freeaddrinfo(addresses);
 }
 
-/* The server may have a name, which the system's resolvers know. */
+/* Looks up the configured DNS server through the system's resolver, since it may be given by
+ * name. */
 static void resolve_server(struct hf_dns_watcher *dns, const char *text)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A DNS client on top of c-ares and libuv. It has one c-ares channel for each transport (UDP with
+ * EDNS, plain UDP, TCP), and moves a query to the next transport if it fails or its answer may be
+ * truncated. */
 #include "lbnode/discovery/dns_client.h"
 
 #include <ares.h>
@@ -11,25 +14,25 @@
 #include "lib/daemon/handle.h"
 #include "lib/net/sockaddr.h"
 
-#define EDNS_SIZE 1232 /* bytes that pass any path without fragments */
+#define EDNS_SIZE 1232 /* bytes; this size passes any path without fragmentation */
 
 enum transport { BY_EDNS, BY_PLAIN_UDP, BY_TCP, TRANSPORT_COUNT };
 
 struct hf_dns_client {
 	uv_loop_t *loop;
-	ares_channel channel[TRANSPORT_COUNT]; /* all NULL: one could not be opened */
-	/* Time of last change of the resolv.conf that they read. */
+	ares_channel channel[TRANSPORT_COUNT]; /* all NULL if any channel could not be opened */
+	/* Modification time of the resolv.conf that the channels have read. */
 	struct timespec resolv_conf_mtime;
-	bool udp_omits_records; /* an answer by TCP had more records than that by UDP */
+	bool udp_omits_records; /* a TCP answer has had more records than the UDP answer */
 	struct socket_watch *watches;
 	uv_timer_t timeout;
-	uint32_t outstanding; /* questions without an answer */
+	uint32_t outstanding; /* number of unanswered queries */
 	bool closing;
 	void (*on_answer)(void *context, const struct hf_dns_answer *answer);
 	void *context;
 };
 
-/* A socket of c-ares that is polled. */
+/* A c-ares socket that libuv polls. */
 struct socket_watch {
 	uv_poll_t poll;
 	struct hf_dns_client *dns;
@@ -42,14 +45,15 @@ struct query_id {
 	uint32_t id;
 	int type;
 	enum transport transport;
-	uint8_t *udp_answer; /* the answer that TCP is to confirm, owned; NULL: none */
+	uint8_t *udp_answer; /* owned copy of the UDP answer that TCP is to confirm, or NULL */
 	int udp_length;
-	char name[]; /* the name */
+	char name[]; /* the name to look up */
 };
 
 static void set_timeout(struct hf_dns_client *dns);
 
-/* Also handles time-outs. A channel ignores the sockets of the others. */
+/* Lets all channels process ready sockets and timeouts. Each channel ignores the sockets of the
+ * others. */
 static void process_sockets(struct hf_dns_client *dns, ares_socket_t readable,
 			    ares_socket_t writable)
 {
@@ -79,7 +83,7 @@ static void set_timeout(struct hf_dns_client *dns)
 	uv_timer_stop(&dns->timeout);
 	if (!dns->outstanding || dns->closing)
 		return;
-	/* `most`, or less in `room`. */
+	/* ares_timeout() returns `wait`, or a shorter time in `buffer`. */
 	for (int i = 0; i < TRANSPORT_COUNT; i++)
 		wait = *ares_timeout(dns->channel[i], &wait, &buffer);
 	uv_timer_start(&dns->timeout, on_timeout, wait.tv_sec * 1000 + wait.tv_usec / 1000 + 1, 0);
@@ -104,7 +108,7 @@ static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int 
 	if (!watch) {
 		watch = calloc(1, sizeof(*watch));
 		if (!watch)
-			return; /* the question times out */
+			return; /* the query will time out */
 		*watch = (struct socket_watch){ .dns = dns, .fd = fd, .next = dns->watches };
 		watch->poll.data = watch;
 		dns->watches = watch;
@@ -123,7 +127,8 @@ static const char *describe_failure(int status)
 		       : ares_strerror(status);
 }
 
-/* That there is no address of this family, or no such name, is an answer as well. */
+/* Whether the server has answered. "No such name" and "no address of this family" are answers
+ * too. */
 static bool is_answer(int status)
 {
 	return status == ARES_SUCCESS || status == ARES_ENOTFOUND || status == ARES_ENODATA;
@@ -136,8 +141,9 @@ static int count_records(const uint8_t *answer, int length)
 	return ns_initparse(answer, length, &message) < 0 ? 0 : ns_msg_count(message, ns_s_an);
 }
 
-/* Whether the server may have left out records: it has ignored EDNS, or the datagram is rather
- * full. An answer that is longer than a datagram had TC set, and c-ares has fetched it by TCP. */
+/* Whether the server may have omitted records: it has ignored EDNS, or the datagram is more than
+ * half full. An answer longer than a datagram is complete: it had TC set, so c-ares has fetched it
+ * over TCP. */
 static bool may_be_truncated(const uint8_t *answer, int length)
 {
 	ns_msg message;
@@ -153,7 +159,7 @@ static bool may_be_truncated(const uint8_t *answer, int length)
 
 static void send_query(struct query_id *q);
 
-/* Returns whether the question was sent again, by another transport. */
+/* Sends the query again over another transport if needed. Returns whether it did. */
 static bool retry_on_next_transport(struct query_id *q, int status, const uint8_t *answer,
 				    int length)
 {
@@ -171,7 +177,8 @@ static bool retry_on_next_transport(struct query_id *q, int status, const uint8_
 	return true;
 }
 
-/* If TCP fails, the answer by UDP counts, unless such answers are known to lack records. */
+/* Compares the TCP answer with the earlier UDP answer. If TCP has failed, uses the UDP answer,
+ * unless this server is known to omit records over UDP. */
 static void reconcile_tcp_answer(const struct query_id *q, struct hf_dns_answer *answer)
 {
 	struct hf_dns_client *dns = q->dns;
@@ -215,9 +222,13 @@ static void handle_dns_answer(struct query_id *q, int status, const uint8_t *ans
 	free(q);
 }
 
-/* Only names without a dot are looked up in the search list of resolv.conf. For others, a wildcard
- * in one of its domains would answer when they are gone. From 1.28 on, c-ares passes a parsed
- * record, before that the packet. */
+/*
+ * Only names without a dot use the search list of resolv.conf. For other names, a wildcard in a
+ * search domain would answer once the name is gone.
+ *
+ * From version 1.28 on, c-ares passes a parsed record to the callback; older versions pass the raw
+ * packet.
+ */
 #if ARES_VERSION >= 0x011c00
 static void on_dns_answer(void *context, ares_status_t status, size_t timeouts,
 			  const ares_dns_record_t *record)
@@ -287,7 +298,8 @@ void hf_dns_client_query(struct hf_dns_client *dns, const char *name, int type, 
 	set_timeout(dns);
 }
 
-/* Each server is tried once: the question without EDNS is the second try. */
+/* Opens the channel of one transport. It tries each server once, because the query without EDNS
+ * serves as the retry. */
 static bool open_channel(struct hf_dns_client *dns, enum transport transport)
 {
 	static const struct {
@@ -306,7 +318,8 @@ static bool open_channel(struct hf_dns_client *dns, enum transport transport)
 	int option_mask = ARES_OPT_FLAGS | ARES_OPT_EDNSPSZ | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
 			  ARES_OPT_SOCK_STATE_CB;
 
-	/* From 1.31 on c-ares keeps answers for up to an hour, unless told not to, by 0 seconds. */
+	/* From version 1.31 on, c-ares caches answers for up to an hour. Setting this option, with
+	 * its value left at 0 seconds, turns the cache off. */
 #ifdef ARES_OPT_QUERY_CACHE
 	given |= ARES_OPT_QUERY_CACHE;
 #endif
@@ -322,7 +335,8 @@ static void close_channels(struct hf_dns_client *dns)
 	}
 }
 
-/* c-ares reads resolv.conf only when a channel is made, so a change of it needs a new one. */
+/* c-ares reads resolv.conf only when a channel is created, so a change of the file needs new
+ * channels. */
 bool hf_dns_client_prepare(struct hf_dns_client *dns)
 {
 	struct stat file_stat = { 0 };
@@ -341,8 +355,8 @@ bool hf_dns_client_prepare(struct hf_dns_client *dns)
 	return false;
 }
 
-/* Uses all addresses of the server that there is room for, since some may be of a family that this
- * node does not have. */
+/* Passes c-ares as many of the server's addresses as fit the buffer, since some may be of a family
+ * that this node lacks. */
 bool hf_dns_client_set_server(struct hf_dns_client *dns, const struct addrinfo *addresses,
 			      uint16_t port)
 {

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Asks DNS servers, by c-ares.
+ * A DNS client on top of c-ares and libuv.
  *
- * Some servers shorten an answer by UDP without setting TC. Consul sends three random records
- * without EDNS, and with it as many as fit. So a question goes by UDP with EDNS first, and again by
- * TCP if records may be missing. If the first gets no answer, it is repeated without EDNS.
+ * Some servers truncate a UDP answer without setting the TC bit. Consul sends three random records
+ * without EDNS, and with EDNS as many as fit. So a query is first sent over UDP with EDNS, and
+ * again over TCP if records may be missing. If the first attempt gets no answer, it is repeated
+ * without EDNS.
  */
 #ifndef HF_LBNODE_DISCOVERY_DNS_CLIENT_H
 #define HF_LBNODE_DISCOVERY_DNS_CLIENT_H
@@ -13,27 +14,28 @@
 #include <uv.h>
 
 struct hf_dns_answer {
-	uint32_t query_id;	/* the caller's number for it */
+	uint32_t query_id;	/* the ID that the caller gave the query */
 	const char *failure;	/* why there is no answer, or NULL */
-	const uint8_t *message; /* NULL: there is no such record, */
-	bool is_nxdomain;	/* or not even the name */
+	const uint8_t *message; /* the DNS response; NULL: there is no such record */
+	bool is_nxdomain;	/* the name itself does not exist */
 	int length;
 };
 
 struct hf_dns_client;
 
-/* take() is called once for each question, maybe from within hf_dns_client_query(). Returns NULL
- * without memory. */
+/* Creates a client. on_answer() is called once for each query, possibly from within
+ * hf_dns_client_query(). Returns NULL if out of memory. */
 struct hf_dns_client *hf_dns_client_new(uv_loop_t *loop,
 					void (*on_answer)(void *context,
 							  const struct hf_dns_answer *answer),
 					void *context);
-/* Drops open questions. After this the loop must run once more. */
+/* Frees the client and drops outstanding queries. The event loop must run once more afterwards. */
 void hf_dns_client_delete(struct hf_dns_client *client);
 
-/* Reads resolv.conf if that has changed. No question may be open, and none may follow a failure. */
+/* Prepares the client for queries, and reloads resolv.conf if it has changed. No query may be
+ * outstanding. If this returns false, no query may be sent. */
 bool hf_dns_client_prepare(struct hf_dns_client *client);
-/* Asks this server in place of those of resolv.conf. */
+/* Sends further queries to this server instead of the servers in resolv.conf. */
 bool hf_dns_client_set_server(struct hf_dns_client *client, const struct addrinfo *addresses,
 			      uint16_t port);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Parses SRV, A and AAAA answers, and turns the addresses of the targets (the names that were
+ * looked up) into a weighted list of pool members. */
 #include "lbnode/discovery/dns_targets.h"
 
 #include <errno.h>
@@ -13,7 +15,7 @@
 /* Offsets in a SRV record (RFC 2782). */
 enum { SRV_PRIORITY = 0, SRV_WEIGHT = 2, SRV_TARGET = 6 };
 
-#define ROUNDED_WEIGHT_MIN 25 /* rounding changes such a weight by 2 % at most */
+#define ROUNDED_WEIGHT_MIN 25 /* from this weight on, rounding changes it by at most 2 % */
 
 static void free_targets(struct hf_dns_target *list, uint32_t count)
 {
@@ -38,7 +40,8 @@ static int compare_dns_targets(const void *a, const void *b)
 			  ((const struct hf_dns_target *)b)->name);
 }
 
-/* Takes over the list. A target that is named twice has the sum of its weights. */
+/* Replaces the targets with `list`, and takes ownership of it. Targets that remain keep their
+ * addresses. A target that is listed twice gets the sum of its weights. */
 static void replace_targets(struct hf_dns_targets *t, struct hf_dns_target *list, uint32_t count)
 {
 	uint32_t kept = 0;
@@ -78,7 +81,8 @@ int hf_dns_targets_set_name(struct hf_dns_targets *t, const char *name)
 	return 0;
 }
 
-/* Finds the answer's next record of a type, from the record with index *next on. */
+/* Finds the answer's next record of a type, starting at index *next. Also lowers t->ttl to the TTL
+ * of each record that it passes. */
 static bool next_record(struct hf_dns_targets *t, ns_msg *message, ns_type type, int *next,
 			ns_rr *rr)
 {
@@ -90,8 +94,8 @@ static bool next_record(struct hf_dns_targets *t, ns_msg *message, ns_type type,
 	return false;
 }
 
-/* Only targets of the lowest priority number become members. The others are for when none of those
- * can be reached (RFC 2782); here an operator decides that. */
+/* Returns the lowest SRV priority number. Only targets with that priority become members. RFC 2782
+ * uses the other targets when these are unreachable; here that is left to an operator. */
 static uint32_t best_priority(struct hf_dns_targets *t, ns_msg *message)
 {
 	uint32_t best = UINT16_MAX;
@@ -102,7 +106,8 @@ static uint32_t best_priority(struct hf_dns_targets *t, ns_msg *message)
 	return best;
 }
 
-/* A weight of 0 means "rarely" (RFC 2782), so it becomes 1. The last dot marks a full name. */
+/* Parses one SRV record. A weight of 0 means "rarely" (RFC 2782), so it becomes 1. A trailing dot
+ * is added to mark the name as fully qualified. */
 static int parse_srv_target(const ns_msg *message, const uint8_t *record,
 			    struct hf_dns_target *target)
 {
@@ -174,8 +179,9 @@ static uint32_t count_target_addresses(const struct hf_dns_target *target)
 	return target->addresses[HF_DNS_IPV4].count + target->addresses[HF_DNS_IPV6].count;
 }
 
-/* A weight such as 1 can't be divided between two addresses. Returns the least factor for all
- * weights with which that works, as far as the greatest weight allows. */
+/* Returns the smallest factor for all weights that lets each target's weight be divided among its
+ * addresses, as far as the maximum weight allows. A weight of 1, for example, can't be divided
+ * between two addresses. */
 static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 {
 	for (uint32_t factor = 1;; factor++) {
@@ -197,7 +203,7 @@ static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 	}
 }
 
-/* Returns the end of what it has written. */
+/* Writes one member for each of the target's addresses. Returns a pointer past the last one. */
 static struct hf_endpoint *append_target_members(const struct hf_dns_target *target,
 						 uint64_t factor, struct hf_endpoint *to)
 {
@@ -220,7 +226,8 @@ static int compare_dns_members(const void *a, const void *b)
 	return strcmp(((const struct hf_endpoint *)a)->name, ((const struct hf_endpoint *)b)->name);
 }
 
-/* An address of several targets has the sum of their weights. Returns how many members are left. */
+/* Merges members with the same address. With `adds_weights`, the merged member gets the sum of the
+ * weights. Returns how many members are left. */
 static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, bool adds_weights)
 {
 	uint32_t kept = 0;
@@ -235,7 +242,8 @@ static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, b
 	return kept;
 }
 
-/* An inherited member stays while it may belong to a target without an answer. */
+/* Drops inherited members, except those that may belong to a target whose query has no answer
+ * yet. */
 static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *known,
 			    uint32_t count)
 {

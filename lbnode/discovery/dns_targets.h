@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What DNS has said about the names whose addresses are a pool's members: the targets of SRV
- * records, or a single name. No I/O.
+ * Holds the DNS answers for a pool's **targets**: the names whose addresses become the pool's
+ * members. These are the targets of SRV records, or a single name. No I/O.
  *
- * A target keeps its addresses of a family until an answer replaces them. So a question that gets
- * no answer removes nobody.
+ * A target keeps its addresses of a family until an answer replaces them. So an unanswered query
+ * removes no member.
  */
 #ifndef HF_LBNODE_DISCOVERY_DNS_TARGETS_H
 #define HF_LBNODE_DISCOVERY_DNS_TARGETS_H
@@ -15,39 +15,42 @@
 
 #define HF_DNS_MEMBERS_MAX 4096
 
-/* The addresses of one family that a target has. */
+/* A target's addresses of one family. */
 struct hf_dns_addresses {
 	struct hf_address *address;
 	uint32_t count;
-	bool is_query_pending; /* its question of this round has no answer yet */
+	bool is_query_pending; /* this round's query for these addresses has no answer yet */
 };
 
 enum hf_dns_family { HF_DNS_IPV4, HF_DNS_IPV6, HF_DNS_FAMILIES };
 
 struct hf_dns_target {
 	char *name;
-	uint32_t weight; /* of all its addresses together; 0: each has the default weight */
+	uint32_t weight; /* shared among all its addresses; 0: each has the default weight */
 	struct hf_dns_addresses addresses[HF_DNS_FAMILIES];
 };
 
-/* Starts as all zeros. */
+/* All targets of a pool. Initialise it with zeros. */
 struct hf_dns_targets {
 	struct hf_dns_target *target; /* sorted by name */
 	uint32_t count;
-	/* Members that a former process has found, and whose targets are not known yet. */
+	/* Members that a previous resolver process found, and whose targets are not known yet. */
 	struct hf_endpoint_list inherited;
-	uint32_t ttl;	   /* s; each record that is read lowers it to its own */
-	bool is_truncated; /* the last list is incomplete */
+	uint32_t ttl;	   /* seconds; the minimum over the records that were parsed */
+	bool is_truncated; /* the last member list was cut to HF_DNS_MEMBERS_MAX */
 };
 
-/* These return 0, -EBADMSG or -ENOMEM. After an error, names and addresses are as before. */
+/* Set the targets to a single name, or to those of an SRV answer. These two functions and
+ * hf_dns_targets_parse_addresses() return 0, -EBADMSG or -ENOMEM. An error leaves names and
+ * addresses unchanged. */
 int hf_dns_targets_set_name(struct hf_dns_targets *targets, const char *name);
 int hf_dns_targets_parse_srv(struct hf_dns_targets *targets, const uint8_t *answer, int length);
-/* `answer` NULL: the name has no such address. */
+/* Replaces a target's addresses of one family. A NULL `answer` means that the name has none. */
 int hf_dns_targets_parse_addresses(struct hf_dns_targets *targets, uint32_t target,
 				   enum hf_dns_family family, const uint8_t *answer, int length);
 
-/* Replaces the list, with HF_DNS_MEMBERS_MAX at most. Returns as hf_endpoint_list_set(). */
+/* Replaces `members` with the targets' addresses, at most HF_DNS_MEMBERS_MAX. Returns the same
+ * values as hf_endpoint_list_set(). */
 int hf_dns_targets_to_members(struct hf_dns_targets *targets, struct hf_endpoint_list *members);
 
 void hf_dns_targets_clear(struct hf_dns_targets *targets);

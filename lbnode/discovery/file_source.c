@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Follows a member file, and the status that holdfast-feed keeps beside it. Both are polled, so
- * they may be replaced, be missing for a while, or lie on any file system.
+ * Watches a member file (a list of a pool's backends), and the status file that holdfast-feed
+ * writes beside it. Both are polled, so they may be replaced, be missing for a while, or lie on any
+ * file system.
  *
- * A feed leaves its file as it is while its source fails or is empty, and over a reboot. So only
- * its status tells whether the file is current.
+ * holdfast-feed leaves the member file unchanged while its own source fails or is empty, and across
+ * a reboot. So only the status file shows whether the member file is current.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -19,9 +20,10 @@
 struct hf_file_source {
 	struct hf_source *source;
 	uv_fs_poll_t members_poll, status_poll;
-	int open_handles; /* how many of these two are still open */
+	int open_handles; /* number of the two poll handles that are still open */
 };
 
+/* Records that the source's list is known to be current. */
 static void mark_confirmed(struct hf_source *source)
 {
 	struct hf_source_state state = source->history.state;
@@ -30,7 +32,8 @@ static void mark_confirmed(struct hf_source *source)
 	hf_source_set_state(source, state);
 }
 
-/* A file for additional backends may be empty, if that leaves no outdated ones in use. */
+/* Handles a file without members. That is accepted if the file only adds to configured backends,
+ * and no outdated members stay in use as a result. */
 static void handle_empty_file(struct hf_source *source, const char *reason)
 {
 	const struct hf_config_pool *pool = source->pool;
@@ -41,7 +44,8 @@ static void handle_empty_file(struct hf_source *source, const char *reason)
 		hf_source_set_empty(source, reason);
 }
 
-/* Returns whether the feed's source has answered. Other trouble leaves its last answer in force. */
+/* Reads the feed's status file. Returns whether the feed's own source has answered, with members or
+ * with an empty list. After any other error its last answer stays in force. */
 static bool read_feed_status(struct hf_source *source)
 {
 	struct hf_source_history *history = &source->history;
@@ -90,7 +94,7 @@ static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *b
 		mark_confirmed(source);
 }
 
-/* A feed that runs touches its status every few seconds. */
+/* Called when the status file changes. A running feed touches that file every few seconds. */
 static void on_status_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before,
 			     const uv_stat_t *now)
 {
@@ -121,7 +125,7 @@ struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *l
 	uv_fs_poll_start(&file->members_poll, on_members_change, path, POLL_MS);
 	uv_fs_poll_start(&file->status_poll, on_status_change,
 			 HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, path), POLL_MS);
-	/* It may have changed since it was read. */
+	/* The file may have changed since hf_discovery_new() read it. */
 	hf_file_source_read(source);
 	return file;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Makes the unprivileged process follow names, and passes on what it finds. This part runs in
- * lbnode. */
+/* The lbnode side of DNS discovery. Sends the names to watch to the unprivileged resolver process,
+ * and passes the addresses that it reports to the pools' sources (source.h). */
 #include "lbnode/discovery/resolver.h"
 
 #include <errno.h>
@@ -14,7 +14,7 @@
 #include "lib/daemon/child.h"
 #include "lib/daemon/handle.h"
 
-#define RESTART_DELAY_MS 1000 /* from the end of a process until the next one starts */
+#define RESTART_DELAY_MS 1000 /* from the exit of a resolver process to the next start */
 
 struct hf_dns_source {
 	struct hf_source *source;
@@ -23,8 +23,9 @@ struct hf_dns_source {
 	LIST_ENTRY(hf_dns_source) link;
 };
 
-static struct hf_child *resolver;	   /* NULL: it does not run */
-static LIST_HEAD(, hf_dns_source) sources; /* of all configurations: at a reload there are two */
+static struct hf_child *resolver; /* NULL: the process is not running */
+/* DNS sources of all configurations; two exist during a reload. */
+static LIST_HEAD(, hf_dns_source) sources;
 
 bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint)
 {
@@ -60,7 +61,7 @@ static void on_resolved(void *unused, const ProtobufCMessage *base)
 	while (dns && dns->id != message->number)
 		dns = LIST_NEXT(dns, link);
 	if (!dns)
-		return; /* the name is no longer followed */
+		return; /* the name is no longer watched */
 	if (message->is_empty)
 		hf_source_set_empty(dns->source, message->failed);
 	else if (!message->n_addresses)
@@ -124,6 +125,8 @@ static int send_watch_request(const struct hf_dns_source *dns)
 	return err;
 }
 
+/* Starts the resolver process if needed, and sends it the source's name. Retries later if that
+ * fails. */
 static void on_watch_timer(uv_timer_t *timer)
 {
 	const struct hf_dns_source *dns = timer->data;

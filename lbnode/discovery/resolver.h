@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Resolves names in a separate, unprivileged process (lib/daemon/child.h), because answers may be
- * forged and lbnode runs as root. The process runs while there are names to follow, and is
+ * Resolves DNS names in a separate, unprivileged process (lib/daemon/child.h), because answers may
+ * be forged and lbnode runs as root. The process runs while there are names to watch, and is
  * restarted if it dies.
  */
 #ifndef HF_LBNODE_DISCOVERY_RESOLVER_H
@@ -10,16 +10,16 @@
 #include "lib/discovery/endpoint_list.h"
 #include "proto/lookup.pb-c.h"
 
-/* The name (argv[0]) by which lbnode starts itself as that process. */
+/* The name (argv[0]) under which lbnode executes itself to become the resolver process. */
 #define HF_RESOLVER_NAME "lbnode-resolver"
 
-/* The main function of that process. Returns the exit status. */
+/* The main function of the resolver process. Returns the exit status. */
 int hf_resolver_main(void);
 
-/* Lists the addresses and weights for a message. The list points into `found`, and the caller frees
- * it. Returns NULL without memory. */
+/* Converts addresses and weights to a list for a protobuf message. The list points into
+ * `endpoints`, and the caller frees it. Returns NULL if out of memory. */
 Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoints, uint32_t count);
-/* Reads one of them. Returns false if it can't be a member. */
+/* Converts one address of a message back. Returns false if it is not valid as a pool member. */
 bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The main function of the unprivileged process (resolver.h). Its messages come from lbnode, and
- * are trusted. */
+/* The main loop of the unprivileged resolver process (resolver.h). It watches the DNS names that
+ * lbnode requests, and reports their addresses back. Requests come from lbnode, and are trusted. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -9,9 +9,9 @@
 #include "lbnode/discovery/resolver.h"
 #include "lib/daemon/child.h"
 
-/* A name that lbnode wants to be followed. */
+/* A name that lbnode has requested to watch. */
 struct watched_name {
-	Holdfast__ToResolver *message; /* has the texts of `name` */
+	Holdfast__ToResolver *message; /* owns the strings that `name` points to */
 	struct hf_dns_name name;
 	struct hf_dns_watcher *watcher;
 	struct watched_name *next;
@@ -59,7 +59,7 @@ static void decode_last_known(const Holdfast__FollowName *request,
 	free(endpoints);
 }
 
-/* Takes over the message. */
+/* Starts watching the name in the request. Takes ownership of the message. */
 static void start_watching(Holdfast__ToResolver *message, uv_loop_t *loop)
 {
 	const Holdfast__FollowName *request = message->follow;
@@ -113,7 +113,7 @@ static void on_request(uv_poll_t *poll, int status, int events)
 	(void)events;
 	if (err == -EAGAIN)
 		return;
-	if (err) /* lbnode has ended */
+	if (err) /* lbnode has exited */
 		_exit(EXIT_SUCCESS);
 	message = (Holdfast__ToResolver *)base;
 	if (message->what_case == HOLDFAST__TO_RESOLVER__WHAT_FOLLOW) {
@@ -126,7 +126,7 @@ static void on_request(uv_poll_t *poll, int status, int events)
 
 int hf_resolver_main(void)
 {
-	/* Where resolv.conf may be, since it may be a link. */
+	/* The folders that the process may read. resolv.conf may be a link into any of them. */
 	static const char *const folders[] = { "/etc", "/run", "/var", "/usr/lib/systemd", NULL };
 	uv_loop_t loop;
 	uv_poll_t requests;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What a source's answers and failures do to its list. */
+/* Applies the answers and failures of a discovery source (member file or DNS name) to its list of
+ * pool members. After a failure, the last good list stays in use. */
 #include "lbnode/discovery/source.h"
 
 #include <errno.h>
@@ -8,7 +9,8 @@
 
 #include "lib/base/log.h"
 
-/* After a longer failure, the changes in the next answer do not count as recent. */
+/* If a source has failed for longer than this, the changes in its next answer do not count as
+ * recent. */
 #define GAP_MS 60000
 
 static const char *source_name(const struct hf_source *source)
@@ -16,7 +18,7 @@ static const char *source_name(const struct hf_source *source)
 	return source->pool->discover.file ?: source->pool->discover.dns;
 }
 
-/* Notes why the source fails. Returns whether that is new. */
+/* Stores why the source fails. Returns whether the reason differs from the last one. */
 static bool store_error(struct hf_source *source, const char *reason)
 {
 	char *last_error = source->history.last_error;
@@ -36,7 +38,8 @@ void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
 		hf_discovery_notify_change(source->discovery);
 }
 
-/* A file that a feed has written is confirmed by the feed (file_source.c). */
+/* Records that the source has answered. That confirms a DNS source. Files are confirmed in
+ * file_source.c, since a file that holdfast-feed has written may be stale. */
 static void record_answer(struct hf_source *source, bool is_empty)
 {
 	struct hf_source_state state = source->history.state;
@@ -47,7 +50,8 @@ static void record_answer(struct hf_source *source, bool is_empty)
 	hf_source_set_state(source, state);
 }
 
-/* Takes over `next`. */
+/* Makes `next` the source's list, and takes ownership of it. Saves the list in force for a
+ * rollback. */
 static void replace_list(struct hf_source *source, struct hf_endpoint_list *next)
 {
 	struct hf_source_history *history = &source->history;
@@ -94,7 +98,8 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 	record_answer(source, source->history.is_feed_empty && count);
 }
 
-/* A name with a typing error is empty, too. So that does not end the wait for a new source. */
+/* A mistyped name also has no members. So an empty answer from a new source does not end the use of
+ * the pool's old backends. */
 void hf_source_set_empty(struct hf_source *source, const char *reason)
 {
 	if (source->pool->discover.allows_empty) {

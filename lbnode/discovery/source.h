@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shared by the files of this folder. No other file includes it. */
+/* The source of a pool's discovered members: a member file or a DNS name. Internal to this
+ * folder. */
 #ifndef HF_LBNODE_DISCOVERY_SOURCE_H
 #define HF_LBNODE_DISCOVERY_SOURCE_H
 
 #include "lbnode/discovery/discovery.h"
 
-/* What a source has said, which outlives reloads. */
+/* The part of a source's state that survives reloads. */
 struct hf_source_history {
 	struct hf_source_state state;
-	bool is_inherited;    /* it has never answered; its list is the pool's former backends */
-	bool is_feed_empty;   /* its file's feed has reported no members, and none since */
+	/* The source has never answered, so its list holds the pool's old backends. */
+	bool is_inherited;
+	bool is_feed_empty;   /* the last answer of the feed that writes the file had no members */
 	bool is_saved;	      /* the stored list is up to date */
-	char last_error[128]; /* why it fails, as logged; empty: it works */
-	struct hf_ms failing_since; /* 0: it answers, if only that it has no members */
+	char last_error[128]; /* why the source fails, as logged; empty if it works */
+	struct hf_ms failing_since; /* 0: the source answers, even if with no members */
 };
 
 /* Where one pool's members come from. */
@@ -20,43 +22,45 @@ struct hf_source {
 	struct hf_discovery *discovery;
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
-	struct hf_endpoint_list *list;	 /* its last good report */
-	struct hf_endpoint_list applied; /* the list in force, while `is_changed` */
+	struct hf_endpoint_list *list; /* the source's last good list */
+	/* The list that is still in force, valid while `is_changed`. */
+	struct hf_endpoint_list applied;
 	bool is_changed;
 	struct hf_source_history history;
-	struct hf_file_source *file; /* NULL: not followed, */
-	struct hf_dns_source *dns;   /* likewise */
+	struct hf_file_source *file; /* watcher of the file, or NULL */
+	struct hf_dns_source *dns;   /* watcher of the DNS name, or NULL */
 };
 
 /* discovery.c */
 void hf_discovery_notify_change(struct hf_discovery *discovery);
 
 /* source.c */
-/* Takes a report: it replaces the last one if it differs. `found` stays the caller's. `why`: why it
- * has some of the last members without knowing whether they are still there; or "". */
+/* Replaces the source's list with the reported members, if they differ. `endpoints` is copied.
+ * `reason` is "", or says why some of them are only last known members that may be gone. */
 void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *endpoints,
 			   uint32_t count, const char *reason);
-/* Takes the answer that there are no members. Unless the pool allows that, it is a failure. */
+/* Handles the answer that there are no members. That counts as a failure unless the pool allows an
+ * empty list. */
 void hf_source_set_empty(struct hf_source *source, const char *reason);
-/* Notes that the source failed. That is logged once for each reason. */
+/* Records that the source has failed. Each new reason is logged once. */
 void hf_source_fail(struct hf_source *source, const char *reason);
-/* Sets the state that members are made with. */
+/* Sets the state that is passed on with the pool's members, and triggers a rebuild if needed. */
 void hf_source_set_state(struct hf_source *source, struct hf_source_state state);
-/* Returns to the list in force, because the new one can't be applied. */
+/* Restores the list that is in force, because the new one can't be applied. */
 void hf_source_rollback(struct hf_source *source, const char *reason);
 
 /* stored_list.c */
 void hf_stored_list_save(const struct hf_source *source, const char *instance);
-/* Loads the pool's list if it is from this source. Older releases did not store the source: their
- * lists count with `trusts_unlabelled`. */
+/* Loads the pool's stored list if it came from this source. Older releases did not record the
+ * source; their lists are loaded only with `accept_unlabelled`. */
 void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled);
 
 /* file_source.c */
-/* Reads the file now; needs no loop. */
+/* Reads the member file now. Needs no event loop. */
 void hf_file_source_read(struct hf_source *source);
 
-/* These begin to follow the source, and return NULL without memory. After the deletion the loop
- * must run once more. */
+/* The _new() functions start watching the source, and return NULL if out of memory. After a
+ * _delete(), the event loop must run once more. */
 struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *loop);
 void hf_file_source_delete(struct hf_file_source *file);
 struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loop);

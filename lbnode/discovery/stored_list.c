@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * A source's last list, in /var/lib/holdfast. The file is a member file that begins with comments:
- * the source, and what else is known of it (docs/internals/formats.md).
+ * Saves and loads the last member list of a discovery source, in /var/lib/holdfast. The file has
+ * the format of a member file. Comments at its top name the source and give its flags
+ * (docs/internals/formats.md).
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,7 +18,7 @@
 
 #define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
 
-/* The source's text, without the line's end. */
+/* Formats the comment line that names the source, without the newline. */
 static const char *format_source_line(const struct hf_config_discover *d, char text[HF_FORMAT_SIZE])
 {
 	hf_format(text, SOURCE_PREFIX "%s %s",

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Hashes a backend's tunnel endpoint. The hash key is fixed, so all nodes get the same identity. */
 #include "lbnode/discovery/core/identity.h"
 
 #include <sodium.h>

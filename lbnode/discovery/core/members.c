@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Merges the configured backends of each pool with the discovered ones into one list of members. */
 #include "lbnode/discovery/core/members.h"
 
 #include <stdio.h>
@@ -21,7 +22,7 @@ bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
 bool hf_node_has_tunnel_source(const struct hf_config_node *node, uint32_t family)
 {
 	if (!node->source_ipv4.address.family && !node->source_ipv6.address.family)
-		return true; /* tunnels come from the route's source address */
+		return true; /* tunnels then use the route's source address */
 	return (family == 4 ? node->source_ipv4 : node->source_ipv6).address.family;
 }
 
@@ -32,7 +33,8 @@ static struct hf_pool_member make_member(const struct hf_config_pool *pool, cons
 		.address = *address,
 		.weight = weight,
 		.encapsulation = pool->encapsulation,
-		/* By the pool's encapsulation, so that it keeps its health if its own changes. */
+		/* The identity uses the pool's encapsulation, so that a backend keeps its health
+		 * state if its own encapsulation changes. */
 		.identity = hf_backend_identity(address, pool->encapsulation, pool->gue_port),
 	};
 
@@ -53,7 +55,7 @@ struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
 	return m;
 }
 
-/* Returns how many were left out. */
+/* Adds the discovered backends to the pool. Returns how many were skipped as unusable. */
 static uint32_t add_discovered(struct hf_pool_members *pool, const struct hf_config *config,
 			       const struct hf_endpoint_list *list)
 {
@@ -75,7 +77,8 @@ static uint32_t add_discovered(struct hf_pool_members *pool, const struct hf_con
 	return skipped;
 }
 
-/* Makes room for `room` members, and adds those that the configuration lists. */
+/* Allocates `capacity` members, and adds the configured backends. Returns false if out of
+ * memory. */
 static bool init_pool(struct hf_pool_members *pool, const struct hf_config_pool *config,
 		      uint32_t capacity)
 {

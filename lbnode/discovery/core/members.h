@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The members of pools: the backends that the configuration lists, and those that a file or DNS
- * reports. They are the second of three steps from the file to the data plane's tables:
+ * reports. Members are the second of three steps from the configuration file to the data plane's
+ * tables:
  *
  *	configuration      as it stands in the file       struct hf_config       lib/config/
  *	members of pools   and what discovery found       struct hf_all_members  here
@@ -16,50 +17,56 @@
 #include "lib/config/config.h"
 #include "lib/discovery/endpoint_list.h"
 
-/* What is known about a member that has left its pool's list (removed.h). */
+/* What is known about a member that was removed from its pool's list (removed.h). A fallback is a
+ * removed member that serves again because the list has no usable one. */
 struct hf_removal {
 	struct hf_ms removed_at;
 	struct hf_ms retain_until;
-	struct hf_ms fallback_until; /* 0: its removal was not seen when it happened */
-	uint64_t check_digest;	     /* hf_config_check_digest() of the check that it had */
-	bool is_dropped_by_source;   /* the pool's present source was seen to drop it */
-	bool can_be_fallback;	     /* it was that source's, and could still serve */
-	bool is_in_use_elsewhere;    /* as a fallback, when this node learned of it */
-	bool has_flows;		     /* on this node */
+	struct hf_ms fallback_until; /* 0: the removal was not observed when it happened */
+	/* hf_config_check_digest() of the member's health check at its removal. */
+	uint64_t check_digest;
+	bool is_dropped_by_source; /* the pool's current source was seen to drop the member */
+	bool can_be_fallback; /* the member came from the current source, and could still serve */
+	/* Another node used it as a fallback when this node learned of it. */
+	bool is_in_use_elsewhere;
+	bool has_flows; /* the member has flows on this node */
 };
 
 struct hf_pool_member {
 	char name[HF_CONFIG_NAME_MAX + 1];
 	struct hf_address address;
-	uint32_t port;		      /* of its service; 0: the VIP's */
-	uint32_t weight;	      /* as configured, or discovered: 1 or more */
-	bool is_drained;	      /* by the source that reported it */
+	uint32_t port;	 /* the port of the backend's service; 0: the same as the VIP's */
+	uint32_t weight; /* the configured or discovered weight, at least 1 */
+	bool is_drained; /* marked as drained by its source or the configuration */
 	bool is_backup, is_unchecked; /* as in struct hf_config_backend */
-	bool is_tunnelled_as_node;    /* although it is configured for direct routing */
+	/* The backend is a node, and gets a tunnel although it is configured for direct routing. */
+	bool is_tunnelled_as_node;
 	enum hf_config_encapsulation encapsulation;
-	uint64_t identity; /* of its tunnel endpoint (lbnode/discovery/core/identity.h) */
-	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX]; /* its name in QUIC connection IDs, */
-	uint32_t cookie_id;			    /* and in cookies */
+	uint64_t identity; /* hash of its tunnel endpoint (lbnode/discovery/core/identity.h) */
+	/* Identifies the backend in QUIC connection IDs. */
+	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
+	uint32_t cookie_id; /* identifies the backend in cookies */
 	bool is_removed;
-	bool has_just_changed; /* its source has just added it, or it has just been removed */
+	bool has_just_changed; /* the member was just added by its source, or just removed */
 	struct hf_removal removal;
 };
 
 /* How far a pool's discovered members can be trusted. */
 struct hf_source_state {
-	bool is_empty;	     /* the source reports none, so these are its last ones */
-	bool is_unconfirmed; /* the source has not answered since this node's start */
-	bool is_truncated;   /* the pool's table has too few slots for all of them */
-	bool has_gap;	     /* changes since the former members may have happened long ago */
+	bool is_empty;	     /* the source reports no members, so its last ones are used */
+	bool is_unconfirmed; /* the source has not answered since this node started */
+	bool is_truncated;   /* the pool's Maglev table has too few slots for all members */
+	bool has_gap;	     /* changes since the previous list may have happened long ago */
 };
 
 struct hf_pool_members {
 	const struct hf_config_pool *config;
-	struct hf_pool_member *member; /* those that the configuration lists come first */
+	/* Configured backends first, then discovered ones, then removed ones. */
+	struct hf_pool_member *member;
 	uint32_t count;
-	uint32_t removed_count; /* further members, behind those `count` */
+	uint32_t removed_count; /* number of removed members, which follow the first `count` */
 	struct hf_source_state source;
-	bool may_differ; /* other nodes may have other members */
+	bool may_differ; /* other nodes may have different members in this pool */
 };
 
 static inline uint32_t hf_members_total(const struct hf_pool_members *pool)
@@ -69,17 +76,19 @@ static inline uint32_t hf_members_total(const struct hf_pool_members *pool)
 
 struct hf_all_members {
 	const struct hf_config *config;
-	struct hf_pool_members *pools; /* as many as the configuration has, in its order */
+	/* One for each pool of the configuration, in the same order. */
+	struct hf_pool_members *pools;
 };
 
 /*
- * Makes the members of all pools: those of the configuration, and lists[i] in addition in the i-th
- * pool. `lists` NULL: nothing was found. `config` must outlive the result, which the caller frees
- * with hf_all_members_delete(); the lists need not. Returns NULL without memory.
+ * Builds the members of all pools: pool i gets its configured backends and those in lists[i].
+ * `lists` is NULL if nothing was discovered. `config` must outlive the result, but the lists need
+ * not. The caller frees the result with hf_all_members_delete(). Returns NULL if out of memory.
  *
- * If the configuration lists a backend of the same address or name, that one counts. left_out[i]
- * counts those that can't be backends here: this node has no tunnel source of their family, their
- * address is a VIP, or the pool's table has too few slots. `left_out` may be NULL.
+ * A configured backend takes precedence over a discovered one with the same address or name.
+ * skipped[i] counts the discovered backends that can't be used: this node has no tunnel source
+ * address of their family, their address is a VIP, or the pool's Maglev table has too few slots.
+ * `skipped` may be NULL.
  */
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
 					  const struct hf_endpoint_list *lists, uint32_t *skipped);
@@ -89,7 +98,7 @@ void hf_all_members_delete(struct hf_all_members *members);
 bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
 				    const struct hf_endpoint *endpoint);
 
-/* Returns the member that a discovered backend is in this pool. */
+/* Converts a discovered backend to a member of this pool. */
 struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
 					      const struct hf_endpoint *endpoint);
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Matches the pools of a new configuration with the old pools whose flows they inherit, by pool
+ * name and by service. */
 #include "lbnode/discovery/core/predecessors.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* These two search from *at on, because an edit leaves most entries in their order. They return
- * whether *at is the index of a match. */
+/* find_pool() and find_service() return whether they found a match, and set *index to it. They
+ * start at *index and wrap around, because an edit leaves most entries in the same order. */
 static bool find_pool(const struct hf_config *config, const char *name, uint32_t *index)
 {
 	for (uint32_t i = 0; i < config->pool_count;

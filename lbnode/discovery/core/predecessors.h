@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Finds the pools whose flows each pool has after an edit: the one of the same name, and those that
- * had one of its services. No I/O.
+ * Finds each pool's predecessors after a configuration change: the old pools whose flows it
+ * inherits. These are the pool of the same name, and any pool that had one of its services. No I/O.
  */
 #ifndef HF_LBNODE_DISCOVERY_PREDECESSORS_H
 #define HF_LBNODE_DISCOVERY_PREDECESSORS_H
@@ -9,13 +9,13 @@
 #include "lib/config/config.h"
 
 struct hf_predecessor {
-	uint32_t pool;	   /* an index in the next configuration */
-	uint32_t old_pool; /* and one in the former */
+	uint32_t pool;	   /* the pool's index in the next configuration */
+	uint32_t old_pool; /* the predecessor's index in the old configuration */
 	bool has_other_name;
 };
 
-/* Returns *count pairs, sorted by pool, and for each pool with that of the same name first. The
- * caller frees them. Returns NULL without memory. */
+/* Returns an array of *count pairs, sorted by pool. For each pool, the predecessor of the same name
+ * comes first. The caller frees the array. Returns NULL if out of memory. */
 struct hf_predecessor *hf_predecessors_find(const struct hf_config *old,
 					    const struct hf_config *next, uint32_t *count);
 

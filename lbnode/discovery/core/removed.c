@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Compares a pool's new member list with the old one, and retains the backends that have left it as
+ * "removed" members, since they may still have flows. */
 #include "lbnode/discovery/core/removed.h"
 
 #include <errno.h>
@@ -45,7 +47,8 @@ static int grow_members(struct hf_pool_members *pool, uint32_t extra)
 	return 0;
 }
 
-/* `check` is the digest of the pool's check. The pool has room for the member. */
+/* Appends a removed member; the pool's array must have space for it. `check_digest` is that of the
+ * pool's current health check. */
 static void append_removed_member(struct hf_pool_members *pool, struct hf_pool_member m,
 				  uint64_t check_digest)
 {
@@ -73,6 +76,7 @@ static void free_nothing(void *node)
 	(void)node;
 }
 
+/* Drops removed members whose address is already in the pool, and renames those whose name is. */
 int hf_removed_deduplicate(struct hf_pool_members *pool)
 {
 	void *addresses = NULL, *names = NULL;
@@ -112,7 +116,7 @@ static bool has_same_list(const struct hf_pool_members *a, const struct hf_pool_
 	return same == a->count && same == b->count;
 }
 
-/* Returns the i-th member of `former` as one that is removed from `pool` now. */
+/* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. */
 static struct hf_pool_member make_removed_member(const struct hf_pool_members *pool,
 						 const struct hf_pool_members *old, uint32_t i,
 						 uint32_t drain_ms, struct hf_ms now)
@@ -131,7 +135,8 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 	return m;
 }
 
-/* Appends the members of `former` from index `first` on, whether the pool lists them or not. */
+/* Appends the members of `old`, from index `first` on, as removed members. This includes those that
+ * the pool still lists; the caller drops these duplicates. */
 static int append_old_members(struct hf_pool_members *pool, const struct hf_pool_members *old,
 			      uint32_t first, uint32_t drain_ms, struct hf_ms now)
 {
@@ -157,7 +162,8 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 	return err;
 }
 
-/* Discovered members are sorted by address. */
+/* Marks the discovered members that `old` lacks. Discovered members are sorted by address, which
+ * allows a binary search. */
 static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *old)
 {
 	const uint32_t first = old->config->backend_count;
@@ -194,7 +200,8 @@ int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members 
 	uint32_t count = 0;
 	int err;
 
-	/* A worker's check says nothing about the flows of a Service that has left it. */
+	/* Kubernetes pools retain no removed members: a worker's check says nothing about the flows
+	 * of a Service that has left the worker. */
 	if (next->config->is_for_kubernetes)
 		return 0;
 	pairs = hf_predecessors_find(old->config, next->config, &count);
