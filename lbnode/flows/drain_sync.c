@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the pools to the board (forwarding/pool_kv.h). */
+/* Connects the pools to the cluster's key-value store (forwarding/pool_kv.h). A starting node
+ * learns from it which removed services and backends still drain. Every node publishes its own
+ * drains, its new backends, and the Maglev slots that have UDP flows on another backend. */
 #include "lbnode/flows/drain_sync.h"
 
 #include "lbnode/flows/flows.h"
@@ -9,9 +11,10 @@
 #include "lib/base/log.h"
 #include "lib/base/step.h"
 
-/* How long a node learns drains after its syncd is ready. From then on it sees them begin. */
+/* How long a node learns drains from others after its syncd is ready. It sees later drains begin by
+ * itself. */
 #define LEARNING_MS 15000
-/* How often the board is compared with the pools while tables differ. */
+/* How often the KV store is compared with the pools while nodes have different tables. */
 #define SHARE_BACKENDS_MS 200
 
 static void publish_entry(void *health, struct hf_kv_entry entry)
@@ -32,7 +35,8 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-		hf_sync_client_fetch_again(drains->sync); /* their records have been ignored */
+		/* Flow records for these backends have been ignored so far. */
+		hf_sync_client_fetch_again(drains->sync);
 	}
 	if (!services && !backends)
 		return;
@@ -125,7 +129,7 @@ void hf_drain_sync_publish(struct hf_drain_sync *drains)
 		return;
 	hf_pools_publish_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
-	/* Any earlier, this node would learn the drain again. */
+	/* If a drain ended any earlier, this node would learn it again from the others. */
 	if (access.now.ms - drains->ready_at.ms > LEARNING_MS)
 		end_drains_without_connections(drains, access.now);
 	hf_pools_publish_drains(pools, &access);

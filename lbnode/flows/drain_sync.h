@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shares drains and the slots of UDP exceptions with other nodes, and ends needless drains. */
+/* Shares forwarding state with other nodes through the cluster's key-value store: draining services
+ * and backends, backends that only some nodes have, and the Maglev slots that have UDP flows on
+ * another backend. Also ends the drains of removed VIPs that have no connections. */
 #ifndef HF_LBNODE_FLOWS_DRAIN_SYNC_H
 #define HF_LBNODE_FLOWS_DRAIN_SYNC_H
 
@@ -9,28 +11,32 @@
 #include "lib/net/address.h"
 
 struct hf_drain_sync {
-	/* The caller sets these, and zeroes the rest: */
+	/* The caller sets the fields up to `context`, and zeroes the rest. */
 	struct hf_forwarding *forwarding;
 	struct hf_flows *flows;
 	struct hf_health *health;
 	struct hf_sync_client *sync;
-	void (*vips_changed)(void *context); /* those that this node serves */
+	/* Called when the set of VIPs that this node serves has changed. */
+	void (*vips_changed)(void *context);
 	void (*vips_drained)(void *context, const struct hf_prefix *vips);
 	void *context;
 
-	struct hf_ms ready_at; /* syncd, for the first time */
+	struct hf_ms ready_at; /* when syncd first became ready */
 	struct hf_ms backends_shared_at;
-	uint64_t learned_digest; /* the digest of the board that was last read */
+	uint64_t learned_digest; /* the digest of the KV store when it was last read */
 };
 
-/* Call it in each turn, before the node can become ready. */
+/* Learns drains from other nodes, shortly after the start. Call this in each tick, before the node
+ * can become ready. */
 void hf_drain_sync_learn(struct hf_drain_sync *drains);
-/* Call it in each turn, after the tables were compared with those of other nodes. */
+/* Exchanges the backends that only some nodes have. Call this in each tick, after the tables were
+ * compared with those of other nodes. */
 void hf_drain_sync_share_backends(struct hf_drain_sync *drains);
-/* Call it after each pass of the sweeper. */
+/* Publishes this node's drains and UDP slots. Call this after each pass of the flow table's
+ * sweeper. */
 void hf_drain_sync_publish(struct hf_drain_sync *drains);
 
-/* The board, for the functions of forwarding/pool_kv.h. */
+/* Returns the access to the KV store that the functions of forwarding/pool_kv.h need. */
 struct hf_kv_access hf_kv_access_of(struct hf_health *health);
 
 #endif

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Connects the flow table's logic (core/) to the data plane, to syncd and to the event loop. A pin
+ * is a flow table entry. A record is a copy of a pin, which syncd sends to the flow's owner nodes.
+ * A tentative pin is a guess for a flow that no node knows. */
 #include "lbnode/flows/flows.h"
 
 #include <string.h>
@@ -14,20 +17,20 @@
 #include "lib/base/time.h"
 #include "lib/config/config.h"
 
-/* While fragments wait, there is a turn every FRAGMENT_TICK_MS, which takes at most
- * FRAGMENTS_PER_TICK new ones. A fragment costs some 15 us, so a flood of them gets a fifth of
- * lbnode's time. The others wait in the ring; when that is full, the data plane counts and drops
- * them. */
+/* While fragments wait, a timer runs every FRAGMENT_TICK_MS, and reads at most FRAGMENTS_PER_TICK
+ * new ones. A fragment costs some 15 us, so a flood of them gets a fifth of lbnode's time. The
+ * others wait in the ring; when that is full, the data plane counts and drops them. */
 #define FRAGMENT_TICK_MS   5
 #define FRAGMENTS_PER_TICK 64
 
-/* How many backends and services are read in a turn, which takes some milliseconds. */
+/* Number of backends and services whose counters are read in one tick. That takes some
+ * milliseconds. */
 #define COUNTER_READS_PER_TICK 1000
 
-/* One packet of questions. With the default timeout that makes 1,000 flows a second. */
+/* One packet of queries. With the default timeout that makes 1,000 flows a second. */
 #define UDP_QUERIES_PER_TICK HF_QUERIES_PER_BATCH
 
-/* Callbacks for sharing. */
+/* Callbacks for core/sharing.h (struct hf_sharing_output). */
 
 static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 {
@@ -69,7 +72,8 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 		HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND));
 }
 
-/* Flows that the data plane does not know. */
+/* Queries about unknown flows, and requests to export a pin. The size of a message from the data
+ * plane shows its type. */
 
 static void on_ring_message(void *context, const void *message, size_t size)
 {
@@ -77,7 +81,7 @@ static void on_ring_message(void *context, const void *message, size_t size)
 
 	if (size == sizeof(struct hf_flow_query))
 		hf_sync_client_query(f->sync, message);
-	else if (size == sizeof(struct hf_urgent_export)) /* other nodes need its pin at once */
+	else if (size == sizeof(struct hf_urgent_export)) /* other nodes need this pin at once */
 		hf_sharing_export_now(&f->sharing,
 				      ((const struct hf_urgent_export *)message)->flow_hash,
 				      hf_now());
@@ -95,25 +99,28 @@ static void retry_queries(struct hf_flows *f)
 		hf_sync_client_query(f->sync, &query);
 }
 
-/* Nodes that share ends also send a datagram back if they don't know its flow, and the data plane
- * then pins it. So if there is no pin, a node has served it, although its record may be missing. */
+/* Whether another node may be serving this UDP flow. Nodes of releases that export the ends of
+ * connections also send a datagram back if they don't know its flow, and the data plane then pins
+ * it. So if there is no pin, another node has served it, although its record may be missing. */
 static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	return q->is_fragment ||
 	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->flow_hash));
 }
 
+/* Returns the backend for a tentative pin of a UDP flow that no owner knows, or HF_NO_BACKEND to
+ * create none now. */
 static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q,
 			       bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
 	const bool may_be_on_peer = may_be_elsewhere(f, q);
 
-	/* A service that drains has no id, and takes no new flow. */
+	/* A draining service has no id, and accepts no new flow. */
 	if (q->service == HF_MAX_SERVICES)
 		return HF_NO_BACKEND;
-	/* A node without lbnode has exported no record, and has not said whether it sends datagrams
-	 * back. The flow's next datagram asks again. */
+	/* A node without lbnode has exported no record, and has not announced whether it sends
+	 * datagrams back. The flow's next datagram causes another query. */
 	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
@@ -123,7 +130,9 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q
 	return HF_NO_BACKEND;
 }
 
-/* The connection may be idle from now on, so lbnode itself asks again until it can guess. */
+/* Returns the backend for a tentative pin of a TCP connection that no owner knows, or HF_NO_BACKEND
+ * to create none now. The connection may be idle from now on, so lbnode itself repeats the query
+ * until it can guess. */
 static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
@@ -166,7 +175,8 @@ static void on_queries_readable(uv_poll_t *poll, int status, int events)
 	hf_sync_client_flush(f->sync);
 }
 
-/* Fragments that wait. */
+/* Fragments that wait in the queue. If it is full, a fragment goes back to the data plane at
+ * once. */
 
 static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 {
@@ -177,8 +187,8 @@ static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 		hf_dataplane_reinject(f->dataplane, fragment);
 }
 
-/* Whether the datagram's first fragment has arrived or, for a subflow, whether its connection is
- * known. No datagram has the same number as a connection. */
+/* Whether the datagram's first fragment has arrived or, for an MPTCP subflow, whether its
+ * connection is known. No datagram has the same key as a connection. */
 static bool is_destination_known(void *context, uint64_t key)
 {
 	struct hf_flows *f = context;
@@ -217,18 +227,18 @@ static void on_held_readable(uv_poll_t *handle, int status, int events)
 {
 	struct hf_flows *f = handle->data;
 
-	(void)status; /* an error or not: the turn starts polling again */
+	(void)status; /* even after an error, the timer starts polling again */
 	(void)events;
 	uv_poll_stop(handle);
 	uv_timer_start(&f->fragment_timer, on_fragment_tick, 0, FRAGMENT_TICK_MS);
 }
 
-/* Turns. */
+/* Configuration and periodic work. */
 
 void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 {
-	/* A guessed flow may send only one packet an hour. Its pin is replaced anyway if others
-	 * need the room. */
+	/* A flow with a tentative pin may send only one packet an hour. Its pin is evicted anyway
+	 * if other flows need the space. */
 	const struct hf_ms timeouts[HF_SWEEP_TIMEOUT_KINDS] = {
 		[HF_PIN_EMBRYONIC] = HF_MS(c->timeouts.tcp_embryonic_ms),
 		[HF_PIN_ESTABLISHED] = HF_MS(c->timeouts.tcp_established_ms),
@@ -273,8 +283,9 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 
 	if (hf_hosts_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
 		return true;
-	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
-	 * the connection. Any other may be passing the packets on, as a last chance. */
+	/* A backend that returns packets marks a wrong tentative pin as silent, and one without a
+	 * tunnel resets the connection. Any other backend may be passing the packets on to a second
+	 * one (the last chance), so packets prove nothing. */
 	return !info->host.returns && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
@@ -286,7 +297,8 @@ static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, ui
 	return hf_sharing_is_replica(&f->sharing, bucket, position, pin);
 }
 
-/* A connection in its backend's list is counted by that list (homes/core/hosts.h). */
+/* Whether this node counts the pin's flow. A connection in its backend's connection list is counted
+ * through that list instead (homes/core/hosts.h). */
 static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_flows *f = context;
@@ -296,8 +308,9 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 					hf_pin_flow_hash(pin, bucket, f->sharing.count));
 }
 
-/* An old flow that has moved here looks like a new one. If its datagrams are further apart than
- * `udp_new`, it never becomes established here, and nobody would keep its record alive. */
+/* Queries the owners about a UDP flow that expires after a single datagram. An old flow that has
+ * moved here looks like a new one. If its datagrams are further apart than `udp_new`, it never
+ * becomes established here, and no node would keep its record alive. */
 static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
 	const struct hf_flow_query query = { hf_pin_flow_hash(pin, bucket, f->sharing.count),
@@ -338,7 +351,8 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 	hf_exceptions_mark_new_pin(&f->forwarding->pools->homes, flow_hash, pin);
 }
 
-/* Gives syncd what it had no room for until now, exceptions first. */
+/* Exports the pins that can't wait for the sweeper, including those for which syncd had no capacity
+ * until now. Exception pins, whose backend differs from the Maglev table's, go first. */
 static void export_urgent_pins(struct hf_flows *f)
 {
 	hf_sharing_export_exceptions(&f->sharing, hf_now());
@@ -377,8 +391,8 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 	return true;
 }
 
-/* Reads the counts of all backends and services every HF_ANSWER_RATES_INTERVAL_MS, in as many turns
- * as that takes. */
+/* Reads the counters of all backends and services every HF_ANSWER_RATES_INTERVAL_MS, spread over as
+ * many ticks as that takes. */
 static void read_some_counters(struct hf_flows *f)
 {
 	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
@@ -397,7 +411,8 @@ static void read_some_counters(struct hf_flows *f)
 	a->next %= HF_MAX_BACKENDS;
 }
 
-/* Most of the flows that the CPUs have just seen are the flood's. */
+/* Finds the sources of a flood in the CPUs' flow caches, most of whose entries then belong to the
+ * flood. */
 static void sample_flood(struct hf_flows *f)
 {
 	struct hf_cached_flow flows[HF_FLOOD_SAMPLE];

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder keeps the flow table: it ages pins, and shares them with other nodes. Start with
- * core/arbiter.h, which says who may write a pin, and then read core/sharing.h and core/sweeper.h.
- *
- * The node's flows: connects core/, which makes the decisions, to the other parts.
+ * Maintains the flow table, whose entries are called pins: ages them, and shares them with other
+ * nodes. This file connects core/, which makes the decisions, to the other parts of lbnode. Read
+ * core/arbiter.h next, which says who may write a pin, and then core/sharing.h and core/sweeper.h.
  *
  * - The sweeper ages pins, and syncd gets those that other nodes must know.
- * - For flows that the data plane does not know (docs/internals/connections.md), syncd asks their
- *   owners. If nobody knows a flow, its slot's choice is the guess.
- * - Fragments that came before their datagram's first one, and subflows whose connection is not
- *   known yet, wait here, since the data plane can't keep them.
- * - Counts of connections show which backends leave clients without an answer, and where a flood
+ * - For a flow that the data plane does not know (docs/internals/connections.md), syncd queries its
+ *   owners, the nodes that store copies of its pin. If no node knows it, it gets a tentative pin
+ *   from the Maglev table.
+ * - Fragments that came before their datagram's first one, and MPTCP subflows whose connection is
+ *   not known yet, are queued here, since the data plane can't store packets.
+ * - Connection counters show which backends leave clients without an answer, and where a flood
  *   comes from.
  */
 #ifndef HF_LBNODE_FLOWS_H
@@ -42,10 +42,10 @@ struct hf_flows {
 	struct hf_sweeper sweeper;
 	struct hf_sharing sharing;
 	struct hf_answer_rates answer_rates;
-	struct hf_arrival arrivals[HF_MAX_SERVICES]; /* by id */
+	struct hf_arrival arrivals[HF_MAX_SERVICES]; /* by service id */
 	struct hf_flood flood;
 
-	/* The rest is flows.c's own. */
+	/* The remaining fields are private to flows.c. */
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
@@ -55,40 +55,44 @@ struct hf_flows {
 	uv_poll_t query_poll, fragment_poll;
 	uv_timer_t fragment_timer;
 	struct hf_ms tick_began;
-	uint32_t expired_udp_new; /* whose pins have expired in this turn */
+	/* Number of pins in state HF_PIN_UDP_NEW that have expired in this tick. */
+	uint32_t expired_udp_new;
 	uint64_t nodes_digest;
-	bool do_peers_have_lbnode; /* all that the data plane asks; false until syncd has said so */
+	/* All nodes to which the data plane passes packets run lbnode; false until syncd reports
+	 * that. */
+	bool do_peers_have_lbnode;
 };
 
 /* `flows` must be all zero. Nothing has to be closed. */
 void hf_flows_init(struct hf_flows *flows, const struct hf_flows_deps *deps,
 		   const struct hf_config *config);
-/* Between these two, the data plane's questions and fragments are taken. */
+/* From start to stop, the data plane's queries and fragments are handled. */
 int hf_flows_start(struct hf_flows *flows, uv_loop_t *loop);
 void hf_flows_stop(struct hf_flows *flows);
 
-/* Takes the configuration's timeouts. */
+/* Applies the configuration's flow timeouts. */
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
 
-/* Takes the other nodes, and the shards that this one owns. `table` was built from `news`. */
+/* Updates the set of other nodes, and the shards (shares of all flows) that this node owns. `table`
+ * was built from `update`. */
 void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_report *update,
 			  const struct hf_cluster *table);
 
-/* Does what is due, and sweeps a part of the table. To be called 20 times a second.
- * True: a pass over the whole table has ended, as it does every second. */
+/* Does the periodic work, and sweeps a part of the table. Call this 20 times a second. Returns true
+ * if a pass over the whole table has ended, as it does every second. */
 bool hf_flows_tick(struct hf_flows *flows);
 
-/* To be called when a plan has been put in force. */
+/* Call this when a new plan (the tables for a configuration) has been applied. */
 void hf_flows_on_plan_change(struct hf_flows *flows);
 
-/* To be called when no owner knows the flow; or, if not `all` of them have answered, none so
- * far. */
+/* Call this when no owner knows the queried flow. Unless `have_all_replied`, that is true only of
+ * the owners that have replied so far. */
 void hf_flows_on_unknown(struct hf_flows *flows, const struct hf_flow_query *query,
 			 bool have_all_replied);
 
 struct hf_claim_event;
 
-/* `flows`: a struct hf_flows. */
+/* Handles a backend's claim that it has a connection. `flows` is a struct hf_get_flow_table. */
 void hf_flows_on_claim(void *flows, const struct hf_claim_event *claim);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Handles claims: reports from a backend's agent, lbhost, that it has a connection
+ * (bpf/search/old_host/claim.h). Only backends that don't return packets to the node need them. */
 
 #include <string.h>
 
@@ -13,7 +15,8 @@ static struct hf_address address_of(const struct hf_claim_event *claim)
 	return address;
 }
 
-/* The backend that sent the claim. Its address may have other ids in other pools. */
+/* Returns the id of the backend that sent the claim. The same address may have other ids in other
+ * pools. */
 static uint16_t claiming_backend(const struct hf_backends *backends,
 				 const struct hf_claim_event *claim)
 {
@@ -23,8 +26,8 @@ static uint16_t claiming_backend(const struct hf_backends *backends,
 					   __builtin_bswap16(claim->port));
 }
 
-/* Takes a claim about no flow. One lbhost sends it for all pools that its host is
- * in. */
+/* Handles a claim for no flow, by which an lbhost announces that it supports claims. One such claim
+ * applies to all pools that its host is in. */
 static void handle_claim_support(const struct hf_flows *f, const struct hf_claim_event *claim)
 {
 	const enum hf_config_encapsulation kinds[] = { HF_CONFIG_IPIP, HF_CONFIG_GUE };

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks what share of each backend's TCP connections get an answer, and detects a backend that
+ * answers none. Only connections with a pin (flow table entry) are observed; the rest are
+ * estimated. */
 #include "lbnode/flows/core/answer_rates.h"
 
-#define MIN_UNANSWERED 5 /* connections without an answer: so many are not there by chance */
+#define MIN_UNANSWERED 5 /* this many connections without an answer are no coincidence */
 
 uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
 				 const struct hf_conn_counters *c)

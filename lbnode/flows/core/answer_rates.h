@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Counts how many recent connections to each backend got an answer. No I/O. */
+/* Counts how many recent TCP connections to each backend got an answer. The node sees no replies,
+ * so a connection counts as answered when its client continues after the SYN. That is known only
+ * for connections with a pin (flow table entry). No I/O. */
 #ifndef HF_LBNODE_FLOWS_ANSWER_RATES_H
 #define HF_LBNODE_FLOWS_ANSWER_RATES_H
 
@@ -8,37 +10,39 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_ANSWER_RATES_INTERVAL_MS 5000 /* how often each backend's counts are noted */
+#define HF_ANSWER_RATES_INTERVAL_MS 5000 /* how often each backend's counters are read */
 
-/* The last interval alone shows first that a busy backend has stopped answering. A backend with
- * fewer clients needs two intervals. */
+/* The recent connections of one backend. The last interval is the first to show that a busy backend
+ * has stopped answering. A backend with fewer clients needs two intervals. */
 struct hf_answer_rate {
-	struct hf_conn_counters last, last_two; /* since the last note, and since the one before */
+	/* In the last interval, and in the last two together. */
+	struct hf_conn_counters last, last_two;
 	/* The last interval that had connections with a pin. */
 	struct hf_conn_counters last_sampled;
-	/* Connections without a pin until the last note, and how many of them got an answer, if
-	 * they fared like those with one. */
+	/* Connections without a pin up to the last update, and an estimate of how many of them got
+	 * an answer, assuming the same rate as for those with a pin. */
 	uint64_t unpinned, unpinned_answered;
 };
 
 struct hf_answer_rates {
 	struct hf_conn_counters previous[HF_MAX_BACKENDS];
 	struct hf_answer_rate backend[HF_MAX_BACKENDS];
-	/* Used by the caller: the backend to note next, and when the first one was noted. */
+	/* For the caller's use: the next backend to update, and when the first one was updated. */
 	uint32_t next;
 	struct hf_ms began;
 };
 
-/* Takes the backend's counts up to now. */
+/* Starts a new interval for the backend. `count` has its totals up to now. */
 void hf_answer_rates_update(struct hf_answer_rates *rates, uint16_t backend,
 			    const struct hf_conn_counters *count);
 
-/* How many of the unwatched connections got an answer, if they fared like the others. */
+/* Estimates how many of the connections without a pin got an answer, assuming the same rate as for
+ * the others. */
 uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
 				 const struct hf_conn_counters *count);
 
 /* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
- * others do. `pool`: the sum of all its backends, including this one. */
+ * other clients do. `pool` is the sum of all its backends, including this one. */
 bool hf_answer_rate_is_failing(const struct hf_answer_rate *backend,
 			       const struct hf_answer_rate *pool);
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks when packets last arrived for a service, how much traffic it had then, and for how long
+ * its connections have had no answer. */
 #include "lbnode/flows/core/arrivals.h"
 
 #include "lbnode/flows/core/answer_rates.h"
 
-#define UNANSWERED_RESET_MS 300000 /* without new connections for so long, a scan may have ended \
-				    */
+/* After this long without new connections, a port scan may have ended. */
+#define UNANSWERED_RESET_MS 300000
 
 /* Counts connections without an answer, however few there are: with one connection a minute, the
  * fault is still found, only later. */
@@ -21,9 +23,9 @@ static void update_unanswered(struct hf_arrival *a, struct hf_ms now)
 		a->unanswered += a->last_interval.connections.begun;
 }
 
-/* Keeps the traffic before a silence in `before`. The last packets may be few, because the silence
- * began between two looks, or because stragglers arrive later. So fewer packets only halve the
- * number, and don't replace it. */
+/* Saves the traffic from before a pause in `last_busy`. The last packets may be few, because the
+ * pause began between two updates, or because stragglers arrive later. So a much lower count only
+ * halves the saved number, and doesn't replace it. */
 static void update_busy_traffic(struct hf_arrival *a, bool was_busy, struct hf_ms now)
 {
 	if (!was_busy)

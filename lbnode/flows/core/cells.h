@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What sharing.c and offers.c both do to the cells of the flow table. */
+/* Helpers that sharing.c and offers.c use on single cells of the flow table. A cell holds one pin
+ * (flow table entry), and has an export state beside it (export_state.h). A replica is a pin that
+ * this node stores for another node's flow. */
 #ifndef HF_LBNODE_FLOWS_CELLS_H
 #define HF_LBNODE_FLOWS_CELLS_H
 
@@ -7,10 +9,10 @@
 #include "lbnode/flows/core/export_state.h"
 #include "lbnode/flows/core/sharing.h"
 
-/* The idle count of a kept pin whose refresh is overdue: 73 to 91 s have passed (sweeper.h). */
+/* The idle count of a replica whose refresh is overdue: 73 to 91 s have passed (sweeper.h). */
 #define HF_IDLE_OVERDUE (HF_PIN_IDLE_SILENT + 5)
 
-/* A place in the flow table, and its pin as it was read. */
+/* A cell of the flow table, and its pin as it was read. */
 struct hf_cell {
 	__u64 *address; /* NULL: the flow has no pin */
 	__u64 pin;
@@ -42,7 +44,8 @@ static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
 	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
-/* Beside an older release, each export counts as a first one. */
+/* Sets the cell's export state. While the cluster has an older release, each export counts as a
+ * first one. */
 static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
@@ -52,13 +55,14 @@ static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 }
 
-/* Call it when the pin is removed. The next flow with its ports may get the same cell. */
+/* Call this when the pin is removed, since the next flow with the same ports may get the same
+ * cell. */
 static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 {
 	*hf_cell_export_state(s, cell) = (struct hf_export_state){ 0 };
 }
 
-/* Makes the pin silent, so that the next packet changes it. If a packet changes the pin at this
+/* Marks the pin as silent, so that the next packet changes it. If a packet changes the pin at this
  * moment, there is nothing more to do. */
 static inline void hf_cell_mark_silent(struct hf_cell cell)
 {
@@ -71,9 +75,10 @@ static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)
 	return (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
-/* Gives syncd a record of the pin. False: there is no room now. */
+/* Gives syncd a record (a copy for other nodes) of the pin. Returns false if syncd has no capacity
+ * now. */
 bool hf_cell_export(struct hf_sharing *sharing, struct hf_cell cell, struct hf_age age);
-/* Exports a local pin if that is due. False: there is no room now. */
+/* Exports a local pin if that is due. Returns false if syncd has no capacity now. */
 bool hf_cell_refresh(struct hf_sharing *sharing, struct hf_cell cell);
 
 #endif

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Packs the export state of a pin (flow table entry) into 32 bits: where the pin came from, and
+ * when it was or must be sent to other nodes. */
 #include "lbnode/flows/core/export_state.h"
 
-/* A mark's `when` is a second of the clock, from 1 on, modulo WHEN_RANGE; or one of these. */
-#define WHEN_FIRST	  0
-#define WHEN_RANGE	  60000
-#define WHEN_AGAIN	  0xff00 /* above this: the passes for which a first export is postponed */
+/* The field `when` is either the second of the last export, from 1 to WHEN_RANGE, or one of these
+ * codes. */
+#define WHEN_FIRST 0
+#define WHEN_RANGE 60000
+/* Values above this add the passes for which a first export is postponed. */
+#define WHEN_AGAIN	  0xff00
 #define WHEN_EXPIRED	  0xfffc
 #define WHEN_LIST	  0xfffd
 #define WHEN_RECORD_AGAIN 0xfffe
 #define WHEN_RECORD	  0xffff
 
-/* Almost certainly differs from that of the pin that was in the same cell before. */
+/* Returns a hash that almost certainly differs from that of the cell's previous pin. */
 static uint16_t fingerprint_of(uint64_t pin)
 {
 	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_closed(pin) << 1;

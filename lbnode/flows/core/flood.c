@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Detects a flood from the flow table's statistics: many recent connections are unproven
+ * (half-open, or silent since their handshake), and few have ended. Then finds the flood's source
+ * networks in a sample of flows. */
 #include "lbnode/flows/core/flood.h"
 
 #define MIN_SAMPLE 16
 #define PREFIX4	   24
-#define PREFIX6	   64 /* in which one host can choose its addresses */
+#define PREFIX6	   64 /* one host can choose its addresses within a /64 */
 
 static uint64_t count_recent_flows(struct hf_flood *f, uint64_t begun, struct hf_ms now)
 {
@@ -53,7 +56,7 @@ static struct network_count *find_largest(struct network_count *networks, uint32
 	return largest;
 }
 
-/* The sample includes flows of clients, so nine tenths count as nearly all. */
+/* The sample includes flows of real clients, so nine tenths count as nearly all. */
 void hf_flood_find_sources(struct hf_flood *f, const struct hf_cached_flow *flows, uint32_t count)
 {
 	struct network_count networks[HF_FLOOD_SAMPLE];

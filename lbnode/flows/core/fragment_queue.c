@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Queues IP fragments that arrived before the first fragment of their datagram, until that one's
+ * backend is known or they time out. */
 #include "lbnode/flows/core/fragment_queue.h"
 
 #include <stddef.h>
@@ -19,7 +21,7 @@ bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held
 	return true;
 }
 
-/* Fragments that stay are moved up, in the order in which they came. */
+/* The remaining fragments are compacted, and keep their order. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
 			    void (*release)(void *context, const struct hf_held_packet *fragment),

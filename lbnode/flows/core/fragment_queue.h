@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Fragments that arrived before the first one of their datagram (bpf/other/fragment.h). They are
- * kept until that one has left a note of the backend, or for HF_FRAGMENT_TIMEOUT_MS. If there is no
- * room for a fragment, the caller gives it back to the data plane at once. No I/O. */
+/* Queues fragments that arrived before the first one of their datagram (bpf/other/fragment.h). They
+ * wait until the data plane has found the first fragment's backend, or for HF_FRAGMENT_TIMEOUT_MS.
+ * If the queue is full, the caller gives a fragment back to the data plane at once. No I/O. */
 #ifndef HF_LBNODE_FLOWS_FRAGMENT_QUEUE_H
 #define HF_LBNODE_FLOWS_FRAGMENT_QUEUE_H
 
@@ -12,8 +12,8 @@
 #include "lib/base/time.h"
 
 #define HF_FRAGMENT_TIMEOUT_MS \
-	500 /* far more than the delays of paths differ by, and far less than a sender waits */
-#define HF_FRAGMENT_QUEUE_MAX 512 /* 1 MB */
+	500 /* far above the delay between paths, far below a sender's timeout */
+#define HF_FRAGMENT_QUEUE_MAX 512 /* fragments; 1 MB in all */
 
 struct hf_fragment_queue {
 	struct {
@@ -23,11 +23,12 @@ struct hf_fragment_queue {
 	uint32_t count;
 };
 
-/* Copies the fragment. False: there is no room. */
+/* Copies the fragment into the queue. Returns false if it does not fit. */
 bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held_packet *fragment,
 			   struct hf_ms now);
 
-/* Calls run() for each fragment whose datagram is_known(), or whose time is up, and forgets it. */
+/* Calls release() for each fragment whose datagram is_known(), or whose deadline has passed, and
+ * removes it. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
 			    void (*release)(void *context, const struct hf_held_packet *fragment),

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Fragments an IPv4 packet that does not fit its tunnel, as a router does (RFC 791 section 3.2). */
 #include "lbnode/flows/core/fragmenter.h"
 
 #include <stdint.h>
@@ -9,10 +10,11 @@
 #include "lib/packet/parse.h"
 
 #define MORE_FRAGMENTS 0x2000
-#define OFFSET_UNIT    8 /* of offsets, in bytes */
+#define OFFSET_UNIT    8 /* bytes per unit of a fragment offset */
 
 #define HEADER_MAX 60
-/* A fragment may have to go to another node, whose envelope is longer than a tunnel's header. */
+/* A fragment may have to go to another node. The header for that, the envelope, is longer than a
+ * backend's tunnel header. */
 #define ENVELOPE_BYTES 72
 /* Half of this holds any TCP header, which the first fragment must have. */
 #define PAYLOAD_MIN 128
@@ -64,7 +66,8 @@ static void write_fragment(struct hf_held_packet *to, const struct hf_oversized 
 	to->length = payload_at + length;
 }
 
-/* Returns the length of the payload; 0: the packet can't be fragmented. */
+/* Copies and validates the IP header. Returns the length of the payload, or 0 if the packet can't
+ * be fragmented. */
 static uint32_t read_header(const struct hf_oversized *p, union header *h)
 {
 	uint32_t header, total, frag_off;

@@ -8,8 +8,8 @@
 
 #include "lbnode/bpf/maps/types.h"
 
-/* Calls take() for each fragment, in order. False: the packet is invalid, or has "don't fragment",
- * or the tunnel has no room for fragments. */
+/* Calls emit() for each fragment, in order. Returns false if the packet is invalid, has "don't
+ * fragment", or if the tunnel's MTU is too small for fragments. */
 bool hf_make_fragments(const struct hf_oversized *packet,
 		       void (*emit)(void *context, const struct hf_held_packet *fragment),
 		       void *context);

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes the pins that records, lists, claims and guesses offer, as the arbiter rules. */
+/* Writes pins (flow table entries) from offers, as arbiter.h decides. An offer is evidence of a
+ * flow's backend: a record (a copy of another node's pin), a backend's connection list or claim, or
+ * this node's guess. A pin made from a record is a replica. */
 #include <sys/param.h>
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/flows/core/cells.h"
 #include "lbnode/flows/core/sweeper.h"
 
-/* Pins that are kept for others take at most this many of the 16 cells in a flow's two buckets. The
- * other cells are for flows whose packets arrive here. Otherwise, a flood on other nodes would fill
- * this node's table. In a table that is as full as planned, two thirds of the pins are kept ones,
- * seven on average. If a record finds no place here, syncd still knows it. */
+/* Replicas take at most this many of the 16 cells in a flow's two buckets. The other cells are for
+ * flows whose packets arrive here. Otherwise, a flood on other nodes would fill this node's table.
+ * In a table that is as full as planned, two thirds of the pins are replicas, seven on average. If
+ * a record finds no cell here, syncd still has it. */
 #define REPLICAS_MAX 10
 
-/* A younger record announces a new flow. The margin is for differences between nodes' clocks. */
+/* A record younger than this announces a new flow. The margin is for differences between nodes'
+ * clocks. */
 #define NEW_FLOW_AGE HF_AGE(HF_ACTIVE_AGE.tenths / 2)
-/* An older one has not come straight from the node that refreshes it. */
+/* A record older than this has not come straight from the node that refreshes it. */
 #define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_PER_SECOND)
 
 static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
@@ -43,7 +46,7 @@ static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 	       hf_cell_get_info(s, cell).due == HF_DUE_FIRST;
 }
 
-/* How the pin of each offer begins, if it is taken. */
+/* For each kind of offer: the idle count and export state of the new pin. */
 static const struct {
 	uint8_t idle;
 	enum hf_pin_origin origin;
@@ -81,8 +84,8 @@ static bool has_space_for_replica(const struct hf_sharing *s, uint64_t flow_hash
 	       REPLICAS_MAX;
 }
 
-/* Writes the offer into the cell or, if there is none, inserts it. False: there is no room, or a
- * packet has changed the pin at this moment. */
+/* Writes the offer into the cell or, if there is none, inserts it. Returns false if there is no
+ * space, or if a packet has changed the pin at this moment. */
 static bool write_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
 {
 	const enum hf_pin_origin origin = initial_state[o->kind].origin;
@@ -129,11 +132,13 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	const enum hf_pin_action action = hf_arbitrate(
 		existing, o->kind, hf_pin_backend(cell.pin) == o->backend, o->pinned_list);
 
-	/* Such a record is about an earlier connection, however often it is delivered. */
+	/* If a connection has just begun here, such a record is about an earlier connection,
+	 * however often it is delivered. */
 	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED) &&
 	    awaits_first_export(s, cell))
 		return false;
-	/* The first record of a silent pin would lose against that of an earlier connection. */
+	/* Don't mark a pin as silent before its first export: that record would lose against one of
+	 * an earlier connection. */
 	if (action == HF_PIN_WATCH && s->can_export && awaits_first_export(s, cell))
 		return false;
 	if (action == HF_PIN_SWAP_IN)
@@ -175,8 +180,9 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 	return hf_record_is_silent(record, age) ? HF_OFFER_SILENT_RECORD : HF_OFFER_RECORD;
 }
 
-/* A record that is handed over late expires soon. Its pin must be overdue before that, so that this
- * node refreshes the record if no other one does. */
+/* Advances the idle count of a replica whose record was handed over late, and so expires soon. The
+ * replica must become overdue before that, so that this node refreshes the record if no other node
+ * does. */
 static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
 {
 	const int64_t late_ms =
@@ -205,7 +211,8 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 	    s->output->is_refuted(s->context, hf_record_flow_hash(record), hf_pin_backend(cell.pin),
 				  recorded_backend, age))
 		return;
-	/* This node does not know the new flow's backend yet. Without a pin, it asks others. */
+	/* This node does not know the new flow's backend yet. Removing the old pin makes it query
+	 * other nodes. */
 	if (cell.address && !recorded_backend && kind == HF_OFFER_NEW_FLOW &&
 	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_PINNED_LIST_UNKNOWN) ==
 		    HF_PIN_SWAP_IN)
@@ -221,7 +228,8 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 	age_replica(s, hf_record_flow_hash(record), age);
 }
 
-/* A pin for another backend has come later, so it stays. */
+/* Imports a deferred record if its backend is known by now. A pin for another backend is newer than
+ * the record, so it stays. */
 static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_record *early)
 {
 	const int64_t age_ms = s->now.ms - early->created.ms;
@@ -256,7 +264,7 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint1
 		.backend = s->output->name_of_backend(s->context, backend),
 	};
 
-	/* As a pin of this node, whose record is refreshed although the flow is silent. */
+	/* Make it a local pin, whose record is refreshed although the flow is silent. */
 	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, flow_hash, backend, state,
 						HF_PINNED_LIST_UNKNOWN });
 	return !s->can_export || s->output->export(s->context, &record, HF_SILENT_AGE);
@@ -265,7 +273,8 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint1
 void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, bool was_guessed)
 {
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
-	/* A half-closed connection may have no record, and this one is an earlier connection's. */
+	/* A half-closed connection may have no record, so this record of an end is an earlier
+	 * connection's. */
 	if (hf_record_is_closed(record) &&
 	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_flow_hash(record))))
 		return;
@@ -281,8 +290,8 @@ void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t flow_hash, uint16_t
 	s->counters[HF_SHARING_FLOWS_GUESSED] += hf_sharing_offer(s, &o);
 }
 
-/* A flow without a pin is another node's, for which this one has asked the backend. Its pin is kept
- * like a record, and exported once. */
+/* A claimed flow without a pin belongs to another node, on whose behalf this one sent the packet to
+ * the backend. Its pin is stored as a replica, and exported once. */
 void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now)
 {

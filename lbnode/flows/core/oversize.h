@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Decides whether packets keep being too big for their tunnels. A few from each sender are normal:
- * that is how it learns the path's MTU. No I/O. */
+ * that is how a sender learns the path's MTU. No I/O. */
 #ifndef HF_LBNODE_FLOWS_OVERSIZE_H
 #define HF_LBNODE_FLOWS_OVERSIZE_H
 
@@ -13,15 +13,16 @@
 #define HF_OVERSIZE_PAUSE_MS  60000
 #define HF_OVERSIZE_SENDERS   64
 
-/* All zero at first. */
+/* Must be zeroed at first. */
 struct hf_oversize {
 	struct hf_oversize_sender {
-		uint32_t sender, longest, seconds; /* since its last pause */
+		/* `longest` and `seconds` count from the sender's last pause. */
+		uint32_t sender, longest, seconds;
 		struct hf_ms last;
 	} recent[HF_OVERSIZE_SENDERS], persistent;
 };
 
-/* Call it once for each second in which packets were too big, with one of their senders. */
+/* Call this once for each second in which packets were too big, with one of their senders. */
 static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, uint32_t longest,
 				      struct hf_ms now)
 {
@@ -36,7 +37,8 @@ static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, ui
 		o->persistent = *s;
 }
 
-/* Returns the length of the longest packet; 0: there is nothing to report. */
+/* Returns the length of the longest packet of a sender that keeps sending oversized ones, or 0 if
+ * there is none. */
 static inline uint32_t hf_oversize_persistent_length(const struct hf_oversize *o, struct hf_ms now)
 {
 	return now.ms - o->persistent.last.ms <= HF_OVERSIZE_PAUSE_MS ? o->persistent.longest : 0;

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A queue of queries to repeat, about flows that no other node knew. It also decides when such a
+ * flow is pinned to a guessed backend (gets a flow table entry for it). */
 #include "lbnode/flows/core/query_retries.h"
 
-/* Queues the question. False: there are too many. */
+/* Returns false if the queue is full. */
 static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow_query *query,
 			  struct hf_ms now)
 {
 	uint32_t at = (retries->first + retries->count) % HF_RETRIES_MAX_QUEUED;
 
-	/* A flood of ACKs must leave room for UDP. */
+	/* TCP gets only half of the queue, so that a flood of ACKs leaves space for UDP. */
 	if (retries->count >=
 	    (query->state == HF_PIN_TENTATIVE ? HF_RETRIES_MAX_QUEUED / 2 : HF_RETRIES_MAX_QUEUED))
 		return false;

@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Exports pins as records. */
+/* Exports pins (flow table entries) as records, which syncd sends to the flow's owner nodes. A
+ * replica is a pin made from another node's record. An exception is a pin whose backend differs
+ * from the Maglev table's. sharing.h lists when each kind of pin is exported. */
 #include "lbnode/flows/core/sharing.h"
 
 #include <sys/param.h>
 
 #include "lbnode/flows/core/cells.h"
 
-#define POSTPONED_PASSES 12 /* two lists */
+#define POSTPONED_PASSES 12 /* sweeper passes; long enough for two connection lists */
 #define REFRESH_S	 (HF_REFRESH_MS / 1000)
-#define MARK_SILENT_S	 15   /* before a refresh; less than HF_ACTIVE_AGE */
-#define END_SEEN_MS	 1500 /* at the latest, by the sweeper */
+/* A pin is marked as silent this long before a refresh; less than HF_ACTIVE_AGE. */
+#define MARK_SILENT_S 15
+#define END_SEEN_MS   1500 /* the sweeper sees a connection's end within this time */
 
-/* The idle count of a kept pin that lasts for two more refreshes. Owners ignore the first refresh
- * of a flow that has become silent, because it is dated before the last one. */
+/* The idle count of a replica that lasts for two more refreshes. Owners ignore the first refresh of
+ * a flow that has become silent, because it is dated before the last one. */
 #define IDLE_EXPIRED (HF_PIN_IDLE_EXPIRED - 9)
 
 _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE_MASK,
@@ -92,7 +95,7 @@ bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age
 static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enum hf_export_due due)
 {
 	if (s->exports_ends && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
-		return HF_AGE(0); /* its short timeout may have made it silent already */
+		return HF_AGE(0); /* with its short timeout, a new UDP pin may be silent already */
 	if (hf_pin_is_silent(pin))
 		return HF_SILENT_AGE;
 	return s->exports_ends && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
@@ -104,7 +107,8 @@ bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 	bool is_exception;
 
 	if (!info.due && info.seconds_since_export < REFRESH_S) {
-		/* Passes drift, and may skip a second. */
+		/* Shortly before the refresh, start to detect packets. The window is two seconds,
+		 * since passes drift and may skip one. */
 		if (s->exports_ends &&
 		    info.seconds_since_export / 2 == (REFRESH_S - MARK_SILENT_S) / 2)
 			hf_cell_mark_silent(cell);
@@ -120,7 +124,7 @@ bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 	return true;
 }
 
-/* A pin from a record or a list becomes local as soon as a packet has come. */
+/* A pin from a record or a connection list becomes local as soon as a packet has arrived. */
 static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	if ((cell.pin & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT)
@@ -129,8 +133,9 @@ static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_e
 		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_NOTHING);
 }
 
-/* An end must be older than the next connection from the same port, but not than the last record of
- * its own connection. The time of that is known only to the second. */
+/* Returns the age for the record of a connection's end. It must be older than the next connection
+ * from the same port, but not older than the last record of its own connection, whose time is known
+ * only to the second. */
 static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_info before)
 {
 	int64_t ms = END_SEEN_MS;
@@ -141,7 +146,7 @@ static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_inf
 }
 
 /* Exports the end of a connection that other nodes know. If its client has only closed its own
- * direction, and keeps sending, it is refreshed like an open one. */
+ * direction, and keeps sending, the connection is refreshed like an open one. */
 static void visit_ended(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	const struct hf_cell as_open = { cell.address,
@@ -154,7 +159,8 @@ static void visit_ended(struct hf_sharing *s, struct hf_cell cell, struct hf_exp
 		    before.origin != HF_ORIGIN_LIST &&
 		    !export_pin(s, cell, false, age_of_end(s, before)))
 			return;
-		hf_cell_mark_silent(cell); /* from now on it is spent (bpf/maps/pin.h) */
+		/* From now on, hf_pin_is_obsolete() is true (bpf/maps/pin.h). */
+		hf_cell_mark_silent(cell);
 	} else if (hf_pin_is_silent(cell.pin) || !hf_pin_is_assured(cell.pin) ||
 		   (info.origin == HF_ORIGIN_LOCAL &&
 		    (info.seconds_since_export < REFRESH_S ||
@@ -196,7 +202,7 @@ static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 	       (hf_cell_get_info(s, cell).has_expired ? HF_PIN_IDLE_EXPIRED - 1 : HF_IDLE_OVERDUE);
 }
 
-/* The pin becomes weak, because its flow may have ended unseen. */
+/* The pin becomes unassured, because its flow may have ended unseen. */
 void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -252,7 +258,8 @@ void hf_sharing_tables_changed(struct hf_sharing *s)
 	s->scan_bucket = 0;
 }
 
-/* Exports the pin if it is an exception whose export is due. True: there was no room for it. */
+/* Exports the pin if it is an exception whose export is due. Returns true if syncd had no capacity
+ * for it. */
 static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -279,7 +286,7 @@ bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 	return true;
 }
 
-/* The shard of the lowest digest that has this home bucket. */
+/* Returns the shard of the lowest flow hash that has this primary bucket. */
 static uint32_t shard_of_bucket(const struct hf_sharing *s, uint32_t bucket)
 {
 	return hf_shard_of(hf_bucket_first_hash(bucket, s->count) << 32);
@@ -296,7 +303,8 @@ static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
 		hf_cell_set_info(s, cell, info.origin, HF_DUE_AGAIN);
 }
 
-/* Both buckets and shards are in the order of their digests. An away bucket is in the same page. */
+/* Both buckets and shards are sorted by flow hash, and a pin's alternate bucket is in the same
+ * page. So pages without any of the shards can be skipped. */
 void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards)
 {
 	for (uint32_t bucket = 0; bucket < s->count; bucket++) {
@@ -316,7 +324,7 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 	}
 }
 
-/* Exports the pin as an exception, since only exceptions don't wait until a batch is full. */
+/* Flags the record as an exception, since only exceptions don't wait until a batch is full. */
 void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
 	const struct hf_cell cell = hf_cell_find(s, flow_hash);
@@ -337,8 +345,8 @@ void hf_sharing_queue_young(struct hf_sharing *s, uint64_t flow_hash, struct hf_
 	s->young[s->young_tail++ % HF_YOUNG_MAX].due.ms = now.ms + HF_YOUNG_MS;
 }
 
-/* A SYN has followed the pin, which now belongs to a new connection. It may have been a guess, or
- * the former connection's end may have arrived just after the SYN. */
+/* Marks a pin as established after a SYN has used it, since it now belongs to a new connection. It
+ * may have been tentative, or the previous connection's end may have arrived just after the SYN. */
 static void reopen_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	if (!cell.address)

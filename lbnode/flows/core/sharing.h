@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which pins are exported to syncd as records, and when, and writes the pins that others
- * offer, as the arbiter rules (arbiter.h). No I/O.
+ * Replicates pins (flow table entries). Decides which pins are exported to syncd, and when; syncd
+ * sends these records to the flow's owner nodes. Also writes the pins that other nodes and backends
+ * offer, as arbiter.h decides. No I/O.
  *
  *   a pin is older than a pass of the sweeper -----------------> exported
- *   its backend is not its slot's choice (an exception) -------> exported at once
+ *   its backend is not the Maglev table's (an exception) ------> exported at once
  *   its backend has no lbhost, and it has lasted HF_YOUNG_MS --> exported at once
  *   every HF_REFRESH_MS ---------------------------------------> exported again
  *   the client closes a connection that has a record ----------> its end is exported
- *   a record of another node's flow comes ---------------------> a pin, kept for others
+ *   a record of another node's flow comes ---------------------> a replica pin
  *
- * While the flow table is crowded weak pins are not exported (bpf/maps/pin.h): a flood makes them,
- * and would fill the owners' tables, too.
+ * While the flow table is under pressure, unassured pins are not exported (bpf/maps/pin.h): a flood
+ * makes them, and would fill the owners' tables, too.
  *
- * A pin that is kept for others is not exported, or its holders would refresh each other's copies
- * for ever. It is removed HF_REPLICA_TIMEOUT_MS after the last record. When a packet of its flow
- * comes it becomes this node's own. So it does if its refresh is overdue after nodes have changed.
+ * A replica is not exported, or its holders would refresh each other's copies for ever. It is
+ * removed HF_REPLICA_TIMEOUT_MS after the last record. It becomes this node's own pin when a packet
+ * of its flow arrives, or if its refresh is overdue after nodes have changed.
  *
  * A record's age says how much it proves, and the newest record wins:
  *
@@ -23,7 +24,8 @@
  *   HF_ACTIVE_AGE  packets have come here within that time
  *   HF_SILENT_AGE  the flow is silent, or has moved to another node. This only keeps it alive
  *
- * Older releases give the first two the age 0, and export no ends. So does this one beside them.
+ * Older releases give the first two the age 0, and export no ends. This release does the same while
+ * the cluster has an older one.
  */
 #ifndef HF_LBNODE_SHARING_H
 #define HF_LBNODE_SHARING_H
@@ -42,31 +44,31 @@
 #define HF_YOUNG_MAX	      4096
 #define HF_DEFERRED_MAX	      8192
 #define HF_REFRESH_MS	      60000
-#define HF_REPLICA_TIMEOUT_MS 200000 /* as long as a record's life */
+#define HF_REPLICA_TIMEOUT_MS 200000 /* a replica lives as long as a record */
 #define HF_ACTIVE_AGE	      HF_AGE(20 * HF_STAMPS_PER_SECOND)
-/* More than that, HF_REFRESH_MS and all delays. See hf_record_is_silent(). */
+/* Longer than HF_ACTIVE_AGE, HF_REFRESH_MS and all delays. See hf_record_is_silent(). */
 #define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_PER_SECOND)
 
 struct hf_sharing_output {
-	/* Whether the choice of the digest's slot is another backend than this one. */
+	/* Whether the Maglev table has another backend for the flow than this one. */
 	bool (*is_exception)(void *context, uint64_t flow_hash, uint16_t backend);
-	/* A backend's name in records, the same on all nodes; 0: it has none. And the backend with
-	 * a name; HF_NO_BACKEND: none. */
+	/* Convert between a backend's local id and its name in records, which is the same on all
+	 * nodes. They return 0 and HF_NO_BACKEND if there is none. */
 	uint32_t (*name_of_backend)(void *context, uint16_t backend);
 	uint16_t (*backend_by_name)(void *context, uint32_t name);
-	/* Takes a record for syncd, which stamps it: syncd alone knows the cluster's clock. False:
-	 * not now. */
+	/* Queues a record for syncd, which adds the timestamp, since only syncd knows the cluster's
+	 * clock. Returns false if there is no capacity now. */
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
-	/* Whether lists show that the connection is at the backend `pinned`, and not at the one
-	 * that a record of this age names. May be NULL. */
+	/* Whether connection lists show that the connection is at the backend `pinned`, and not at
+	 * `recorded`, the backend in a record of this age. May be NULL. */
 	bool (*is_refuted)(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			   struct hf_age age);
 };
 
-/* A record that has arrived before this node has its backend, because another node has had the new
- * pool first. */
+/* A record that has arrived before this node knows its backend, because another node has got the
+ * new pool first. */
 struct hf_deferred_record {
-	struct hf_record record; /* its backend is 0 once it has been offered again */
+	struct hf_record record; /* record.backend is 0 once the record has been retried */
 	struct hf_ms created;
 };
 
@@ -74,27 +76,31 @@ struct hf_deferred_record {
 struct hf_sharing {
 	struct hf_bucket *buckets;
 	struct hf_bucket_export_state *export_states;
-	uint64_t *counters; /* HF_SHARING_COUNTER_END of them */
-	uint32_t count;	    /* of buckets, and of marks */
+	uint64_t *counters; /* an array of HF_SHARING_COUNTER_END counters */
+	uint32_t count;	    /* number of elements in `buckets` and `export_states` */
 	const struct hf_sharing_output *output;
 	void *context;
-	struct hf_ms now;	   /* of the call that is under way */
-	bool can_export;	   /* set by the caller: there is somebody to export to */
-	bool is_under_pressure;	   /* set by the caller: the flow table is (sweeper.h) */
-	bool exports_ends;	   /* set by the caller: all nodes do, and use the ages above */
-	struct hf_shard_set owned; /* set by the caller */
+	struct hf_ms now; /* the time of the current call */
+	bool can_export;  /* set by the caller: syncd is connected */
+	/* Set by the caller: the flow table is fuller than planned (sweeper.h). */
+	bool is_under_pressure;
+	/* Set by the caller: all nodes export the ends of connections, and use the ages above. */
+	bool exports_ends;
+	/* Set by the caller: the shards (shares of all flows) that this node owns. */
+	struct hf_shard_set owned;
 	/* Set by the caller: the shards whose first owner is another node. */
 	struct hf_shard_set counted_elsewhere;
 	struct hf_ms takeover_deadline;
 	bool is_scan_pending;
-	uint32_t scan_bucket; /* the next bucket in which exceptions are looked for */
+	uint32_t scan_bucket; /* the next bucket to scan for exceptions */
 	struct {
 		uint64_t flow_hash;
 		struct hf_ms due;
-	} young[HF_YOUNG_MAX]; /* a queue */
+	} young[HF_YOUNG_MAX]; /* queue of new connections to export early */
 	uint32_t young_tail, young_head;
-	struct hf_deferred_record deferred[HF_DEFERRED_MAX]; /* a ring; the oldest is overwritten */
-	uint32_t deferred_count;			     /* of all that have been put there */
+	/* A ring; the oldest record is overwritten. */
+	struct hf_deferred_record deferred[HF_DEFERRED_MAX];
+	uint32_t deferred_count; /* total number of records ever put into `deferred` */
 	struct hf_start_times start_times;
 	/* Set by the caller, or NULL: called when an offer has become a pin. */
 	void (*on_pinned)(void *context, uint64_t flow_hash, uint64_t pin);
@@ -104,26 +110,26 @@ struct hf_sharing {
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 		      struct hf_ms now);
 
-/* Call it before that for a pin that its backend's next list should remove. True: it need not be
- * exported yet. */
+/* Call this before hf_sharing_visit() for a pin that its backend's next connection list should
+ * remove. Returns true if the pin need not be exported yet. */
 bool hf_sharing_postpone_export(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 
-/* Call it before that if the pin's backend has stopped listing. A pin from its list is then
- * exported. */
+/* Call this before hf_sharing_visit() if the pin's backend has stopped sending connection lists. A
+ * pin that came from such a list is then exported. */
 void hf_sharing_export_listed(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 
-/* Call it before that unless a list would name the flow. If a node has left, and nobody refreshes
- * the record of a kept pin any more, this node does from now on. */
+/* Call this before hf_sharing_visit(), unless a connection list would contain the flow. If a node
+ * has left, and no node refreshes a replica's record any more, this node does from now on. */
 void hf_sharing_take_over(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
-/* Call it when a node has come, gone or restarted. */
+/* Call this when a node has joined, left or restarted. */
 void hf_sharing_nodes_changed(struct hf_sharing *sharing, struct hf_ms now);
 
-/* Takes a pin that has timed out, and returns what is left of it, or 0. Its flow may have moved to
- * another node, so an owner keeps the pin until that node's next refresh is due. */
+/* Handles a pin that has timed out, and returns its replacement, or 0. Its flow may have moved to
+ * another node, so an owner keeps the pin as a replica until that node's next refresh is due. */
 uint64_t hf_sharing_expire(struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 			   uint64_t pin);
 
-/* Whether the cell's pin is kept for others. */
+/* Whether the cell's pin is a replica of another node's pin. */
 bool hf_sharing_is_replica(const struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 			   uint64_t pin);
 
@@ -133,51 +139,51 @@ bool hf_sharing_is_replica(const struct hf_sharing *sharing, uint32_t bucket, ui
 bool hf_sharing_is_counted_here(const struct hf_sharing *sharing, uint32_t bucket,
 				uint32_t position, uint64_t pin);
 
-/* Call hf_sharing_tables_changed() when tables have changed. hf_sharing_export_exceptions() then
- * looks for pins that have become exceptions, and exports them. False: there was no room for all of
- * them; call it again. */
+/* Call hf_sharing_tables_changed() when Maglev tables have changed. hf_sharing_export_exceptions()
+ * then scans for pins that have become exceptions, and exports them. It returns false if syncd had
+ * no capacity for all of them; then call it again. */
 void hf_sharing_tables_changed(struct hf_sharing *sharing);
 bool hf_sharing_export_exceptions(struct hf_sharing *sharing, struct hf_ms now);
 
-/* Makes the pins of these shards be exported again, including those that are kept for others. */
+/* Schedules another export of the pins in these shards, including replicas. */
 void hf_sharing_reexport(struct hf_sharing *sharing, const struct hf_shard_set *shards);
 
-/* Takes a record of another node's flow. Its stamp does not matter. */
+/* Imports a record of another node's flow. The record's stamp is ignored. */
 void hf_sharing_import(struct hf_sharing *sharing, const struct hf_record *record,
 		       struct hf_age age);
 
-/* Call it when this node may have got new backends. Records that have named them too early become
+/* Call this when this node may have got new backends. Deferred records for those backends become
  * pins now, and not only at their next refresh. */
 void hf_sharing_import_deferred(struct hf_sharing *sharing, struct hf_ms now);
 
-/* Exports the digest's pin at once, whatever its age and backend. */
+/* Exports the flow's pin at once, whatever its age and backend. */
 void hf_sharing_export_now(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
 
-/* Notes a connection that has just been established. hf_sharing_export_young() exports those that
- * are due and still open. If there are too many, the others wait for the sweeper. */
+/* Queues a connection that has just been established. hf_sharing_export_young() exports those that
+ * are due and still open. If the queue is full, the connection waits for the sweeper. */
 void hf_sharing_queue_young(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
 void hf_sharing_export_young(struct hf_sharing *sharing, struct hf_ms now);
 
-/* The flow's pin; 0: it has none here. */
+/* Returns the flow's pin, or 0 if it has none on this node. */
 uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t flow_hash);
 
 /* Adds a flow that another load balancer has sent to a backend. Its owners get a record with the
- * age of a silent flow, since a node that sees its packets knows better. False: there was no room
- * for the record. */
+ * age of a silent flow, since a node that sees its packets knows better. Returns false if syncd had
+ * no capacity for the record. */
 bool hf_sharing_add_foreign_flow(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 				 enum hf_pin_state state);
 
-/* Takes an owner's answer about a flow whose packets come here. `guessed`: the flow's pin is only a
- * guess, even if packets have come since. */
+/* Handles an owner's reply about a flow whose packets arrive here. `was_guessed` means that the
+ * flow's pin is only a guess, even if packets have arrived since. */
 void hf_sharing_on_reply(struct hf_sharing *sharing, const struct hf_record *record,
 			 bool was_guessed);
 
-/* Pins a flow that nobody knows to a backend, as a guess. */
+/* Creates a tentative pin for a flow that no node knows. */
 void hf_sharing_pin_tentative(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 			      enum hf_pin_state state);
 
-/* Takes a backend's claim that it has the flow's connection. HF_NO_BACKEND: the claim came from an
- * unknown backend, and is refused. */
+/* Handles a backend's claim that it has the flow's connection. HF_NO_BACKEND means that the claim
+ * came from an unknown backend; it is then refused. */
 void hf_sharing_on_claim(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now);
 
@@ -189,7 +195,8 @@ struct hf_offer {
 	enum hf_pinned_list pinned_list;
 };
 
-/* Carries out the arbiter's ruling. Returns whether the offer has become the flow's pin. */
+/* Applies the arbiter's decision about an offer. Returns whether the offer has become the flow's
+ * pin. */
 bool hf_sharing_offer(struct hf_sharing *sharing, const struct hf_offer *offer);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * When the latest shared flows began, for which pins have no room. A backend's list that was taken
- * earlier can only be about an earlier connection with the same ports. No I/O.
+ * Remembers when the latest shared flows began, since flow table entries have no space for that. A
+ * backend's connection list from before that time can only be about an earlier connection with the
+ * same ports. No I/O.
  *
  * This is a cache: a flow may replace any other. An entry is needed for some seconds, until the
  * next lists have arrived.
@@ -16,10 +17,11 @@
 
 #define HF_START_TIMES 16384
 
-/* All zero at first. */
+/* Must be zeroed at first. */
 struct hf_start_times {
 	struct hf_start_time {
-		uint64_t flow; /* the bits of its digest that a pin keeps */
+		/* The flow hash without its lowest 8 bits, which the flow table does not store. */
+		uint64_t flow;
 		struct hf_ms began;
 	} cell[HF_START_TIMES];
 };
@@ -31,7 +33,7 @@ static inline void hf_start_times_set(struct hf_start_times *times, uint64_t flo
 		(struct hf_start_time){ flow_hash >> 8, began };
 }
 
-/* Whether the flow is known to have begun at that time or later. */
+/* Whether the flow is known to have begun at `since` or later. */
 static inline bool hf_has_begun_since(const struct hf_start_times *times, uint64_t flow_hash,
 				      struct hf_ms since)
 {

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Ages the pins (flow table entries): each pass raises their 4-bit idle counts, which packets
+ * reset, and removes pins whose count has reached its end. A pin is assured once its flow has
+ * proved to be alive. A replica is a pin stored for another node's flow. */
 #include "lbnode/flows/core/sweeper.h"
 
 #include <stddef.h>
 #include <string.h>
 #include <sys/param.h>
 
-/* Watched pins start at HF_PIN_IDLE_SILENT. From there to the end are 13 steps, and the first may
- * come at once. Firm pins have 6 of them, and weak ones 7 (bpf/maps/pin.h). */
+/* The number of idle steps that make up a timeout. Ageing starts at HF_PIN_IDLE_SILENT. From there
+ * to the end are 13 steps, and the first may come at once. In states that can be assured, assured
+ * pins have 6 of them, and unassured ones 7 (bpf/maps/pin.h). */
 #define STEPS_IN_TIMEOUT 12
 #define STEPS_IF_SPLIT	 5
 
-#define MIN_QUOTA_DIVISOR 256 /* even a full table has room for such a part */
+/* Even in a full table, a quota is at least 1/256 of the planned size. */
+#define MIN_QUOTA_DIVISOR 256
 
-/* The most slices in one turn. In the largest table they take 70 ms, after which lbnode does its
- * other work. An lbnode that runs every 250 ms still keeps up. */
+/* The maximum number of slices in one tick. In the largest table they take 70 ms, after which
+ * lbnode does its other work. An lbnode that runs every 250 ms still keeps up. */
 #define SLICES_PER_TICK 5
 
 void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t count,
@@ -45,7 +50,7 @@ void hf_sweeper_count_added(struct hf_sweeper *s, uint32_t pins)
 	s->last.added += pins;
 }
 
-/* A flood does not count, since its pins give way. */
+/* The unproven pins of a flood do not count, since they are evicted first. */
 uint32_t hf_sweeper_list_quota(const struct hf_sweeper *s, uint16_t backend)
 {
 	const struct hf_sweep_counts *c = &s->last;
@@ -57,7 +62,8 @@ uint32_t hf_sweeper_list_quota(const struct hf_sweeper *s, uint16_t backend)
 	return MAX((planned - MAX(others, 0)) / 2, planned / MIN_QUOTA_DIVISOR);
 }
 
-/* Whether pins that age in this way divide their idle counts between firm and weak ones. */
+/* Whether this kind of timeout splits the range of idle counts between assured and unassured
+ * pins. */
 static bool has_split_idle_counts(int kind)
 {
 	return kind == HF_SWEEP_PRESSURE || (kind < HF_PIN_STATES && HF_ASSURED_STATES >> kind & 1);
@@ -70,7 +76,8 @@ static int64_t steps_in_timeout(int kind)
 	return has_split_idle_counts(kind) ? STEPS_IF_SPLIT : STEPS_IN_TIMEOUT;
 }
 
-/* The arrays have most of a megabyte, of which most nodes use a few bytes. */
+/* Moves the counts and clears `from`. Touches only the used part of the arrays: they have most of a
+ * megabyte, of which most nodes use a few bytes. */
 static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from)
 {
 	const size_t totals = offsetof(struct hf_sweep_counts, backend);
@@ -104,7 +111,7 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 	s->running.began = now;
 }
 
-/* A pin's place in the table. */
+/* A pin's position in the table. */
 struct pin_position {
 	uint32_t bucket, cell;
 };
@@ -125,7 +132,8 @@ bool hf_sweeper_is_unproven(uint64_t pin)
 	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_assured(pin));
 }
 
-/* Which timeout applies to the pin: that of its state, HF_SWEEP_REPLICA or HF_SWEEP_PRESSURE. */
+/* Returns which timeout applies to the pin: that of its state, HF_SWEEP_REPLICA or
+ * HF_SWEEP_PRESSURE. */
 static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
 			   struct pin_position at, uint64_t pin)
 {
@@ -138,14 +146,15 @@ static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_cal
 	return hf_pin_state(pin);
 }
 
-/* The pin after the pass's steps; 0: it is removed. Ageing never gives a pin the idle count of a
- * new one. */
+/* Returns the pin with this pass's steps added to its idle count, or 0 if it has timed out. Ageing
+ * never gives a pin the idle count of a new one. */
 static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_EXPIRED;
 	uint32_t steps = s->steps[kind];
 
-	/* The visit must see that a packet has come for a kept pin. */
+	/* A replica at idle count 0 stays there, so that the visit() callback sees that a packet
+	 * has arrived. */
 	if (!steps || (kind == HF_SWEEP_REPLICA && idle == 0 && hf_pin_is_assured(pin)))
 		return pin;
 	if (hf_pin_is_assured(pin) && kind != HF_SWEEP_REPLICA)
@@ -157,7 +166,7 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
-/* The pin after a pass; 0: it is removed. */
+/* Returns the pin as it must be after this pass, or 0 to remove it. */
 static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
 			struct pin_position at, uint64_t pin)
 {
@@ -170,7 +179,7 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 	/* The next packet must change the pin, however long the steps of its timeout are. */
 	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
 		return hf_pin_armed(pin);
-	/* Packets that came while a guess was doubtful don't confirm it later. */
+	/* Packets that arrived while a pin had to stay tentative don't confirm it later. */
 	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
 		return hf_pin_armed(pin);
 	if (idle == 0 && is_unconfirmed)
@@ -202,7 +211,7 @@ static void sweep_pin(struct hf_sweeper *s, struct pin_position at,
 	next = callbacks->is_backend_gone(callbacks->context, hf_pin_backend(pin))
 		       ? 0
 		       : age_pin(s, callbacks, at, pin);
-	/* A packet has changed the pin at this moment: the next pass will see it. */
+	/* If a packet has changed the pin at this moment, leave it to the next pass. */
 	if (next != pin && !hf_pin_swap(cell, pin, next))
 		next = pin;
 	if (!next) {

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Ages the pins in passes over the whole flow table, a slice at a time, through lbnode's own
- * mapping of it. A pass raises idle counts, removes pins that have timed out or lost their backend,
- * confirms those that were seen again (bpf/maps/pin.h draws the states), and counts.
+ * Ages the pins (flow table entries) in passes over the whole flow table, a slice at a time,
+ * through lbnode's own mapping of it. A pass raises idle counts, removes pins that have timed out
+ * or lost their backend, confirms those that were seen again (bpf/maps/pin.h draws the states), and
+ * counts.
  *
- * Established pins that are still weak live as long as firm ones while the table has room: a client
- * may log in within a moment, and say nothing for an hour. In a crowded table they live for
+ * A pin is assured once its flow has had packets both before and after a pass. Established pins
+ * that are still unassured live as long as assured ones while the table has space: a client may log
+ * in within a moment, and send nothing for an hour. In a table under pressure they live for
  * minutes, since there a flood is more likely (docs/internals/connections.md, "Floods").
  *
- * A pass takes HF_SWEEP_PASS_MS even if lbnode runs late, since records are exported by passes
- * (sharing.h). Slices that are overdue are done at once, within a limit.
+ * A pass takes HF_SWEEP_PASS_MS even if lbnode runs late, since passes also export pins to other
+ * nodes (sharing.h). Slices that are overdue are done at once, within a limit.
  *
  * The sweeper's own clock moves only while it sweeps, and in one pass by the time of two at most.
  * So if an lbnode was stopped, or a machine was suspended, no live flow's pin is removed.
@@ -24,34 +26,35 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-/* A kept pin ages in so many steps. It skips HF_PIN_IDLE_UNASSURED, which means that packets
- * arrive. */
+/* A replica (a pin stored for another node's flow) ages in this many steps. It skips
+ * HF_PIN_IDLE_UNASSURED, which means that packets arrive. */
 #define HF_SWEEP_REPLICA_STEPS 11
 
-#define HF_SWEEP_PASS_MS 1000 /* a pin's age is right within this */
+#define HF_SWEEP_PASS_MS 1000 /* a pin's age is accurate to this */
 #define HF_SWEEP_SLICES	 20 /* slices of 50 ms each: for 1 M flows, 18 MB, one costs some 0.2 ms */
 
-/* Each state has its own timeout. So have pins that are kept for others, and weak pins of
- * established connections while the table is crowded. */
+/* Kinds of timeouts. Each pin state has its own. These two are for replicas, and for unassured pins
+ * of established connections while the table is under pressure. */
 #define HF_SWEEP_REPLICA       HF_PIN_STATES
 #define HF_SWEEP_PRESSURE      (HF_PIN_STATES + 1)
 #define HF_SWEEP_TIMEOUT_KINDS (HF_PIN_STATES + 2)
 
-/* How long a weak pin of an established connection lives at least in a crowded table. */
+/* The minimum lifetime of an unassured pin of an established connection, in a table under
+ * pressure. */
 #define HF_PRESSURE_TIMEOUT_MS 300000
 
-/* What the sweeper asks of its caller. */
+/* The callbacks that the sweeper needs from its caller. */
 struct hf_sweep_callbacks {
 	/* Whether the backend's pins are to be removed. */
 	bool (*is_backend_gone)(void *context, uint16_t backend);
-	/* Whether a guessed flow may belong to another backend than its choice: it stays a guess.
-	 * NULL: none may. */
+	/* Whether a tentative pin must stay tentative, because its flow may belong to another
+	 * backend. If NULL, none must. */
 	bool (*must_stay_tentative)(void *context, uint64_t flow_hash, uint16_t backend);
-	/* Whether the pin is kept for other nodes. NULL: none is. */
+	/* Whether the pin is a replica of another node's pin. If NULL, none is. */
 	bool (*is_replica)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	/* Called for each pin that stays. May be NULL. */
 	void (*visit)(void *context, uint32_t bucket, uint32_t position);
-	/* Returns what takes the place of a pin that has timed out; 0: nothing. May be NULL. */
+	/* Returns the replacement for a pin that has timed out, or 0 to remove it. May be NULL. */
 	uint64_t (*expire)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	/* Whether this node counts the pin's flow for the cluster. NULL: it counts none. */
 	bool (*is_counted)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
@@ -59,57 +62,61 @@ struct hf_sweep_callbacks {
 };
 
 struct hf_sweep_counts {
-	struct hf_ms began; /* the pass */
+	struct hf_ms began; /* when the pass began */
 	uint64_t state[HF_PIN_STATES];
-	uint64_t unproven; /* of these: half-open, or established and weak */
+	uint64_t unproven; /* number of pins that are half-open, or established and unassured */
 	uint64_t expired;
-	uint64_t added;	      /* by lists, which the pass may have missed */
+	/* Pins added from backends' connection lists, which the pass may have missed. */
+	uint64_t added;
 	uint32_t backend_end; /* from this id on, no backend has a pin */
 	uint32_t backend[HF_MAX_BACKENDS];
-	/* Connections among these whose client has sent its SYN again, or nothing more for 5 s. If
-	 * the backend had answered the client, the client would have gone on, and its packets come
-	 * here. */
+	/* By backend: the number of connections whose client has repeated its SYN, or has sent
+	 * nothing more for 5 s. If the backend had answered, the client would have continued, and
+	 * its packets pass this node. */
 	uint32_t unanswered[HF_MAX_BACKENDS];
-	uint32_t counted[HF_MAX_BACKENDS]; /* a backend's pins for which is_counted() holds */
+	/* By backend: the number of pins for which is_counted() is true. */
+	uint32_t counted[HF_MAX_BACKENDS];
 };
 
 struct hf_sweeper {
 	struct hf_bucket *buckets;
 	uint32_t count;
-	uint32_t next; /* where the next slice starts */
-	/* Set by the caller, by pin state, HF_SWEEP_REPLICA and HF_SWEEP_PRESSURE; 0: never. */
+	uint32_t next; /* the bucket at which the next slice starts */
+	/* Set by the caller. Indexed by pin state, HF_SWEEP_REPLICA and HF_SWEEP_PRESSURE; 0: no
+	 * timeout. */
 	struct hf_ms timeout[HF_SWEEP_TIMEOUT_KINDS];
-	/* What this pass adds to each state's idle counts. */
+	/* What this pass adds to the idle counts, for each kind of timeout. */
 	uint32_t steps[HF_SWEEP_TIMEOUT_KINDS];
-	bool is_under_pressure; /* in this pass */
-	struct hf_ms clock;	/* moves only in passes */
+	bool is_under_pressure; /* evaluated at the start of this pass */
+	struct hf_ms clock;	/* advances only in passes */
 	struct hf_ms pass_began;
-	struct hf_sweep_counts running; /* of the present pass */
-	struct hf_sweep_counts last;	/* of the last complete pass */
+	struct hf_sweep_counts running; /* counts of the current pass */
+	struct hf_sweep_counts last;	/* counts of the last complete pass */
 };
 
-/* Begins with a sweeper that is all zero. `buckets`: the flow table, `count` of them, the caller's,
- * which must outlive the sweeper. */
+/* The sweeper must be zeroed before this call. `buckets` is the flow table, with `count` buckets.
+ * It stays the caller's, and must outlive the sweeper. */
 void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now);
 
-/* Sweeps the slices that are due. True: a pass has ended, and `last` has its counts. */
+/* Sweeps the slices that are due. Returns true if a pass has ended; `last` then has its counts. */
 bool hf_sweeper_tick(struct hf_sweeper *sweeper, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks);
 
-/* Sweeps the next slice, whether it is due or not. Returns as above. */
+/* Sweeps the next slice, whether it is due or not. Returns true if a pass has ended. */
 bool hf_sweeper_sweep_slice(struct hf_sweeper *sweeper, struct hf_ms now,
 			    const struct hf_sweep_callbacks *callbacks);
 
-/* Whether the pin is half-open, or established and weak. */
+/* Whether the pin is half-open, or established and unassured. */
 bool hf_sweeper_is_unproven(uint64_t pin);
 
-/* How many pins the flow table has room for. */
+/* Returns the number of pins that the flow table can hold. */
 uint64_t hf_sweeper_capacity(const struct hf_sweeper *sweeper);
-/* Whether it has more pins than it was made for, which is two thirds of its room. */
+/* Whether the table has more pins than it was sized for, which is two thirds of its capacity. */
 bool hf_sweeper_is_under_pressure(const struct hf_sweeper *sweeper);
-/* How many pins a backend's list may have: half of what the other backends leave of those two
- * thirds. hf_sweeper_count_added() counts the pins that a list has just added. */
+/* Returns how many pins a backend's connection list may create: half of what the other backends
+ * leave of the planned size (two thirds of the capacity). hf_sweeper_count_added() counts the pins
+ * that a list has just added. */
 uint32_t hf_sweeper_list_quota(const struct hf_sweeper *sweeper, uint16_t backend);
 void hf_sweeper_count_added(struct hf_sweeper *sweeper, uint32_t pins);
 
