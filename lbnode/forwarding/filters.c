@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Puts the services' lists of clients in force. */
+/* Installs the services' allow and deny lists of client addresses in the data plane. The table is
+ * rebuilt only if a hash of the lists has changed. */
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/core/filters.h"
 #include "lib/base/cleanup.h"
 
-/* Returns a descriptor, or a negative errno. */
+/* Creates and fills a BPF map with all lists. Returns its file descriptor, or a negative errno. */
 static int build_filter_table(const struct hf_config *config, const uint16_t *service_ids)
 {
 	const uint32_t count = hf_filters_count_cells(config);

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes the data plane's backend entries, next hops and MAC addresses from the plan (the pools'
+ * backends with their current states and weights) and from the kernel's routes and neighbours. A
+ * backend's entry has its tunnel and its next hop, and is rewritten only when it changes. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <net/if.h>
@@ -13,7 +16,7 @@
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
-#define LOOPBACK_IFINDEX 1 /* ifindex */
+#define LOOPBACK_IFINDEX 1
 
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 					struct hf_backends *backends)
@@ -64,7 +67,7 @@ static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t fa
 	return hf_prefix_of_host(&route->source);
 }
 
-/* The interface of this node that packets for a local address arrive on. */
+/* Returns the ingress interface on which packets for a local address arrive. */
 static uint32_t find_ingress_ifindex(const struct hf_forwarding *f, const struct hf_route *route)
 {
 	const uint32_t device = hf_network_base_device(&f->network, route->ifindex);
@@ -83,7 +86,8 @@ bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
 	       !hf_route_is_on_link(&f->route[id], &info->address);
 }
 
-/* Returns the entry that the backend should have, and claims the next hop that it names. */
+/* Returns the map entry that the backend should have, and claims (marks as in use) the next hop
+ * that it refers to. */
 static struct hf_backend build_backend_entry(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
@@ -159,7 +163,8 @@ int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address 
 	return err;
 }
 
-/* Asks the kernel for the routes to all backends, or, unless `all`, to those that have none yet. */
+/* Queries the kernel for the routes to the other nodes and to the backends: all of them if `all`,
+ * and otherwise those not queried yet. */
 static int query_routes(struct hf_forwarding *f, bool all)
 {
 	for (uint32_t id = 1; id < f->backends->end; id++) {
@@ -194,6 +199,7 @@ static int claim_nexthop(struct hf_forwarding *f, uint16_t id)
 	return 0;
 }
 
+/* Writes the ingress interfaces' MAC addresses into the data plane, without duplicates. */
 static void write_macs(struct hf_forwarding *f)
 {
 	uint64_t *macs = f->macs, link_macs[2];
@@ -227,7 +233,8 @@ bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[
 	return false;
 }
 
-/* Members that have left their bond need not be removed, since they lose the XDP program, too. */
+/* Maps the members of bonds to their bond. A NIC that has left its bond need not be removed, since
+ * it loses the XDP program, too. */
 static int write_bond_members(struct hf_forwarding *f)
 {
 	uint32_t member[HF_MAX_BOND_MEMBERS], count;
@@ -242,7 +249,8 @@ static int write_bond_members(struct hf_forwarding *f)
 	return err;
 }
 
-/* Next hops are written before the backends that name them, and emptied after those. */
+/* Next hops are written before the backend entries that refer to them, and are emptied only after
+ * those entries have changed. */
 int hf_forwarding_write(struct hf_forwarding *f)
 {
 	int err;
@@ -265,8 +273,8 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	return err ? err : hf_nexthops_release_unclaimed(&f->nexthops);
 }
 
-/* If a backend's state differs between its pools, the states are written before its entry refers to
- * them. */
+/* Writes the backend's state in each of its pools, if these states differ. They are written before
+ * the backend's entry refers to them. */
 static int write_member_state(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_memberships *memberships = &f->pools->memberships;
@@ -368,7 +376,8 @@ const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint
 			       hf_backends_get(f->backends, id)->address.family);
 }
 
-/* A router may quote any of the addresses that the tunnel's source is taken from. */
+/* Returns whether the ICMP report quotes this node's tunnel to the backend. The quoted source may
+ * be any address of the tunnel's source prefix. */
 static bool is_report_for_backend(const struct hf_forwarding *f, uint16_t id,
 				  const struct hf_path_mtu_report *report)
 {
@@ -474,7 +483,7 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 				 struct hf_ms sweep_start, struct hf_ms now)
 {
 	while (hf_pools_purge_step(f->pools))
-		; /* otherwise ids that slots remember would be freed */
+		; /* finish first, or ids that Maglev slots still refer to would be freed */
 	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
 				  f);
 	for (uint32_t id = 1; id < f->backends->end; id++) {

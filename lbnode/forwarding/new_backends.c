@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Backends that only some nodes have: while a change spreads, and during a canary.
+ * Handles backends that only some nodes have: while a change spreads through the cluster, and
+ * during a canary.
  *
- * A node posts such a backend, and the others keep it like one that drains. No node can search at a
- * backend that it has never heard of. So new TCP connections avoid a new backend until all nodes
- * have the same table, or its notice has had time to reach them.
+ * A node publishes such a backend in the gossiped KV store, and the other nodes treat it as
+ * draining. A node can't search for a connection at a backend that it does not know. So new TCP
+ * connections avoid a new backend until all nodes have the same Maglev table, or the KV entry has
+ * had time to reach them.
  *
- * The change may also have given a service another pool. So a notice names services, and the other
- * nodes keep the backend in the pools that these have there.
+ * The change may also have given a service another pool. So an entry lists services, and each other
+ * node adds the backend to the pools that these services have there.
  */
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
 
-/* A notice is renewed when half of this time is left. */
+/* A KV entry is renewed when half of its lifetime is left. */
 #define ENTRY_LIFETIME_MS 120000
 
-/* They leave room on the board for drains, and for backends that are new. */
+/* Backends are published only while the KV store has fewer entries than this. The limits leave
+ * space for drains, and for backends that are new. */
 #define STORE_LIMIT_FOR_NEW (HF_POOL_KV_ENTRIES_MAX / 2)
 #define STORE_LIMIT_FOR_OLD (HF_POOL_KV_ENTRIES_MAX / 4)
 
@@ -123,7 +126,8 @@ void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_kv_
 	}
 }
 
-/* Whether this node's own plan has a say, if only by another encapsulation. */
+/* Returns whether this node's own plan has the backend in the pool, even if with another
+ * encapsulation. */
 static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_backend *entry)
 {
 	const struct hf_address address = hf_backend_entry_address(entry);
@@ -137,7 +141,8 @@ static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_
 	return member && member->is_in_plan;
 }
 
-/* Returns whether the data plane must be told. */
+/* Adds another node's backend to the pool as draining, or prolongs its drain. Returns whether the
+ * data plane must be updated. */
 static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uint16_t pool,
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {

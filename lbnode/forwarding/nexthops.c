@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Maintains the data plane's map of next hops (device, neighbour MAC address and MTU), which
+ * backends share. In each round, users claim their entries, the claimed ones are written, and the
+ * rest are released. */
 #include "lbnode/forwarding/nexthops.h"
 
 #include <errno.h>
@@ -10,7 +13,7 @@
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
-/* What fits into a page beside XDP's headroom and the kernel's own data. */
+/* Bytes that fit into a page beside XDP's headroom and the kernel's own data. */
 #define SINGLE_PAGE_MTU 3498
 
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
@@ -55,6 +58,7 @@ static void log_hop(const struct hf_hop_entry *hop, bool resolved)
 			   text);
 }
 
+/* Returns whether XDP can redirect frames to the device. The result is cached. */
 static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 {
 	struct hf_hop_device *device = hops->device;
@@ -72,7 +76,7 @@ static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool
 	return device->can_redirect;
 }
 
-/* What a device can do may change with the programs on it. */
+/* A device's support for redirects may change with the XDP programs that are attached to it. */
 bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 {
 	char name[IF_NAMESIZE] = "?";
@@ -98,8 +102,8 @@ bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 	return changed;
 }
 
-/* Decides whether the XDP program sends a next hop's frames, or the kernel, on the device that the
- * route names. */
+/* Builds the map entry of a next hop. If XDP can't redirect to the route's device, the entry makes
+ * the kernel send the frames. */
 static struct hf_nexthop build_nexthop(struct hf_nexthops *hops, struct hf_hop_entry *hop,
 				       uint32_t id)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The data plane's next hops. An entry of their map has a route's device, neighbour and MTU, and
- * backends behind one router share it.
+ * The data plane's map of next hops. An entry has a route's device, neighbour and MTU, and backends
+ * behind one router share it.
  *
- * Entries change in rounds. First every backend claims its next hop. Then the claimed entries are
- * written, and after them the backends that name them. Finally, entries that nobody claimed are
- * emptied. So no backend ever names an empty entry.
+ * Entries are updated in rounds, as in mark and sweep. First every backend claims its next hop.
+ * Then the claimed entries are written, and after them the backends that refer to them. Finally,
+ * entries that nobody claimed are emptied. So no backend ever refers to an empty entry.
  */
 #ifndef HF_LBNODE_NEXTHOPS_H
 #define HF_LBNODE_NEXTHOPS_H
@@ -16,14 +16,14 @@
 #include "lbnode/network/core/network.h"
 #include "lbnode/network/kernel/netlink.h"
 
-#define HF_NO_NEXTHOP  0 /* its entry is always empty */
+#define HF_NO_NEXTHOP  0 /* the entry with this id is always empty */
 #define HF_HOP_DEVICES 256
 
 struct hf_hop_entry {
-	struct hf_route route; /* its source does not matter */
-	bool used;	       /* a backend's entry may name it */
-	bool claimed;	       /* in the current round */
-	bool was_unresolved;   /* it was not resolved when it was last written */
+	struct hf_route route; /* the route's source address is ignored */
+	bool used;	       /* a backend's entry may refer to this one */
+	bool claimed;	       /* claimed in the current round */
+	bool was_unresolved;   /* the neighbour was unresolved at the last write */
 	bool is_sent_by_kernel;
 	struct hf_nexthop written;
 };
@@ -32,39 +32,42 @@ struct hf_hop_entry {
 struct hf_hop_device {
 	uint32_t ifindex;
 	bool jumbo;
-	bool can_redirect; /* XDP can redirect frames to it */
-	bool is_logged;	   /* the log says that XDP can't */
+	bool can_redirect; /* XDP can redirect frames to the device */
+	bool is_logged;	   /* the lack of XDP redirect has been logged */
 };
 
-/* The caller sets the first three fields; the others start as 0. */
+/* Zero-initialize it, and set the first three fields. */
 struct hf_nexthops {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	const struct hf_network *network;
-	bool kernel_sends; /* what is redirected, by any device: in tc and in generic mode */
-	bool is_neighbour_table_full; /* the kernel's neighbour table is full, which was logged */
+	/* In tc and in generic XDP mode, the kernel sends all redirected frames, on any device. */
+	bool kernel_sends;
+	/* Set when the kernel's full neighbour table has been logged. */
+	bool is_neighbour_table_full;
 	struct hf_hop_device device[HF_HOP_DEVICES];
 	uint32_t device_count;
-	uint32_t max_id; /* the highest entry ever used */
+	uint32_t max_id; /* the highest id ever used */
 	struct hf_hop_entry entry[HF_MAX_BACKENDS];
 };
 
-/* Returns the entry of a route's next hop. HF_NO_NEXTHOP: the route leads nowhere, or there are no
- * more entries. */
+/* Claims the entry for a route's next hop, and returns its id. Returns HF_NO_NEXTHOP if the route
+ * leads nowhere, or the map is full. */
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route);
 
-/* Writes what has changed of the claimed next hops, and makes the kernel keep their neighbours
- * resolved. 0 or a negative errno, logged. */
+/* Writes the claimed next hops that have changed, and makes the kernel keep their neighbours
+ * resolved. Returns 0 or a negative errno, which is logged. */
 int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends);
 
-/* Ends the round: empties entries that nobody claimed. 0 or a negative errno, logged. */
+/* Ends the round: empties the entries that nobody claimed. Returns 0 or a negative errno, which is
+ * logged. */
 int hf_nexthops_release_unclaimed(struct hf_nexthops *hops);
 
-/* Checks which devices can send what XDP redirects to them. True: that has changed, which is
- * logged, and a round is due. */
+/* Checks which devices can send what XDP redirects to them, and logs changes. Returns true if there
+ * are any; the caller must then run a round. */
 bool hf_nexthops_check_devices(struct hf_nexthops *hops);
 
-/* How many entries are in use, but not resolved. */
+/* Returns how many entries are in use, but not resolved. */
 uint32_t hf_nexthops_count_unresolved(const struct hf_nexthops *hops);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The data plane's table of the other nodes, with the next hops to them. */
+/* Maintains the data plane's table of the other nodes (peers), with the next hops to them. The data
+ * plane uses it to pass packets of unknown flows to nodes that may know them. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <errno.h>
@@ -8,7 +9,7 @@
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lib/base/log.h"
 
-/* Replaces the table, but for its keys. */
+/* Replaces the table in memory, but preserves its keys. hf_peers_write() writes it to the map. */
 static void replace_cluster_table(struct hf_forwarding *f, struct hf_cluster *next)
 {
 	memcpy(next->hop_key, f->cluster.hop_key, sizeof(next->hop_key));

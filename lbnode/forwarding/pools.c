@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Creates the set of installed pools, and answers queries about their Maglev tables. A slot is a
+ * Maglev bucket, and its choice is the backend for its new flows. A pin is a flow table entry, and
+ * a slot's home is the backend that has its unpinned TCP connections. */
 #include "lbnode/forwarding/pools.h"
 
 #include <stdio.h>
@@ -11,16 +14,17 @@
 #include "lib/config/budget.h"
 #include "lib/packet/flow_hash.h"
 
-/* How long after a slot's change UDP flows may be unknown, until pools_udp.c has marked it. */
+/* How long a changed slot stays flagged as fresh. It may have unknown UDP flows until pools_udp.c
+ * has marked it. */
 #define FRESH_MS 30000
-/* How long after a slot's change no flow is taken to belong to the new choice, since a record of it
- * may still arrive. */
+/* How long after a slot's change no unknown flow is assumed to belong to the new choice, since its
+ * record (a pin replicated from another node) may still arrive. */
 #define RECORD_WAIT_MS 3000
-/* How long after its start a node leaves guesses to the others, which have seen changes of slots
- * that it has not. */
+/* How long after its start a node leaves it to the others to guess the backends of unknown flows.
+ * They have seen changes of slots that it has not. */
 #define WARM_UP_MS 300000
 
-/* How many slots are searched at a time for backends that are gone. This takes some 2 ms. */
+/* How many slots one step of the purge of deleted backends visits. This takes some 2 ms. */
 #define PURGE_BATCH_SLOTS 1000000
 
 struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends)
@@ -145,7 +149,8 @@ int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 	return -1;
 }
 
-/* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
+/* The table is changed while packets use it. That is safe, since all readers and writers access a
+ * slot as one word. */
 void hf_pools_expire_fresh_flags(struct hf_pools *p, struct hf_ms now)
 {
 	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++) {
@@ -197,8 +202,9 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uin
 	return &p->pool[pool].slots[hf_slot_index(slot_hash, p->pool[pool].size)];
 }
 
-/* The slot of a pin's flow in the first pool where the backend is its choice, or NULL. Pools in
- * which the client's address selects the slot don't count, since a pin does not have that. */
+/* Returns the slot of a pin's flow in the first pool where the backend is that slot's choice, or
+ * NULL. Pools in which the client's address selects the slot are skipped, since a pin does not
+ * store that address. */
 static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow_hash,
 					 uint16_t backend)
 {
@@ -240,7 +246,8 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	if (slot && q->state == HF_PIN_TENTATIVE) {
 		const struct hf_backend_host *host =
 			&p->homes.hosts.host[slot->home ? slot->home : slot->backend];
-		/* A backend that can tell has returned the packet, or has got a guess by now. */
+		/* A backend that can deny having a connection has by now either returned the packet
+		 * or got a tentative pin. */
 		const bool can_deny =
 			host->return_level && !(host->hidden & hf_service_bit(q->service));
 
@@ -277,8 +284,8 @@ static bool is_same_pool(const struct installed_pool *installed, const struct hf
 	return installed->size == pool->table_size && strcmp(installed->name, pool->name) == 0;
 }
 
-/* Pools mostly have their ids in the order of the configuration, so each search goes on from the
- * last one's end. */
+/* Pools mostly have their ids in the order of the configuration, so each search continues where the
+ * last one ended. */
 void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config,
 			     uint32_t min_ms, struct hf_ms now, bool *differs)
 {

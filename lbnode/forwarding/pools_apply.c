@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Turns a plan into tables in force. */
+/* Turns a plan (the pools' backends with their current states and weights) into the data plane's
+ * Maglev tables and service table. All tables are staged first, and then installed. A slot is a
+ * Maglev bucket, and its choice is the backend that gets its new flows. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,23 +13,24 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/log.h"
 
-/* The tables of a plan: all are made before the first is put in force. */
+/* A pool's table that is built, but not installed yet. */
 struct staged_pool {
-	int table_fd;	       /* -1: the one in force stays */
-	struct hf_slot *slots; /* mapped, and not yet in force; NULL: none */
+	int table_fd;	       /* -1: the installed table stays */
+	struct hf_slot *slots; /* the memory-mapped new table; NULL: none */
 	const struct hf_config_pool *config;
 	uint64_t choices_key, digest;
 };
 
+/* All tables of a plan. They are all built before the first one is installed. */
 struct staged {
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
 	struct staged_pool pool[HF_CONFIG_POOLS_MAX];
-	bool is_in_plan[HF_MAX_POOLS]; /* by id */
+	bool is_in_plan[HF_MAX_POOLS]; /* indexed by pool id */
 	uint16_t service_ids[HF_MAX_SERVICES];
 	int services_fd;
 	uint64_t services_digest;
-	struct hf_service_table *service_table; /* what is in it */
-	uint32_t pool_count;			/* how many are made */
+	struct hf_service_table *service_table; /* the contents of the map `services_fd` */
+	uint32_t pool_count;			/* number of pools staged so far */
 };
 
 static void free_staged(struct staged *staged)
@@ -43,8 +46,8 @@ static void free_staged(struct staged *staged)
 	free(staged->service_table);
 }
 
-/* Whether the table in force has these choices already. Then no new one is made, since each
- * replacement costs a grace period of the kernel, some 10 ms. */
+/* Returns whether the installed table has these choices already. Then no new table is created,
+ * since each replacement costs an RCU grace period in the kernel, some 10 ms. */
 static bool has_same_choices(const struct installed_pool *installed, const uint16_t *choices)
 {
 	uint32_t same = 0;
@@ -56,7 +59,7 @@ static bool has_same_choices(const struct installed_pool *installed, const uint1
 	return same == installed->size;
 }
 
-/* Sets whether the data plane reads connection IDs of flows that it does not know. */
+/* Sets whether the data plane looks for a server ID in the QUIC connection IDs of unknown flows. */
 static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_quic_lb)
 {
 	for (uint32_t i = 0; i < size; i++)
@@ -64,13 +67,15 @@ static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_qui
 				 (has_quic_lb ? HF_SLOT_USES_SERVER_IDS : 0);
 }
 
-/* Whether the choices would be the same again. Their key tells this before they are made. */
+/* Returns whether the choices would be the same as the installed ones. The key, a hash of their
+ * inputs, shows this without computing them. */
 static bool has_same_key(const struct installed_pool *installed, uint64_t key)
 {
 	return installed->slots && installed->is_in_own_dataplane && installed->choices_key == key;
 }
 
-/* Makes the pool's choices, and its table if they are new. `to->key` is set already. */
+/* Computes the pool's choices, and creates a new table if they have changed. `to->choices_key` is
+ * set already. */
 static int stage_table(const struct hf_pools *p, const struct installed_pool *installed,
 		       const struct hf_plan_pool *pool, struct staged_pool *to)
 {
@@ -152,7 +157,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config, st
 
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
 	err = table ? hf_service_table_build(table, config, ids, staged->pool_ids) : -ENOMEM;
-	if (!err) /* the address of a deleted Service may be another's at once */
+	if (!err) /* no drain in Kubernetes: a deleted Service's address may be reused at once */
 		err = hf_service_drains_update(
 			&p->service_drains, p->services, table, now,
 			HF_MS(config->is_for_kubernetes ? 0 : config->timeouts.drain_ms));
@@ -226,7 +231,8 @@ static int install_pools(struct hf_pools *p, struct staged *staged, struct hf_ms
 	return err;
 }
 
-/* Its empty summary stays in the kernel, until one of the same size replaces it. */
+/* Frees a pool's id and tables. Its emptied summary stays in the kernel, until one of the same size
+ * replaces it. */
 static void free_pool(struct hf_pools *p, uint16_t id)
 {
 	hf_summary_clear(p->homes.pool[id].summary, p->pool[id].size);
@@ -236,7 +242,8 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 	p->homes.pool[id] = (struct hf_homes){ .summary = NULL };
 }
 
-/* Pools may also change by leaving the plan, or by losing flows to another pool's service. */
+/* Marks the pools that have changed by leaving the plan, or by losing flows to another pool's
+ * service. */
 static void mark_other_pools_changed(struct hf_pools *p, const struct staged *staged,
 				     struct hf_ms now)
 {
@@ -259,7 +266,8 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
 		if (!p->pool[id].name[0] || staged->is_in_plan[id] ||
 		    hf_service_drains_has_pool(&p->service_drains, id))
 			continue;
-		/* There is only one former service table, so its pools need no budget. */
+		/* Stop counting the pool against its service file's quota. There is only one old
+		 * service table, so its pools need no quota. */
 		p->pool[id].file = 0;
 		if (p->homes.pool[id].is_in_old_services)
 			continue;
@@ -269,8 +277,8 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
 	hf_dataplane_set_pools(p->dataplane, entries, count);
 }
 
-/* Pools come first, then the services that use them. Finally, pools that no service uses are
- * removed. */
+/* Installs the pools first, and then the services that use them. Finally removes the pools that no
+ * service uses. */
 static int install_staged(struct hf_pools *p, struct staged *staged, struct hf_ms now)
 {
 	int err = install_pools(p, staged, now);
@@ -300,8 +308,8 @@ static int compare_successors(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct hf_pool_successor));
 }
 
-/* Finds which pools have taken the place of which others, sorted and without duplicates. Returns
- * their number. */
+/* Finds the successors of each pool: itself, and the pools that its services use from now on. Fills
+ * `successors` sorted and without duplicates, and returns their number. */
 static uint32_t find_successors(const struct hf_pools *p, const struct staged *staged,
 				struct hf_pool_successor *successors)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Posts which backends and services drain, and learns those of other nodes
- * (plan/core/drain_kv.h).
- */
+/* Publishes which backends and services drain in the gossiped KV store, and learns the drains of
+ * other nodes from it (plan/core/drain_kv.h has the format). So a node that joins also serves
+ * the remaining flows of backends and services that its configuration never had. */
 #include <stdio.h>
 #include <unistd.h>
 
@@ -11,11 +11,12 @@
 #include "lbnode/plan/core/drain_kv.h"
 
 #define MS_PER_STAMP (1000 / HF_STAMPS_PER_SECOND)
-/* Nodes begin a drain at slightly different times, which needs no new notice. */
+/* Nodes start a drain at slightly different times. A difference up to this needs no new KV
+ * entry. */
 #define EXPIRY_TOLERANCE (60 * HF_STAMPS_PER_SECOND)
 
-/* Only its author turns a notice from up to down. Nodes with different checks would otherwise
- * correct each other for ever. */
+/* Returns whether the published entry already describes the drain. Only an entry's author changes
+ * it from up to down. Nodes whose checks differ would otherwise correct each other for ever. */
 static bool is_up_to_date(const struct hf_kv_entry *published, const struct hf_drain *drain,
 			  struct hf_stamp expires, const struct hf_kv_access *kv)
 {
@@ -115,7 +116,8 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	       (member && member->member_state != HF_IN_POOL_DRAINING);
 }
 
-/* Any node withdraws such a notice, because it would move UDP flows, and its author may be dead. */
+/* Returns whether the entry says that a backend is down which is up here. Any node withdraws such
+ * an entry, because it would move UDP flows, and its author may be dead. */
 static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
 	const struct hf_membership *member = drain->is_down ? find_member(p, drain) : NULL;
@@ -123,7 +125,7 @@ static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 	return member && member->member_state == HF_IN_POOL_ACTIVE;
 }
 
-/* A post may make the walk skip a notice, which the next call then finds. */
+/* Publishing may make the iteration skip an entry, which the next call then finds. */
 void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	const struct hf_kv_entry *entry;
@@ -148,8 +150,9 @@ static struct hf_ms drain_deadline(const struct hf_kv_entry *entry, const struct
 		     (int64_t)(entry->expires.tenths - kv->stamp.tenths) * MS_PER_STAMP);
 }
 
-/* Adds a pool that has left the configuration. Its flows all have records, so one empty slot will
- * do. Appends its table to `entries`. Returns its id, or -1. */
+/* Adds a pool that has left the configuration. All its flows have records (replicated flow table
+ * entries), so a table of one empty slot is enough. Appends that table to `entries`. Returns the
+ * pool's id, or -1. */
 static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_outer_entry *entries,
 			    uint32_t *count)
 {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Puts in force what homes/core/ decides about the pools' homes. */
+/* Connects the installed pools to homes/core/, and writes its decisions into the data plane. A slot
+ * (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow table
+ * entry). A pool's summary is a compact copy of its homes for the fast path. */
 #include "lbnode/forwarding/pools.h"
 
 #include <errno.h>
@@ -11,7 +13,8 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/packet/flow_hash.h"
 
-/* They share one wait in the kernel, and filling them takes about as long as that. */
+/* Summaries that are installed together. They share one wait in the kernel, and filling this many
+ * takes about as long as that wait. */
 #define SUMMARY_BATCH_MAX 64
 
 int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_table *next)
@@ -56,6 +59,7 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	hf_all_homes_configure(&p->homes, p->services, may_settle);
 }
 
+/* Creates and installs missing summaries of one size class, for pools that have homes. */
 static void add_summaries(struct hf_pools *p, bool are_small)
 {
 	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Takes over a former lbnode's pools and services, so that the first plan remembers them. */
+/* After a restart, adopts the previous lbnode's Maglev tables and services from its BPF maps. So
+ * the first plan still knows each slot's (bucket's) earlier backends, and services that were
+ * removed keep draining. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -12,13 +14,13 @@ struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
 	struct hf_ms drain_until;
-	uint16_t id;			     /* of the pool that is being adopted */
-	struct hf_membership *member_states; /* the former lbnode's, with its numbers of pools */
+	uint16_t id;			     /* id of the pool that is being adopted */
+	struct hf_membership *member_states; /* the previous lbnode's, with its pool ids */
 	uint32_t member_state_count;
-	uint16_t new_ids[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
+	uint16_t new_ids[HF_MAX_POOLS]; /* by old pool id: the new id plus 1; 0: not adopted */
 };
 
-/* As hf_takeover_slots(), by the former lbnode's number of the pool. */
+/* Calls hf_takeover_slots() for the pool that had the id `old_id` in the previous lbnode. */
 static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_slot **slots,
 			  uint32_t *size)
 {
@@ -27,7 +29,8 @@ static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_s
 	return hf_takeover_slots(a->instance, old_id < HF_MAX_POOLS ? ids[old_id] : 0, slots, size);
 }
 
-/* `slots` are mapped, and belong to the pools from now on. */
+/* Makes `slots`, a memory-mapped table, the table of the pool a->id. The pools own the mapping from
+ * now on. */
 static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t old_id,
 			struct hf_slot *slots)
 {
@@ -78,7 +81,8 @@ static void adopt_member_states(const struct adoption *a, uint16_t old_id)
 	}
 }
 
-/* Adopts a pool of the configuration. False: the former lbnode had no table of the same size. */
+/* Adopts a pool of the configuration. Returns false if the previous lbnode had no table of the same
+ * size. */
 static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, uint16_t old_id)
 {
 	struct hf_slot *slots;
@@ -98,7 +102,7 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 	return true;
 }
 
-/* Adopts the remaining pools of these services, by names that no configuration can have. */
+/* Adopts the remaining pools of these services, under names that no configuration can have. */
 static void adopt_other_pools(struct adoption *a, const struct hf_service_table *services)
 {
 	struct hf_outer_entry entries[HF_MAX_POOLS];
@@ -126,7 +130,7 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 		close(entries[--count].table);
 }
 
-/* Gives a former lbnode's service its pool's number here. False: there is no such pool. */
+/* Replaces the service's old pool id by the new one. Returns false if the pool was not adopted. */
 static bool renumber_pool(const struct adoption *a, struct hf_service *service)
 {
 	if (service->pool >= HF_MAX_POOLS || !a->new_ids[service->pool])
@@ -150,8 +154,9 @@ static bool has_service(const struct hf_config *config, const struct hf_service 
 	return false;
 }
 
-/* Adopts services that were removed before the restart and still drain, or that the restart
- * removes. Then `table` becomes the one by which flows without a pin have begun. */
+/* Adopts the services that were removed before the restart and still drain, or that the restart
+ * removes. Then stores in `table`, and retains, the service table under which the flows without a
+ * pin (flow table entry) began. */
 static void adopt_services(struct adoption *a, const struct hf_config *config,
 			   struct hf_service_table *table)
 {
@@ -171,7 +176,7 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 	a->pools->adopted_services = table;
 }
 
-/* A pool is recognised by the services that use it. */
+/* An old pool is matched to a configured one by the services that use it. */
 void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct hf_config *config,
 			struct hf_ms now)
 {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * A datagram does not tell whether it begins a flow. So it takes the second chance for as long as
- * its slot may have a UDP flow on another backend than its choice.
+ * Tracks which slots (Maglev buckets) have UDP flows on another backend than their choice, the
+ * backend for new flows. A datagram does not show whether it starts a flow. So in such a slot, a
+ * datagram without a pin (flow table entry) gets a second chance: it is passed to the nodes that
+ * may know its flow.
  *
- * Each node with such flows posts a notice. Its key is HF_KV_UDP_SLOTS, the pool's label and
- * the node's id. Its body is a struct hf_slot_set.
+ * Each node with such flows publishes an entry in the gossiped KV store. Its key is
+ * HF_KV_UDP_SLOTS, the pool's name hash and the node's id. Its body is a struct hf_slot_set.
  */
 #include <string.h>
 
@@ -12,7 +14,8 @@
 #include "lbnode/forwarding/pool_kv.h"
 #include "lib/packet/flow_hash.h"
 
-#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
+/* An entry is renewed after half of this time. */
+#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND)
 
 struct udp_slots_key {
 	uint8_t kind;
@@ -31,12 +34,14 @@ static bool has_slot(const struct hf_slot_set *set, uint32_t slot)
 	return set->byte[slot / 8 % sizeof(set->byte)] >> slot % 8 & 1;
 }
 
-/* As far as this node has seen, or heard. */
+/* Returns whether the slot has ever changed, as far as this node has seen or other nodes have
+ * published. */
 static bool has_ever_changed(const struct hf_slot *slot)
 {
 	return slot->previous || slot->flags & (HF_SLOT_RECENTLY_CHANGED | HF_SLOT_UDP_EXCEPTIONS);
 }
 
+/* Returns whether, in any of its UDP pools, the backend may be the choice of the flow's slot. */
 static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
@@ -50,9 +55,9 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 	return false;
 }
 
-/* A pin does not tell its pool. If one of its backend's pools explains it, it counts in the others
- * only where slots have changed. Any pin counts in a slot that has just changed, because other
- * nodes may still have the former table. */
+/* A pin does not store its pool. If it matches the choice in one of its backend's pools, it counts
+ * in the other pools only where slots have changed. Any pin counts in a slot that has just changed,
+ * because other nodes may still have the old table. */
 void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	const bool is_explained = may_match_choice(p, flow_hash, backend);
@@ -93,7 +98,7 @@ static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_ac
 					   .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) };
 	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
 
-	/* If clients' addresses select the slots, a pin may belong to any of them. */
+	/* If clients' addresses select the slots, a pin may belong to any slot. */
 	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
 			add_slot(&pool->udp.local, i);
@@ -162,7 +167,7 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 		}
 }
 
-/* Whether the service's flows had other slots in the table `before`, which may be NULL. */
+/* Returns whether the service's flows had other slots in `old_table`, which may be NULL. */
 static bool has_other_slots(const struct hf_service_table *old_table, const struct hf_service *s)
 {
 	const struct hf_service *old_service =

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Chooses the paths around failed uplinks, for the data plane and for the kernel. */
+/* Chooses paths around failed uplinks among a route's ECMP paths: for the data plane's next hops,
+ * and for the kernel's own traffic, such as gossip and health checks. The kernel gets host routes
+ * for that, called detours. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <stdlib.h>
@@ -18,7 +20,8 @@ static bool has_uplink_failed(const struct hf_forwarding *f, const struct hf_rou
 	return uplink && uplink->has_failed;
 }
 
-/* Returns false unless the route has a path that has failed, and one that works. */
+/* Stores a working path to `to` in *path. Returns false unless the route has both a failed path and
+ * a working one. */
 static bool find_other_path(const struct hf_forwarding *f, const struct hf_address *to,
 			    struct hf_route *path)
 {
@@ -43,7 +46,7 @@ void hf_rerouting_avoid_failed(const struct hf_forwarding *f, const struct hf_ad
 		find_other_path(f, to, route);
 }
 
-/* Returns their number. Nodes come first, in case there is no room for all backends. */
+/* Fills `detours`, and returns their number. Nodes come first, in case not all backends fit. */
 static uint32_t build_detours(const struct hf_forwarding *f,
 			      struct hf_detour detours[HF_DETOURS_MAX])
 {

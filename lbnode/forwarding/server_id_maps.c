@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Installs the maps by which the data plane finds a backend from a server ID in a packet: in a QUIC
+ * connection ID (QUIC-LB) or in a TCP cookie. The maps hold each pool's formats, and the backend of
+ * each server ID. */
 #include "lbnode/forwarding/pools.h"
 
 #include <stdlib.h>
@@ -6,7 +9,8 @@
 
 #include "lbnode/plan/core/quic_lb.h"
 
-/* `pool` is NULL if none has this id. */
+/* Writes the pool's QUIC-LB and cookie formats, if they have changed. `pool` is NULL if no pool has
+ * this id. */
 static int write_pool_formats(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
 {
 	struct hf_server_id_maps *maps = &p->server_id_maps;

@@ -1,24 +1,27 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds out in which pools all nodes have the same tables and homes, so that a pool that changes
- * does not unsettle the others. syncd only tells whether nodes agree in everything.
+ * Finds out in which pools all nodes have the same Maglev tables and the same homes (the backends
+ * that have the slots' unpinned connections). So a change of one pool does not make the others pin
+ * their new connections. syncd only reports whether nodes agree in everything.
  *
- * Each node posts a notice, if all nodes can read it. Its key is HF_KV_POOL_DIGESTS and the node's
- * id. Its body is a byte of flags, and two reports (homes/core/comparison.h): of tables, and of
- * homes. A notice that is late only names tables that its node has had, as a late rumour does.
+ * Each node publishes an entry in the gossiped KV store, if all nodes can read it. Its key is
+ * HF_KV_POOL_DIGESTS and the node's id. Its body is a byte of flags, and two reports
+ * (homes/core/comparison.h): one of tables, and one of homes. An outdated entry only describes
+ * tables that its node once had, as outdated gossip does.
  */
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/forwarding/pool_kv.h"
 
-#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND) /* it is renewed after half of that */
+/* An entry is renewed after half of this time. */
+#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND)
 
-/* The least time between two notices. Each is sent to all other nodes. */
+/* The minimum time between two updates of the entry, since each is sent to all other nodes. */
 #define MIN_INTERVAL_MS	     200
 #define INTERVAL_MS_PER_NODE 5
 
-#define HAS_OLD_SERVICES 1 /* a flag: all its pools need pins (homes/core/all_homes.h) */
+#define HAS_OLD_SERVICES 1 /* flag: all pools of the node need pins (homes/core/all_homes.h) */
 
 struct digests_key {
 	uint8_t kind;
@@ -39,7 +42,8 @@ static const struct hf_kv_entry *find_digests_entry(const struct hf_kv_store *st
 	return hf_kv_find(store, (const uint8_t *)&key, sizeof(key));
 }
 
-/* False: there is no valid notice. A later release may add to its end. */
+/* Decodes a KV entry. Returns false if it is NULL or invalid. Trailing bytes are ignored, since a
+ * later release may add some. */
 static bool read_digests(const struct hf_kv_entry *entry, struct digests *d)
 {
 	size_t tables_size;
@@ -87,7 +91,8 @@ static void publish_digests(struct hf_pools *p, uint32_t other_count, const stru
 					  .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) });
 }
 
-/* Only no digest becomes 0. */
+/* Truncates a digest to 32 bits. The result is 0, which means "no digest", only if the input is
+ * 0. */
 static uint32_t shorten_digest(uint64_t digest)
 {
 	return (uint32_t)digest ?: digest != 0;
@@ -112,7 +117,8 @@ void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struc
 		set_own_digest(&p->home_comparison, &pool->reported_homes, pool->name_hash, 0, now);
 }
 
-/* A pool whose name is not known has no label, so nothing can be said about it alone. */
+/* Returns whether all nodes are known to have the same digest for the pool. A pool whose name is
+ * not known has no name hash, so it can't be compared on its own. */
 static bool does_pool_agree(const struct hf_comparison *c, const struct hf_other_nodes *others,
 			    const struct installed_pool *pool)
 {
