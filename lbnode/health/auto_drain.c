@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Starts and ends automatic drains of backends, by publishing overrides to all nodes. A drained
+ * backend keeps its flows but gets no new ones. */
 #include "lbnode/health/auto_drain.h"
 
 #include <stdio.h>
@@ -34,7 +36,8 @@ void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_
 	const struct hf_override current = find_override(drainer, pool, u);
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
-	/* A hold does not count, because it may end before this drain. */
+	/* Skips a backend that is already drained or disabled. Holds (named drains) are ignored
+	 * here, because a hold may end before this drain does. */
 	if (!hf_backend_is_drained_or_disabled(&u->member, &current))
 		publish_drain(drainer, pool, u, o, ttl);
 }
@@ -50,7 +53,8 @@ void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_po
 	publish_drain(drainer, pool, u, o, 0);
 }
 
-/* The last backend serves for as long as it can. */
+/* Whether another backend of the pool is up. If not, the last backend is not drained, and serves
+ * for as long as it can. */
 static bool has_other_backend_up(const struct hf_plan_pool *pool, const struct hf_usable *stopping)
 {
 	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Connects the health check logic (core/health.h), which does no I/O, to the event loop and to the
+ * prober. A target is a checked backend, and a probe is a single check of it. */
 #include "lbnode/health/runner.h"
 
 #include <errno.h>
@@ -10,7 +12,7 @@
 #include "lib/base/time.h"
 #include "lib/cluster/stamp.h"
 
-/* The least time between two turns, in ms, so that many targets don't cause many turns. */
+/* The minimum time between two ticks, so that many targets don't cause many ticks. */
 #define MIN_TICK_INTERVAL_MS 5
 #define MAX_PROBES	     32768
 
@@ -30,9 +32,9 @@ static void on_probe_result(void *context, bool passed, const char *cause,
 	hf_check_runner_reschedule(runner);
 }
 
-/* Returns the address that a probe's socket is connected to. Nothing is sent there, but it needs a
- * route. It is the backend's own address, unless that is NULL, or the VIP has another family; then
- * it is an address that nobody has (RFC 7600, RFC 6666). */
+/* Returns the address that a tunnelled probe's socket connects to. Nothing is sent there, but the
+ * address needs a route. It is the backend's own address if `backend` is set and has the VIP's
+ * family. Otherwise it is a reserved address that no host has (RFC 7600, RFC 6666). */
 static struct hf_address select_connect_address(const struct hf_address *backend,
 						const struct hf_address *vip)
 {
@@ -44,7 +46,8 @@ static struct hf_address select_connect_address(const struct hf_address *backend
 	return unassigned;
 }
 
-/* A pool with a check of its own leaves kube-proxy to that. */
+/* Returns why the check fails without being run, or NULL. An unhealthy kube-proxy counts only for
+ * pools that have no check of their own. */
 static const char *find_known_failure(const struct hf_config_check *check,
 				      enum hf_lbhost_state lbhost)
 {
@@ -55,8 +58,12 @@ static const char *find_known_failure(const struct hf_config_check *check,
 	return NULL;
 }
 
-/* This machine's own packets can't take a tunnel to itself. So its probes go straight to the VIP,
- * but without lbhost they go nowhere.  */
+/*
+ * Fills in where and how to probe the target. Returns false if it can't be probed now.
+ *
+ * This machine can't send packets through a tunnel to itself. So a probe of its own backend goes
+ * straight to the VIP or, while its lbhost is not ready, to an address that no host has.
+ */
 static bool fill_probe_target(const struct hf_check_runner *runner,
 			      const struct hf_health_target *t, struct hf_probe_target *to)
 {
@@ -103,7 +110,8 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 	return to->mark;
 }
 
-/* Numbers are given in turn, since a closed socket may still send with the mark of its number. */
+/* Starts a probe of the target, and returns its ID, or 0 on failure. IDs are assigned round-robin,
+ * because a closed socket may still send packets with the mark of its old ID. */
 static uint32_t start_probe(void *context, uint32_t target)
 {
 	struct hf_check_runner *runner = context;
@@ -181,8 +189,8 @@ static void run_health_tick(void *context)
 	hf_check_runner_reschedule(runner);
 }
 
-/* If the prober's process was not run, the turn is late as well, and health gives answers more
- * time. */
+/* Collects the prober's outstanding results, and then runs the tick. If the prober's process was
+ * not scheduled, this delays the tick, and a late tick extends the probes' timeouts. */
 static void on_tick_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("starting health checks");
@@ -226,7 +234,7 @@ int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_al
 {
 	int err = hf_health_configure(runner->health, members, hf_now());
 
-	/* Slot 0 is not used. */
+	/* Entry 0 is unused, so idle targets may write it. */
 	for (uint32_t i = 0; i < hf_health_target_count(runner->health); i++)
 		runner->probes[hf_health_target(runner->health, i)->probe_id].target = i;
 	hf_check_runner_reschedule(runner);

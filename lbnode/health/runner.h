@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Runs health.h on the event loop: makes the probes that it asks for, and calls it when its turns
- * are due. Its `now` is hf_now() (lib/base/time.h).
+ * Runs the health check logic (core/health.h) on the event loop: starts the probes that it
+ * requests, and calls its tick when that is due. A probe is a single check of a backend. The time
+ * `now` is always hf_now() (lib/base/time.h).
  */
 #ifndef HF_LBNODE_HEALTH_RUNNER_H
 #define HF_LBNODE_HEALTH_RUNNER_H
@@ -14,15 +15,17 @@
 struct hf_running_probe {
 	struct hf_check_runner *runner;
 	uint32_t target;
-	struct hf_probe *probe; /* NULL: none is under way */
+	struct hf_probe *probe; /* NULL: this entry is free */
 };
 
+/* Where a checked backend is, relative to this node. */
 enum hf_checked_host {
 	HF_HOST_OTHER,
-	HF_HOST_OWN,	     /* this machine, */
-	HF_HOST_OWN_UNREADY, /* whose lbhost does not return probes */
+	HF_HOST_OWN,	     /* this machine */
+	HF_HOST_OWN_UNREADY, /* this machine, but its lbhost does not return probes */
 };
 
+/* How lbhost, the agent on a backend, responds through the tunnel. */
 enum hf_lbhost_state {
 	HF_LBHOST_UNKNOWN,
 	HF_LBHOST_ANSWERS,
@@ -33,8 +36,8 @@ enum hf_lbhost_state {
 struct hf_check_runner_callbacks {
 	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	void (*on_change)(void *context);
-	/* Returns the mark that sends packets into the backend's tunnel; 0: this is not possible
-	 * now. `number` is the probe's. */
+	/* Returns the socket mark that sends a probe's packets into the backend's tunnel, or 0 if
+	 * that is not possible now. */
 	uint32_t (*get_tunnel_mark)(void *context, uint32_t probe_id,
 				    const struct hf_config_pool *pool,
 				    const struct hf_pool_member *member);
@@ -51,29 +54,30 @@ struct hf_check_runner {
 	struct hf_prober *prober;
 	uv_loop_t *loop;
 	uv_timer_t timer;
-	struct hf_running_probe *probes; /* by the number of a probe */
-	uint32_t last_probe_id;		 /* the number that was given last */
+	struct hf_running_probe *probes; /* indexed by probe ID */
+	uint32_t last_probe_id;		 /* the probe ID that was assigned last */
 	bool running;
-	bool is_flushing; /* a turn is due, and waits for the prober */
+	bool is_flushing; /* a tick is due, and waits for the prober's outstanding results */
 };
 
-/* Makes checking->health, and all that is needed for checks. `loop` need not be initialised before
- * hf_check_runner_start(). Returns 0 or -ENOMEM; hf_check_runner_free() frees everything in both
- * cases. */
+/* Creates runner->health and everything else that checks need. `loop` need not be initialised until
+ * hf_check_runner_start(). Returns 0 or -ENOMEM; in both cases hf_check_runner_free() frees
+ * everything. */
 int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
 			 const struct hf_check_runner_callbacks *callbacks);
 void hf_check_runner_free(struct hf_check_runner *runner);
 
 /* Starts checking. */
 void hf_check_runner_start(struct hf_check_runner *runner);
-/* Gives up all probes. The loop must run once more. Does nothing if checks have not begun. */
+/* Cancels all probes. The event loop must run once more afterwards. Does nothing if the runner was
+ * not started. */
 void hf_check_runner_stop(struct hf_check_runner *runner);
 
 /* Sets the members to check. Ownership and errors are those of hf_health_configure(). */
 int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_all_members *members);
 
-/* Sets the timer for health's next turn. To be called after each other function of health.h that
- * takes `now`. */
+/* Sets the timer for the next hf_health_tick(). Call it after any other function of health.h that
+ * has a `now` parameter. */
 void hf_check_runner_reschedule(struct hf_check_runner *runner);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Connects health checking to the rest of lbnode: gives the check runner its callbacks into syncd
+ * and the forwarding state, and attaches the programs that send probes through tunnels. */
 #include "lbnode/health/setup.h"
 
 #include "lbnode/dataplane/probe_tunnel.h"

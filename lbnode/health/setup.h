@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder checks backends. core/health.h decides when, and what follows from the results;
- * runner.h runs it on the event loop, and probe.h makes one check. Start with core/health.h.
+ * This folder runs active health checks of backends. core/health.h decides when to check and what
+ * the results mean, runner.h runs it on the event loop, and probe.h makes a single check (a probe).
+ * Start with core/health.h.
  *
- * This file connects them to the rest of lbnode: verdicts go to syncd and the planner, probes go
- * through tunnels if the configuration says so, and the state from before a restart is restored.
+ * This file connects them to the rest of lbnode. It sends verdicts (the health results that the
+ * nodes agree on) to syncd and the planner, routes probes through tunnels if so configured, and
+ * restores the state from before a restart.
  */
 #ifndef HF_LBNODE_HEALTH_SETUP_H
 #define HF_LBNODE_HEALTH_SETUP_H
@@ -17,45 +19,47 @@ struct hf_plan;
 struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_sync_client *sync;
-	/* Verdicts, overrides or weights have changed. */
+	/* Called when verdicts, overrides or weights have changed. */
 	void (*on_change)(void *context);
-	/* `pool` is one of the configuration in force. */
+	/* Returns the TLS client certificate for a pool's checks. `pool` belongs to the
+	 * configuration in force. */
 	struct hf_certificate (*find_certificate)(void *context, const struct hf_config_pool *pool);
 	void *context;
 };
 
-/* All zero at first. */
+/* Initialise it with zeros. */
 struct hf_health_setup {
 	struct hf_health_setup_deps deps;
 	struct hf_check_runner runner;
-	const struct hf_forwarding *forwarding; /* NULL before the start */
-	struct hf_probe_tunnel *tunnel;		/* NULL: no check goes through one */
-	uint32_t tunnel_users;			/* besides checks */
+	const struct hf_forwarding *forwarding; /* NULL until hf_health_setup_start() */
+	struct hf_probe_tunnel *tunnel;		/* NULL: no probe needs a tunnel */
+	uint32_t tunnel_users; /* number of users of `tunnel` other than health checks */
 };
 
-/* Loads the stored notices. Returns 0 or -ENOMEM; close them in both cases. */
+/* Initialises health checking, and loads the KV entries that were stored on disk. Returns 0 or
+ * -ENOMEM; call hf_health_setup_free() in both cases. */
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps);
 void hf_health_setup_free(struct hf_health_setup *setup);
-/* Between these two, backends are checked. */
+/* Start and stop checking backends. */
 void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding);
 void hf_health_setup_stop(struct hf_health_setup *setup);
 
-/* To be called when the configuration has changed: probes through tunnels need programs on all
- * interfaces, which cost the kernel a look at each packet, and are there only while needed. */
+/* Attaches or detaches the BPF programs that put probes into tunnels. Call it when the
+ * configuration has changed. The programs run for each packet on all interfaces, so they are
+ * attached only while needed. */
 void hf_health_setup_update_tunnel(struct hf_health_setup *setup);
-/* Between these two calls the programs stay attached, whether checks need them or not. */
+/* Between these two calls the tunnel programs stay attached, even if no health check needs them. */
 void hf_health_setup_acquire_tunnel(struct hf_health_setup *setup);
 void hf_health_setup_release_tunnel(struct hf_health_setup *setup);
 
-/* Tells health which backends are this machine. To be called after each change of members, and each
- * second. */
+/* Marks the checked backends that are this machine itself. Call it after each change of members,
+ * and once a second. */
 void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 					 const struct hf_forwarding *forwarding);
-/* Tells health that clients' packets have been forwarded. */
+/* Reports to the health logic that clients' packets have been forwarded. */
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup);
-/* Lets backends that have taken over stay active (health/core/active.h). To be called 20 times a
- * second.
- */
+/* In pools with `active: one`, lets a backend that has taken over stay active
+ * (health/core/active.h). Call it 20 times a second. */
 void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
 				   bool has_had_clients);
 

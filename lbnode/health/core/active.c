@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads and builds the KV entry that names the preferred backend of an active/standby pool. An
+ * entry is "live" if its version is at least HF_STAMP_EPOCH_MS; one restored from disk may have a
+ * lower version, so that live entries win (active.h). */
 #include "lbnode/health/core/active.h"
 
 #include <string.h>
@@ -8,13 +11,13 @@
 
 #define KEY_LENGTH 9
 
-/* The notice's body. */
+/* The body of the KV entry. */
 struct preference {
 	uint64_t identity, address_hash, name_hash;
 	uint8_t is_default;
 } __attribute__((packed));
 
-/* How well a member fits a preference. */
+/* How well a member matches a preference; a greater value is better. */
 enum match { NO_MATCH, SAME_NAME, SAME_ADDRESS, EXACT_MATCH };
 
 static uint64_t hash_name(const char *name)
@@ -72,7 +75,7 @@ static uint64_t read_version(const struct hf_kv_store *store, const char *pool)
 	return found ? found->version : 0;
 }
 
-/* Its identity is 0 if the board names no backend. */
+/* Returns the pool's preference. Its identity is 0 if the KV store names no backend. */
 static struct preference read_preference(const struct hf_kv_store *store,
 					 const struct hf_config_pool *pool)
 {
@@ -137,6 +140,7 @@ bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_conf
 	return !read_preference(store, pool).is_default;
 }
 
+/* Whether the pool's active backend stays active when a preferred one returns. */
 static bool has_sticky_active(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active && !pool->preempts;
@@ -175,7 +179,8 @@ static const struct hf_usable *find_active(const struct hf_usable *usable, uint3
 	return NULL;
 }
 
-/* If the first backend is not the active one, hf_active_find_successor() decides. */
+/* Builds nothing if the active backend is not the preferred one, which by default is the first.
+ * That case is left to hf_active_find_successor(). */
 bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 const struct hf_config_pool *pool, const struct hf_usable *usable,
 				 uint32_t count)
@@ -192,8 +197,9 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 	return true;
 }
 
-/* Returns a version just above both, which is living if one of them is. It is also above that of
- * the first record, which a reinstalled node may make without knowing any other. */
+/* Returns a version just above both, which is live if either of them is. It is also above 1, the
+ * version of a pool's first entry, which a reinstalled node may publish without knowing any
+ * other. */
 static uint64_t version_above(uint64_t a, uint64_t b)
 {
 	const uint64_t version =
@@ -202,7 +208,8 @@ static uint64_t version_above(uint64_t a, uint64_t b)
 	return MAX(a, b) >= HF_STAMP_EPOCH_MS ? HF_STAMP_EPOCH_MS + version : version;
 }
 
-/* Whether another node has followed the edit already, or has decided since. */
+/* Whether another node has already adapted the entry to the edit, or has published a later
+ * preference. */
 static bool is_up_to_date(const struct hf_kv_store *store, const struct hf_config_pool *old,
 			  const struct hf_pool_members *next)
 {
@@ -235,15 +242,17 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 	member = find_matching_member(&preference, next);
 	if (member)
 		preference = make_preference(member, preference.is_default);
+	/* A renamed pool goes on, since it may not have discovered the backend yet. */
 	else if (!preference.identity || strcmp(old->config->name, next->config->name) == 0)
-		return false; /* but a renamed pool may not have discovered it yet */
+		return false;
 	build_preference_entry(out, next->config->name, &preference,
 			       version_above(read_version(store, old->config->name),
 					     read_version(store, next->config->name)));
 	return true;
 }
 
-/* The board is read again, because it may be newer than the backends' states. */
+/* Reads the preference from the KV store again, because it may be newer than the states in
+ * `usable`. */
 const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
 						 const struct hf_config_pool *pool,
 						 const struct hf_usable *usable, uint32_t count)
@@ -256,7 +265,8 @@ const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store
 	if (!has_sticky_active(pool) || !active || hf_usable_is_up(preferred) ||
 	    preferred->is_local_verdict)
 		return NULL;
-	/* One that has just joined may be about to pass. But of primaries, only one passes. */
+	/* A preferred backend that has just joined may be about to pass its check, so wait. That
+	 * does not apply with `role: primary`, where only one backend passes. */
 	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
 		return NULL;
 	return active;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Derives a backend's state, and the reason for it, from its pool's list, its override and its
+ * health verdict. The first rule that matches wins. */
 #include "lbnode/health/core/backend_state.h"
 
 #define STATE(state, reason) ((struct hf_backend_status){ HF_USABLE_##state, HF_REASON_##reason })
@@ -13,7 +15,8 @@ struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_i
 		return STATE(DRAINED, OVERRIDE);
 	if (in->member->is_drained)
 		return STATE(DRAINED, LIST);
-	/* Without an alternative, `fail_open` decides whether a new backend serves. */
+	/* If no other backend is up, a new backend counts as down, and `fail_open` decides whether
+	 * it serves. */
 	if (hf_verdict_is_unchecked(in->verdict))
 		return in->has_alternative ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
 	if (!hf_verdict_is_up(in->verdict))

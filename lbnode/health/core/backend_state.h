@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The state of a pool's backend. Three sources say something about it, and none can answer for
- * another: its pool's list, an operator, and checks. No I/O.
+ * The state of a pool's backend. It derives from three independent inputs: the pool's member list,
+ * an operator's override, and the verdict (the health check result that the nodes agree on). No
+ * I/O.
  *
  *	         added                 a new check passes
  *	    --------------> PENDING -----------------------> UP <------.
@@ -16,10 +17,11 @@
  *	    ------> REMOVED ------> forgotten; or PENDING, if it is listed again
  *	    from any state
  *
- * A backend is checked in every state; a REMOVED one only while it has flows or is a fallback
- * (fallback.h). While it is PENDING it keeps its flows, and gets no new ones; pending.c says which
- * check ends that. A backend without a check is never PENDING or DOWN. Nor is one PENDING if no
- * other backend of its pool is up, since waiting would leave clients with none.
+ * A backend is checked in every state, but a REMOVED one only while it has flows or is a fallback
+ * (fallback.h). A PENDING backend keeps its flows and gets no new ones; pending.c decides which
+ * check ends that state. A backend without a check is never PENDING or DOWN. A backend is also
+ * never PENDING if no other backend of its pool is up, since waiting would leave clients without
+ * one.
  *
  * usable.h turns the states of a pool into weights. It calls an UP backend STARTING during its slow
  * start.
@@ -33,21 +35,21 @@
 #include "proto/state.h"
 
 enum hf_backend_reason {
-	HF_REASON_NONE,	    /* it is up */
-	HF_REASON_ADDED,    /* no check has ended since it joined its pool */
-	HF_REASON_RETURNED, /* no check has passed since its drain ended */
-	HF_REASON_CHECK,    /* the verdict has the cause */
+	HF_REASON_NONE,	    /* the backend is up */
+	HF_REASON_ADDED,    /* no check has finished since the backend joined its pool */
+	HF_REASON_RETURNED, /* no check has passed since the backend's drain ended */
+	HF_REASON_CHECK,    /* checks fail; the verdict has the cause */
 	HF_REASON_OVERRIDE,
-	HF_REASON_LIST, /* its pool's list calls it drained, or lacks it */
+	HF_REASON_LIST, /* the pool's list marks the backend as drained, or no longer has it */
 };
 
 struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
-	bool is_undrained;    /* from a drain, and no check has passed since */
+	bool is_undrained;    /* the backend's drain has ended, and no check has passed since */
 	bool has_alternative; /* another backend of its pool is up */
-	bool is_fallback;     /* it is removed, but in use (fallback.h) */
+	bool is_fallback;     /* removed from the list, but serving as a fallback (fallback.h) */
 };
 
 struct hf_backend_status {

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Chooses a backend's checkers among the nodes that have it.
+ * Selects a backend's checkers (the nodes that run its health checks) among the nodes that have
+ * that backend in their pool.
  *
- * Nodes normally have the same members, and say nothing. While its pool differs between nodes, a
- * node posts a **request** for each of its members; the notice of a removed member is one, too. A
- * node that would be a checker, but does not have that member, answers with a **lack**. The next
- * node by score then takes its place. An older release never answers, and so stays a checker.
+ * Normally all nodes have the same members, and nothing is exchanged. While a pool differs between
+ * nodes, each node publishes a **request** for checkers for each of its members, in the cluster's
+ * KV store. The entry about a removed member also counts as a request. A node that would be a
+ * checker, but lacks that member, answers with a **refusal** (HF_KV_LACKS_BACKEND). The node with
+ * the next highest score then takes its place. An older release never answers, and so stays a
+ * checker.
  *
- * A request's key has the member's key, and no body. A lack's key also has the node's id. Its body
- * is one byte, or empty once the node has got the member.
+ * A request's key has the member's key, and it has no body. A refusal's key also has the node's ID.
+ * Its body is one byte, or empty once the node has the member.
  */
 #include "lbnode/health/core/internal.h"
 
@@ -28,7 +31,8 @@ static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_
 	return entry && entry->body_length ? entry : NULL;
 }
 
-/* This node always counts, whatever it has posted. */
+/* Selects the checkers among the nodes that have not refused. This node is always a candidate, even
+ * if it has published a refusal. */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
 			    uint64_t checkers[HF_CHECKERS_MAX])
 {
@@ -53,6 +57,8 @@ static bool is_checker(const struct hf_health *h, uint64_t key)
 	return false;
 }
 
+/* Publishes a refusal if this node would check a member that it lacks. Withdraws the refusal once
+ * it has the member. */
 static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms now)
 {
 	const struct hf_member_key key = { HF_KV_LACKS_BACKEND, member, h->self };
@@ -93,7 +99,8 @@ static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBE
 	return count;
 }
 
-/* `count` requests are on the board. */
+/* Publishes or refreshes requests for the members of pools that may differ between nodes. `count`
+ * is the number of requests already in the KV store. */
 static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Retains the start and the end of a check command's output, with each run of whitespace reduced to
+ * one space. */
 #include "lbnode/health/core/excerpt.h"
 
 #include <ctype.h>

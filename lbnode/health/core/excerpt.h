@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reduces a command's output to one line. Long output loses its middle, because some programs say
- * first what is wrong, and others last. No I/O. */
+/* Reduces a check command's output to one line. Long output loses its middle, because some programs
+ * print the error first, and others last. No I/O. */
 #ifndef HF_LBNODE_HEALTH_EXCERPT_H
 #define HF_LBNODE_HEALTH_EXCERPT_H
 
@@ -12,17 +12,17 @@
 #define HF_EXCERPT_GAP	" ... "
 #define HF_EXCERPT_TEXT (HF_EXCERPT_HEAD + HF_EXCERPT_TAIL + sizeof(HF_EXCERPT_GAP))
 
-/* Starts as all zeros. */
+/* The start and the end of the output so far. Initialise it with zeros. */
 struct hf_excerpt {
 	char head[HF_EXCERPT_HEAD];
-	char tail[HF_EXCERPT_TAIL]; /* a ring */
-	size_t length;		    /* of the whole line */
-	bool needs_space;	    /* before the next word */
+	char tail[HF_EXCERPT_TAIL]; /* ring buffer */
+	size_t length;		    /* length of the whole line, including the dropped middle */
+	bool needs_space;	    /* a space is due before the next word */
 };
 
 void hf_excerpt_add(struct hf_excerpt *excerpt, const char *bytes, size_t length);
 
-/* Writes a line that is safe to print, and returns `text`. */
+/* Writes the excerpt as a line that is safe to print, and returns `text`. */
 const char *hf_excerpt_format(const struct hf_excerpt *excerpt, char text[HF_EXCERPT_TEXT]);
 
 #endif

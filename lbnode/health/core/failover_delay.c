@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Confirms that a backend is down before a failover: at once if it answers and fails its check, or
+ * after `failover_delay` if it is silent (gives no answer). Time in which this node was isolated
+ * from the network does not count. */
 #include "lbnode/health/core/failover_delay.h"
 
 #include <sys/param.h>
 
 #include "lbnode/health/core/failure.h"
 
-/* In ms. A command that takes longer to fail may have given up waiting. */
+/* A check command that takes this long to fail may have timed out waiting for an answer. */
 #define SLOW_FAILURE_MS 500
 
-/* A command does not say whether it got an answer. If it uses the network, it may also fail at once
- * because this node has none. */
+/* Whether the failed probe may have got no answer at all. A command does not report that, so it is
+ * inferred. A command that uses the network may also fail at once, because this node has no
+ * network. */
 static bool may_be_silence(const struct hf_health_target *t,
 			   const struct hf_self_isolation *isolation, struct hf_ms now)
 {
@@ -21,7 +25,8 @@ static bool may_be_silence(const struct hf_health_target *t,
 	       (!t->is_local && isolation->node_count == 1);
 }
 
-/* Time in which this node was deaf does not count. */
+/* Returns since when the target's silence counts. Time in which this node was isolated is
+ * excluded. */
 static struct hf_ms find_silence_start(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
@@ -34,7 +39,9 @@ static struct hf_ms find_delay_end(const struct hf_health_target *t,
 	return HF_MS(find_silence_start(t, isolation).ms + t->pool->failover_delay_ms);
 }
 
-/* TCP doubles its pauses, so the backend may have returned in a probe's second half. */
+/* Whether the probe that has just failed shows silence up to `time`. Only its first half counts:
+ * TCP doubles its retransmission intervals, so the backend may have returned unseen in the second
+ * half. */
 static bool was_silent_until(const struct hf_health_target *t, struct hf_ms time, struct hf_ms now)
 {
 	return now.ms - t->probe_duration.ms / 2 >= time.ms;
@@ -87,8 +94,8 @@ bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
 	       isolation->last_received.ms < t->failover.silent_since.ms;
 }
 
-/* A deaf node never gets proof. In the end it finds the backend down for itself, so that it does
- * not show as up what it can't reach. */
+/* An isolated node never confirms a failure. After the delay it still marks the backend down
+ * locally, so that it does not show an unreachable backend as up. */
 bool hf_failover_delay_must_stay_up(const struct hf_health_target *t,
 				    const struct hf_self_isolation *isolation, struct hf_ms now)
 {
@@ -99,7 +106,7 @@ bool hf_failover_delay_must_stay_up(const struct hf_health_target *t,
 void hf_failover_delay_schedule_probe(struct hf_health_target *t,
 				      const struct hf_self_isolation *isolation, struct hf_ms now)
 {
-	/* The next probe may be a little shorter than the last one. */
+	/* Aim a little later than needed, since the next probe may be shorter than the last one. */
 	const int64_t due = find_delay_end(t, isolation).ms - t->probe_duration.ms / 3;
 
 	if (!hf_failover_delay_is_running(t) ||

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Maps the text that describes a failed health check to the kind of failure. */
 #include "lbnode/health/core/failure.h"
 
 #include <errno.h>
@@ -30,7 +31,8 @@ enum hf_failure hf_failure_classify(const char *cause)
 	return HF_FAILURE_OTHER;
 }
 
-/* A TCP check can tell roles apart only by a port that one of them opens. */
+/* A refused connection counts only for a TCP check, which can distinguish roles only by a port that
+ * one role opens. */
 bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool)
 {
 	enum hf_failure failure;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Selects fallbacks: backends that discovery has recently dropped, and that serve again because the
+ * pool's list has too few usable members (fallback.h). */
 #include "lbnode/health/core/fallback.h"
 
 #include <stdlib.h>
@@ -12,7 +14,8 @@ static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_po
 	return false;
 }
 
-/* If no other backend is up, a pool that fails open uses a new member before its first check. */
+/* Whether a listed member can serve. That includes a new member before its first check if the pool
+ * fails open, because it is used if no other backend is up. */
 static bool is_usable(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
@@ -49,7 +52,8 @@ bool hf_fallback_can_serve(const struct hf_usable *u)
 	       hf_verdict_is_up(&u->verdict) && !u->is_undrained;
 }
 
-/* Members in use come first, by address. So nodes agree even if their last lists differ. */
+/* Sorts members in use first, and then by address. So all nodes get the same order even if their
+ * last lists differ. */
 static int compare_by_use(const void *a, const void *b)
 {
 	const struct hf_usable *x = a, *y = b;

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when members that a source has dropped serve again. No I/O. tests/sim/lists checks the
- * rule:
+ * Decides when backends that a discovery source (file or DNS) has dropped serve again, as
+ * **fallbacks**. No I/O. tests/sim/lists checks the rule:
  *
- *	When a source's list has no usable member left, its last steps were part of that
- *	failure. The pool then uses all members that were dropped lately, and pass its check.
+ *     When a source's list has no usable member left, its last removals are assumed to be part
+ *     of that failure. The pool then uses all recently dropped members that pass its check.
  *
- * That ends when the list has `min_backends` usable members. A list that merely shrinks is
- * believed. A member that was drained stays so. If the list has only drained members, a backup
- * that is up serves instead. A primary that another has replaced never serves again.
+ * The fallback ends when the list has `min_backends` usable members. A list that merely shrinks is
+ * trusted. A member that was drained stays drained. If the list has only drained members, a backup
+ * that is up serves instead. A primary that another server has replaced never serves again.
  *
- * While the backends in the configuration suffice, an empty list is taken for a scale-in.
+ * While the configured backends suffice, an empty list is treated as a deliberate scale-in.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H
@@ -20,8 +20,8 @@
 /* Whether a removed member would serve if the list had no usable one. */
 bool hf_fallback_can_serve(const struct hf_usable *usable);
 
-/* `usable` has all members of the pool, in its order and with their states. Marks the removed ones
- * that must serve, moves them among the listed ones, and returns their number. */
+/* Marks the removed members that must serve, sorts them in among the listed ones, and returns their
+ * number. `usable` has all members of the pool, in the pool's order and with their states set. */
 uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Shortens the timeout and the `fall` count of a backend's health check for a few intervals, after
+ * the balancer node on the same host has left or died. */
 #include "lbnode/health/core/fast_fail.h"
 
 #include <string.h>
@@ -7,10 +9,10 @@
 #include "lbnode/health/core/failover_delay.h"
 
 #define FAST_FAIL_INTERVALS 3
-/* In ms: the longest time-out of hf_health_probes_host_only(). */
+/* The maximum timeout of a probe that tests only the host's kernel
+ * (hf_health_probes_host_only()). */
 #define HOST_PROBE_TIMEOUT_MS 1000
-/* In ms: how much longer than the last probe a TCP handshake may take on the host of a dead node.
- */
+/* How much longer than the last probe a TCP handshake may take on the host of a dead node. */
 #define HANDSHAKE_MARGIN_MS 250
 
 static uint32_t normal_timeout(const struct hf_health_target *t)
@@ -19,7 +21,8 @@ static uint32_t normal_timeout(const struct hf_health_target *t)
 					     : t->rules.timeout;
 }
 
-/* A kernel answers a SYN at once, but a busy service may take all of its time. */
+/* Whether the probe starts with a TCP handshake. Only such a probe gets a shorter timeout: a kernel
+ * answers a SYN at once, while a busy service may need the full timeout. */
 static bool begins_with_handshake(const struct hf_health_target *t)
 {
 	const enum hf_config_check_type type = t->pool->check.type;
@@ -56,7 +59,8 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 			t->check.next_probe = now;
 		return;
 	}
-	/* A mere suspicion must not hurry a backend through `fall` or `rise`. */
+	/* Probes at once, unless the node is merely suspect and that would speed up the count
+	 * towards `fall` or `rise`. */
 	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_RISE_FALL_UP)
 		t->check.next_probe = now;
 	if (presence == HF_PRESENCE_SUSPECT)

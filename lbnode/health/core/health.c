@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The centre of health checking (health.h). Holds this node's copy of the cluster's KV store and
+ * clock, and merges and publishes entries. Also collects each backend's verdict (the health result
+ * that the nodes agree on) and override, from which its weight is computed. */
 #include "lbnode/health/core/health.h"
 
 #include <stdlib.h>
@@ -59,8 +62,7 @@ struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
 	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_at.ms) / STAMP_MS);
 }
 
-/* Returns the version of a notice that this node makes now: ms since 1970 by the cluster's clock.
- */
+/* Returns the version for a KV entry created now: ms since 1970 on the cluster's clock. */
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 {
 	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
@@ -116,8 +118,9 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 	       hf_stamp_age(verdict->since, stamp).tenths > grace;
 }
 
-/* Whether this node's check has failed only now. If that is the backend's fault, the others' checks
- * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
+/* Whether this node's check has only just failed. If the backend is at fault, the other nodes'
+ * checks fail within an interval, and a verdict soon results. Until then the VIP stays
+ * announced. */
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	return hf_stamp_age(t->result_since, stamp).tenths <=
@@ -134,8 +137,8 @@ bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health
 	       !has_just_failed(t, hf_health_stamp(h, now));
 }
 
-/* A syncd that does not know the clock reports 0. The first time that it reports says only how
- * wrong this node's own clock was, by which nothing was dated. */
+/* syncd reports 0 while it does not know the clock. Its first report only corrects this node's own
+ * wall clock. No override was dated by that clock, so none is shifted. */
 void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_ms now)
 {
 	const struct hf_stamp old = hf_health_stamp(h, now);
@@ -154,7 +157,8 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 	h->callbacks.on_change(h->context);
 }
 
-/* Returns whether it is new. An override that has expired still replaces those before it. */
+/* Merges an entry into the store, and returns whether it is new. An expired override is merged too,
+ * because it still replaces older ones. */
 static bool merge_entry(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -253,9 +257,9 @@ struct hf_ms hf_health_last_override_time(const struct hf_health *h)
 	return h->last_override_time;
 }
 
-/* Returns the verdict that the cluster has agreed on. If this node withholds a failure, returns its
- * own result instead, and sets *is_local_verdict. The same holds for a guess from before the start
- * (restore.c). */
+/* Returns the verdict that the cluster has agreed on. Two cases return a verdict that holds only on
+ * this node, and set *is_local_verdict: a failure that this node has not yet reported to the
+ * others, and a "down" verdict restored from before the restart (restore.c). */
 static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key,
 					 bool *is_local_verdict, struct hf_ms now)
 {
@@ -283,7 +287,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	return verdict;
 }
 
-/* Fills in what the board and this node's checks say about the pool's i-th member. */
+/* Fills in what the KV store and this node's checks say about the pool's i-th member. */
 static void fill_usable(const struct hf_health *h, const struct hf_pool_members *pool, uint32_t i,
 			struct hf_usable *u, struct hf_ms now)
 {
@@ -306,7 +310,7 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		u->reported = hf_reported_weight_read(h->store, key);
 }
 
-/* Whether all nodes agree that it is up, but this node's own check fails. */
+/* Whether the backend is up by the cluster's verdict, but this node's own check fails. */
 static bool fails_only_locally(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Maintains a sorted array of the holds (named drains) in force, so that they can be looked up by
+ * the backend or node that they drain. */
 #include "lbnode/health/core/holds.h"
 
 #include <errno.h>
@@ -8,7 +10,7 @@
 #include "lib/base/format.h"
 #include "lib/config/edit.h"
 
-/* Returns the index of the first hold that is not before the one with this target and name. */
+/* Returns the index of the first hold that does not sort before this target and name. */
 static uint32_t lower_bound(const struct hf_holds *holds, const char *target, const char *name)
 {
 	uint32_t low = 0, high = holds->count;
@@ -53,7 +55,7 @@ int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, con
 	return 0;
 }
 
-/* Either may be NULL. */
+/* Returns the hold that takes precedence: a forced one, or else the older. Either may be NULL. */
 static const struct hf_override *select_hold(const struct hf_override *a,
 					     const struct hf_override *b)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Notices whose key is a kind, a member's key (hf_health_key()), and perhaps a node's id. */
+/* The key of a KV entry (a fact that all nodes share) about one pool member. It consists of the
+ * entry's kind, the member's key (hf_health_key()), and optionally a node's ID. */
 #ifndef HF_LBNODE_HEALTH_MEMBER_KV_H
 #define HF_LBNODE_HEALTH_MEMBER_KV_H
 
@@ -11,7 +12,7 @@
 struct hf_member_key {
 	uint8_t kind;
 	uint64_t member;
-	uint64_t node; /* 0: the key ends before it */
+	uint64_t node; /* 0: the key has no node ID, and is shorter */
 } __attribute__((packed));
 
 static inline uint16_t hf_member_key_length(const struct hf_member_key *key)
@@ -19,7 +20,7 @@ static inline uint16_t hf_member_key_length(const struct hf_member_key *key)
 	return key->node ? sizeof(*key) : offsetof(struct hf_member_key, node);
 }
 
-/* Returns false if the notice is not of this kind. */
+/* Parses the entry's key. Returns false if the entry is not of this kind. */
 static inline bool hf_member_key_parse(const struct hf_kv_entry *entry, uint8_t kind,
 				       struct hf_member_key *key)
 {

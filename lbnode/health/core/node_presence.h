@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What gossip says about another node: whether it is there and, if not, how it went. */
+/* The state of another node according to gossip, the cluster's membership protocol: whether the
+ * node is present and, if not, how it went away. */
 #ifndef HF_LBNODE_NODE_PRESENCE_H
 #define HF_LBNODE_NODE_PRESENCE_H
 
@@ -8,9 +9,10 @@
 enum hf_presence {
 	HF_PRESENCE_UNKNOWN,
 	HF_PRESENCE_ALIVE,
-	HF_PRESENCE_SUSPECT, /* it has not answered for a moment */
-	HF_PRESENCE_LEFT,    /* its syncd was stopped, or it went before this lbnode knew it */
-	HF_PRESENCE_DEAD,    /* it fell silent */
+	HF_PRESENCE_SUSPECT, /* the node has not answered for a moment */
+	/* The node's syncd was stopped, or the node went before this lbnode knew it. */
+	HF_PRESENCE_LEFT,
+	HF_PRESENCE_DEAD, /* the node stopped answering without warning */
 };
 
 static inline bool hf_presence_is_absent(enum hf_presence presence)

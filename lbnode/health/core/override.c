@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Validates overrides (an operator's drain, disable or weight for a backend), and converts them to
+ * and from entries of the cluster's KV store. An entry has up to two parts: the operator's decision
+ * and an automatic drain. A hold is a named drain, with an entry of its own (override.h). */
 #include "lbnode/health/core/override.h"
 
 #include <ctype.h>
@@ -11,7 +14,7 @@
 #include "proto/override.pb-c.h"
 
 #define ALL_POOLS "+"
-/* In stamps: how long the end of an automatic drain is remembered. */
+/* In stamps (tenths of a second): how long the end of an automatic drain is remembered. */
 #define DRAIN_TOMBSTONE_TTL (30U * 86400 * HF_STAMPS_PER_SECOND)
 
 const char *hf_override_action_name(enum hf_override_action action)
@@ -76,7 +79,8 @@ bool hf_override_is_drain_or_disable(const struct hf_override *o)
 	return o->action == HF_OVERRIDE_DRAIN || o->action == HF_OVERRIDE_DISABLE;
 }
 
-/* A weight does not say that a machine which is about to stop is to serve. */
+/* An automatic drain has priority over an operator's weight: setting a weight does not mean that a
+ * machine should serve while it shuts down. */
 static bool drain_beats_weight(const struct hf_override *drain, const struct hf_override *weight)
 {
 	return drain->is_automatic && hf_override_is_drain_or_disable(drain) &&
@@ -98,7 +102,7 @@ bool hf_is_override_entry(const struct hf_kv_entry *entry)
 	return entry->key[0] == HF_KV_OVERRIDE || entry->key[0] == HF_KV_HOLD;
 }
 
-/* Where the target begins in a key of this kind. */
+/* Returns the offset of the target in a key of this kind. */
 static uint16_t target_offset(uint8_t kind)
 {
 	return kind == HF_KV_HOLD ? 1 + crypto_shorthash_BYTES : 1;
@@ -130,7 +134,7 @@ const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store
 	return hf_hold_find_entry(store, target, "");
 }
 
-/* Returns the part that is in force, or else the tombstone that says that none is; or NULL. */
+/* Returns the part that is in force, or else the tombstone which says that none is; or NULL. */
 static const struct hf_override *find_effective_part(const struct hf_override_parts *p,
 						     struct hf_stamp now)
 {
@@ -157,7 +161,7 @@ static struct hf_stamp find_expiry(const struct hf_override_parts *p,
 	return HF_STAMP(drain_began * HF_STAMPS_PER_SECOND + DRAIN_TOMBSTONE_TTL);
 }
 
-/* The message of one part, and room for the ASCII texts that it points to. */
+/* The protobuf message of one part, with storage for the ASCII texts that it points to. */
 struct part_message {
 	Holdfast__Override message;
 	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
@@ -175,7 +179,8 @@ static void set_texts(struct part_message *part, const char *author, const char 
 	to->reason_utf8 = is_printable_ascii(reason) ? "" : (char *)reason;
 }
 
-/* Makes room in a notice that would be too long with two forms of each text. */
+/* Replaces the ASCII form of each text that also has a UTF-8 form with "?". That shortens an entry
+ * which would be too long with both. */
 static void shorten_ascii_texts(Holdfast__Override *part)
 {
 	if (part->author_utf8[0])
@@ -209,7 +214,8 @@ static bool fits_in_entry(const Holdfast__Override *body)
 	return holdfast__override__get_packed_size(body) <= HF_KV_BODY_MAX;
 }
 
-/* Adds as much of the former decision as there is room for. */
+/* Adds as much of the displaced decision as fits: first the reason is dropped, then the author,
+ * then all of it. */
 static void add_displaced(Holdfast__Override *body, struct part_message *part,
 			  const struct hf_override *displaced)
 {
@@ -266,7 +272,8 @@ static bool entry_key_matches(const struct hf_kv_entry *entry, const struct hf_o
 	       memcmp(key, entry->key, entry->key_length) == 0;
 }
 
-/* A text that this release can't show must not make it ignore the override. */
+/* Returns the UTF-8 text if it is valid, or else the ASCII form. A text that this release can't
+ * display must not make it ignore the override. */
 static const char *select_text(const char *utf8, const char *ascii)
 {
 	return utf8[0] && hf_override_text_is_valid(utf8) ? utf8 : ascii;
@@ -293,13 +300,14 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
 	snprintf(o->author, sizeof(o->author), "%s", select_text(from->author_utf8, from->author));
 	snprintf(o->reason, sizeof(o->reason), "%s", select_text(from->reason_utf8, from->reason));
-	/* The board limits the version of a notice, and so those within it. */
+	/* The KV store bounds an entry's version, so the versions of its parts must not exceed
+	 * that. */
 	return hf_override_is_valid(o) && entry_key_matches(entry, o) &&
 	       o->set_at < INT64_MAX / 2 && (!entry->version || o->version <= entry->version);
 }
 
-/* Returns the notice's body, which the caller frees; or NULL. One of an older release gets the
- * fields that it lacks. */
+/* Returns the entry's unpacked body, which the caller frees; or NULL. Fills in the fields that an
+ * older release did not write. */
 static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 {
 	Holdfast__Override *body;
@@ -355,7 +363,8 @@ const struct hf_override *hf_override_select(const struct hf_override *effective
 		       : effective;
 }
 
-/* False: the board has no valid override of that target. `server` may be 0. */
+/* Reads the override of "POOL/BACKEND". Returns false if the KV store has no valid one. `server`
+ * may be 0. */
 static bool find_override_of_target(const struct hf_kv_store *store, const char *pool,
 				    const char *backend, uint64_t server, struct hf_override *o)
 {
@@ -393,7 +402,8 @@ struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, 
 	struct hf_override best = { .action = HF_OVERRIDE_NONE }, candidate;
 
 	for (int i = 0; i < 2; i++)
-		/* One that was taken back does not affect the other one. */
+		/* A withdrawn override for one pool does not cancel the one for all pools, nor the
+		 * reverse. */
 		if (find_override_of_target(store, pools[i], backend, server, &candidate) &&
 		    candidate.action != HF_OVERRIDE_NONE &&
 		    hf_override_has_priority(&candidate, &best))

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * How overrides are made, merged and ended, by the rule of lib/cluster/kv_kinds.h.
+ * Creates, merges and ends overrides: an operator's drain, disable or weight for a backend
+ * (override.h). They are entries in the cluster's KV store, and follow the rule in
+ * lib/cluster/kv_kinds.h.
  *
- * The board keeps the newest notice of a target, which may be that of an automatic drain. If a node
- * knows a later decision than the one in that notice, it puts its own in.
+ * An entry has two parts: the operator's decision and an automatic drain. The store keeps the
+ * newest entry for a target, which may have been written for an automatic drain. If a node knows a
+ * later decision than the one in that entry, it publishes the entry again with that decision.
  *
- * An override whose time is up by the cluster's clock is not in force. But the clock may be wrong,
- * so the override becomes a tombstone only when this node has seen its end come, or when the clock
- * has settled. If the clock jumps, overrides keep their ages.
+ * An override that has expired by the cluster's clock is not in force. But the clock may be wrong,
+ * so the override becomes a tombstone only when this node has seen it expire, or when the clock can
+ * be trusted. If the clock jumps, overrides keep their ages.
  */
 #include <errno.h>
 #include <string.h>
@@ -16,19 +19,21 @@
 #include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 
-/* By how much nodes raise the version of a decision. Both stay within HF_KV_VERSION_STEP. */
+/* How much a node raises an override's version when it redates it, or marks it as expired. Both
+ * stay below HF_KV_VERSION_STEP, so they never overrule an operator's next decision. */
 #define VERSION_BUMP_REDATED 1
 #define VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
 
-/* Deployments may give each hold another name, and their tombstones must not fill the board. Beyond
- * this number, those that are older than ENDED_HOLD_TTL stamps are forgotten. */
+/* Limits on the tombstones of holds (named drains). Deployments may give each hold a new name, and
+ * the tombstones must not fill the KV store. Beyond ENDED_HOLDS_MAX, those older than
+ * ENDED_HOLD_TTL stamps are removed. */
 #define ENDED_HOLDS_MAX 4096
 #define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_PER_SECOND)
 #define TOMBSTONE_GRACE (3600 * HF_STAMPS_PER_SECOND)
 
 #define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_CLOCK_JUMP * STAMP_MS)
 
-/* When the override was set, or has run out. */
+/* Returns when the override expired or, if it has not, when it was set. */
 static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_stamp stamp)
 {
 	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
@@ -36,7 +41,8 @@ static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_s
 	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
 }
 
-/* To be called when the board has got a notice with these parts. Returns 0 or -ENOMEM. */
+/* Updates the index of holds and the affected backends. Call it when the KV store has accepted an
+ * entry with these parts. Returns 0 or -ENOMEM. */
 static int on_override_changed(struct hf_health *h, const struct hf_override_parts *parts,
 			       struct hf_ms now)
 {
@@ -69,7 +75,7 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 			on_override_changed(h, &parts, now);
 }
 
-/* Nodes that correct a notice in the same way post the same bytes. */
+/* The entry is deterministic: nodes that make the same correction publish the same bytes. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
 			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now)
 {
@@ -87,7 +93,8 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	return on_override_changed(h, parts, now);
 }
 
-/* Whether both may be about one server: in one pool and in all, or before and after an edit. */
+/* Whether both overrides may apply to the same server: one for a single pool and one for all pools,
+ * or one from before a configuration edit and one from after it. */
 static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
 {
 	const char *x = strchr(a->target, '/'), *y = strchr(b->target, '/');
@@ -104,8 +111,9 @@ static uint64_t stored_version(const struct hf_kv_store *store, const char *targ
 	return entry ? entry->version : 0;
 }
 
-/* Returns the greatest version among the notices that this override must outrank. Its time alone
- * outranks those of the past, so the board is searched only if some version is ahead of it. */
+/* Returns the highest version among the entries that this override must supersede. Its timestamp
+ * alone supersedes entries from the past, so the whole store is searched only if some version lies
+ * ahead of it. */
 static uint64_t find_last_version(const struct hf_health *h, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
@@ -142,7 +150,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	dated.is_moved = false;
 	dated.set_at = hf_health_version_now(h, now);
 	dated.version = hf_kv_version_after(find_last_version(h, &dated), dated.set_at);
-	/* A hold that is repeated goes on, and its flows get no more time. */
+	/* Setting an active hold again continues it, so its flows get no extra drain time. */
 	if (dated.hold[0] && dated.action &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
 		dated.set_at = parts.decision.set_at;
@@ -159,7 +167,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	return hf_overrides_publish(h, &parts, old, h->self, now);
 }
 
-/* Whether the notice shows another part than it should by now. */
+/* Whether the entry's effective part, or its expiry, differs from what it should be at `stamp`. */
 static bool is_outdated(const struct hf_kv_entry *entry, const struct hf_override_parts *parts,
 			struct hf_stamp stamp)
 {
@@ -174,7 +182,8 @@ static bool is_outdated(const struct hf_kv_entry *entry, const struct hf_overrid
 		entry->expires.tenths != expected.entry.expires.tenths);
 }
 
-/* Whether `later` has another effect than `own`, and its author did not know `own`. */
+/* Whether `later` replaces `own` with a different effect, although its author did not know
+ * `own`. */
 static bool is_overwritten_unseen(const struct hf_override *own, const struct hf_override *later)
 {
 	return later->replaces && later->replaces + HF_KV_VERSION_STEP <= own->version &&
@@ -182,8 +191,8 @@ static bool is_overwritten_unseen(const struct hf_override *own, const struct hf
 	       (later->action != own->action || later->weight != own->weight);
 }
 
-/* A notice that shows too little is corrected only by the next review. Otherwise nodes whose clocks
- * differ would answer each other without a pause. */
+/* If the entry omits a part that should be in force, only the next periodic review corrects it.
+ * Otherwise nodes whose clocks differ would correct each other in an endless loop. */
 bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -245,15 +254,15 @@ static void redate(struct hf_override *o, int64_t by_stamps)
 	o->version += VERSION_BUMP_REDATED;
 }
 
-/* What this node has seen of the cluster's clock since it last looked at the overrides. */
+/* How the cluster's clock has moved since this node last reviewed the overrides. */
 struct step {
 	struct hf_stamp from, to;
-	bool is_jump;	       /* no time has passed */
-	bool is_clock_trusted; /* there is no more reason to doubt the clock */
+	bool is_jump;	       /* the clock was set; no real time has passed */
+	bool is_clock_trusted; /* the clock is no longer likely to be corrected */
 };
 
-/* An override that was ahead of the former clock was dated by another, so the leap says nothing
- * about its age. */
+/* Shifts the override's times by the clock jump, and returns whether it did. An override that was
+ * in the future of the old clock was dated by another clock, so it is left unchanged. */
 static bool adjust_for_jump(struct hf_override *o, const struct step *step)
 {
 	const bool is_affected = step->to.tenths > step->from.tenths
@@ -266,6 +275,8 @@ static bool adjust_for_jump(struct hf_override *o, const struct step *step)
 	return true;
 }
 
+/* Ends an override that has expired, or redates one from the future. Returns whether it changed the
+ * override. */
 static bool adjust_for_elapsed_time(struct hf_override *o, const struct step *step)
 {
 	if (step->is_clock_trusted && is_dated_in_future(o, step->to)) {
@@ -285,7 +296,8 @@ static bool is_ended_hold(const struct hf_override *o)
 	return o->hold[0] && o->action == HF_OVERRIDE_NONE && !o->forget_at.tenths;
 }
 
-/* The tombstone stays a little longer, so that this reaches all nodes. */
+/* Sets the expiry of an old hold's tombstone, and returns whether it did. The tombstone stays a
+ * little longer, so that this change reaches all nodes. */
 static bool schedule_tombstone_removal(struct hf_override *o, const struct step *step)
 {
 	if (!is_ended_hold(o) || !step->is_clock_trusted ||
@@ -296,6 +308,7 @@ static bool schedule_tombstone_removal(struct hf_override *o, const struct step 
 	return true;
 }
 
+/* Adjusts all overrides to the clock, and publishes those that have changed. */
 static void review_overrides(struct hf_health *h, const struct step *step, struct hf_ms now)
 {
 	bool (*adjust)(struct hf_override *, const struct step *) =
@@ -304,7 +317,7 @@ static void review_overrides(struct hf_health *h, const struct step *step, struc
 	const struct hf_kv_entry *entry;
 	uint32_t ended_holds = 0;
 
-	/* A notice that is replaced keeps its place in this walk. */
+	/* Replacing an entry is safe here: it keeps its position in the iteration. */
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));) {
 		bool has_changed;
 

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Lets overrides and holds follow their servers through an edit (lib/config/edit.h).
+ * Moves overrides and holds (operators' drains, disables and weights; override.h) along with their
+ * servers when a configuration edit renames those (lib/config/edit.h). An override's target is the
+ * name "POOL/BACKEND".
  *
- * Each node does this when it loads the edit, which may be days after the others. So all steps can
- * be repeated, and none outranks a later decision (kv_kinds.h):
+ * Each node does this when it loads the edit, which may be days after the others. So all steps are
+ * idempotent, and none overrules a later decision (kv_kinds.h):
  *
- *	- An override is copied to its server's new target, and so is a tombstone.
- *	- It stays in force under its former target, for nodes that have not loaded the edit.
- *	- If another server gets that name, it becomes the notice's `former` part. That counts only
- *	  for its own server, and is restored if a rollback brings that server back.
- *	- It records the address of its server. If the target gets that address only by this edit,
- *	  another node has made or moved it after the edit, and it stays as it is.
+ *  - An override is copied to its server's new target, and so is a tombstone.
+ *  - It stays in force under its old target, for nodes that have not loaded the edit.
+ *  - If another server gets the old name, the override becomes the entry's `displaced` part. That
+ *    part applies only to its own server, and is restored if a rollback brings that server back.
+ *  - An override records its server's address. If its target gets that address only through this
+ *    edit, another node has created or moved it after the edit, so it is left unchanged.
  *
  * A rollback is an edit like any other.
  */
@@ -22,12 +24,14 @@
 
 #include "lbnode/health/core/internal.h"
 
-/* Two servers may swap their names, so all updates are collected before the first is posted. */
+/* A planned change to one override. All updates are collected before the first is published,
+ * because two servers may swap their names. */
 struct override_update {
 	struct hf_override override;
-	uint64_t replaced_version; /* the version that its target had */
+	/* Version of the target's override when this update was planned. */
+	uint64_t replaced_version;
 	bool is_copy;
-	bool is_reassigned; /* its target may have stood for another server */
+	bool is_reassigned; /* the target may have named another server before */
 };
 
 struct rename_context {
@@ -36,12 +40,12 @@ struct rename_context {
 	struct override_update *updates;
 	uint32_t count;
 	int err;
-	/* The override that is being followed: */
+	/* The override that is being processed, and what happens to it: */
 	const struct hf_override *source;
 	bool keeps_target, is_copied;
 };
 
-/* Returns the part of the board's notice that `like` would replace. */
+/* Reads the target's KV entry into `parts`, and returns the part that `pattern` would replace. */
 static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 					      const struct hf_override *pattern,
 					      struct hf_override_parts *parts)
@@ -70,7 +74,7 @@ static bool have_same_backend_name(const char *a, const char *b)
 	return strcmp(strchr(a, '/'), strchr(b, '/')) == 0;
 }
 
-/* Whether the target has this copy already, or a later decision about the same server. */
+/* Whether the target already has this copy, or a later decision about the same server. */
 static bool is_superseded(const struct rename_context *r, const struct hf_override *copy,
 			  const struct hf_override *current)
 {
@@ -105,8 +109,9 @@ static void copy_to_target(void *context, const char *target)
 		add_update(r, &update);
 }
 
-/* Whether an override whose target is new in this edit is about the server that gets this target.
- * One that has not moved has waited for a backend of its name. */
+/* Whether an override whose target first exists after this edit is meant for the server that gets
+ * this target. That is always true for an override that was never moved: it was waiting for a
+ * backend of that name. */
 static bool is_for_new_target(const struct rename_context *r, const struct hf_override *o,
 			      uint64_t server)
 {
@@ -116,7 +121,8 @@ static bool is_for_new_target(const struct rename_context *r, const struct hf_ov
 					   strcmp(origin->name, strchr(o->target, '/') + 1) == 0));
 }
 
-/* Returns what a target that passes to `server` is to have, unless it gets a copy. */
+/* Returns the override that a target should have when it passes to `server`, unless it gets a copy:
+ * that server's displaced decision, or else a tombstone. */
 static struct hf_override override_for_new_server(const struct rename_context *r,
 						  const struct hf_override *o,
 						  const struct hf_override *displaced,
@@ -131,6 +137,8 @@ static struct hf_override override_for_new_server(const struct rename_context *r
 	return ended;
 }
 
+/* Plans the updates for one override: copies to its server's new targets, and any change under its
+ * old target. */
 static void plan_updates(struct rename_context *r, const struct hf_override *o,
 			 const struct hf_override *displaced)
 {
@@ -170,7 +178,8 @@ static void collect_updates(struct rename_context *r)
 	}
 }
 
-/* To be called before the update replaces the decision in `parts`. */
+/* Saves the current decision as the `displaced` part if the target passes to another server. Call
+ * it before the update replaces the decision in `parts`. */
 static void save_displaced(const struct rename_context *r, const struct override_update *update,
 			   struct hf_override_parts *parts)
 {
@@ -199,7 +208,7 @@ static int publish_update(const struct rename_context *r, const struct override_
 	struct hf_override *current = read_matching_part(h->store, o, &parts);
 	const uint64_t version = MAX(current->version, o->version) + 1;
 
-	/* Another update of this edit has come first. */
+	/* Skip this update if another update of the same edit has already changed the entry. */
 	if (current->version != update->replaced_version &&
 	    (!update->is_copy || current->version > o->version))
 		return 0;

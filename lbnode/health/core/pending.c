@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Keeps new clients from a backend that was added, or is back from a drain, until a check has
- * passed that began after that (backend_state.h).
+ * Keeps a backend **pending**, without new clients, after it was added or its drain has ended. That
+ * lasts until a check has passed that started after the change (backend_state.h).
  *
- * Each node decides this for itself, so no node serves in the time that a notice would need, and a
- * node that learns of the change late disturbs no other. Each probes the backend at once. The first
- * that sees it pass posts its verdict again, for the nodes that can't check it. The verdict itself
- * does not change, so `fall`, `rise` and slow starts go on as usual.
+ * Each node decides this for itself. So no node sends clients there while a message is still on its
+ * way, and a node that learns of the change late disturbs no other. Each node probes the backend at
+ * once. The first that sees it pass publishes the verdict (the cluster's health result) again, for
+ * nodes that can't check it. The verdict's value does not change, so `fall`, `rise` and slow starts
+ * work as usual.
  *
- * The checkers of a backend that was added also post a verdict that it has joined (verdict.h).
+ * The checkers of an added backend also publish a verdict that it has joined (verdict.h). Stamps
+ * are tenths of a second on the cluster's clock.
  */
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
 
-/* In stamps: how much sooner than this node another one may have loaded the same list. */
+/* In stamps: how much earlier than this node another node may have loaded the same list. */
 #define LIST_LOAD_SKEW (5 * HF_STAMPS_PER_SECOND)
-/* In stamps: for a witness, and for gossip. */
+/* In stamps: the time that checkers need to confirm their own connectivity, and to gossip a
+ * verdict. */
 #define VERDICT_DELAY (3 * HF_STAMPS_PER_SECOND)
-/* In ms: for how long the first probe is tried again quickly, while its tunnel is being set up. */
+/* For how long the first probe is retried quickly, while its tunnel is being set up. */
 #define FAST_RETRY_MS 3000
 
 static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
@@ -30,7 +33,8 @@ static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struc
 	hf_schedule_wake_at(h, now);
 }
 
-/* A verdict from the future was dated by a wrong clock, and may be of any age. */
+/* Whether the verdict was published at `since` or later. A verdict from the future does not count:
+ * it was dated by a wrong clock, and may be of any age. */
 static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp since,
 			      struct hf_stamp stamp)
 {
@@ -47,7 +51,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	const struct hf_stamp since = HF_STAMP(MAX(
 		departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_VERDICT_TTL)).tenths));
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
-	/* A server that was checked while it restarted needs one pass, like any other new one. */
+	/* A server whose checks failed while it was removed, as during its restart, needs only one
+	 * pass, like any other new server. */
 	const bool has_failed_while_removed = t->is_relisted && !hf_verdict_is_up(&verdict) &&
 					      !hf_verdict_awaits_first_pass(&verdict);
 	struct hf_health_kv_buf buf;
@@ -55,7 +60,9 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
 	if (is_verdict_recent(&verdict, since, stamp) && !has_failed_while_removed)
 		return;
-	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
+	/* Publishes that the backend has joined, or else waits locally. A "down" verdict is
+	 * replaced if it is outdated, because nobody has checked the backend under this key
+	 * since. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
 		hf_verdict_build_joined(&buf, h->store, t->key, stamp);
@@ -65,6 +72,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	}
 }
 
+/* Updates whether the target is drained or disabled. If that has just ended, makes it pending until
+ * a check from `since` on passes. */
 static void update_service_state(struct hf_health *h, struct hf_health_target *t,
 				 struct hf_stamp since, struct hf_ms now)
 {
@@ -81,7 +90,8 @@ static void update_service_state(struct hf_health *h, struct hf_health_target *t
 	hf_voting_update(h, t, now);
 }
 
-/* Whether a drain may have ended shortly before this node's start, so that it has not seen that. */
+/* Whether an override changed shortly before this node started, so that this node may have missed
+ * the end of a drain. */
 static bool is_just_before_start(const struct hf_health *h, struct hf_stamp changed)
 {
 	const struct hf_stamp start = hf_health_stamp(h, h->started_at);
@@ -117,7 +127,7 @@ void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, 
 }
 
 /* Whether the checkers would have found the backend down by now. This ends the wait of a node that
- * can't check it, if they are of an older release. */
+ * can't check the backend, if the checkers run an older release that does not publish passes. */
 static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);

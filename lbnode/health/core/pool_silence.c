@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Keeps a pool from failing over when its servers fall silent together, as when their rack's switch
- * restarts. tests/sim/failover checks the rule:
+ * Prevents a failover when all servers of a pool fall silent (stop answering) together, as when
+ * their rack's switch restarts. tests/sim/failover checks the rule:
  *
- *	A silent server is reset or replaced only if another server of its pool answers
- *	meanwhile, or if all the others were dead before.
+ *     A silent server is reset or replaced only if another server of its pool answers
+ *     meanwhile, or if all the others were dead before.
  *
- * Until then its verdict is tentative (verdict.h). When the first server answers again,
- * the others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that would not use its
- * silent servers anyway resets their connections, so that clients stop waiting.
+ * Until then its "down" verdict is tentative, and ends no connections (verdict.h). When the first
+ * server answers again, the others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that
+ * would not use its silent servers anyway resets their connections, so that clients stop waiting.
  *
- * The checkers of one server may not check the others, or only seldom. So they probe a few others
- * together with the silent one.
+ * The nodes that check one server may check the others seldom or never. So along with the silent
+ * server they probe a few others, as **references**.
  */
 #include <sys/param.h>
 
@@ -19,10 +19,10 @@
 #include "lbnode/health/core/internal.h"
 
 #define SILENCE_MAX_MS	      15000
-#define REFERENCE_INTERVAL_MS 100 /* for all silent servers of a pool together */
+#define REFERENCE_INTERVAL_MS 100 /* minimum; shared by all silent servers of a pool */
 #define REFERENCES_MAX	      8
-#define SAMPLE_MAX	      64 /* members among which witnesses are chosen */
-/* A prime, so that the sample covers all racks of a long list. */
+#define SAMPLE_MAX	      64 /* number of members from which references are selected */
+/* A prime, so that the sample is spread over all racks of a long list. */
 #define SAMPLE_STRIDE 65537
 
 bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
@@ -37,7 +37,8 @@ static struct hf_health_target *find_member_target(const struct hf_health *h,
 	return hf_targets_find(h, hf_health_key(pool->config->name, pool->member[i].identity));
 }
 
-/* A replica is down, but answers. */
+/* Whether the server was not already known to be silent. A server can be down and still answer, as
+ * a replica does. */
 static bool may_answer(const struct hf_health *h, const struct hf_health_target *t)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -46,7 +47,8 @@ static bool may_answer(const struct hf_health *h, const struct hf_health_target 
 	       hf_failure_classify(verdict.cause) != HF_FAILURE_SILENCE;
 }
 
-/* Finds other servers of the target's pool that were not silent before. Returns their number. */
+/* Finds other servers of the target's pool that were not silent before, to probe as references.
+ * Returns their number. */
 static uint32_t find_references(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_health_target *references[REFERENCES_MAX])
 {
@@ -63,7 +65,8 @@ static uint32_t find_references(const struct hf_health *h, const struct hf_healt
 	return count;
 }
 
-/* An extra probe must not hurry a backend through `fall` or `rise`. */
+/* Whether the target can be probed ahead of schedule. An extra probe must not speed up its count
+ * towards `fall` or `rise`. */
 static bool may_probe_early(const struct hf_health_target *t)
 {
 	return t->check.state == HF_RISE_FALL_UP ||
@@ -91,8 +94,10 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 	hf_schedule_wake_at(h, now);
 }
 
-/* A pool that fails open goes on using silent servers, so a timeout would only let the first one
- * that returns replace the active one. A node that has lost other nodes, too, may be cut off. */
+/* Whether the pool has been silent for so long that the target's failure counts anyway. Never true
+ * in a pool that fails open: it goes on using silent servers, so a timeout would only let the first
+ * that returns replace the active one. Also never true if this node has lost other nodes, since it
+ * may be cut off itself. */
 static bool has_timed_out(const struct hf_health *h, const struct hf_health_target *t,
 			  struct hf_ms now)
 {

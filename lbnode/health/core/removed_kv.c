@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes, validates and decodes the KV entry that describes a removed pool member to other
+ * nodes. */
 #include "lbnode/health/core/removed_kv.h"
 
 #include <stdio.h>

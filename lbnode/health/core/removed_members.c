@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Which removed members (lbnode/discovery/core/removed.h) still matter, and how nodes tell each
- * other of them (removed_kv.h). One that no node needs is neither checked nor shown.
+ * Tracks which removed members are still needed, and announces them to other nodes in the KV store
+ * (removed_kv.h). A removed member is a backend that has left its pool's list
+ * (lbnode/discovery/core/removed.h). It is needed while it has flows, or may serve as a fallback
+ * for an unusable list. One that no node needs is neither checked nor shown.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -10,11 +12,12 @@
 #include "lbnode/health/core/internal.h"
 #include "lbnode/health/core/removed_kv.h"
 
-#define FLOW_COUNT_LAG_MS                                                                \
-	10000		/* after a removal; until then its last flows may be in no count \
-			 */
-#define LINGER_MS 60000 /* after a member was last needed, or last served as a fallback */
-/* In stamps: how much later a fallback must end here for that to be posted at once. */
+/* For this long after a removal, a member's last flows may be uncounted. */
+#define FLOW_COUNT_LAG_MS 10000
+/* How long a member stays after it was last needed, or last served as a fallback. */
+#define LINGER_MS 60000
+/* In stamps (tenths of a second). If a fallback ends more than this much later here than the KV
+ * entry says, the entry is published again at once. */
 #define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_PER_SECOND)
 
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
@@ -63,8 +66,9 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 	}
 }
 
-/* If the list names the primary, the check may pass on any server. A new one counts as up at first,
- * so it has replaced this one only when its checks would have found it down. */
+/* Marks a removed primary as replaced for good. If the list names the primary, the check may pass
+ * on any server, and a new server counts as up at first. So the replacement is final only after
+ * checks would have found the new server down. */
 static void update_replaced_primary(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now)
 {
@@ -94,7 +98,8 @@ static struct hf_ms read_fallback_end(const struct hf_health *h,
 	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
 }
 
-/* Nodes may have seen a removal at different times, or not at all. The latest end counts. */
+/* Updates until when the member can be a fallback. Nodes may have seen the removal at different
+ * times, or not at all, so the latest end applies. */
 static void update_fallback(struct hf_health *h, struct hf_health_target *t,
 			    const struct hf_removed_kv_body *published, struct hf_ms now)
 {
@@ -105,7 +110,8 @@ static void update_fallback(struct hf_health *h, struct hf_health_target *t,
 		h->callbacks.on_change(h->context);
 }
 
-/* `room` is how many new notices may still be posted. */
+/* Updates a removed member, and publishes its KV entry if this node needs it. `quota` is how many
+ * new entries may still be published. */
 static void update_removed_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
 				  uint32_t *quota, struct hf_ms now)
 {
@@ -146,7 +152,8 @@ static struct hf_pool_members *find_pool(const struct hf_all_members *members, c
 	return NULL;
 }
 
-/* Returns the pool that lacks the member which the notice describes, and sets *m; or NULL. */
+/* If the entry describes a removed member that its pool lacks here, sets *m and returns that pool.
+ * Otherwise returns NULL. */
 static struct hf_pool_members *find_pool_missing_member(const struct hf_health *h,
 							const struct hf_all_members *members,
 							const struct hf_kv_entry *entry,
@@ -207,7 +214,7 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 	return false;
 }
 
-/* Returns how many more notices of removed members the board may get. */
+/* Returns how many more entries about removed members may be added to the KV store. */
 static uint32_t remaining_entry_quota(const struct hf_health *h)
 {
 	const struct hf_kv_entry *entry;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Parses the weight that a backend reports in its HTTP check response, and shares it with all nodes
+ * as an entry of the KV store. */
 #include "lbnode/health/core/reported_weight.h"
 
 #include <stdlib.h>
@@ -7,10 +9,12 @@
 #define WEIGHT_KEY_LENGTH 9
 #define DIGITS		  "0123456789"
 
-/* In stamps: how long a notice is valid, and after which time it is posted again. */
+/* In stamps (tenths of a second): how long an entry is valid, and after how long it is published
+ * again. */
 #define WEIGHT_TTL     (86400U * 10)
 #define WEIGHT_REFRESH (3600U * 10)
-/* On a fuller board no more backends get a weight, so that verdicts always have room. */
+/* No more backends get a reported weight once the KV store has this many entries, so that verdicts
+ * always have space. */
 #define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 4)
 
 struct hf_reported_weight hf_reported_weight_parse(const char *text)
@@ -62,7 +66,7 @@ uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t 
 	return 0;
 }
 
-/* Whether it differs by a tenth or more. */
+/* Whether the weight has appeared, has disappeared, or differs by a tenth or more. */
 static bool is_significant_change(struct hf_reported_weight from, struct hf_reported_weight to)
 {
 	const uint32_t difference =

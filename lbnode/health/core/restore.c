@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * What a node does with the notices that it had stored, by the rule of lib/cluster/kv_kinds.h.
+ * Restores the entries of the cluster's KV store that this node had saved to disk before a restart,
+ * by the rule in lib/cluster/kv_kinds.h.
  *
- * Verdicts are counted, so a stale one could outrank those of the running cluster. They never
- * return to the board. This node only guesses that such a backend is still down, until its own
- * check passes or the board has a verdict.
+ * Saved verdicts (the health results that the nodes agree on) never return to the shared store. A
+ * verdict is a counter, so a stale one could overrule that of the running cluster. This node only
+ * assumes locally that a backend which was down is still down, until its own check passes or the
+ * store has a verdict.
  */
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
-#define RESTORED_VERDICT_MS 60000 /* after the start; checks have found out by then */
+/* How long after the start saved verdicts apply; checks have results by then. */
+#define RESTORED_VERDICT_MS 60000
 
 void hf_health_restore_entry(struct hf_health *h, const struct hf_kv_entry *stored,
 			     const struct hf_config *config, struct hf_ms now)

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Counts consecutive passed and failed probes of one backend against the `rise` and `fall`
+ * thresholds, and schedules the next probe. */
 #include "lbnode/health/core/rise_fall.h"
 
-#define JITTER_DIVISOR 10 /* a probe begins up to a 10th of the interval early */
+#define JITTER_DIVISOR 10 /* a probe starts up to a tenth of the interval early */
 
 bool hf_rise_fall_is_up(const struct hf_rise_fall *check)
 {
@@ -31,6 +33,8 @@ void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall
 	check->failing_since = check->next_probe = now;
 }
 
+/* Returns the time between the starts of the last probe and the next. It is shorter while FAILING,
+ * so that `fall` failures and the last timeout fit into `fall` intervals. */
 static uint32_t next_interval(const struct hf_rise_fall *check,
 			      const struct hf_rise_fall_rules *rules)
 {

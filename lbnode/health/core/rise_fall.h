@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This node's own view of a backend that it checks, and when the next probe begins. No I/O;
- * `chance` is any random number.
+ * The rise/fall state machine: this node's own view of a backend that it checks, and the time of
+ * the next probe (a single check). No I/O; `rand_value` is any random number.
  *
  *             a failure               `fall` failures in a row
  *      UP -----------------> FAILING --------------------------> DOWN
@@ -10,9 +10,9 @@
  *      |                                                         v  |
  *      +------------ `rise` successes in a row ---------------- RISING
  *
- * Only failures in a row count, and only successes in a row. While a backend is FAILING, probes
- * come a little sooner. So `fall` failures, the last one's timeout included, take no longer than
- * `fall` intervals from the last success.
+ * Only consecutive failures count, and only consecutive successes. While a backend is FAILING,
+ * probes come a little sooner. So `fall` failures, the last one's timeout included, take no longer
+ * than `fall` intervals from the last success.
  */
 #ifndef HF_LBNODE_HEALTH_RISE_FALL_H
 #define HF_LBNODE_HEALTH_RISE_FALL_H
@@ -30,8 +30,8 @@ enum hf_rise_fall_state {
 	HF_RISE_FALL_RISING
 };
 
-/* All but the time-out are 1 or more. A probe that takes longer than the interval delays the next
- * one. */
+/* A check's timing and thresholds. All but the timeout are at least 1. A probe that takes longer
+ * than the interval delays the next one. */
 struct hf_rise_fall_rules {
 	uint32_t interval, timeout; /* ms */
 	uint32_t fall, rise;
@@ -45,34 +45,35 @@ static inline uint32_t hf_rise_fall_max_period(const struct hf_rise_fall_rules *
 
 struct hf_rise_fall {
 	enum hf_rise_fall_state state;
-	uint32_t streak;	    /* FAILING, RISING: how many probes in a row */
-	uint32_t failures;	    /* probes since one was good */
-	struct hf_ms probe_started; /* set by the caller: when the last probe began */
-	struct hf_ms failing_since; /* since when probes have failed in a row */
-	struct hf_ms next_probe;    /* when the next one must begin */
+	uint32_t streak;   /* consecutive failures while FAILING, or successes while RISING */
+	uint32_t failures; /* number of failed probes since the last success */
+	struct hf_ms probe_started; /* when the last probe started; set by the caller */
+	struct hf_ms failing_since; /* when the current run of failures began */
+	struct hf_ms next_probe;    /* when the next probe must start */
 };
 
-/* How far a probe had come when it was given up. */
+/* How far a probe had got when it was cancelled. */
 struct hf_probe_progress {
-	bool is_accepted; /* the backend has accepted its connection, and not answered the request
-			   */
-	char output[HF_EXCERPT_TEXT]; /* of a command */
+	/* The backend has accepted the connection, but not answered the request. */
+	bool is_accepted;
+	char output[HF_EXCERPT_TEXT]; /* what a check command has printed so far */
 };
 
-/* Begins to check a backend, which is taken to be up or down until the first probes. The first one
- * comes at a random time within an interval, so that many checks are spread. */
+/* Starts checking a backend, which is assumed to be up or down until probes show otherwise. The
+ * first probe comes at a random time within one interval, to spread the checks of many backends. */
 void hf_rise_fall_init(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules, bool up,
 		       struct hf_ms now, uint32_t rand_value);
 
-/* The next success is enough for the backend to be up. */
+/* Sets the state so that a single success brings the backend up. */
 void hf_rise_fall_arm_rise(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules);
 
-/* The next failure is enough for the backend to be down, and the next probe begins `now`. */
+/* Sets the state so that a single failure marks the backend down, and schedules the next probe for
+ * `now`. */
 void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
 			   struct hf_ms now);
 
-/* Takes a probe's result and sets check->next, up to a tenth of an interval early. Returns true if
- * the result has taken the backend up or down. */
+/* Counts a probe's result, and sets check->next_probe, with a jitter of up to a tenth of an
+ * interval. Returns true if the result has changed the backend from up to down, or the reverse. */
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
 				bool passed, struct hf_ms now, uint32_t rand_value);
 
@@ -80,7 +81,7 @@ bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise
 bool hf_rise_fall_is_down_on_failure(const struct hf_rise_fall *check,
 				     const struct hf_rise_fall_rules *rules);
 
-/* Whether it is UP or FAILING. */
+/* Whether the backend counts as up: its state is UP or FAILING. */
 bool hf_rise_fall_is_up(const struct hf_rise_fall *check);
 
 const char *hf_rise_fall_state_name(enum hf_rise_fall_state state);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* When probes begin and time out, and what their results count for. */
+/* The scheduler of health checks: starts probes, times them out, and counts their results. A target
+ * is a checked backend, and a probe is a single check of it. A result may change this node's vote,
+ * and thereby the verdict on which the nodes agree (voting.c). */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -10,20 +12,24 @@
 #include "lib/base/format.h"
 #include "lib/base/lateness.h"
 
-/* In ms: how often opinions and verdicts are looked through for those that must be repeated; and
- * how long, at least, the next probe waits if this node could not make one. */
+/* HOUSEKEEPING_MS: how often votes and verdicts are scanned for those that need a refresh.
+ * RETRY_MS: the minimum wait after this node could not start a probe. */
 #define HOUSEKEEPING_MS	       1000
 #define RETRY_MS	       1000
 #define FAST_RETRY_INTERVAL_MS 50
 
-/* In ms. A node that is so late was not just busy, and has heard nobody meanwhile. */
+/* A node whose tick is this late was not just busy: it was frozen, and has received nothing
+ * meanwhile. */
 #define FROZEN_MS 1000
 
-/* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
+/* Limits the probes that one tick starts. Thousands may be due at once, and libcurl's cost grows
+ * with the square of the number of running transfers. */
 #define PROBES_PER_TICK 128
-/* Under way at a time (verification.c). They must leave room for regular ones. */
+/* Limits the running extra probes (verification.c), so that they leave capacity for regular
+ * ones. */
 #define EXTRA_PROBES_MAX 128
 
+/* Makes the next tick happen at `at` or earlier. */
 void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at)
 {
 	if (at.ms < h->deadline.ms)
@@ -38,6 +44,8 @@ void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, st
 						  STAMP_MS));
 }
 
+/* Whether `rise` can be skipped: the backend has only just joined its pool, or the cluster finds it
+ * up. */
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -45,7 +53,9 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 	return hf_verdict_awaits_first_pass(&verdict) || hf_verdict_is_up(&verdict);
 }
 
-/* No verdict can follow a failure while checkers wait for a witness. */
+/* Returns the time from which the target's new result counts. For a failure that is withheld, that
+ * is the end of the wait: no verdict can result while checkers wait to confirm their own
+ * connectivity. */
 static struct hf_stamp result_start_time(const struct hf_health *h,
 					 const struct hf_health_target *t, struct hf_ms now)
 {
@@ -54,13 +64,14 @@ static struct hf_stamp result_start_time(const struct hf_health *h,
 	return hf_health_stamp(h, now);
 }
 
-/* A replica that says that it is one shows, too, that this node's network works. */
+/* Whether the backend has answered, which shows that this node's network works. A wrong HTTP
+ * status, such as a replica's, counts too. */
 static bool has_answered(bool passed, const char *cause)
 {
 	return passed || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
 }
 
-/* These two return whether the result may change this node's opinion. */
+/* count_pass() and count_failure() return whether the result may change this node's vote. */
 static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_pending = hf_pending_handle_pass(h, t, now);
@@ -78,8 +89,9 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	       was_pending;
 }
 
-/* An active server's own check stands for a track script, whose time-out is usually its interval.
- * If probes came sooner, `fall: 2` would depose the server within a millisecond. */
+/* Whether probes must stay a full interval apart while they fail. An active server's own check
+ * replaces a keepalived track script, whose timeout usually equals its interval. With shortened
+ * intervals, `fall: 2` would then mark the server down within a millisecond. */
 static bool needs_full_intervals(const struct hf_health_target *t)
 {
 	return t->is_local && t->pool->has_one_active &&
@@ -103,7 +115,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 
 	rules = hf_fast_fail_rules(t, now);
 	if (needs_full_intervals(t))
-		rules.timeout = 0; /* no time is set aside for the last answer (rise_fall.h) */
+		rules.timeout = 0; /* turns off the shortening of intervals (rise_fall.h) */
 	has_reached_fall = hf_rise_fall_is_down_on_failure(&t->check, &rules);
 	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->isolation, now))
 		rules.fall = UINT32_MAX;
@@ -121,6 +133,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	       (was_pool_silent && !hf_pool_silence_is_suspected(t));
 }
 
+/* Counts the result of the target's probe, and updates everything that depends on it. */
 static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool passed,
 			 const char *cause, struct hf_ms now)
 {
@@ -146,8 +159,9 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
-/* That a host answers says nothing about a service that its node has checked, so it stays as it
- * is. Before any node has, that is all that can be known. */
+/* Handles a probe which showed only that the host's kernel answers. That says nothing about a
+ * service which the host's own node has checked, so such a backend keeps its state. If no node has
+ * ever checked it, an answering host counts as up. */
 static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -174,7 +188,8 @@ void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed
 		finish_probe(h, t, passed, cause, now);
 }
 
-/* The next probes are spread, since too many at once may have been the reason. */
+/* Schedules a new attempt after a probe was lost or could not start. Retries are spread randomly,
+ * since too many probes at once may have been the cause. */
 static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	t->probe_id = 0;
@@ -197,8 +212,8 @@ void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms 
 		retry_probe_later(h, &h->targets[target], now);
 }
 
-/* A command that can't be run counts as a failed check. If this node lacks something else, such as
- * sockets, that says nothing about the backend. */
+/* Handles a probe that could not start. A command that can't be run counts as a failed check. If
+ * this node lacks something else, such as sockets, that says nothing about the backend. */
 static void handle_start_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	char cause[HF_CAUSE_MAX];
@@ -289,7 +304,7 @@ static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 	}
 }
 
-/* Repeats opinions and verdicts, and removes notices that have expired. */
+/* Refreshes votes and verdicts, and removes expired KV entries. */
 static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 {
 	struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -314,7 +329,8 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 	hf_schedule_wake_for_weights(h, stamp, now);
 }
 
-/* If this turn is late, answers may be late because of this node itself, so they get more time. */
+/* If this tick is late, answers may be late through this node's own fault, so running probes get
+ * more time. */
 static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms due = h->deadline;

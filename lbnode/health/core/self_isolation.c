@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks whether this node itself has lost its network, so that its failed health checks are not
+ * blamed on backends. The node is "cut off" if it has lost other nodes and no backend has answered
+ * since. It is "isolated" if it receives nothing at all (self_isolation.h). */
 #include "lbnode/health/core/self_isolation.h"
 
-#define NEIGHBOUR_TIMEOUT_MS 1000 /* ms; it is asked several times meanwhile */
+#define NEIGHBOUR_TIMEOUT_MS 1000 /* neighbours are probed several times within this time */
 
 struct hf_self_isolation hf_self_isolation_init(struct hf_ms now)
 {
@@ -10,6 +13,7 @@ struct hf_self_isolation hf_self_isolation_init(struct hf_ms now)
 					   .last_backend_reply = now };
 }
 
+/* Returns whether this node was cut off until now. */
 static bool clear_cut_off(struct hf_self_isolation *s)
 {
 	bool was_cut_off = s->nodes_before_loss;
@@ -18,6 +22,7 @@ static bool clear_cut_off(struct hf_self_isolation *s)
 	return was_cut_off;
 }
 
+/* Returns whether this node was isolated until now. */
 static bool clear_isolated(struct hf_self_isolation *s, struct hf_ms now)
 {
 	if (!s->is_isolated)
@@ -41,8 +46,8 @@ bool hf_self_isolation_is_alone(const struct hf_self_isolation *s)
 	return s->node_count == 1 || s->suspects_all_nodes;
 }
 
-/* A node that has no neighbour hears only a client or a backend now and then. So unless a neighbour
- * has answered, a quiet second counts as deafness only once. */
+/* A node without neighbours receives only an occasional packet from a client or a backend. So
+ * unless a neighbour has answered, a quiet second counts as isolation only once. */
 void hf_self_isolation_on_no_answer(struct hf_self_isolation *s, struct hf_ms since,
 				    bool probes_neighbours, struct hf_ms now)
 {

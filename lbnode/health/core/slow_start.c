@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Gives a slow start to a member that its source has added. A registry drops a server while that
- * restarts, so no verdict may say that it was down.
+ * Gives a slow start (a gradually rising weight) to a backend that discovery has added. A service
+ * registry drops a server while it restarts, so health checks may never have found it down, which
+ * would otherwise trigger the slow start.
  *
- * The first node that gets the member posts a notice, so that all nodes have the same weights. Its
- * body is the stamp of the start, or empty once the member is removed.
+ * The first node that gets the member publishes a KV entry, so that all nodes use the same weights.
+ * The entry's body is the start time as a stamp (tenths of a second on the cluster's clock), or
+ * empty once the member is removed.
  */
 #include "lbnode/health/core/internal.h"
 
-/* In stamps: how much later than the first node another one may get the member. */
+/* In stamps: how much later than the first node another node may get the member. */
 #define LAG_MAX	    (600 * HF_STAMPS_PER_SECOND)
 #define RECOVERY_MS 60000
-/* On a fuller board, the room is left to verdicts and overrides. */
+/* No new slow start is published if the KV store has this many entries. The remaining space is left
+ * to verdicts and overrides. */
 #define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 8)
 
 static bool has_slow_starts(const struct hf_config_pool *pool)
@@ -42,7 +45,8 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }
 
-/* A registry that recovers lists its members again one by one, although none has restarted. */
+/* Whether the member has recently served without being listed, and so needs no slow start. A
+ * registry that recovers lists its members again one by one, although none has restarted. */
 static bool has_served_recently(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_ms now)
 {
@@ -76,7 +80,8 @@ void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_memb
 			on_member_added_or_removed(h, pool->config, &pool->member[i], now);
 }
 
-/* A registry may list a server long before it passes its check. */
+/* Restarts the slow start when the member is first up, since a registry may list a server long
+ * before it passes its check. */
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict;

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Keeps a few standbys that are cut off together from deposing the active server.
+ * Guards an active/standby pool against a split brain: a few standby nodes that are cut off
+ * together must not declare the active server down.
  *
- * They are each other's witnesses (self_isolation.h). But a server that is a node may still have
- * the VIP and all clients, and their verdict would reset its connections when the partition heals.
- * So they find it down only for themselves, until clients come to one of them. They serve those at
- * once.
+ * Such nodes still reach each other, so none of them finds itself isolated (self_isolation.h). But
+ * an active server that is a node may still have the VIP and all clients, and a "down" verdict
+ * would reset its connections when the partition heals. So the standbys treat it as down only
+ * locally, until clients arrive at one of them. Those clients are served at once.
  *
- * With more nodes than checkers, clients may arrive at a node that needs the verdict to serve them.
- * So many nodes don't wait.
+ * The guard applies only if there are no more nodes than a backend has checkers (HF_CHECKERS_MAX).
+ * With more, clients may arrive at a node that needs the verdict in order to serve them.
  */
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
 
-#define PARTITION_HEAL_MS 1000 /* in which hosts find each other again after a partition */
+#define PARTITION_HEAL_MS 1000 /* time for hosts to find each other again after a partition */
 
+/* Whether the target may still be serving: it is silent, its node seems dead, and no client has
+ * come here since its checks began to fail. */
 static bool may_serve_beyond_partition(const struct hf_health *h, const struct hf_health_target *t)
 {
 	return t->pool->has_one_active && t->failover.is_silent && t->fast_fail_until.ms &&
@@ -23,7 +26,8 @@ static bool may_serve_beyond_partition(const struct hf_health *h, const struct h
 	       h->last_client_traffic.ms <= t->check.failing_since.ms;
 }
 
-/* The partition may just have healed, so the server must fail once more. */
+/* Stops waiting for clients. The partition may just have healed, so the server must fail one more
+ * probe before this node votes. */
 static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_target *t,
 				     struct hf_ms now)
 {

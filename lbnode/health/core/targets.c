@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Which backends have checks, and what they keep when the members change. */
+/* Builds the list of health check targets, one for each checked backend of each pool. When the
+ * members change, a new target inherits the state of the old target of the same server. A target's
+ * key is a hash of its pool's name and its tunnel endpoint; verdicts (the cluster's health results)
+ * are stored under that key. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,7 +45,7 @@ struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key
 			       : NULL;
 }
 
-/* Returns the target of the member's server from before the members were set again, or NULL.
+/* Returns the target that the member's server had before the members were set again, or NULL.
  * `old_pool` may be NULL. */
 static struct hf_health_target *find_old_target(const struct hf_health *h,
 						const struct hf_config_pool *pool,
@@ -60,7 +63,8 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 	return hf_targets_find(h, hf_health_key(old_pool->name, identity));
 }
 
-/* Takes over what holds for a server whatever its pool's name and tunnel are. */
+/* Copies the state that belongs to the server itself, and so stays valid under a new pool name or
+ * tunnel. */
 static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
 	t->is_local = old->is_local;
@@ -80,6 +84,7 @@ static void inherit_server_state(struct hf_health_target *t, const struct hf_hea
 	t->is_replaced_primary = old->is_replaced_primary;
 }
 
+/* Copies the state of a target that this node checks, including its running probe if possible. */
 static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 				struct hf_health_target *old, struct hf_ms now)
 {
@@ -98,7 +103,8 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 			  hf_health_random(h));
 	t->check.failures = old->check.failures;
 	t->check.failing_since = old->check.failing_since;
-	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */
+	/* If the rules are unchanged, the rise/fall count continues. Otherwise frequent changes of
+	 * other pools would keep a backend from ever reaching `fall`. */
 	if (memcmp(&t->rules, &old->rules, sizeof(t->rules)) != 0)
 		return;
 	t->check = old->check;
@@ -106,7 +112,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 	if (old->verification.is_extra_probe)
 		return;
 	if (t->pool->check.through != old->pool->check.through)
-		return; /* its tunnel may be gone */
+		return; /* the running probe's tunnel may be gone */
 	t->probe_id = old->probe_id;
 	t->probe_deadline = old->probe_deadline;
 	t->probe_timeout_ms = old->probe_timeout_ms;
@@ -125,20 +131,20 @@ static bool is_verdict_up(const struct hf_health *h, uint64_t key)
 	return hf_verdict_is_up(&verdict);
 }
 
-/* Whether the target was listed, or served as a fallback. `former` may be NULL. */
+/* Whether the target was listed, or served as a fallback. `old` may be NULL. */
 static bool was_in_pool(const struct hf_health_target *old)
 {
 	return old && (!old->member->is_removed || old->is_fallback);
 }
 
-/* Whether the target serves although its source does not report it now. */
+/* Whether the target serves although its discovery source does not list it now. */
 static bool is_used_unlisted(const struct hf_health_target *t)
 {
 	return t->member->is_removed ? t->is_fallback : t->pool_health->members->source.is_empty;
 }
 
-/* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
- * once. In a pool that does not fail open, any backend that was there before is enough. */
+/* Whether the pool has a backend that was there before and can serve. If not, new backends must
+ * serve at once. In a pool that does not fail open, any backend that was there before is enough. */
 static bool has_serving_old_backend(const struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_config_pool *old_pool)
 {
@@ -155,8 +161,9 @@ static bool has_serving_old_backend(const struct hf_health *h, const struct hf_p
 	return false;
 }
 
-/* A pool that does not fail open tries no backend on its clients, even if a reload makes all of
- * them new. But those that this node has at its start, or discovers then, may be serving on other
+/* Whether the i-th member must pass a check before it serves. A pool that does not fail open never
+ * sends clients to an untested backend, even if a reload replaces all backends. Exempt are
+ * discovered backends and those present at this node's start, which may be serving on other
  * nodes. */
 static bool must_pass_first(const struct hf_health *h, const struct hf_pool_members *pool,
 			    uint32_t i)
@@ -164,8 +171,8 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 	return pool->config->fails_closed && h->is_configured && i < pool->config->backend_count;
 }
 
-/* Whether the i-th member was added to the file while lbnode did not run. Other nodes may have been
- * using it for long, so this node waits for a check by itself. */
+/* Whether the i-th member was added to the configuration while lbnode was not running. Other nodes
+ * may have used it for a long time, so only this node waits for a check. */
 static bool is_added_at_start(const struct hf_health *h, const struct hf_config_pool *pool,
 			      const struct hf_config_pool *old_pool, uint32_t i)
 {
@@ -178,7 +185,8 @@ static bool is_added_at_start(const struct hf_health *h, const struct hf_config_
 	return true;
 }
 
-/* Under a new key, a server that was up serves on, and one that was down must pass a check. */
+/* Copies the old target's state. If the key has changed, a server that was up continues to serve,
+ * and one that was down must pass a check. */
 static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 			   struct hf_health_target *old, struct hf_ms now)
 {
@@ -192,7 +200,7 @@ static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 		inherit_check_state(h, t, old, now);
 }
 
-/* Whether the i-th member, which has no former target, was listed with another address before. */
+/* Whether the i-th member, which has no old target, was configured with another address before. */
 static bool has_new_address(const struct hf_config_pool *pool,
 			    const struct hf_config_pool *old_pool, uint32_t i)
 {
@@ -200,7 +208,8 @@ static bool has_new_address(const struct hf_config_pool *pool,
 	       hf_config_matching_backend(pool, &pool->backends[i], old_pool);
 }
 
-/* The i-th member has joined the pool. `lives`: the pool has another backend that can serve. */
+/* Initialises the target of a member that has joined its pool. `has_other_backend` says whether the
+ * pool has another backend that can serve. */
 static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 			       const struct hf_config_pool *old_pool, bool has_other_backend,
 			       struct hf_ms now)
@@ -217,7 +226,7 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 			((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
 }
 
-/* Returns how many targets the pool has. */
+/* Creates the targets of one pool, and returns their number. */
 static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_health,
 			     const struct hf_config_pool *old_pool,
 			     struct hf_health_target *targets, struct hf_ms now)
@@ -256,8 +265,9 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 	return t - targets;
 }
 
-/* Members without a check count as up. If a verdict or an opinion outlived the check, it would
- * count again as soon as the member gets a new one, until that has a result. */
+/* Withdraws "down" verdicts and votes for members without a check, which count as up. A leftover
+ * verdict or vote would apply again as soon as the member gets a new check, until that has a
+ * result. */
 static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
 				     struct hf_ms now)
 {
@@ -277,7 +287,7 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 	}
 }
 
-/* Notes which members are no longer listed among the new targets. */
+/* Records the departure of each member that the new targets no longer list. */
 static void record_departures(struct hf_health *h, const struct hf_health_target *targets,
 			      uint32_t count, struct hf_stamp stamp)
 {
@@ -292,6 +302,8 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 	}
 }
 
+/* Marks the first few listed targets as those that are probed to test this node's own
+ * connectivity. */
 static void select_reference_candidates(struct hf_health_target *targets, uint32_t count)
 {
 	for (uint32_t i = 0, chosen = 0; i < count && chosen < REFERENCE_CANDIDATES_MAX; i++) {
@@ -300,7 +312,8 @@ static void select_reference_candidates(struct hf_health_target *targets, uint32
 	}
 }
 
-/* `edit` is NULL if the configuration stays, or is the first one. Returns 0 or -ENOMEM. */
+/* Replaces all targets. `edit` is NULL if the configuration is unchanged, or is the first one.
+ * Returns 0 or -ENOMEM. */
 static int replace_targets(struct hf_health *h, const struct hf_all_members *members,
 			   const struct hf_config_edit *edit, struct hf_ms now)
 {
@@ -331,6 +344,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	return targets ? 0 : -ENOMEM;
 }
 
+/* Moves preferred backends and overrides along with the servers that the edit has renamed. */
 static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_members *members,
 				   const struct hf_config_edit *edit, struct hf_ms now)
 {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Computes the state and weight of each backend of a pool, from its health verdict and any
+ * operator's override. Applies slow start, fail open, panic, backups and active/standby, as
+ * usable.h describes. Stamps are tenths of a second on the cluster's clock. */
 #include "lbnode/health/core/usable.h"
 
 #include <stdlib.h>
@@ -8,9 +11,9 @@
 #include "lbnode/health/core/fallback.h"
 #include "lib/cluster/maglev.h"
 
-#define SLOW_START_STEPS 10 /* of a slow start */
-/* A member that a member file drains keeps its flows as long as the file lists it. Half of
- * HF_NEVER, so that a time can be added. */
+#define SLOW_START_STEPS 10
+/* The remaining drain time of a member that its list marks as drained: it keeps its flows for as
+ * long as it is listed. Half of HF_NEVER, so that adding a time does not overflow. */
 #define DRAIN_UNLIMITED HF_MS(HF_NEVER / 2)
 
 bool hf_usable_is_out_of_service(const struct hf_usable *u)
@@ -102,7 +105,8 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 	       is_same_override(&a->override, &b->override);
 }
 
-/* The rest of the drain, by the cluster's clock, so that it ends at the same time on all nodes. */
+/* Returns the remaining time of the backend's drain. It is measured on the cluster's clock, so that
+ * the drain ends at the same time on all nodes. */
 static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t drain_ms,
 					 struct hf_stamp stamp)
 {
@@ -113,7 +117,8 @@ static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t dra
 	return HF_MS(u->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
 }
 
-/* Returns the part of the weight that a slow start allows: tenths of it, rounded up. */
+/* Returns the part of `weight` that a slow start allows now, in steps of a tenth and rounded up.
+ * During a slow start, also sets the state to STARTING and lowers *next_change. */
 static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
 				 struct hf_stamp stamp, struct hf_stamp *next_change)
 {
@@ -121,7 +126,7 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 	const struct hf_stamp start = HF_STAMP(
 		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
 
-	/* A start that lies far ahead is from a clock that has been set back. */
+	/* A start time far in the future is ignored: the clock has been set back since. */
 	if (!slow_start_ms || !start.tenths ||
 	    start.tenths > stamp.tenths + 60 * HF_STAMPS_PER_SECOND)
 		return weight;
@@ -137,7 +142,7 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 	return (weight * tenths + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
-/* Returns whether any backend is up. */
+/* Sets each backend's state and reason. Returns whether any backend is up. */
 static bool set_states(struct hf_usable *usable, uint32_t count, bool has_alternative)
 {
 	bool is_any_up = false;
@@ -155,10 +160,10 @@ static bool set_states(struct hf_usable *usable, uint32_t count, bool has_altern
 	return is_any_up;
 }
 
-/* What the backends that are up report. */
+/* Totals over the weights that the backends which are up report in their checks. */
 struct reported_sums {
-	uint64_t reported, configured; /* weights of those that report more than 0 */
-	bool is_any_nonzero;	       /* not all of them report 0 */
+	uint64_t reported, configured; /* sums over the backends that report more than 0 */
+	bool is_any_nonzero;	       /* not all backends report 0 */
 };
 
 static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_t count)
@@ -176,8 +181,9 @@ static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_
 	return sums;
 }
 
-/* Backends may report on any scale, so the weight of one that reports nothing is converted to
- * theirs: with 100 beside 2 and 3 it would get nearly all flows. */
+/* Returns the backend's weight when it is fully up. Backends may report on any scale, so the
+ * configured weight of one that reports nothing is converted to that scale. Otherwise, with 100
+ * beside 2 and 3, it would get nearly all flows. */
 static uint32_t compute_full_weight(const struct hf_usable *u, const struct reported_sums *sums)
 {
 	uint64_t scaled;
@@ -192,7 +198,7 @@ static uint32_t compute_full_weight(const struct hf_usable *u, const struct repo
 	return scaled > HF_MAGLEV_WEIGHT_MAX ? HF_MAGLEV_WEIGHT_MAX : scaled ? scaled : 1;
 }
 
-/* Gives weights to those that are up. */
+/* Sets each backend's full weight, and the current weight of those that are up. */
 static void set_weights_of_up(struct hf_usable *usable, const struct hf_pool_members *pool,
 			      struct hf_stamp stamp, struct hf_stamp *next_change)
 {
@@ -214,7 +220,8 @@ static int compare_stamps(const void *a, const void *b)
 	return (left > right) - (left < right);
 }
 
-/* Returns how many went down within the window that has the most of them. */
+/* Returns the greatest number of backends that went down within one HF_PANIC_WINDOW. Sorts
+ * `since`. */
 static uint32_t max_down_in_window(uint32_t *since, uint32_t count)
 {
 	uint32_t max_count = 0, first = 0;
@@ -239,7 +246,7 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 		if (hf_usable_is_out_of_service(&usable[i]) || usable[i].member.is_backup)
 			continue;
 		candidates++;
-		/* One that has joined did not go down. */
+		/* A backend that has joined and never passed a check did not "go down". */
 		if (usable[i].state != HF_USABLE_DOWN ||
 		    hf_verdict_awaits_first_pass(&usable[i].verdict))
 			continue;
@@ -275,13 +282,14 @@ static enum hf_pool_state evaluate_pool_state(const struct hf_usable *usable,
 	return is_in_panic(usable, pool) ? HF_POOL_PANIC : HF_POOL_NORMAL;
 }
 
-/* What there is against a backend that is down. */
+/* The evidence that a backend is down, from weakest to strongest. */
 enum down_evidence {
-	EVIDENCE_LOCAL_ONLY,	  /* this node alone, which may be cut off, finds it down */
-	EVIDENCE_CHECK_NOT_RUN,	  /* the check can't be run */
-	EVIDENCE_PROXY_UNHEALTHY, /* it serves until its rules are stale */
+	EVIDENCE_LOCAL_ONLY,	/* only this node, which may be cut off, finds it down */
+	EVIDENCE_CHECK_NOT_RUN, /* the check can't be run */
+	/* kube-proxy is unhealthy, but the backend serves until its rules are stale. */
+	EVIDENCE_PROXY_UNHEALTHY,
 	EVIDENCE_FAILED,
-	EVIDENCE_REFUSED, /* it refuses connections */
+	EVIDENCE_REFUSED, /* the backend refuses connections */
 	EVIDENCE_NOT_DOWN,
 };
 
@@ -298,7 +306,8 @@ static enum down_evidence evidence_against(const struct hf_usable *u)
 	return hf_verdict_is_refusal(&u->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
 }
 
-/* Uses backends that are down, because the pool's state is not normal. */
+/* Gives weights to backends that are down, because the pool fails open or panics. Failing open uses
+ * those with the weakest evidence against them; a panic uses all that do not refuse connections. */
 static void use_down_backends(struct hf_usable *usable, uint32_t count, enum hf_pool_state state)
 {
 	enum down_evidence threshold = EVIDENCE_NOT_DOWN;
@@ -320,8 +329,8 @@ static bool is_tentatively_down(const struct hf_usable *u)
 	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
 }
 
-/* A pool without a serving backend refuses packets, which resets connections. So it goes on using
- * those whose verdict is tentative. */
+/* If no backend has a weight, uses those whose "down" verdict is only tentative. A pool without a
+ * serving backend refuses packets, which would reset their connections. */
 static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
@@ -332,8 +341,9 @@ static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t coun
 			u->weight = u->full_weight;
 }
 
-/* A tentative verdict deposes no server. Without `preempt`, nor does a check that is still to come,
- * as after the active server has got another address. */
+/* Whether the backend is a candidate for the one active server. A tentative verdict does not
+ * disqualify it. Without `preempt`, neither does a check that is still to come, as after the active
+ * server has got another address. */
 static bool may_be_active(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return u->weight || is_tentatively_down(u) ||
@@ -363,17 +373,18 @@ static bool has_really_failed(const struct hf_usable *u)
 	       !hf_verdict_awaits_first_pass(&u->verdict);
 }
 
-/* A server that shuts down gracefully may close its port or fail its check, and still finish its
- * connections. If its process has ended, its kernel resets them. */
+/* Whether a removed server that fails its check may still be finishing its connections. One that
+ * shuts down gracefully may close its port or fail its check first. If its process has exited, its
+ * own kernel resets the connections. */
 static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return u->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
 	       hf_failure_classify(u->verdict.cause) != HF_FAILURE_SILENCE;
 }
 
-/* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
- * keep connections on a backend that is down. A standby must have none either, or two servers
- * would be in use. */
+/* Whether the backend's connections must be reset. A reset can't be undone, so it needs a check
+ * that has really failed. A drain does not protect the connections of a backend that is down. A
+ * standby must have no connections either, or two servers would be in use. */
 static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
@@ -395,8 +406,9 @@ static bool has_server_stopped(const struct hf_usable *u, const struct hf_config
 		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
 }
 
-/* A server that shuts down gracefully may fail its check by an HTTP status, and still serve its
- * flows. If no other backend passes the check, the check itself may be wrong. */
+/* Sets has_stopped. A failing HTTP status is usually not enough, since a server that shuts down
+ * gracefully may still serve its flows. Nothing is marked if no backend passes the check, since the
+ * check itself may then be wrong. */
 static void mark_stopped(struct hf_usable *usable, uint32_t count,
 			 const struct hf_config_pool *pool)
 {
@@ -408,7 +420,8 @@ static void mark_stopped(struct hf_usable *usable, uint32_t count,
 		u->has_stopped = is_any_up && has_really_failed(u) && has_server_stopped(u, pool);
 }
 
-/* If several fail the check of replicas, nothing tells which of them is the primary. */
+/* Sets has_other_role. In a pool of replicas, that excuses only a single backend: if several fail
+ * the check, nothing shows which of them is the primary. */
 static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	uint32_t count = 0;
@@ -423,7 +436,8 @@ static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_memb
 			usable[i].has_other_role = false;
 }
 
-/* The first pool->count entries are the listed members and the fallbacks in use. */
+/* Computes the states and weights of the first pool->count entries, which are the listed members
+ * and the fallbacks in use. */
 static enum hf_pool_state compute_pool_weights(struct hf_usable *usable,
 					       const struct hf_pool_members *pool,
 					       uint32_t drain_ms, struct hf_stamp stamp,

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes votes and verdicts as entries of the cluster's KV store, and counts the votes. A vote is
+ * one checking node's result for a backend. The verdict is the result that all nodes use, and a
+ * majority of votes flips it (verdict.h). Stamps are tenths of a second on the cluster's clock. */
 #include "lbnode/health/core/verdict.h"
 
 #include <sodium.h>
@@ -8,13 +11,14 @@
 
 #include "lib/base/text.h"
 
-/* A notice's key begins with its kind and the member's key. An opinion's ends with the checker's
- * id. */
+/* An entry's key is its kind (1 byte) and the member's key (8 bytes). A vote's key also has the
+ * checker's ID (8 bytes). */
 #define VERDICT_KEY_LENGTH 9
 #define VOTE_KEY_LENGTH	   17
 
 static const char not_checked[] = "not checked yet";
-/* It follows the cause of a verdict or an opinion. Older releases read no further than its NUL. */
+/* These bytes follow the cause in a tentative verdict or vote. Older releases stop reading at the
+ * NUL. */
 static const uint8_t tentative_mark[2] = { 0, 1 };
 
 static uint64_t hash(const void *bytes, size_t length)
@@ -46,7 +50,7 @@ static uint64_t rendezvous_score(uint64_t node, uint64_t key)
 uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t key,
 			      uint64_t out[HF_CHECKERS_MAX])
 {
-	/* The last one has dropped out. */
+	/* The extra element receives the node that drops out. */
 	uint64_t scores[HF_CHECKERS_MAX + 1], best[HF_CHECKERS_MAX + 1];
 	uint32_t found = 0;
 
@@ -99,7 +103,8 @@ void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key)
 	out->entry.body = out->body;
 }
 
-/* The text comes from another node and is shown in terminals, so it must be printable. */
+/* Copies the cause from the entry's body. The text comes from another node and is shown in
+ * terminals, so it is made printable. */
 static void read_cause(char *cause, const struct hf_kv_entry *entry, uint16_t offset)
 {
 	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", entry->body_length - offset,
@@ -119,8 +124,8 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
 	out->entry.body_length += sizeof(tentative_mark);
 }
 
-/* Body: since when (4 bytes), cause, perhaps tentative_mark. Version: incarnation, and the stamp
- * when it was posted. */
+/* A verdict's body has `since` (4 bytes), the cause, and optionally tentative_mark. Its version has
+ * the incarnation in the upper 32 bits, and the stamp of publication in the lower. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, key, 0);
@@ -136,7 +141,8 @@ struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key)
 	return verdict;
 }
 
-/* Body: 1 while it lasts (1 byte), the stamp of its beginning or end (4 bytes). */
+/* A half-open entry's body has a flag that is 1 while the state lasts (1 byte), and the stamp of
+ * its start or end (4 bytes). */
 bool hf_is_half_open_entry(const struct hf_kv_entry *entry)
 {
 	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_KV_HALF_OPEN &&
@@ -166,8 +172,8 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && strcmp(verdict->cause, HF_CAUSE_REFUSED) == 0;
 }
 
-/* Body: 1 for up or 0 for down (1 byte), cause, perhaps tentative_mark; or nothing, once the
- * checker has taken it back. */
+/* A vote's body has 1 for up or 0 for down (1 byte), the cause, and optionally tentative_mark. The
+ * body is empty once the checker has withdrawn its vote. */
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, key, checker);
@@ -186,7 +192,8 @@ struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint6
 	return vote;
 }
 
-/* When the verdict came about. A time in the future is from a wrong clock, and is ignored. */
+/* Returns when the verdict was reached. Returns 0 for a time in the future, which comes from a
+ * wrong clock. */
 static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
 	const struct hf_stamp start = hf_verdict_awaits_first_pass(verdict)
@@ -196,8 +203,8 @@ static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, stru
 	return start.tenths <= stamp.tenths ? start : HF_STAMP(0);
 }
 
-/* Like hf_vote_read(), but ignores dissent that is older than the verdict. A verdict can arrive
- * before the opinions that led to it, and their predecessors must not overturn it. */
+/* Like hf_vote_read(), but ignores an opposing vote that is older than the verdict. A verdict can
+ * arrive before the votes that led to it, and the checkers' earlier votes must not overturn it. */
 static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_t key,
 					uint64_t checker, const struct hf_verdict *verdict,
 					struct hf_stamp stamp)
@@ -210,6 +217,7 @@ static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_
 	return vote;
 }
 
+/* Appends the cause to the body, and points the entry at its key and body. */
 static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint16_t cause_offset,
 			 const char *cause)
 {
@@ -222,12 +230,13 @@ static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint
 	out->entry.body_length = cause_offset + length;
 }
 
+/* Whether the vote is not yet due for a refresh. */
 static bool is_fresh(const struct hf_vote *vote, struct hf_stamp stamp)
 {
 	return vote->expires.tenths > stamp.tenths + HF_VOTE_TTL - HF_VOTE_REFRESH;
 }
 
-/* Writes all but the body. */
+/* Sets the version, author and expiry of a vote's entry. */
 static void init_vote_entry(struct hf_health_kv_buf *out, const struct hf_vote *old, uint64_t self,
 			    struct hf_stamp stamp, uint64_t version)
 {
@@ -243,13 +252,13 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 {
 	struct hf_verdict verdict = hf_verdict_read(store, key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
-	/* Older releases count outdated dissent, so that is taken back, too. */
+	/* Older releases count outdated opposing votes, so such a vote is withdrawn too. */
 	struct hf_vote own_vote = disagrees ? read_current_vote(store, key, self, &verdict, stamp)
 					    : hf_vote_read(store, key, self);
 
-	/* A checker that agrees with the verdict posts nothing, except to take back an earlier
-	 * opinion that differed. It does not post the opposite opinion: a node that receives the
-	 * next verdict before the opinions behind it would count that one. */
+	/* A checker that agrees with the verdict publishes nothing, except to withdraw an earlier
+	 * opposing vote. It never publishes an agreeing vote: a node that receives the next verdict
+	 * before the votes behind it would count that vote as opposing. */
 	if (!disagrees && (!own_vote.exists || own_vote.up == up))
 		return false;
 	if (own_vote.exists && own_vote.up == up && is_fresh(&own_vote, stamp))
@@ -300,7 +309,8 @@ bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
 	return 2 * same_cause_votes > count;
 }
 
-/* That a backend has joined matters only while other nodes may learn of it. */
+/* Returns the verdict's TTL. It is short for a backend that has only joined and is up, because that
+ * fact matters only until all nodes know the backend. */
 static uint32_t verdict_ttl(const struct hf_verdict *verdict)
 {
 	return verdict->since.tenths || !hf_verdict_is_up(verdict) ? HF_VERDICT_TTL
@@ -335,7 +345,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 				 bool is_tentative, struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = hf_verdict_read(store, key);
-	/* The clock of the verdict's author may be a little ahead. */
+	/* Allow one second, since the clock of the verdict's author may be slightly ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
 	const char *cause = verdict.cause;
 	struct hf_vote vote[HF_CHECKERS_MAX];
@@ -418,7 +428,8 @@ bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct h
 
 	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
 		return false;
-	/* A check can fail within the tenth of a second in which the backend has joined. */
+	/* The new stamp must be later than the old one, even if the check fails in the same tenth
+	 * of a second in which the backend joined. */
 	build_verdict_entry(out, key, &verdict, cause,
 			    HF_STAMP(MAX(stamp.tenths, published_at(&verdict).tenths + 1)));
 	return true;

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds out whether a check that a reload has added or changed passes on this node. A canary needs
- * that: it may not be among the backend's checkers, these may have the former check, and the next
- * regular probe may be a whole interval away.
+ * Verifies that a health check which a reload has added or changed passes on this node. A canary
+ * (the first node to try a new configuration) needs that result. It may not be among the nodes that
+ * check the backend, those nodes may still have the old check, and the next regular probe may be a
+ * whole interval away.
  *
- * So the node makes **extra probes** until one passes. They count for no opinion or verdict, and
- * give way to regular probes, so `fall`, `rise` and the interval keep their meaning.
+ * So the node makes **extra probes** until one passes. They affect no vote or verdict, and yield to
+ * regular probes, so `fall`, `rise` and the interval keep their meaning.
  */
 #include <stdio.h>
 
 #include "lbnode/health/core/internal.h"
 #include "lib/config/digest.h"
 
-/* All in ms. */
-#define FIRST_PROBE_SPREAD_MS 1000  /* first probes are spread */
-#define RETRY_INTERVAL_MS     1000  /* a failure */
+#define FIRST_PROBE_SPREAD_MS 1000  /* the first probes are spread over this time */
+#define RETRY_INTERVAL_MS     1000  /* wait after a failure */
 #define RETRY_DURATION_MS     20000 /* as long as a canary waits */
-#define DISCOVERY_LAG_MS      30000 /* members that appear so soon may be due to the reload */
+/* Members that appear this soon after a reload may be due to it. */
+#define DISCOVERY_LAG_MS 30000
 
 uint64_t hf_health_check_digest(const struct hf_health_target *t)
 {
@@ -67,7 +68,7 @@ struct hf_ms hf_verification_next_probe(const struct hf_health_target *t)
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	t->verification.next_probe.ms = now.ms + RETRY_INTERVAL_MS;
-	hf_schedule_wake_at(h, now); /* another extra probe may have waited for room */
+	hf_schedule_wake_at(h, now); /* another extra probe may be waiting for this one to finish */
 }
 
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,

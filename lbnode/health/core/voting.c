@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Which backends this node checks, and when it posts an opinion or a verdict. */
+/* Decides which backends (targets) this node checks, and when it publishes a vote or a verdict in
+ * the cluster's KV store. Up to three nodes, the checkers, check each target. A vote is one
+ * checker's result, and the verdict is the majority's, which all nodes use (verdict.h). A node
+ * withholds a "down" vote while it may itself be cut off from the network (self_isolation.h). */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -8,22 +11,24 @@
 #include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
 
-/* In ms: how soon a new checker probes a backend that has not passed since it joined. */
+/* How soon a new checker probes a backend that has not passed a check since it joined. */
 #define FIRST_PROBE_SPREAD_MS 1000
 
+/* Whether the target is this machine, and only this machine can run its check. */
 static bool is_self_checked(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_local;
 }
 
-/* This node's plan may rest on its own failed checks, which are about to be forgotten. */
+/* Triggers a new plan if this node's own checks have the target down. Call it before that result is
+ * discarded, since the current plan may depend on it. */
 static void notify_if_locally_down(struct hf_health *h, const struct hf_health_target *t)
 {
 	if (t->is_checked_here && !hf_rise_fall_is_up(&t->check))
 		h->callbacks.on_change(h->context);
 }
 
-/* Begins to check a target, in the state that the cluster has agreed on. */
+/* Starts checking a target, in the state that the cluster has agreed on. */
 static void start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key), restored;
@@ -52,8 +57,9 @@ static void stop_checking(struct hf_health *h, struct hf_health_target *t)
 	t->is_checked_here = false;
 }
 
-/* One checker is enough to bring in a backend that has joined. The others are a majority, so their
- * failures from before that must not take it out again. */
+/* Handles a new "up" verdict while this node's check fails. If the backend has just joined, probes
+ * again before voting. One checker is enough to bring such a backend in, but the others are a
+ * majority, so their earlier failures must not take it out again. */
 static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_target *t,
 				     const struct hf_verdict *verdict, struct hf_ms now)
 {
@@ -66,8 +72,9 @@ static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_targe
 	hf_schedule_wake_at(h, now);
 }
 
-/* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
- * since its last success. Then it may only be slower, and gets the time to look again. */
+/* Aligns this node's check state with the verdict. If other checkers have found the backend up,
+ * this node agrees, unless it has seen a failure since its last success. In that case it may merely
+ * be slower, and gets time to probe again. */
 static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -78,14 +85,17 @@ static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, 
 		else if (t->incarnation != verdict.incarnation)
 			recheck_after_up_verdict(h, t, &verdict, now);
 	}
-	/* Only a passed check may contradict the others, not the assumption that a check begins
-	 * with. If they have found this very host dead, the check must pass again. */
+	/* Only a passed check may contradict a "down" verdict; the initial assumption that a
+	 * backend is up may not. If the other nodes have found this very host dead, its check must
+	 * pass again. */
 	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
 	    (!t->has_passed || (is_self_checked(t) && t->incarnation != verdict.incarnation)))
 		start_checking(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
+/* Schedules another evaluation of withheld votes, for when syncd would have reported any lost
+ * nodes. */
 static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_since,
 				     struct hf_ms now)
 {
@@ -96,10 +106,10 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 	hf_schedule_wake_at(h, h->withheld_deadline);
 }
 
-/* If all backends that this node checks are dead, none of them can show that its network works
- * (self_isolation.h). So after it has lost other nodes it checks a few more, until one answers. It
- * does the same in a pool with a silent server (pool_silence.c), and for a backend that is
- * pending. */
+/* Whether this node probes the target without being one of its checkers. If all backends that it
+ * checks are dead, none can confirm that its network works (self_isolation.h). So after losing
+ * other nodes it probes a few more as references, until one answers. It also probes references in a
+ * pool with a silent server (pool_silence.c), and any backend that is pending. */
 static bool needs_probe_as_non_checker(const struct hf_health *h, const struct hf_health_target *t,
 				       struct hf_ms now)
 {
@@ -108,6 +118,8 @@ static bool needs_probe_as_non_checker(const struct hf_health *h, const struct h
 	       (t->pending.reason && !hf_health_probes_host_only(t));
 }
 
+/* Fills in the target's checkers, and returns their number. With `through: local`, the backend's
+ * own node is the only checker while it is in the cluster. */
 static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
 			      uint64_t checkers[HF_CHECKERS_MAX])
 {
@@ -134,8 +146,9 @@ static void publish_self_checker(struct hf_health *h, const struct hf_health_tar
 	hf_health_publish(h, buf.entry, now);
 }
 
-/* Whether this node has proof, and another checker, which had a witness, agrees. A standby that is
- * a node may have none of its own: no other backend is left, and a third node has the clients. */
+/* Whether this node has confirmed the target as down, and another checker, which was sure of its
+ * connectivity, also votes "down". A standby that is a node may be unable to confirm its own
+ * connectivity: no other backend is left, and a third node has the clients. */
 static bool is_confirmed_by_other_checker(const struct hf_health *h,
 					  const struct hf_health_target *t)
 {
@@ -194,7 +207,7 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 	}
 }
 
-/* Whether a backend that fails for this cause is alive all the same. */
+/* Whether a backend that fails its check with this cause is still alive. */
 static bool is_alive_despite_failure(const char *cause, const struct hf_config_pool *pool)
 {
 	return hf_failure_indicates_other_role(cause, pool) ||
@@ -207,9 +220,9 @@ static bool is_confirmed_down(const struct hf_health_target *t)
 	       !hf_pool_silence_is_suspected(t);
 }
 
-/* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
- * the backend has died or returned since. Only the first checker reports the latter, so that two
- * can't contradict each other for ever. */
+/* Whether this node knows more about a backend that is down than the verdict says. Either it has
+ * confirmed a tentative verdict, or the backend has died or come back to life since. Only the first
+ * checker reports the latter, so that two checkers can't contradict each other forever. */
 static bool should_update_down_verdict(const struct hf_health *h, const struct hf_health_target *t,
 				       bool is_first_checker)
 {
@@ -236,7 +249,8 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 			   const uint64_t *checkers, uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	/* With one active server, the opinions have waited for proof. */
+	/* With one active server, a verdict need not be tentative, since the votes have already
+	 * waited for `failover_delay`. */
 	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
 	struct hf_health_kv_buf buf;
 
@@ -248,8 +262,9 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 		publish_verdict(h, t, &buf.entry, now);
 }
 
-/* A server that shuts down first fails its check, and then stops answering. Where a failure may be
- * normal, should_update_down_verdict() follows that. */
+/* Votes on a new cause for a drained or removed backend that is down. A server that shuts down
+ * first fails its check, and later stops answering. Pools in which a failure may be normal are left
+ * to should_update_down_verdict(). */
 static void revise_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
 			 uint32_t count, struct hf_ms now)
 {
@@ -269,8 +284,8 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 		publish_verdict(h, t, &buf.entry, now);
 }
 
-/* Returns whether no node needs the target any more. Its verdict then ends, or servers that come
- * and go would fill the board. */
+/* Returns whether the target is removed, and no node needs it any more. Its checks then stop and
+ * its verdict expires soon; otherwise servers that come and go would fill the KV store. */
 static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_unneeded = t->is_unneeded;
@@ -286,7 +301,7 @@ static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, str
 	return true;
 }
 
-/* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
+/* Decides whether this node checks the target, and publishes its vote and the verdict if needed. */
 void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	uint64_t checkers[HF_CHECKERS_MAX];
@@ -308,7 +323,7 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	should_check = is_checker || needs_probe_as_non_checker(h, t, now);
 	if (should_check && !t->is_checked_here)
 		start_checking(h, t, now);
-	/* A witness, for which failures may be waiting. */
+	/* Probe a reference at once, since withheld failures may be waiting for its answer. */
 	if (should_check && !t->is_checked_here && !is_checker) {
 		t->check.next_probe = now;
 		hf_schedule_wake_at(h, now);
@@ -336,8 +351,8 @@ void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
 		hf_voting_update(h, &h->targets[i], now);
 }
 
-/* Verdicts are dated by the former clock. By the new one they may have expired, or not be credible,
- * so they are posted again. */
+/* Publishes all verdicts again after the cluster's clock has jumped. They are dated by the old
+ * clock, so by the new one they may have expired, or lie too far in the future. */
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
 	const struct hf_stamp to = hf_health_stamp(h, now);
@@ -357,7 +372,8 @@ void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct h
 	free(redated);
 }
 
-/* This node was cut off, so checks that have failed since then say nothing about backends. */
+/* Restarts the checks that began to fail at `since` or later. This node was cut off then, so those
+ * failures say nothing about backends. */
 static void discard_failures_since(struct hf_health *h, struct hf_ms since, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {
@@ -399,8 +415,9 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 		hf_voting_set_alone(h, now);
 }
 
-/* The target's node is back, so its silence may have been a partition. If this node was cut off
- * itself, discard_failures_since() forgets all failures together. */
+/* Restarts the check of a silent target whose node is back, since the silence may have been a
+ * partition. If this node was cut off itself, discard_failures_since() handles all targets together
+ * instead. */
 static void discard_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
@@ -411,7 +428,8 @@ static void discard_silence(struct hf_health *h, struct hf_health_target *t, str
 	t->check.next_probe = now;
 }
 
-/* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
+/* If the node has gone, a few other backends are also probed at once, because a failure counts only
+ * when this node's connectivity is confirmed. */
 void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now)
 {
@@ -439,11 +457,11 @@ void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_local, st
 		return;
 	t->is_local = is_local;
 	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
-		stop_checking(h, t); /* so that it begins anew, with the other kind of probe */
+		stop_checking(h, t); /* checking then restarts with the other kind of probe */
 	hf_voting_update(h, t, now);
 }
 
-/* Whether this node finds the target down, or is about to, and the cluster does not. */
+/* Whether this node's probes of the target fail, while the cluster has no final "down" verdict. */
 static bool fails_without_verdict(const struct hf_health *h, const struct hf_health_target *t)
 {
 	struct hf_verdict verdict;
@@ -454,8 +472,8 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
 }
 
-/* The target's failures so far are not evidence. If they have taken it down, new connections keep
- * away from it, but the cluster is told only if it still fails in `wait_ms`. */
+/* Discounts the target's failures so far. If they have marked it down, new connections still avoid
+ * it, but this node votes "down" only if it still fails after `wait_ms`. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now)
 {
@@ -465,6 +483,8 @@ void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, 
 	hf_schedule_wake_at(h, now);
 }
 
+/* Records a packet from another host. If that ends this node's isolation, silent targets must fail
+ * again before they count. */
 static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
 	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
@@ -490,7 +510,8 @@ void hf_health_on_neighbour_reply(struct hf_health *h, struct hf_ms now)
 	on_packet_from_host(h, true, now);
 }
 
-/* This node's network works. */
+/* Records that this node's network works. If the node was cut off until now, discards the failures
+ * from that time. */
 void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms last_reply = h->isolation.last_backend_reply;
@@ -502,8 +523,10 @@ void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 	hf_voting_update_all(h, now);
 }
 
-/* Unlike after a backend's answer, checks do not begin as passed. A node that has just lost its
- * peer hears clients as soon as it has taken the VIP, and must not send them to that peer again. */
+/* Requires a recheck of all failing targets, once clients' packets show that this node is no longer
+ * cut off. Unlike after a backend's answer, the targets are not reset to up. A node that has just
+ * lost its peer gets clients as soon as it has the VIP, and must not send them to that peer
+ * again. */
 static void recheck_failures(struct hf_health *h, struct hf_ms now)
 {
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Starts, cancels and completes probes (single health checks of a backend). Opens a probe's socket,
+ * and dispatches to the code for its type of check. */
 #include "lbnode/health/probes/probe.h"
 
 #include <errno.h>
@@ -55,8 +57,8 @@ static const struct hf_probe_kind *kind_of(enum hf_config_check_type type)
 
 int hf_probe_mark_socket(int fd, uint32_t mark)
 {
-	/* Small enough to fit into any network's MTU with any tunnel's header. UDP sockets refuse
-	 * the option, and don't need it. */
+	/* This MSS fits into any network's MTU with any tunnel's header. UDP sockets reject the
+	 * option, and don't need it. */
 	const int mss = 1200, ttl = HF_CHECK_TTL;
 
 	if (!mark)

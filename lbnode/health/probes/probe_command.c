@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* An operator's program: the backend is good if it exits with 0. Its environment tells which
- * backend to check. When its time is up, it is killed together with all processes that it started.
- */
+/* A health check that runs an operator's program; it passes if the program exits with 0.
+ * Environment variables say which backend to check. On a timeout, the program is killed together
+ * with all processes that it has started. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -16,12 +16,12 @@ struct command_probe {
 	struct hf_supervisor supervisor;
 	uv_poll_t poll;
 	char program[HF_CAUSE_MAX];
-	bool is_ended; /* it has ended or was given up: no result is reported */
+	bool is_ended; /* the probe has completed or was cancelled, so no result is reported */
 };
 
 static void read_command_output(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT])
 {
-	/* The supervisor may still be writing. */
+	/* Copy the output first, since the supervisor process may still be writing to it. */
 	const struct hf_excerpt copy =
 		((const struct command_probe *)probe)->supervisor.result->output;
 
@@ -39,7 +39,7 @@ static void report_command_result(struct command_probe *c)
 		hf_probe_complete(
 			&c->probe, false,
 			HF_FORMAT(HF_CAUSE_UNABLE " %s: %s", c->program, strerror(r->error)));
-	else if (!r->has_ended) /* somebody has killed the supervisor */
+	else if (!r->has_ended) /* the supervisor was killed, so the probe is lost */
 		hf_probe_complete(&c->probe, false, NULL);
 	else
 		hf_probe_complete(

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * HTTP and HTTPS, by libcurl. The backend is good if the status is within the range, and the body
- * contains the text that the check names. Each probe opens a connection of its own, because clients
- * need new connections, too.
+ * HTTP and HTTPS health checks, with libcurl. A probe passes if the status is within the configured
+ * range, and the body contains the configured text. Each probe opens a new connection, because
+ * clients must be able to do that too.
  *
- * The result is reported as soon as it is known. The rest of the answer is then read and discarded,
- * because closing with unread data would reset the connection, and servers log that as an error.
+ * The result is reported as soon as it is known. The rest of the response is then read and
+ * discarded, because closing with unread data would reset the connection, and servers log that as
+ * an error.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,27 +19,29 @@
 #include "lib/daemon/handle.h"
 #include "lib/version.h"
 
-#define DISCARDED_MAX (1 << 20) /* bytes; an answer may never end */
+#define DISCARDED_MAX (1 << 20) /* bytes; a response may be endless */
 
 struct http {
 	struct hf_probe probe;
 	struct hf_curl_loop *curl;
 	CURL *easy;
-	int socket; /* -1: libcurl has it */
+	int socket; /* -1: libcurl owns the socket */
 	struct curl_slist *connect_to;
-	char *body; /* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
-	size_t header_length;	  /* how many bytes of it were read */
-	size_t body_length;	  /* how many bytes of the body were read */
-	bool is_reported;	  /* the result is known, although the answer goes on */
-	size_t discarded;	  /* bytes since then */
-	uv_timer_t discard_timer; /* for the rest of the answer */
+	/* The body's first HF_PROBE_ANSWER_MAX bytes; NULL if the check expects no text. */
+	char *body;
+	size_t header_length;	  /* bytes of the header read so far */
+	size_t body_length;	  /* bytes of the body read so far */
+	bool is_reported;	  /* the result was reported, although the response continues */
+	size_t discarded;	  /* bytes discarded since the result was reported */
+	uv_timer_t discard_timer; /* limits the time for reading the rest of the response */
 	LIST_ENTRY(http) link;
 	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
 };
 
-/* An answer without a length or chunks ends with its connection. A server that has not read the
- * request, such as a script under inetd, ends that with a reset. */
+/* Whether the response is complete. A response without a length or chunks ends when its connection
+ * does. That end may be a reset, if the server has not read the request, as with a script under
+ * inetd. */
 static bool is_complete(const struct http *h, CURLcode result)
 {
 	curl_off_t length = -1;
@@ -48,6 +51,7 @@ static bool is_complete(const struct http *h, CURLcode result)
 	       (result == CURLE_RECV_ERROR && h->body_length && length < 0 && !h->encoding.count);
 }
 
+/* Returns whether the response passes the check. If not, `cause` says why. */
 static bool check_response(const struct http *h, CURLcode result, char *cause, size_t size)
 {
 	const struct hf_config_check *check = h->probe.target->check;
@@ -82,7 +86,8 @@ static void report_response(struct http *h, CURLcode result)
 	char cause[CURL_ERROR_SIZE];
 	const bool passed = check_response(h, result, cause, sizeof(cause));
 
-	/* Two such headers contradict each other, or are a list, which is no weight. */
+	/* Only a single weight header counts. Two either contradict each other or form a list,
+	 * which is not a weight. */
 	if (passed && h->probe.target->check->reads_weight && h->weight.count == 1)
 		h->probe.weight = hf_reported_weight_parse(h->weight.value);
 	hf_probe_complete(&h->probe, passed, cause);
@@ -107,7 +112,7 @@ static void on_discard_timeout(uv_timer_t *timer)
 	close_http(timer->data);
 }
 
-/* The probe's target is gone after this. */
+/* Reports the result before the response has ended. The probe's target is invalid afterwards. */
 static void report_early(struct http *h)
 {
 	h->is_reported = true;
@@ -127,7 +132,8 @@ static void on_transfer_done(CURL *easy, CURLcode result)
 		report_response(h, result);
 }
 
-/* Some servers know no HEAD, so a probe sends GET. Returning 0 ends the transfer. */
+/* libcurl's callback for body data. There is a body because probes use GET, since some servers
+ * don't support HEAD. Returning 0 aborts the transfer. */
 static size_t on_body_data(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http *h = context;
@@ -146,8 +152,8 @@ static size_t on_body_data(char *bytes, size_t size, size_t count, void *context
 	return length;
 }
 
-/* Called for each line of the header. An empty line ends the header, but after a 1xx status another
- * one follows. Returning 0 ends the transfer. */
+/* libcurl's callback for each header line. An empty line ends the header, but after a 1xx status
+ * another header follows. Returning 0 aborts the transfer. */
 static size_t on_header_line(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http *h = context;
@@ -162,7 +168,8 @@ static size_t on_header_line(char *bytes, size_t size, size_t count, void *conte
 	return h->header_length <= HF_PROBE_ANSWER_MAX ? size * count : 0;
 }
 
-/* libcurl asks for one socket, since it knows only one address, and closes it. */
+/* Gives libcurl the probe's socket. libcurl requests only one, since it knows only one address, and
+ * closes it itself. */
 static curl_socket_t provide_socket(void *context, curlsocktype purpose,
 				    struct curl_sockaddr *address)
 {
@@ -183,7 +190,8 @@ static void format_url_host(const struct hf_address *address, char out[HF_ADDRES
 		 hf_address_format(address, text));
 }
 
-/* The URL is https://HOST:PORT/PATH. Whatever HOST is, libcurl connects to the target. */
+/* Sets the URL, such as https://HOST:PORT/PATH. libcurl connects to the target's address, whatever
+ * HOST is. */
 static bool set_target(struct http *h, const struct hf_probe_target *t)
 {
 	const struct hf_config_check *check = t->check;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A probe that sends nothing, because the node already knows what the backend's lbhost answers
- * through the tunnel (homes/core/hosts.h). */
+/* A health check that sends nothing, because this node already knows whether lbhost, the agent on
+ * the backend, answers through the tunnel (homes/core/hosts.h). A timer reports that known result
+ * from the event loop. */
 #include <stdlib.h>
 
 #include "lbnode/health/probes/probe_kind.h"

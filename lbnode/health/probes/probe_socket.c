@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Probes that need only a socket.
+ * Health checks that need only a socket.
  *
- * TCP: the backend is good if the connection opens. It is reset, not closed. So neither side keeps
- * it in TIME_WAIT, and the application does not wait for a request.
+ * TCP: the probe passes if the connection opens. The connection is then reset, not closed. So
+ * neither side keeps it in TIME_WAIT, and the application does not wait for a request.
  *
- * UDP: the backend is good if its answer contains the expected text. DNS over UDP: it is good if it
- * answers the question without an error, and with a record if the check demands one.
+ * UDP: the probe passes if the answer contains the expected text.
+ *
+ * DNS over UDP: the probe passes if the backend answers the query without an error, and with a
+ * record if the check requires one.
  */
 #include <arpa/nameser.h>
 #include <errno.h>
@@ -26,10 +28,10 @@
 struct socket_probe {
 	struct hf_probe probe;
 	uv_poll_t poll;
-	uv_timer_t error_timer; /* instead of `poll`: reports `error` later */
+	uv_timer_t error_timer; /* used instead of `poll`, to report `error` from the event loop */
 	int fd;
-	int error;   /* errno of connect(2) or send(2), which failed at once; 0: they did not */
-	uint16_t id; /* of the DNS question */
+	int error;   /* errno if connect(2) or send(2) failed at once, or 0 */
+	uint16_t id; /* ID of the DNS query */
 };
 
 static bool contains_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
@@ -41,7 +43,8 @@ static bool contains_expected(const struct socket_probe *s, const uint8_t *answe
 	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
 }
 
-/* A server that truncates its answer has more records than fit, and may send none of them. */
+/* Whether the answer has a record of this type. A truncated answer counts: the server has more
+ * records than fit, and may send none of them. */
 static bool has_record(ns_msg *message, uint32_t type)
 {
 	ns_rr rr;
@@ -164,7 +167,8 @@ static struct hf_probe *start_socket_probe(struct hf_prober *prober,
 
 static void end_socket_probe(struct hf_probe *probe)
 {
-	const struct linger reset = { .l_onoff = 1 }; /* UDP ignores it */
+	/* Makes close() send a reset; UDP ignores it. */
+	const struct linger reset = { .l_onoff = 1 };
 	struct socket_probe *s = (struct socket_probe *)probe;
 
 	if (!s->error)

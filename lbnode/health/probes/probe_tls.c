@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sets libcurl's TLS options for HTTPS health checks, and tests whether it can load a client
+ * certificate. */
 #include "lbnode/health/probes/probe_tls.h"
 
 #include <string.h>
@@ -34,12 +36,13 @@ static int shut_down_reading(void *context, curl_socket_t socket, curlsocktype p
 	return shutdown(socket, SHUT_RD) < 0 ? CURL_SOCKOPT_ERROR : CURL_SOCKOPT_OK;
 }
 
-/* libcurl loads a certificate only for a handshake. So this begins one with a Unix socket of its
- * own, where it fails at once. The error shows how far it has come. */
+/* libcurl loads a certificate only for a handshake. So this function starts one with a Unix socket
+ * of its own, where it fails at once. The error code shows whether the certificate was loaded. */
 bool hf_probe_tls_can_load(const struct hf_certificate *certificate)
 {
 	HF_AUTO_CLOSE int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_un name = { .sun_family = AF_UNIX }; /* the kernel chooses it */
+	/* No path: the kernel assigns an abstract name. */
+	struct sockaddr_un name = { .sun_family = AF_UNIX };
 	CURLcode result;
 	CURL *easy;
 
@@ -57,6 +60,7 @@ bool hf_probe_tls_can_load(const struct hf_certificate *certificate)
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT, 2L);
 	result = curl_easy_perform(easy);
 	curl_easy_cleanup(easy);
-	/* Newer versions report a key that does not fit as a bad argument. */
+	/* Newer versions of libcurl report a key that does not match the certificate as a bad
+	 * argument. */
 	return result != CURLE_SSL_CERTPROBLEM && result != CURLE_BAD_FUNCTION_ARGUMENT;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The main function of the unprivileged process (prober_process.h). Its messages come from lbnode,
- * and are trusted. */
+/* The main loop of the unprivileged prober process (prober_process.h). It runs the probes (single
+ * health checks) that lbnode requests, and reports their results. Requests come from lbnode, and
+ * are trusted. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,9 +12,9 @@
 #include "lib/daemon/child.h"
 #include "proto/probe.pb-c.h"
 
-/* A probe that lbnode asked for. */
+/* A probe that lbnode has requested. */
 struct job {
-	Holdfast__ToProber *message; /* has the texts of `check` */
+	Holdfast__ToProber *message; /* owns the strings that `check` points to */
 	struct hf_config_check check;
 	struct hf_address vip;
 	struct hf_probe_target target;
@@ -32,7 +33,8 @@ static void end_job(struct job *job)
 	free(job);
 }
 
-/* Reports the result to lbnode, and ends the job. `cause` NULL: the probe was lost. */
+/* Reports the result to lbnode, and ends the job. A failure with a NULL `cause` means that the
+ * probe was lost. */
 static void on_job_done(void *context, bool passed, const char *cause,
 			struct hf_reported_weight weight)
 {
@@ -97,7 +99,7 @@ static void fill_job(struct job *job)
 	job->target.vip = &job->vip;
 }
 
-/* Takes over the message. */
+/* Starts the requested probe. Takes ownership of the message. */
 static void start_job(Holdfast__ToProber *message, int socket)
 {
 	struct job *job = calloc(1, sizeof(*job));
@@ -119,7 +121,7 @@ static void cancel_job(uint32_t id)
 	while (job && job->message->probe->number != id)
 		job = LIST_NEXT(job, link);
 	if (!job)
-		return; /* its result is on the way */
+		return; /* the job's result was already sent */
 	hf_probe_cancel(job->probe);
 	end_job(job);
 }
@@ -147,7 +149,7 @@ static void on_request(uv_poll_t *poll, int status, int events)
 				   &socket);
 	if (err == -EAGAIN)
 		return;
-	if (err) /* lbnode has ended */
+	if (err) /* lbnode has exited */
 		_exit(EXIT_SUCCESS);
 	message = (Holdfast__ToProber *)base;
 	if (message->what_case == HOLDFAST__TO_PROBER__WHAT_PROBE) {
@@ -156,7 +158,7 @@ static void on_request(uv_poll_t *poll, int status, int events)
 	}
 	if (message->what_case == HOLDFAST__TO_PROBER__WHAT_GIVE_UP)
 		cancel_job(message->give_up);
-	else /* after the other sockets of this turn of the loop */
+	else /* a flush: reply after this loop iteration has served the other sockets */
 		uv_timer_start(&flush_timer, on_flush_timer, 0, 0);
 	protobuf_c_message_free_unpacked(base, NULL);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Starts the unprivileged process, and hands probes to it. This part runs in lbnode. */
+/* The lbnode side of the unprivileged prober process (prober_process.h). Starts that process, sends
+ * it probes (single health checks) to run, and receives their results. */
 #include "lbnode/health/probes/prober_process.h"
 
 #include <stdlib.h>
@@ -10,12 +11,12 @@
 #include "lib/daemon/child.h"
 #include "proto/probe.pb-c.h"
 
-#define RESTART_INTERVAL_MS 1000 /* the least time from one start of the process to the next */
+#define RESTART_INTERVAL_MS 1000 /* minimum time between two starts of the process */
 
-/* A probe that the process makes. */
+/* A probe that runs in the prober process. */
 struct hf_remote_probe {
 	struct hf_probe probe;
-	struct hf_prober *prober; /* NULL: its process knows nothing of the probe any more */
+	struct hf_prober *prober; /* NULL: the process no longer knows this probe */
 	uint32_t id;
 	LIST_ENTRY(hf_remote_probe) link;
 };
@@ -42,7 +43,7 @@ static void handle_result(const struct hf_prober *p, const Holdfast__ProbeResult
 	while (remote && remote->id != result->number)
 		remote = LIST_NEXT(remote, link);
 	if (!remote)
-		return; /* it was given up meanwhile */
+		return; /* the probe was cancelled meanwhile */
 	detach_probe(remote);
 	if (result->has_weight && result->weight <= HF_REPORTED_WEIGHT_MAX)
 		remote->probe.weight = (struct hf_reported_weight){ true, result->weight };
@@ -74,7 +75,8 @@ static void on_prober_ended(void *context)
 	finish_flush(p);
 }
 
-/* Starts the process if it does not run, and may be started again. Returns whether it runs. */
+/* Starts the process if it is not running and RESTART_INTERVAL_MS has passed. Returns whether it is
+ * running. */
 static bool ensure_child_running(struct hf_prober *p)
 {
 	static const struct hf_child_callbacks callbacks = { HF_PROBER_NAME,
@@ -145,8 +147,8 @@ static struct hf_probe *start_in_child(struct hf_prober *p, const struct hf_prob
 	return &remote->probe;
 }
 
-/* Sends an order. If that fails, the process is ended, since its probes would otherwise go on for
- * ever. */
+/* Sends a request to the process. If that fails, ends the process, since its probes would otherwise
+ * run forever. */
 static void send_request(const struct hf_prober *p, const Holdfast__ToProber *message)
 {
 	if (hf_child_send(p->child, &message->base, -1) < 0)

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A forked process that runs one health check command and collects its output. If the check is
+ * cancelled, it kills the command with all its descendants. */
 #include "lbnode/health/probes/supervisor.h"
 
 #include <errno.h>
@@ -23,7 +25,8 @@
 #define PIPE_SIZE     65536
 #define PROC_TEXT_MAX 4096
 
-/* The supervisor's descriptors that its children do not inherit. */
+/* Indexes of the descriptors that the supervisor polls. Its children do not inherit these
+ * descriptors. */
 enum { FD_PARENT, FD_OUTPUT, FD_SIGCHLD, FD_COUNT };
 
 static char *read_proc_file(const char *path, char text[PROC_TEXT_MAX])
@@ -35,7 +38,8 @@ static char *read_proc_file(const char *path, char text[PROC_TEXT_MAX])
 	return text;
 }
 
-/* lbnode has CAP_SETUID, but not CAP_KILL. */
+/* Kills a process, switching to its user if needed, because lbnode has CAP_SETUID but not
+ * CAP_KILL. */
 static bool kill_as_its_user(pid_t pid)
 {
 	static const char key[] = "\nUid:";
@@ -60,13 +64,14 @@ static bool is_own_child(pid_t pid)
 	return waitid(P_PID, pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
-/* Returns whether it has killed any. Their children then take their place. */
+/* Kills the direct children, and returns whether there were any. Their own children then become
+ * children of this process. */
 static bool kill_children(void)
 {
 	char text[PROC_TEXT_MAX], *next = read_proc_file("/proc/thread-self/children", text);
 	bool has_killed = false;
 
-	/* The last number may be cut off. */
+	/* The buffer may have truncated the last PID, so each PID is verified first. */
 	for (pid_t pid; (pid = (pid_t)strtol(next, &next, 10)) > 0;)
 		has_killed |= is_own_child(pid) && kill_as_its_user(pid);
 	return has_killed;
@@ -74,13 +79,13 @@ static bool kill_children(void)
 
 static void kill_descendants(pid_t command)
 {
-	kill(-command, SIGKILL); /* the kernel may lack the list of children */
+	kill(-command, SIGKILL); /* needed if the kernel has no list of children in /proc */
 	while (kill_children() && wait(NULL) > 0)
 		while (waitpid(-1, NULL, WNOHANG) > 0)
 			continue;
 }
 
-/* Returns 0 or an errno. */
+/* Spawns a program in a new session, with default signal handling. Returns 0 or an errno. */
 static int spawn_program(pid_t *pid, char *const *arguments, char *const *environment)
 {
 	posix_spawnattr_t attributes;
@@ -96,7 +101,7 @@ static int spawn_program(pid_t *pid, char *const *arguments, char *const *enviro
 	return posix_spawn(pid, arguments[0], NULL, &attributes, arguments, environment);
 }
 
-/* Like execvp(3), this leaves a script without "#!" to the shell. */
+/* Spawns the command. Like execvp(3), runs a script without "#!" through the shell. */
 static int spawn_command(pid_t *pid, char *const *arguments, char *const *environment)
 {
 	char *with_shell[HF_CONFIG_ARGUMENTS_MAX + 2] = { (char[]){ "/bin/sh" } };
@@ -115,7 +120,8 @@ static bool redirect_streams(int input, int output)
 	       dup2(output, STDERR_FILENO) >= 0;
 }
 
-/* Replaces all descriptors of lbnode. Returns one for /dev/null, or -1 with errno set. */
+/* Closes all descriptors inherited from lbnode, and opens the supervisor's own. Returns a
+ * descriptor for /dev/null, or -1 with errno set. */
 static int open_descriptors(int parent, struct pollfd watched[FD_COUNT])
 {
 	int null, output[2];
@@ -138,7 +144,8 @@ static int open_descriptors(int parent, struct pollfd watched[FD_COUNT])
 	return null;
 }
 
-/* Stops watching the pipe when no process can write to it any more. */
+/* Reads the output that is available. Stops polling the pipe when no process can write to it any
+ * more. */
 static void collect_output(struct pollfd *pipe, struct hf_excerpt *output)
 {
 	char bytes[PIPE_SIZE];
@@ -153,7 +160,8 @@ static void collect_output(struct pollfd *pipe, struct hf_excerpt *output)
 		pipe->fd = -1;
 }
 
-/* Orphans are reaped, too, because the command may wait for them to be gone. */
+/* Reaps the children that have exited. That includes orphans, because the command may be waiting
+ * for them to disappear. */
 static void reap_children(pid_t command, struct hf_command_result *result)
 {
 	pid_t pid;
@@ -162,7 +170,7 @@ static void reap_children(pid_t command, struct hf_command_result *result)
 		result->has_ended = pid == command;
 }
 
-/* Returns when the command has ended, or is to be killed. */
+/* Collects output until the command has exited, or lbnode cancels it. */
 static void await_command(pid_t command, struct pollfd watched[FD_COUNT],
 			  struct hf_command_result *result)
 {
@@ -192,7 +200,8 @@ static void supervise(int parent, char *const *arguments, char *const *environme
 	}
 	prctl(PR_SET_NAME, PROCESS_NAME);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
-	prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0); /* the command may start a server */
+	/* Allow huge pages again: the command may start a server. */
+	prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0);
 	signal(SIGCHLD, SIG_DFL);
 	result->error = spawn_command(&child, arguments, environment);
 	if (result->error)
@@ -201,11 +210,12 @@ static void supervise(int parent, char *const *arguments, char *const *environme
 	await_command(child, watched, result);
 	if (!result->has_ended)
 		kill_descendants(child);
-	else if (watched[FD_OUTPUT].fd >= 0) /* what it has left behind must not die of SIGPIPE */
+	/* Leaves cat(1) to drain the pipe, so that leftover processes don't die of SIGPIPE. */
+	else if (watched[FD_OUTPUT].fd >= 0)
 		spawn_program(&child, (char *[]){ (char[]){ "/bin/cat" }, NULL }, environment);
 }
 
-/* The child must not run lbnode's signal handlers, so all its signals stay blocked. */
+/* Forks with all signals blocked in the child, which must not run lbnode's signal handlers. */
 static pid_t fork_without_signals(void)
 {
 	sigset_t all, old_mask;
