@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Polls lbhost, the agent on each backend: sends probes through the backend's tunnel, which lbhost
+ * returns, and fetches its list of TCP connections. The lists become pins (flow table entries),
+ * after which a slot (Maglev bucket) can move its home, the backend that has its unpinned
+ * connections. homes/core/ makes the decisions. */
 #include "lbnode/homes/home_updater.h"
 
 #include <sodium.h>
@@ -20,19 +24,20 @@
 #include "lib/base/log.h"
 #include "lib/base/step.h"
 
-#define PARALLEL_FETCHES   16
-#define FETCH_TIMEOUT_MS   30000
-#define BACKENDS_PER_TICK  4096
-#define GOSSIP_INTERVAL_MS 500 /* the least time between two rumours about homes */
+#define PARALLEL_FETCHES  16
+#define FETCH_TIMEOUT_MS  30000
+#define BACKENDS_PER_TICK 4096
+/* Minimum time between two updates of the gossiped digest of homes. */
+#define GOSSIP_INTERVAL_MS 500
 
-/* A node that starts without tables announces VIPs when it has the backends' lists, but waits for
- * no more than this many turns. */
+/* A node that starts without tables announces VIPs when it has the backends' connection lists, or
+ * at the latest after this many ticks. */
 #define STARTUP_WAIT_TICKS 60
 
 struct list_fetch {
 	struct hf_host_client client;
 	struct hf_home_updater *updater;
-	uint16_t backend; /* HF_NO_BACKEND: it is free */
+	uint16_t backend; /* HF_NO_BACKEND: this fetch is unused */
 	struct hf_conn_list_reader reader;
 	struct hf_list_import import;
 };
@@ -44,19 +49,20 @@ struct hf_home_updater {
 	struct hf_backends *backends;
 	struct hf_hosts *hosts;
 
-	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
+	/* Random value in a backend's probes; 0: the id is not in use. */
+	uint32_t secret[HF_MAX_BACKENDS];
 	bool has_probe_returned[HF_MAX_BACKENDS];
 	struct list_fetch fetch[PARALLEL_FETCHES];
-	uint64_t plan_count;	  /* that were put in force, as far as `hosts` knows */
-	uint64_t gossiped_digest; /* the digest of homes */
+	uint64_t plan_count;	  /* hf_planner_generation() at the last tick */
+	uint64_t gossiped_digest; /* the digest of homes that syncd last got */
 	struct hf_ms gossiped_at;
 	uint32_t next_probe, next_list, startup_ticks;
-	bool did_all_settle; /* sync->all_settle in the last turn */
-	bool awaits_probe;   /* in this turn, a backend has not had the time to return its first */
+	bool did_all_settle; /* sync->all_settle at the last tick */
+	bool awaits_probe;   /* as of this tick, some backend's first probe may still come back */
 	struct hf_node_rank rank;
 };
 
-/* An address that the backend's tunnels come from. */
+/* Returns a source address of this node's tunnel to the backend. */
 static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_backend *entry = &u->deps.forwarding->written[id];
@@ -76,6 +82,7 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 			     &hf_backends_get(u->backends, id)->address, port);
 }
 
+/* While some node can't use homes, fetches all connection lists at once after each new plan. */
 static void check_table_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
@@ -101,7 +108,8 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 	return others;
 }
 
-/* The digest includes the tables', so that a late rumour can't pass for agreement. */
+/* Moves homes, and gossips a digest of the slots that still wait. The digest includes that of the
+ * tables, so that outdated gossip can't be mistaken for agreement. */
 static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 {
 	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
@@ -116,6 +124,7 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 	hf_sync_client_set_homes(u->deps.sync, homes_digest);
 }
 
+/* Copies what is known of the backend's lbhost into the backend's map entry. */
 static void write_host_state(struct hf_home_updater *u, uint16_t id)
 {
 	struct hf_forwarding *f = u->deps.forwarding;
@@ -129,7 +138,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 		.has_stopped = h->has_stopped,
 		.is_absent = h->is_absent && !h->is_lost,
 	};
-	/* A backend that has given up its tunnel returns nothing, but is not absent. */
+	/* A backend that has switched to direct routing returns no packets, but is not absent. */
 	const bool is_direct = hf_is_direct(f->written[id].encapsulation);
 
 	hf_dataplane_set_ever_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
@@ -139,7 +148,8 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 
 /* Probes. */
 
-/* False: there is no next hop for it. */
+/* Sends a probe that the backend's lbhost should return. Returns false if the backend has no next
+ * hop. */
 static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
 {
 	const struct hf_resender *sender = &u->deps.dataplane->resender;
@@ -171,7 +181,8 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 	write_host_state(u, id);
 }
 
-/* Returns whether the backend exists. An id is not given again within a sweep. */
+/* Resets the lbhost state if the id was assigned or freed, and returns whether the backend exists.
+ * An id is not reused within one sweep of the flow table. */
 static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
@@ -194,8 +205,9 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 
 	h->is_own = hf_forwarding_is_own_backend(u->deps.forwarding, id);
 	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
-	/* One that has left its pools may still have connections, and workers are judged by their
-	 * probes. lbhost takes any VIP. */
+	/* Also probe backends without a TCP service: one that has left its pools may still have
+	 * connections, and the health of Kubernetes workers depends on their probes. lbhost accepts
+	 * any VIP in a probe. */
 	if (!vip && (h->is_awaited || u->deps.lbnode->config->is_for_kubernetes ||
 		     (h->return_level && info->state == HF_BACKEND_DRAINING)))
 		vip = &info->address;
@@ -208,7 +220,7 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 	write_host_state(u, id);
 }
 
-/* Lists. */
+/* Connection lists. */
 
 static bool on_list_entry(void *context, const struct hf_conn_list_entry *entry)
 {
@@ -264,7 +276,8 @@ static struct list_fetch *find_free_fetch(struct hf_home_updater *u)
 	return NULL;
 }
 
-/* Turns. Each goes on where the last one had to stop, so that all backends get their share. */
+/* Periodic work. Each tick continues where the last one stopped, so that all backends get their
+ * share. */
 
 static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
 {
@@ -294,6 +307,8 @@ static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf
 	}
 }
 
+/* Marks the node as synced once the first probes and lists are in, or the wait for them has timed
+ * out. */
 static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 {
 	bool is_waiting = u->awaits_probe;
@@ -323,7 +338,7 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 		check_startup_sync(u, end);
 }
 
-/* What operators are told. */
+/* Status for operators. */
 
 void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const uint64_t *nodes,
 			       uint32_t count)

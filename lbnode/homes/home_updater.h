@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder finds out which connections need no pins, from the lists of connections that backends
- * give. Start with core/homes.h, which has the invariant, and then read core/hosts.h and
- * core/list_import.h.
+ * This folder finds out which TCP connections need no pin (flow table entry). Each slot (Maglev
+ * bucket) has a home: the backend that has its unpinned connections. Before a home moves, the node
+ * pins the connections that stay behind. It learns them from the connection list of lbhost, the
+ * agent on each backend. Start with core/homes.h, which has the invariant, and then read
+ * core/hosts.h and core/list_import.h. See also docs/internals/connections.md.
  *
- * Settled slots (docs/internals/connections.md): connects core/, which makes the decisions, to the
- * other parts. It probes backends, fetches their lists, and turns these into pins.
+ * This module does the I/O for core/, which makes the decisions. It probes backends, fetches their
+ * connection lists, and turns these into pins.
  */
 #ifndef HF_LBNODE_HOMES_HOME_UPDATER_H
 #define HF_LBNODE_HOMES_HOME_UPDATER_H
@@ -23,41 +25,43 @@ struct hf_home_updater_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_flows *flows;
 	struct hf_sync_client *sync;
-	struct hf_health *health;		/* has the board */
-	struct hf_readiness *readiness;		/* is told when the first lists are there */
-	struct hf_uplink_probes *uplink_probes; /* get all probes that come back */
+	struct hf_health *health;		/* owns the KV store */
+	struct hf_readiness *readiness;		/* is notified when the first lists have arrived */
+	struct hf_uplink_probes *uplink_probes; /* gets every probe that comes back */
 };
 
-/* NULL: out of memory. */
+/* Returns NULL if out of memory. */
 struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *deps);
 void hf_home_updater_stop(struct hf_home_updater *updater);
 void hf_home_updater_delete(struct hf_home_updater *updater);
 
-/* Does what is due. To be called 20 times a second. */
+/* Sends the probes, starts the fetches and moves the homes that are due. Call it 20 times a
+ * second. */
 void hf_home_updater_tick(struct hf_home_updater *updater);
 
-/* Takes the ids of the nodes that serve. */
+/* Sets the ids of the nodes that serve, among which each backend's flow count is divided. */
 void hf_home_updater_set_nodes(struct hf_home_updater *updater, uint64_t self,
 			       const uint64_t *nodes, uint32_t count);
 
-/* This node's share of the backend's flows, as hf_hosts_count_flows(). It is only for display. */
+/* Returns this node's share of the backend's flows, as hf_hosts_count_flows() does. For display
+ * only. */
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint16_t backend);
-/* Whether this node has a pin for the backend, or a share of its connections that have none. */
+/* Returns whether this node has a pin for the backend, or a share of its unpinned connections. */
 bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
 const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *updater,
 						   uint16_t backend);
 
-/* As hf_all_homes_is_at_risk(). But a backend that answers neither probes nor pings has no
- * connections to lose. */
+/* Like hf_all_homes_is_at_risk(), except that a backend that answers neither probes nor pings has
+ * no connections to lose. */
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *updater, uint16_t backend,
 				bool answers_pings);
 
-/* Starts a client for this port of the backend's lbhost, from an address that it allows. */
+/* Connects `client` to this port of the backend's lbhost, from an address that lbhost allows. */
 void hf_home_updater_connect(const struct hf_home_updater *updater, struct hf_host_client *client,
 			     uint16_t backend, uint16_t port);
 
-/* Why the backend's lists keep failing; "": they don't. */
+/* Returns why fetching the backend's connection list keeps failing; "" if it does not. */
 const char *hf_home_updater_list_error(const struct hf_home_updater *updater, uint16_t backend);
 
 #endif

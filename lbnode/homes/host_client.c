@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A libuv TCP client that sends one request to lbhost, the agent on a backend, and passes the bytes
+ * of the reply to a callback. */
 #include "lbnode/homes/host_client.h"
 
 #include <unistd.h>
@@ -6,8 +8,8 @@
 #include "lib/base/step.h"
 #include "lib/net/sockaddr.h"
 
-#define TCP_TIMEOUT_S 3 /* for the backend's kernel to answer anything */
-/* Bytes at a time: some 5,000 entries, which take a millisecond or two. */
+#define TCP_TIMEOUT_S 3 /* the backend's kernel must acknowledge anything within this time */
+/* Bytes per read: some 5,000 list entries, which take a millisecond or two. */
 #define READ_SIZE 65536
 
 static void on_host_closed(uv_handle_t *handle)
@@ -52,7 +54,7 @@ static void on_host_readable(uv_poll_t *poll, int status, int events)
 		hf_host_client_close(c, err);
 }
 
-/* If the connection has failed, send() tells why. */
+/* Sends the request. If connecting has failed, send() returns the error. */
 static void on_host_connected(uv_poll_t *poll, int status, int events)
 {
 	struct hf_host_client *c = poll->data;
@@ -65,7 +67,8 @@ static void on_host_connected(uv_poll_t *poll, int status, int events)
 		uv_poll_start(poll, UV_READABLE, on_host_readable);
 }
 
-/* Returns a socket or a negative errno. `from` is local by a route only, hence IP_FREEBIND. */
+/* Returns a connecting socket, or a negative errno. `from` is local only by a route, and on no
+ * interface, so it needs IP_FREEBIND. */
 static int connect_from(const struct hf_address *from, const struct hf_address *to, uint16_t port)
 {
 	static const int options[][3] = {

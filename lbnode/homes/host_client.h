@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Sends one request to a backend's lbhost, and reads its list of connections or its report. */
+/* A TCP client that sends one request to lbhost, the agent on a backend, and reads the reply: its
+ * list of connections, or its health report. */
 #ifndef HF_LBNODE_HOST_CLIENT_H
 #define HF_LBNODE_HOST_CLIENT_H
 
@@ -10,8 +11,8 @@
 #include "lib/net/address.h"
 
 struct hf_host_client {
-	/* Set by the caller. take() returns -EAGAIN until the answer is complete. ended() gets 0 or
-	 * a negative errno; the client is free again then. */
+	/* The caller sets the first five fields. on_data() returns -EAGAIN until the reply is
+	 * complete. on_done() gets 0 or a negative errno; the client can then be used again. */
 	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t request_size;
 	int (*on_data)(void *context, const uint8_t *bytes, size_t length);
@@ -23,12 +24,14 @@ struct hf_host_client {
 	struct hf_ms started;
 };
 
-/* Sends the request. If that fails at once, so does the call of ended(). */
+/* Connects, and sends the request. If connecting fails at once, on_done() is called before this
+ * returns. */
 void hf_host_client_start(struct hf_host_client *client, uv_loop_t *loop,
 			  const struct hf_address *from, const struct hf_address *to,
 			  uint16_t port);
 
-/* Ends a client that has started: now, or if it takes longer than `most`. */
+/* Close a started client: the first function at once, the second if it has run for longer than
+ * `timeout`. */
 void hf_host_client_close(struct hf_host_client *client, int err);
 void hf_host_client_check_timeout(struct hf_host_client *client, struct hf_ms timeout);
 

@@ -1,4 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Manages the homes of all pools. A slot (Maglev bucket) has a home: the backend that has its TCP
+ * connections without a pin (flow table entry). This file tracks which pools are stable (unchanged,
+ * and equal on all nodes), moves homes in batches, and decides how long the old service table must
+ * stay after a service was remapped to other slots. A backend is reconciled once its connection
+ * list has been turned into pins. No I/O. */
 #include "lbnode/homes/core/all_homes.h"
 
 #include <string.h>
@@ -7,7 +12,7 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lib/packet/flow_hash.h"
 
-#define SLOTS_PER_TICK 1000000 /* some 3 ms */
+#define SLOTS_PER_TICK 1000000 /* visiting this many takes some 3 ms */
 
 bool hf_is_stateful_tcp(const struct hf_service *s)
 {
@@ -30,14 +35,15 @@ static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
 	       (hf_prefix_contains(&x, &y.address) || hf_prefix_contains(&y, &x.address));
 }
 
-/* Marks the pools whose flows may get other slots because of the service `s`, which is in the new
- * table if `is_new`, and else in the old one. Returns whether there are any. */
+/* Marks the pools whose flows may get other slots because of the service `s`. `s` is in the new
+ * table if `is_new`, and otherwise in the old one. Returns whether it marked any. */
 static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s, bool is_new,
 				const struct hf_service_table *other)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
 	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
-	/* Several addresses or ports may belong to several services of the other table. */
+	/* A service with several addresses or ports may overlap several services of the other
+	 * table. */
 	const struct hf_service *same =
 		is_single
 			? hf_service_lookup_slow(other, s->address, s->family, s->port, s->protocol)
@@ -73,7 +79,7 @@ bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf
 	return any;
 }
 
-/* Pools that only the former table has used are removed with the next plan. */
+/* Pools that only the old service table used are removed with the next plan. */
 bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 {
 	bool must_wait = !homes->old_services || homes->seen_progress == homes->hosts.progress;
@@ -156,7 +162,8 @@ static void merge_stability(struct hf_stability *stability, const struct hf_home
 		stability->stable_at.ms = MAX(stability->stable_at.ms, pool->stable_at.ms);
 }
 
-/* A backend without any pool was draining when this lbnode took over, so it may be in all. */
+/* A backend without any pool was already draining when this lbnode took over, so it may have been
+ * in any pool. */
 static void update_backend_stability(struct hf_all_homes *homes)
 {
 	struct hf_stability all_pools = { .are_all_stable = true };
@@ -191,12 +198,14 @@ bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uin
 {
 	const struct hf_membership *member = hf_memberships_find(homes->memberships, pool, backend);
 
-	/* One without any pool was draining when this lbnode took over. */
+	/* A backend without any pool was already draining when this lbnode took over, so it may
+	 * have been in this one. */
 	return member ? member->member_state != HF_IN_POOL_REMOVED
 		      : !hf_memberships_first(homes->memberships, backend);
 }
 
-/* Adds the backend to those that are tried in its pools. One that `lists` takes only spare room. */
+/* Adds the backend to those that the data plane tries for unknown connections of its pools. A
+ * backend that `can_list` only fills unused places. */
 static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends *all, uint16_t id,
 			 bool can_list)
 {
@@ -214,8 +223,9 @@ static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends
 	}
 }
 
-/* Until it is cleared, any backend may have connections without a pin in slots that no longer name
- * it: it may have been their choice for a moment, and got a SYN that passed an old pin. */
+/* Writes, for each pool, the backends that may have unpinned connections that this node does not
+ * know of. Until it is reconciled, any backend may have some in slots that no longer refer to it:
+ * it may have been their choice for a moment, and got a SYN that passed an old pin. */
 static void write_unlisted(struct hf_all_homes *homes)
 {
 	struct hf_unlisted_backends all[HF_MAX_POOLS];

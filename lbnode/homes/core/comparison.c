@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds the pools whose digests (hashes of their state) differ between nodes. Each node reports the
+ * sum of all its digests and the few that changed recently. The known differences to a node count
+ * as complete when they account for its sum. No I/O. */
 #include "lbnode/homes/core/comparison.h"
 
 #include <stddef.h>
@@ -6,7 +9,8 @@
 
 #include "lib/base/mix.h"
 
-#define RECENT_MS 3000 /* far longer than the repair of a lost notice takes */
+/* How long a change is reported; far longer than gossip needs to repair a loss. */
+#define RECENT_MS 3000
 
 #define REPORT_HEADER_SIZE offsetof(struct hf_digest_report, digest)
 
@@ -15,7 +19,7 @@ static uint64_t sum_term(struct hf_pool_digest digest)
 	return digest.value ? hf_hash_mix64(hf_hash_mix64(digest.name_hash) + digest.value) : 0;
 }
 
-/* Returns the place in `own` where the label is, or belongs. */
+/* Returns the index in `own` where the pool is, or would be inserted. */
 static uint32_t find_own_index(const struct hf_comparison *c, uint64_t name_hash)
 {
 	uint32_t low = 0, high = c->own_count;
@@ -58,7 +62,7 @@ static void replace_own(struct hf_comparison *c, struct hf_pool_digest old,
 	c->sum += sum_term(next) - sum_term(old);
 }
 
-/* Returns `count` if the label is not there. */
+/* Returns the pool's index in `digests`, or `count` if it is not there. */
 static uint32_t find_pool(const struct hf_pool_digest *digests, uint32_t count, uint64_t name_hash)
 {
 	uint32_t i = 0;
@@ -68,7 +72,7 @@ static uint32_t find_pool(const struct hf_pool_digest *digests, uint32_t count, 
 	return i;
 }
 
-/* False: there is no room. */
+/* Returns false if `d` is full. */
 static bool add_if_missing(struct hf_differences *d, struct hf_pool_digest digest)
 {
 	if (find_pool(d->digest, d->count, digest.name_hash) < d->count)
@@ -95,7 +99,7 @@ void hf_comparison_set(struct hf_comparison *c, struct hf_pool_digest digest, st
 
 	if (old.value == digest.value || (!old.value && c->own_count == HF_MAX_POOLS))
 		return;
-	/* A node that did not differ keeps the former digest. */
+	/* A node that agreed until now still has the old digest, so it now differs. */
 	for (uint32_t i = 0; i < c->other_count; i++)
 		add_if_missing(&c->other[i].differences, old);
 	replace_own(c, old, digest);
@@ -109,7 +113,8 @@ static void add_to_report(const struct hf_comparison *c, struct hf_digest_report
 		r->digest[r->count++] = find_own(c, name_hash);
 }
 
-/* Pools that keep differing are for nodes that have started since they changed. */
+/* The report has the recent changes, and then the pools that still differ. The latter inform nodes
+ * that started after the change. */
 void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report *r,
 			  struct hf_ms now)
 {
@@ -121,7 +126,7 @@ void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report
 		add_to_report(c, r, c->differing.digest[i].name_hash);
 }
 
-/* Takes the digests of a report, and drops those that this node has, too. */
+/* Merges a report's digests into `d`, and drops those that equal this node's. */
 static void apply_report(const struct hf_comparison *c, struct hf_differences *d,
 			 const struct hf_digest_report *r)
 {
@@ -137,6 +142,8 @@ static void apply_report(const struct hf_comparison *c, struct hf_differences *d
 			add_if_missing(d, r->digest[i]);
 }
 
+/* Returns whether the differences `d` account for the gap between another node's `sum` and this
+ * node's. */
 static bool explains_sum(const struct hf_comparison *c, const struct hf_differences *d,
 			 uint64_t sum)
 {
@@ -145,7 +152,7 @@ static bool explains_sum(const struct hf_comparison *c, const struct hf_differen
 	return sum == c->sum;
 }
 
-/* Returns whether `d` has all differences now. */
+/* Updates `d` from a node's report. Returns whether `d` now has all differences to that node. */
 static bool update_differences(const struct hf_comparison *c, struct hf_differences *d,
 			       const struct hf_digest_report *r)
 {

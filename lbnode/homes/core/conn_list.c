@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A hash set, with linear probing, of the TCP connections that a backend has reported. The key is
+ * the flow hash. */
 #include "lbnode/homes/core/conn_list.h"
 
 #include <stdlib.h>
@@ -11,7 +13,7 @@ void hf_conn_list_free(struct hf_conn_list *list)
 	*list = (struct hf_conn_list){ .cell = NULL };
 }
 
-/* The digest's cell, or the empty one where it belongs. */
+/* Returns the cell with this flow hash, or the empty cell where it would be inserted. */
 static struct hf_listed_conn *find_cell(const struct hf_conn_list *list, uint64_t flow_hash)
 {
 	uint32_t index = (flow_hash >> 24) * list->size >> 32;

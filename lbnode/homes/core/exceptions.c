@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Marks the ranges of flow hashes in which the fast path must look for a pin (flow table entry).
+ * Elsewhere, packets go straight to their Maglev slot's home, the backend that has its unpinned
+ * connections. Marks are per pool and expire, so the flow table sweeper renews them for each pin
+ * that is still needed. */
 #include "lbnode/homes/core/exceptions.h"
 
 #include "lbnode/homes/core/all_homes.h"
 #include "lib/packet/flow_hash.h"
 
-/* So many marks of other pools cost a pool about 1 % of its rate. */
+/* This many marks of other pools on its bit cost a pool about 1 % of its packet rate. */
 #define MAX_FOREIGN_MARKS 1024
 
-/* What a TCP pin is good for, in any of its backend's pools. */
+/* What a TCP pin is needed for, considering all pools of its backend. */
 enum pin_kind {
-	PIN_IS_ORDINARY,  /* none has homes */
-	PIN_IS_EXCEPTION, /* or may be one */
-	PIN_IS_REDUNDANT, /* its flow is at home, and the next list should say so */
+	PIN_IS_ORDINARY,  /* none of the pools has homes */
+	PIN_IS_EXCEPTION, /* the flow is, or may be, on another backend than its slot's */
+	/* The flow is at its slot's home, which the next connection list should confirm. */
+	PIN_IS_REDUNDANT,
 };
 
 static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flow_hash,
@@ -58,8 +63,9 @@ static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t p
 			  hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
 }
 
-/* Marks the backend's pools that have one of these services. Returns whether there are any. While a
- * service changes, its flows may be on backends of any pool. */
+/* Marks the range for those of the backend's pools that have one of `services`, a bitmap. Returns
+ * whether it marked any. While a service changes its pool, its flows may be on backends of any
+ * pool, so all pools are marked. */
 static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t backend,
 			  uint32_t services)
 {
@@ -76,7 +82,8 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 	return has_any;
 }
 
-/* The service may have got another id since the list was taken. */
+/* The service may have got another id since the list was made. If no pool matches, all of the
+ * backend's pools are marked. */
 void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend)
 {
@@ -86,7 +93,7 @@ void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_liste
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 }
 
-/* Whether the flow would have gone to the backend lately, if it belonged to the pool. */
+/* Returns whether the flow would recently have gone to the backend, if it belonged to the pool. */
 static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_slot *slot;
@@ -97,7 +104,7 @@ static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uin
 	return slot->backend == backend || slot->previous == backend || slot->home == backend;
 }
 
-/* Whether a pool that pins all its new connections may have made the pin. */
+/* Returns whether a pool that pins all its new connections may have made the pin. */
 static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t flow_hash,
 				     uint16_t backend)
 {
@@ -109,9 +116,10 @@ static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t 
 	return member;
 }
 
-/* The connection is too young for a list, or has ended. The data plane marks the pins that it makes
- * for their own pool. So in a pool that settles, a pin that another one explains only keeps the
- * mark that it may need as a sample. */
+/* Marks the range of a pin that the backend's connection list lacks: the connection is too young
+ * for the list, or has ended. The data plane itself marks the pins that it makes, for their own
+ * pool. So if another pool may have made the pin, a pool with settled slots only renews an existing
+ * mark, which the pin may need as a sampled connection. */
 static void mark_unlisted(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
@@ -166,7 +174,7 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[index]);
 	const struct hf_backend_host *h = &homes->hosts.host[hf_pin_backend(pin)];
-	bool is_listed = false; /* if it lives */
+	bool is_listed = false; /* the backend's list has the connection, if it is still open */
 
 	if (may_need_mark(homes, pin)) {
 		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->count);
@@ -197,7 +205,8 @@ static uint32_t find_emptiest_bit(const uint32_t marks[HF_POOL_BITS])
 	return best;
 }
 
-/* `marks` has those of all pools, by the number of their bit. */
+/* Moves the pool to the least used bit if other pools set its bit too often. `marks` has the marks
+ * of all pools, by bit number. */
 static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 			       uint32_t marks[HF_POOL_BITS])
 {

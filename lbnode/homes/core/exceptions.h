@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tells the hot path for which pins packets in settled slots must look (bpf/maps/pin_ranges.h), so
- * that the pins of one pool don't slow down the others. No I/O.
+ * Marks the ranges of flow hashes that contain exception pins: flow table entries whose backend
+ * differs from their Maglev slot's. In a settled slot, whose connections normally need no pins, the
+ * fast path reads the flow table only if the packet's range is marked for its pool
+ * (bpf/maps/pin_ranges.h). So the pins of one pool don't slow down the others. No I/O.
  *
- * A pin does not say which service it is for. If its backend is in several pools, that backend's
- * list does. And a pool whose bit is crowded by other pools' marks gets another bit.
+ * A pin does not store its service. If its backend is in several pools, that backend's connection
+ * list shows which one the pin belongs to. Pools share the bits of a mark, and a pool moves to
+ * another bit if other pools set its bit too often.
  */
 #ifndef HF_LBNODE_HOMES_EXCEPTIONS_H
 #define HF_LBNODE_HOMES_EXCEPTIONS_H
@@ -14,22 +17,23 @@
 
 struct hf_all_homes;
 
-/* Of one pool. All zero at first. */
+/* One pool's use of the marks. Zero-initialize it. */
 struct hf_range_use {
-	uint32_t marks;	  /* in this pass of the sweeper */
-	uint8_t next_bit; /* is marked too, and is the pool's after this pass; 0: none */
+	uint32_t marks; /* marks set in the current pass of the flow table sweeper */
+	/* Bit that is also set, and becomes the pool's after this pass; 0: none. */
+	uint8_t next_bit;
 };
 
-/* In place of hf_sharing_visit(): also marks the pin's range, and lets the export of a pin that the
- * next list should remove wait. */
+/* The sweeper's visit of one pin; use it instead of hf_sharing_visit(). It also marks the pin's
+ * range, and postpones the export of a pin that the next connection list should remove. */
 void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
 			 uint32_t index, struct hf_ms now);
-/* Call it after each pass of the sweeper. */
+/* Ages the marks, and moves pools to less used bits. Call it after each pass of the sweeper. */
 void hf_exceptions_end_pass(struct hf_all_homes *homes);
 
-/* Marks the range of a new pin, if that may be an exception. The sweeper would do so only later. */
+/* Marks the range of a new pin, if it may be an exception. The sweeper would do so only later. */
 void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
-/* The same for the pin of an entry in the backend's list. */
+/* Marks the range of the pin for an entry of the backend's connection list. */
 void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend);
 

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Moves the homes of one pool's slots (Maglev buckets). A slot's home is the backend that has its
+ * TCP connections without a pin (flow table entry). The home follows the slot's backend for new
+ * flows, but only after the old home is reconciled: its remaining connections are pinned, from the
+ * list that its lbhost agent sends. */
 #include "lbnode/homes/core/homes.h"
 
 #include <errno.h>
@@ -17,6 +21,7 @@ bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts 
 	return homes->is_stable && hf_hosts_is_reconciled_since(hosts, backend, homes->stable_at);
 }
 
+/* Returns the home that the slot should have now, or HF_NO_BACKEND for none. */
 static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 			  struct hf_hosts *hosts)
 {
@@ -73,7 +78,8 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 		       : HF_POOL_HAS_HOMES;
 }
 
-/* A node that gets no list at all needs records of all flows. */
+/* A pool without any home adds 1 to the digest: a node that gets no connection list at all needs
+ * all flows pinned and replicated. */
 uint64_t hf_homes_digest(const struct hf_homes *homes)
 {
 	return homes->are_enabled ? homes->pending_digest + !homes->has_any_home : 0;

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks lbhost, the agent on each backend, and schedules its probes and the fetches of its TCP
+ * connection list within rate limits. lbhost returns probes to the node, with its state. A backend
+ * is reconciled when a recent list has given a pin (flow table entry) to each of its connections
+ * that needs one; hosts.h has the details. No I/O. */
 #include "lbnode/homes/core/hosts.h"
 
 #include <errno.h>
@@ -7,34 +11,38 @@
 #define PROBE_INTERVAL_MS 1000
 #define MAX_MISSED_PROBES 4
 #define LIST_INTERVAL_MS  5000
-#define SLOW_INTERVAL_MS  10000 /* for backends that have never listed anything */
-#define RETRY_MS_MAX	  30000 /* after a list that has failed late */
-#define SEARCH_WAIT_MS	  10000 /* for which searches wait for a backend that is out of reach */
-#define URGENT_MAX_AGE_MS 1000	/* of a list that is needed at once */
-#define RESTART_GRACE_MS  2000	/* without lists, after which records take their place */
+#define SLOW_INTERVAL_MS  10000 /* for backends that have never sent a list */
+#define RETRY_MS_MAX	  30000 /* longest back-off after a fetch, as after one that failed late */
+/* How long searches for connections wait for an unreachable backend. */
+#define SEARCH_WAIT_MS	  10000
+#define URGENT_MAX_AGE_MS 1000 /* maximum age of a cached list that is needed at once */
+/* Time without lists after which records (replicated pins) replace them. */
+#define RESTART_GRACE_MS 2000
 
-/* A node spends the same on any number of backends and connections: a second has room for 500
- * probes, and for 200 lists or 50,000 entries. Lists that slots wait for don't count. */
+/* A node's rate limits, the same for any number of backends and connections: per second 500 probes,
+ * and 200 lists or 50,000 entries. Lists that slots wait for are exempt. */
 #define MS_PER_PROBE   2
 #define MS_PER_LIST    5
 #define ENTRIES_PER_MS 50
 #define BURST_MS       1000
 
-/* A backend needs a millisecond for 1,000 entries. It spends a hundredth of its time on them, or a
- * fifth while slots wait. */
+/* Limits on a backend's load. It needs a millisecond for 1,000 list entries, and spends a hundredth
+ * of its time on them, or a fifth while slots wait. */
 #define NORMAL_ENTRIES_PER_MS 10
 #define URGENT_ENTRIES_PER_MS 200
 
-/* A backend with many other sockets needs longer, and says how long. */
+/* A backend with many other sockets needs longer for a list, and reports that cost. The interval
+ * between lists grows with it. */
 #define INTERVAL_PER_COST_MS 200
 #define COST_MS_MAX	     300
 
+/* Charges `ms` to a token bucket, which allows the next operation from the time *budget_at on. */
 static void charge_budget(struct hf_ms *budget_at, int64_t ms, struct hf_ms now)
 {
 	budget_at->ms = MAX(budget_at->ms, now.ms - BURST_MS) + ms;
 }
 
-/* Whether a list from that time has come after all changes of the backend's pools. */
+/* Returns whether a list made at `as_of` is newer than all changes of the backend's pools. */
 static bool is_after_changes(const struct hf_backend_host *h, struct hf_ms as_of)
 {
 	return h->stability.are_all_stable && as_of.ms && as_of.ms >= h->stability.stable_at.ms;
@@ -110,7 +118,8 @@ static void set_can_list(struct hf_hosts *hosts, struct hf_backend_host *h, bool
 static void mark_unresponsive(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
 	hosts->progress += h->return_level;
-	/* Only a former lbnode has heard it, so there is no port at which to ask for a list. */
+	/* If only a previous lbnode got answers, no port for lists is known, and no fetch can show
+	 * whether the backend is absent. */
 	h->is_absent |= h->return_level && !h->has_answered;
 	set_can_list(hosts, h, false);
 	h->return_level = HF_RETURNS_NOTHING;
@@ -124,7 +133,8 @@ bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now)
 	return now.ms >= hosts->probe_budget_at.ms;
 }
 
-/* Connections without a pin are given up after the time for which a pin would have kept them. */
+/* Gives up on a backend's unpinned connections once it has been silent for as long as a pin would
+ * have kept them. */
 static void check_idle_timeout(struct hf_hosts *hosts, struct hf_backend_host *h, struct hf_ms now)
 {
 	if (h->return_level) {
@@ -166,8 +176,8 @@ bool hf_hosts_start_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	if (now.ms < h->next_probe.ms)
 		return false;
 	charge_budget(&hosts->probe_budget_at, MS_PER_PROBE, now);
-	/* A list tells sooner whether lbhost is gone. One that returns nothing would keep what is
-	 * tried there. */
+	/* After a missed probe, fetch a list: that shows sooner whether lbhost is gone. A backend
+	 * without lbhost would keep the packets that a search sends there. */
 	if (h->missed_probes == 1 && (h->can_list || !h->list_error))
 		h->next_list.ms = 0;
 	if (h->missed_probes > 1)
@@ -199,7 +209,7 @@ bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id)
 	return !hosts->host[id].return_level && hosts->host[id].missed_probes < 2;
 }
 
-/* Probes that can't be sent are not counted as missed, so time counts as well. */
+/* Probes that can't be sent are not counted as missed, so the elapsed time is checked as well. */
 bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_host *h = &hosts->host[id];
@@ -227,7 +237,7 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 	h->missed_probes = 0;
 	h->has_answered = true;
 	h->next_probe.ms = MIN(h->next_probe.ms, now.ms + PROBE_INTERVAL_MS);
-	/* Sockets may have become hidden, and no list comes that would tell. */
+	/* Sockets may have become hidden, and no list will arrive to show that. */
 	if (has_started || (changes != h->listed_changes && (h->list_error || !probe->list_port)))
 		h->visible = 0;
 	if (has_started || changes != h->changes)
@@ -235,7 +245,8 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 	hosts->progress += !h->return_level;
 	h->return_level = probe->host_version ? MIN(probe->host_version, HF_RETURNS_FRAGMENTS_TOO)
 					      : HF_RETURNS_TCP;
-	/* If it can, a list says this, together with the services that are not hidden. */
+	/* If lists work, they report hidden sockets instead, together with the services that are
+	 * not hidden. */
 	h->has_hidden_sockets |=
 		probe->sockets == HF_SOCKETS_HIDDEN && (h->list_error || !probe->list_port);
 	h->is_lost = h->is_absent = h->is_unsearchable = false;
@@ -263,8 +274,8 @@ bool hf_hosts_is_list_pending(const struct hf_hosts *hosts, uint16_t id)
 	return h->list_port && (!h->next_list.ms || h->is_fetching);
 }
 
-/* Whoever waits for a drain takes a count of 0 for its end, so that must be from after the change.
- */
+/* Returns when the next list is due. A count of 0 connections signals the end of a drain, so such a
+ * list is refreshed early if it predates the last change. */
 static int64_t next_list_at(const struct hf_backend_host *h)
 {
 	if (h->can_list && !h->connections && !is_after_changes(h, h->requested_as_of))
@@ -285,7 +296,8 @@ bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_li
 	*r = (struct hf_conn_list_request){ .version = MIN(h->return_level, HF_RETURNS_ERRORS_TOO),
 					    .wants_cost = true,
 					    .ticket = h->ticket };
-	/* Old enough to be shared with other nodes, but not the same as last time. */
+	/* The maximum age of the list: old enough for lbhost to share it with other nodes, but
+	 * newer than the last one. */
 	r->max_age.ms = (now.ms - h->backoff_until.ms) / 2;
 	if (!h->next_list.ms)
 		r->max_age.ms = MIN(r->max_age.ms, URGENT_MAX_AGE_MS);
@@ -320,7 +332,8 @@ bool hf_hosts_is_same_lbhost(const struct hf_hosts *hosts, uint16_t id,
 	return hosts->host[id].list_port && hosts->host[id].ticket == r->ticket;
 }
 
-/* Version 1 names no services. Those of its connections are visible, unless its probes say that
+/* Updates which services' sockets lbhost can see. Lists of protocol version 1 name no services.
+ * There, the services of the listed connections count as visible, unless the probes report that
  * anything is hidden. */
 static void update_visibility(struct hf_hosts *hosts, struct hf_backend_host *h,
 			      const struct hf_fetch_result *r, struct hf_ms now)
@@ -349,7 +362,8 @@ static int64_t time_to_next_list(const struct hf_fetch_result *r)
 	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
 }
 
-/* A dispute is decided by the next list, so such a list clears only what the last one could. */
+/* Records as of when the backend is reconciled. If a pin is disputed, only the next list decides,
+ * so this list counts only as of the time of the previous one. */
 static void update_reconciled(struct hf_hosts *hosts, struct hf_backend_host *h,
 			      const struct hf_fetch_result *r)
 {
@@ -436,7 +450,8 @@ bool hf_hosts_is_list_stale(const struct hf_hosts *hosts, uint16_t id)
 
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
 {
-	/* It may have died before a list showed its first socket. */
+	/* An absent backend may have died before a list showed its first socket, so assume that all
+	 * services were visible. */
 	if (h->is_absent && !h->is_lost && !h->has_hidden_sockets)
 		return UINT32_MAX;
 	return h->return_level || h->is_absent ? h->was_visible : 0;

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Imports the list of TCP connections that a backend's lbhost agent sends. A connection needs a pin
+ * (flow table entry) unless it is at the home of its slot (Maglev bucket), the backend to which
+ * unpinned packets go. Each connection is classified, and then offered to the flow table's arbiter,
+ * which adds, corrects or removes its pin. No I/O. */
 #include "lbnode/homes/core/list_import.h"
 
 #include <errno.h>
@@ -47,8 +51,9 @@ static void add_service_visibility(struct hf_list_import *l, const struct hf_ser
 		l->result.mixed |= hf_service_bit(s->id);
 }
 
-/* `has_moved`: the backend is the connection's home in the former service table, by another slot.
- * That home goes with this list, and the present one would not outlast a further change. */
+/* Returns which kind of pin the connection needs. `is_remapped`: the backend is the connection's
+ * home only by the old service table, in another slot. That home ends with this list, and the
+ * current one would not outlast a further change. */
 static enum hf_offer_kind classify_connection(const struct hf_list_import *l, uint16_t pool,
 					      const struct hf_slot *slot, bool is_remapped)
 {
@@ -63,14 +68,17 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *l, ui
 		       : HF_OFFER_AT_CHOICE;
 }
 
-/* Connections that need no pin are remembered only as far as they could get one. */
+/* Adds the connection to the list that is being built. Connections that need no pin are stored only
+ * as far as the quota would let them get one. Returns false if the quota or the memory is
+ * exhausted. */
 static bool store_connection(struct hf_list_import *l, struct hf_listed_conn entry, uint16_t home)
 {
 	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
 	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT;
 	const uint32_t old_count = l->list.count;
 
-	/* Its client has moved on to a connection at the slot's home. */
+	/* Skip a stale connection: its client has since opened one with the same ports at the
+	 * slot's home. */
 	if (home != l->backend &&
 	    l->homes->hosts.host[home].return_level >= HF_RETURNS_ERRORS_TOO &&
 	    hf_conn_list_compare(&l->list, &entry, &l->homes->hosts.host[home].list) ==
@@ -86,7 +94,8 @@ static bool store_connection(struct hf_list_import *l, struct hf_listed_conn ent
 	return l->quota_used <= l->quota;
 }
 
-/* Its entry only shows that its pin is not for another pool of the backend (exceptions.h). */
+/* Stores a pinned connection of a pool without homes. The entry only shows that the pin is not for
+ * another pool of the backend (exceptions.h). */
 static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn entry)
 {
 	if (hf_memberships_has_several(l->homes->memberships, l->backend) &&
@@ -143,7 +152,9 @@ bool hf_list_import_add(struct hf_list_import *l, const struct hf_conn_list_entr
 		return true;
 	if (e->kind != HF_CONN_ENTRY_SERVICE)
 		return add_connection(l, s, e);
-	/* A record may name a host by its address in another pool. It can deny that flow, too. */
+	/* Visible sockets count even if the backend is not in the service's pool: a replicated pin
+	 * may refer to the host by its address in another pool, and the host can deny having that
+	 * flow, too. */
 	if (e->value == HF_SOCKETS_VISIBLE || hf_all_homes_is_member(l->homes, s->pool, l->backend))
 		add_service_visibility(l, s, e->value);
 	return true;
@@ -163,7 +174,7 @@ bool hf_list_import_refutes(const struct hf_backend_host *own, const struct hf_b
 	return rival == HF_PINNED_LIST_LACKS || rival == HF_PINNED_LIST_OLDER;
 }
 
-/* Whether the latest connection with the entry's ports began after the list was taken. */
+/* Returns whether the latest connection with the entry's ports began after `list` was made. */
 static bool is_younger_than(const struct hf_list_import *l, const struct hf_listed_conn *entry,
 			    const struct hf_conn_list *list)
 {
@@ -171,8 +182,8 @@ static bool is_younger_than(const struct hf_list_import *l, const struct hf_list
 				  list->as_of);
 }
 
-/* Whether the backend lists, but its last list is from before the last change of the entry's pool.
- * If that is none of its pools, the changes of all of them count. */
+/* Returns whether the backend sends lists, but its last one predates the last change of the entry's
+ * pool. If the backend is not in that pool, the changes of all its pools count. */
 static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 			  const struct hf_listed_conn *entry)
 {
@@ -192,7 +203,8 @@ static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 	       (homes->old_services || !is_member || !is_up_to_date);
 }
 
-/* What the last list of the backend `held` says about an entry of another backend's list. */
+/* Returns what the last list of `pinned_backend`, to which the flow is pinned, says about an entry
+ * of another backend's list. */
 static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_import *l,
 						       uint16_t pinned_backend,
 						       const struct hf_conn_list *list,
@@ -203,7 +215,8 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 
 	if (result != HF_PINNED_LIST_NEWER && is_younger_than(l, entry, &rival->list))
 		return HF_PINNED_LIST_UNKNOWN;
-	/* A list from before the last change may be older than the connection, too. */
+	/* A list that lacks the connection proves nothing if it may be incomplete, or predates the
+	 * last change and so perhaps the connection. */
 	if (result == HF_PINNED_LIST_LACKS &&
 	    !(rival->can_list && rival->was_visible >> entry->service & 1 &&
 	      !rival->has_hidden_unpinned && !is_list_stale(l->homes, pinned_backend, entry)))
@@ -211,7 +224,8 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 	return result;
 }
 
-/* Offers an entry of `list`, the backend's. Returns the backend that the flow is pinned to then. */
+/* Offers the arbiter a pin for an entry of the backend's `list`. Returns the backend to which the
+ * flow is pinned afterwards. */
 static uint16_t offer_pin(const struct hf_list_import *l, uint16_t backend,
 			  const struct hf_conn_list *list, const struct hf_listed_conn *entry,
 			  enum hf_offer_kind kind)
@@ -252,8 +266,8 @@ static void offer_all_listed(struct hf_list_import *l)
 	}
 }
 
-/* Takes the pins of connections that the list `before` has named, and this one lacks. Another
- * lbhost may just not see them. */
+/* Handles the pins of connections that `old_list` had, and the new list lacks. If lbhost has
+ * restarted in between, the new process may just not see them, so they keep their pins. */
 static void offer_missing(struct hf_list_import *l, const struct hf_conn_list *old_list)
 {
 	for (const struct hf_listed_conn *e = old_list->cell; e < old_list->cell + old_list->size;
@@ -274,7 +288,8 @@ static void offer_missing(struct hf_list_import *l, const struct hf_conn_list *o
 	}
 }
 
-/* The bits all of whose services at this backend are visible. */
+/* Returns the service bits for which all of this backend's services are visible. Several services
+ * share each bit. */
 static uint32_t find_visible_bits(const struct hf_list_import *l)
 {
 	uint32_t any_visible = 0, any_not_visible = 0;
@@ -290,7 +305,7 @@ static uint32_t find_visible_bits(const struct hf_list_import *l)
 	return any_visible & ~any_not_visible;
 }
 
-/* The backend can be a home from now on. */
+/* Makes the backend's pools recompute their homes, since the backend can be a home from now on. */
 static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
 {
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the probe that tests whether lbhost, the agent on a backend, returns packets to this node:
+ * a TCP reset for a VIP, inside the backend's tunnel. */
 #include "lbnode/homes/core/hosts.h"
 
 #include <string.h>
@@ -6,12 +8,12 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/returns.h"
 
-/* Its source is nobody's: the dummy address 192.0.0.8 (RFC 7600), or 100:: of the discard prefix
- * (RFC 6666). */
+/* The probe's source address belongs to nobody: the dummy address 192.0.0.8 (RFC 7600), or 100:: of
+ * the discard prefix (RFC 6666). */
 #define PROBE_SOURCE_IPV4 0xc0000008
 #define PROBE_SOURCE_IPV6 0x01000000
 
-/* Returns the packet's length. */
+/* Writes the inner packet, a TCP reset that carries the probe's fields. Returns its length. */
 static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_params *p)
 {
 	const bool is_ipv4 = p->vip.family == 4;

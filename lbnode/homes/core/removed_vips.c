@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds removed VIPs whose drain can end early, because the backends' connection lists show that
+ * they have no connections. Sets of VIPs are bitmaps over the array `vips`. No I/O. */
 #include "lbnode/homes/core/removed_vips.h"
 
 #include "lbnode/bpf/maps/service_key.h"
@@ -57,7 +59,8 @@ static bool are_equal(const struct hf_removed_vips *a, const struct hf_removed_v
 	return is_same;
 }
 
-/* The evidence must outlast changes of other pools. */
+/* An unchanged set keeps its generation, so that the usage from earlier lists outlasts changes of
+ * other pools. */
 void hf_removed_vips_configure(struct hf_removed_vips *r, const struct hf_service_table *services)
 {
 	struct hf_removed_vips next = { .generation = r->generation + 1 };
@@ -93,8 +96,9 @@ void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 	known->visible |= was_visible;
 }
 
-/* Returns the VIPs of which the backend's last list shows no connection. If its lbhost has never
- * seen one begin, it may be unable to see them. But then they would have pins. */
+/* Returns the VIPs for which the backend's last list shows no connection. If its lbhost has never
+ * seen a connection to a VIP begin, it may be unable to see them. But such connections would have
+ * pins (flow table entries). */
 static uint64_t find_unconnected(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
 {
 	const struct hf_backend_host *h = &homes->hosts.host[id];
@@ -111,7 +115,7 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 	const uint64_t unconnected = find_unconnected(homes, id, has_pins);
 	uint64_t used = 0;
 
-	if (!member) /* it was draining when this lbnode took over */
+	if (!member) /* a backend without pools was already draining when this lbnode took over */
 		return hf_hosts_is_reconciled(&homes->hosts, id) ? ~unconnected : UINT64_MAX;
 	for (; member; member = hf_memberships_next(homes->memberships, member)) {
 		const bool is_reconciled =

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes, for each pool, the backends that the data plane may try when it searches for an unknown
+ * TCP connection. The array is double-buffered: the unused half is filled, and then each pool's
+ * span is switched to it atomically. */
 #include "lbnode/homes/core/returning_backends.h"
 
 #include "lib/config/config.h"

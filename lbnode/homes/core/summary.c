@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes a pool's summary: a compact copy of its Maglev table that the fast path reads
+ * concurrently. A slot has an entry only if its home (the backend of its unpinned connections) also
+ * gets its new flows. Entries are 8-bit indexes into `member`, or 16-bit ids if there are too many
+ * backends. */
 #include "lbnode/homes/core/summary.h"
 
 #include <string.h>
 
-/* Entry by entry, since half of an id is another backend's. */
+/* Clears whole 16-bit entries, not bytes: a reader would mistake a half-cleared id for another
+ * backend's. */
 void hf_summary_clear(struct hf_summary *s, uint32_t size)
 {
 	for (uint32_t i = 0; s && i < size && i < HF_SUMMARY_SLOTS; i++)
@@ -40,7 +45,7 @@ void hf_summary_update(struct hf_summary *s, const struct hf_slot *slots, uint32
 	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
 		const uint16_t home = slots[i].home == slots[i].backend ? slots[i].home : 0;
 
-		/* A write would take the line out of all other CPUs' caches. */
+		/* Write only changes: a write evicts the cache line from all other CPUs. */
 		if (s->is_wide && s->wide[i] != home)
 			s->wide[i] = home;
 		else if (!s->is_wide && s->narrow[i] != index_of[home])

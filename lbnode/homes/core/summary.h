@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Writes a pool's summary (bpf/maps/types.h) while packets read it. No I/O. `summary` may be NULL.
- * `size` is that of the table of slots, and never changes for one summary.
+ * Writes a pool's summary while packets read it. The summary (bpf/maps/types.h) is a compact copy
+ * of the Maglev table for the fast path. It has the backend of each settled slot: one whose
+ * unpinned connections and new flows go to the same backend. No I/O.
  *
- * Its members are the choices of one table of slots. So it is emptied before that table is
- * replaced, and gets new members once no packet can have read a former index.
+ * `summary` may be NULL. `size` is the size of the Maglev table, and never changes for one summary.
+ *
+ * The summary's members are the backends of one table, and its entries may be indexes into them. So
+ * it is cleared before that table is replaced, and gets new members once no packet can have read an
+ * old index.
  */
 #ifndef HF_LBNODE_SETTLE_SUMMARY_H
 #define HF_LBNODE_SETTLE_SUMMARY_H
@@ -15,10 +19,10 @@
 
 void hf_summary_clear(struct hf_summary *summary, uint32_t size);
 
-/* The summary must be empty. */
+/* Sets the members to the backends in `slots`. The summary must have been cleared. */
 void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size);
 
-/* Call it whenever homes have changed. */
+/* Rewrites the entries. Call it whenever homes (homes.h) have changed. */
 void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size);
 
 #endif
