@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads the status file that holdfast-feed writes next to each file of services or pool members
+ * that it generates from Kubernetes. */
 #include "lbnode/persist/feed_file.h"
 
 #include <fcntl.h>
@@ -9,7 +11,8 @@
 
 #include "lib/base/cleanup.h"
 
-/* Its writer has fewer rights than lbnode, and could put a link or a pipe there. */
+/* The status file is opened with O_NOFOLLOW and O_NONBLOCK: its writer has fewer privileges than
+ * lbnode, and could put a symlink or a pipe there. */
 bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 {
 	HF_AUTO_CLOSE int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),

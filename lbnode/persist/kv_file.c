@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The file is a Board of proto/node.proto. */
+/* Saves and loads the gossiped key-value (KV) store, so that it survives a restart of all nodes.
+ * The state file INSTANCE.notices is a Board message of proto/node.proto. */
 #include "lbnode/persist/kv_file.h"
 
 #include <stdlib.h>

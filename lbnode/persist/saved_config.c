@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Saves and loads copies of the active and the previous configuration, and of the last good
+ * contents of the watched files (service files and client lists), as state files of the
+ * instance. */
 #include "lbnode/persist/saved_config.h"
 
 #include <errno.h>
@@ -15,6 +18,7 @@
 #define ACTIVE_FILE   "yaml"
 #define PREVIOUS_FILE "before.yaml"
 
+/* Returns the name of the state file with the copy of a watched file. */
 static const char *name_of_copy(const char *path, char name[NAME_MAX])
 {
 	unsigned char hash[crypto_generichash_BYTES_MIN];
@@ -76,8 +80,8 @@ int hf_load_watched_files(const char *instance, const struct hf_config *config,
 	return err;
 }
 
-/* If the configuration has not changed, the file keeps its time, which tells when it was put in
- * force. The former one is written first, so that it is not lost if this host dies in between. */
+/* An unchanged configuration is not written again, so the file's mtime shows when it became active.
+ * The previous text is written first, so that it is not lost if this host dies in between. */
 void hf_saved_config_update(const char *instance, const struct hf_config *config,
 			    bool was_unconfirmed)
 {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes lbnode's state files in a background thread, so that the event loop never waits for the
+ * disk. Each save gets a sequence number, its mark, by which callers can find out whether it is on
+ * disk. */
 #include "lbnode/persist/state_file.h"
 
 #include <errno.h>
@@ -25,12 +28,12 @@
 #define FLUSH_TIMEOUT_S 3
 #define POLL_US		2000
 
-/* A file's next contents. */
+/* A queued write or removal of one file. */
 struct write_job {
 	struct write_job *next;
 	char name[NAME_MAX];
-	uint64_t mark; /* of the first save that it stands for */
-	int err;       /* of the last attempt; 0: there has been none */
+	uint64_t mark; /* sequence number of the earliest save that this job covers */
+	int err;       /* error of the last attempt; 0: not tried yet */
 	bool is_removal;
 	size_t length;
 	uint8_t bytes[];
@@ -38,7 +41,7 @@ struct write_job {
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
-/* Under the lock: */
+/* Protected by `lock`: */
 static struct write_job *queue, *writing;
 static uint64_t save_count;
 static bool is_writer_running;
@@ -90,6 +93,7 @@ static int find_failure(void)
 	return 0;
 }
 
+/* Updates last_error after an attempt, and logs when writing begins to fail or works again. */
 static void update_error(const struct write_job *job)
 {
 	const int err = job->err ?: find_failure();
@@ -124,7 +128,9 @@ static void wait_for_change(int seconds)
 	pthread_cond_timedwait(&changed, &lock, &deadline);
 }
 
-/* The caller holds the lock. Newer contents may have come meanwhile. Returns whether it worked. */
+/* Executes a job, and returns whether it succeeded. The caller holds the lock, which is released
+ * during the write. A failed job is queued again, unless newer contents have been queued
+ * meanwhile. */
 static bool write_one(struct write_job *job)
 {
 	struct write_job *newer;
@@ -149,7 +155,7 @@ static bool write_one(struct write_job *job)
 	return !err;
 }
 
-/* What has not been tried goes first, because an operator may wait for it. */
+/* Jobs that have not been tried go before retries, because an operator may be waiting for them. */
 static void *writer_thread(void *unused)
 {
 	(void)unused;
@@ -169,7 +175,7 @@ void hf_state_start_writer(void)
 	pthread_t thread;
 	int err;
 
-	/* The thread must take no signals, since the event loop handles them all. */
+	/* Block all signals in the thread, since the event loop handles them. */
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &old_mask);
 	err = pthread_create(&thread, NULL, writer_thread, NULL);
@@ -284,7 +290,8 @@ int hf_state_error(void)
 	return err;
 }
 
-/* Returns whether the file is not on disk yet. Then *bytes are its contents, or NULL. */
+/* Returns whether a write of the file is still pending. If so, *bytes is a copy of its contents, or
+ * NULL. */
 static bool load_unwritten(const char *name, uint8_t **bytes, size_t *length)
 {
 	const struct write_job *job;

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder has the files that lbnode keeps for its next start. Start here; each of the others
- * knows the contents of some files.
+ * Saves lbnode's state for its next start, in files under /var/lib/holdfast. Each file is replaced
+ * as a whole. A background thread writes the files in the order in which they were saved, since the
+ * event loop must not wait for the disk. If several versions of a file are queued, only the last is
+ * written. Errors are logged, and the write is retried.
  *
- * Saves lbnode's state for its next start in files under /var/lib/holdfast, each replaced as a
- * whole. A thread writes them in the order in which they were saved, since the event loop can't
- * wait for the disk. If several contents of a file wait, only the last is written. Errors are
- * logged, and writing is tried again.
+ * This is the base of its folder. Each of the other modules knows the format of some state files.
  */
 #ifndef HF_LBNODE_PERSIST_STATE_FILE_H
 #define HF_LBNODE_PERSIST_STATE_FILE_H
@@ -17,38 +16,40 @@
 
 #define HF_STATE_DIRECTORY "/var/lib/holdfast"
 
-/* Begins to write, including what was saved before. To be called once per process, after it has
- * dropped its rights, since the thread has the rights of its caller. */
+/* Starts the writer thread, which also writes what was saved before. Call this once per process,
+ * after privileges are dropped, since the thread inherits its caller's privileges. */
 void hf_state_start_writer(void);
 
-/* Writes what still waits, but takes no longer than some seconds. */
+/* Waits until all queued writes are done, but for a few seconds at most. */
 void hf_state_flush(void);
 
-/* Copies the bytes, which are written to the file INSTANCE.WHAT later. Returns 0 or -ENOMEM. */
+/* Copies the bytes, and queues them to be written to the file INSTANCE.SUFFIX. Returns 0 or
+ * -ENOMEM. */
 int hf_state_save(const char *instance, const char *suffix, const void *bytes, size_t length);
 
-/* Has the file removed, in its turn. That needs no room on the disk. */
+/* Queues the removal of the file, in order with the writes. A removal needs no free disk space. */
 void hf_state_remove(const char *instance, const char *suffix);
 
-/* Returns a mark that stands for all that has been saved so far. */
+/* Returns a mark: a sequence number that covers everything saved so far. */
 uint64_t hf_state_mark(void);
-/* Returns 0 if all up to the mark is on disk, -EINPROGRESS if some of it has not been tried yet, or
- * else why it has failed. */
+/* Returns 0 if everything up to the mark is on disk, -EINPROGRESS if some of it has not been tried
+ * yet, or else the negative errno of a failed write. */
 int hf_state_write_status(uint64_t mark);
-/* The same, but it waits for up to `seconds`, and then returns -ETIMEDOUT. Not for the event loop.
- */
+/* Like hf_state_write_status(), but blocks for up to `seconds`, and then returns -ETIMEDOUT. Must
+ * not be called from the event loop. */
 int hf_state_await(uint64_t mark, int seconds);
 
-/* Why something that was saved is not on disk, as a negative errno; 0: all is, or will soon be. */
+/* Returns the negative errno of a write that is failing, or 0 if everything is on disk or soon will
+ * be. */
 int hf_state_error(void);
 
-/* Whether the file exists, also if it is empty. */
+/* Whether the file exists on disk, even if it is empty. */
 bool hf_state_is_on_disk(const char *instance, const char *suffix);
 
-/* Returns what was last saved under that name, also if it is not on disk yet, followed by a 0 byte.
- * The caller frees it. NULL: there is nothing usable. */
+/* Returns what was last saved under that name, even if it is not on disk yet, followed by a 0 byte.
+ * The caller frees it. Returns NULL if the file is missing, empty or unreadable. */
 void *hf_state_load(const char *instance, const char *suffix, size_t *length);
-/* Returns the number that the file has as text, or 0. */
+/* Returns the number that the file holds as text, or 0. */
 uint64_t hf_state_load_number(const char *instance, const char *name, int base);
 
 #endif
