@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Chooses the interfaces that get the data plane if node.interfaces is not configured, and adds
+ * more when new uplinks appear. */
 #include "lbnode/network/auto_interfaces.h"
 
 #include <errno.h>
@@ -15,7 +17,8 @@
 #include "lib/kernel/uppers.h"
 #include "lib/packet/own_backend.h"
 
-/* Returns the number of ifindexes then. */
+/* Adds the interface on whose subnet the address lies to `ifindex`, unless it is listed. Returns
+ * the new count. */
 static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf_address *address,
 				     uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
 {
@@ -33,7 +36,8 @@ static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf
 	return count;
 }
 
-/* With `announce`, packets also arrive on the subnets of VIPs, next hops and backends. */
+/* Finds the interfaces with a default route. With the section `announce`, packets also arrive on
+ * the subnets of VIPs, next hops and backends, so their interfaces are added. */
 static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *c,
 			   struct hf_netlink *netlink)
 {
@@ -57,7 +61,7 @@ static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config 
 					     HF_INTERFACES_MAX);
 }
 
-/* Whether they are the same, or `upper` is the other one's bond, bridge or VLAN. */
+/* Whether both are the same interface, or `upper` is a bond, bridge or VLAN on top of `lower`. */
 static bool is_upper_of(const char *upper, const char *lower)
 {
 	struct hf_upper_devices uppers;
@@ -69,7 +73,7 @@ static bool is_upper_of(const char *upper, const char *lower)
 	return false;
 }
 
-/* Whether its packets pass one of the first `count` interfaces anyway. */
+/* Whether the interface's packets already pass through one of the first `count` interfaces. */
 static bool is_covered(const struct hf_interfaces *ifaces, uint32_t count, const char *name)
 {
 	for (uint32_t i = 0; i < count; i++)
@@ -79,6 +83,7 @@ static bool is_covered(const struct hf_interfaces *ifaces, uint32_t count, const
 	return false;
 }
 
+/* Adds an interface to which the previous lbnode had attached, as a file in bpffs shows. */
 static void add_attached_interface(void *interfaces, const char *bpffs_pin)
 {
 	struct hf_interfaces *ifaces = interfaces;

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sends ARP and neighbour discovery requests to direct backends (those reached by MAC address,
+ * without a tunnel). They detect a changed MAC address sooner than the kernel would, and a backend
+ * that wrongly answers ARP for a VIP. */
 #include "lbnode/network/direct_monitor.h"
 
 #include <string.h>
@@ -8,7 +11,7 @@
 #include "lbnode/plan/core/plan.h"
 #include "lib/kernel/subnet.h"
 
-#define BACKENDS_PER_TICK 200 /* more backends take turns */
+#define BACKENDS_PER_TICK 200 /* with more backends, each is queried less often */
 #define VIP_ANSWER_TTL	  3
 
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
@@ -25,8 +28,8 @@ static const uint8_t *find_mac(const struct hf_forwarding *f, uint16_t id)
 	return n && n->usable ? n->mac : NULL;
 }
 
-/* Returns a VIP of the pool that hosts on the interface would ask for by ARP, or 0. *own is this
- * node's address there. */
+/* Returns a VIP of the pool that lies on a local subnet, so that hosts there would resolve it by
+ * ARP; or 0. Sets *own and *ifindex to this node's address and interface on that subnet. */
 static uint32_t find_vip(const struct hf_config *c, uint32_t pool, const struct ifaddrs *ifaddrs,
 			 struct hf_address *own, uint32_t *ifindex)
 {

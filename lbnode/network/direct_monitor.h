@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Watches backends without a tunnel by ARP and neighbour discovery. The kernel would trust a MAC
- * address for up to 45 s. So each backend is asked for its address there, and all hosts are asked
- * if it does not answer. It is also asked for a VIP of its segment, which it must not answer for.
+ * Monitors direct backends (those reached by MAC address, without a tunnel) by ARP and neighbour
+ * discovery. The kernel alone would trust a stale MAC address for up to 45 s. So each backend gets
+ * a unicast request for its own address, and a broadcast follows if it does not reply. It also gets
+ * a request for a VIP on its segment, which it must not answer.
  */
 #ifndef HF_LBNODE_NETWORK_DIRECT_MONITOR_H
 #define HF_LBNODE_NETWORK_DIRECT_MONITOR_H
@@ -23,21 +24,21 @@ struct hf_direct_monitor_deps {
 struct hf_direct_monitor {
 	struct hf_direct_monitor_deps deps;
 	struct hf_direct_backend {
-		uint32_t vip;	     /* the IPv4 address that it is asked for; 0: none */
-		bool unanswered;     /* the last request for its own address */
-		uint8_t answers_vip; /* for so many more requests, it is taken to answer for the VIP
-				      */
+		uint32_t vip;	 /* the IPv4 VIP that the backend is queried for; 0: none */
+		bool unanswered; /* the last request for the backend's own address got no reply */
+		/* nonzero: the backend has answered for the VIP; counts down with each request. */
+		uint8_t answers_vip;
 	} backend[HF_MAX_BACKENDS];
 	uint32_t count, ticks;
 };
 
-/* `direct` must be all zero. */
+/* `monitor` must be zeroed. */
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 			    const struct hf_direct_monitor_deps *deps);
 
-/* To be called every second, with the plan in force. */
+/* Call this every second, with the active plan (the current pools and their backends). */
 void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan);
-/* Takes a host's claim to an address. */
+/* Handles an ARP or ND frame that says that `address` is at `mac`. */
 void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct hf_address *address,
 				const uint8_t mac[6]);
 

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Chooses between native XDP and tc as the data plane's hook, and remembers the choice across
+ * restarts. An obstacle is a reason why native XDP can't be used. A drawback is a problem that is
+ * tolerated on a node that already runs in native XDP. */
 #include "lbnode/network/hook_choice.h"
 
 #include <errno.h>
@@ -20,8 +23,8 @@
 
 _Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "a trial has room for all interfaces");
 
-/* Releases up to 0.3.0 wrote no such file, and used native XDP wherever a driver took it. If one
- * has run here before the last boot, the driver decides once more. */
+/* Whether a release up to 0.3.0 ran here before the last boot. Those releases wrote no NATIVE_FILE,
+ * and used native XDP wherever the driver accepted it, so the driver decides once more. */
 static bool was_left_to_driver(const char *instance, const char *interface)
 {
 	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_saved_config_exists(instance) &&
@@ -51,8 +54,9 @@ static struct hf_xdp_request make_request(const struct hf_interfaces *ifaces)
 	};
 }
 
-/* Drivers refuse native XDP while LRO is on, and a start in tc turns LRO off until the next boot.
- * Later starts must not choose another hook because of that. */
+/* Rules out native XDP if an earlier start has turned LRO off. Drivers refuse native XDP while LRO
+ * is on, and a start in tc turns LRO off until the next boot. Later starts must not choose another
+ * hook because of that. */
 static void check_lro(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->nic_count && !ifaces->xdp_attempt.obstacle[0]; i++)
@@ -89,7 +93,8 @@ bool hf_hook_choice_confirm(struct hf_interfaces *ifaces,
 	return ifaces->is_hook_configured || hf_xdp_attempt_finish(&ifaces->xdp_attempt, &request);
 }
 
-/* An uplink with a drawback is better than one that does not forward. */
+/* A drawback is accepted here, since an uplink with a drawback is better than one that does not
+ * forward. */
 bool hf_hook_choice_allows(struct hf_interfaces *ifaces, const char *name)
 {
 	const struct hf_xdp_request request = {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Attaches the data plane's program to the node's interfaces, in XDP or tc, and keeps it there:
+ * reattaches it, restores its files in bpffs, and polls the drivers' loss counters. HF_NODE_LINK,
+ * the last in the list if it is used, is this node's end of a veth pair. */
 #include "lbnode/network/interfaces.h"
 
 #include <errno.h>
@@ -24,9 +27,9 @@
 #include "lib/nic/nic.h"
 #include "lib/packet/own_backend.h"
 
-#define RETRY_MS       60000 /* after a repair that failed, which is logged each time */
+#define RETRY_MS       60000 /* pause after a failed repair, since each failure is logged */
 #define LOSS_POLL_MS   10000
-#define GRO_WARNING_MS 600000 /* uploads may be rare */
+#define GRO_WARNING_MS 600000 /* long, since the uploads that cause it may be rare */
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
@@ -71,7 +74,8 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 	return ifaces->nic_count ? 0 : -ENODEV;
 }
 
-/* An interface that the former lbnode had is not a typing error, and may come back. */
+/* Whether the interface is missing, but the previous lbnode had it. Its name is then no typing
+ * error, and it may come back. */
 static bool is_gone(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	return !hf_netlink_get_ifindex(ifaces->names[i]) &&
@@ -107,7 +111,8 @@ void hf_interfaces_close(struct hf_interfaces *ifaces)
 	hf_xdp_attempt_close(&ifaces->xdp_attempt);
 }
 
-/* If the driver leaves no room in front of packets, a native program can't add headers. */
+/* Falls back to generic XDP if the driver leaves no headroom in front of packets, since a native
+ * program could then not add headers. */
 static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	struct hf_nic nic;
@@ -138,7 +143,7 @@ static void warn_of_vlan_tags(void *mode, const char *name)
 		hf_warning("interface %s: %s; `%s`", name, problem, command);
 }
 
-/* That restarts most cards, so it waits until a start can no longer be undone. */
+/* Disabling LRO restarts most NICs, so it is done only once the start can no longer be undone. */
 static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	if (ifaces->dataplane->attachment.is_committed && ifaces->attached[i] &&
@@ -167,7 +172,7 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	return err;
 }
 
-/* In tc, the data plane needs HF_NODE_LINK even without a backend of its own
+/* Creates the veth pair in tc mode, where the data plane needs it even if this node is no backend
  * (bpf/hook/segmentation.h). */
 static int ensure_node_link(const struct hf_interfaces *ifaces)
 {
@@ -220,7 +225,7 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 	return err;
 }
 
-/* Keeps HF_NODE_LINK, if it is there, the last one. */
+/* Moves HF_NODE_LINK's entry, so that it stays the last in the list. */
 static void move_node_link(struct hf_interfaces *ifaces, uint32_t from, uint32_t to)
 {
 	ifaces->names[to] = ifaces->names[from];
@@ -265,7 +270,7 @@ bool hf_interfaces_add(struct hf_interfaces *ifaces, const char *name)
 	return false;
 }
 
-/* If an interface disappears, so does the program on it. */
+/* An interface that disappears loses its program, so one that returns needs it again. */
 void hf_interfaces_update(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++) {
@@ -293,8 +298,8 @@ static bool is_in_bpffs(const struct hf_interfaces *ifaces, const char *bpffs_pi
 	return fd != -ENOENT;
 }
 
-/* Pins the maps and the program again: the next lbnode takes over through these pins, and lbctl
- * reads counters through them. */
+/* Pins the maps and the program in bpffs again. The next lbnode takes over through these files, and
+ * lbctl reads the counters through them. */
 static int restore_bpffs_pins(struct hf_interfaces *ifaces)
 {
 	int err = hf_bpffs_make_dir(ifaces->instance);
@@ -319,7 +324,8 @@ static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 	return err;
 }
 
-/* True: its pin was missing. */
+/* Restores one interface's program, or its link's file in bpffs. Returns true if that file was
+ * missing. */
 static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
 	const char *name = ifaces->names[i];
@@ -337,8 +343,9 @@ static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 	return true;
 }
 
-/* If a driver has begun to count again, its whole count is new. What it counted before this lbnode
- * started is not. `now` is negative if the counter could not be read. */
+/* Updates a loss counter from the driver's `counter`, which is negative if it could not be read. If
+ * the driver has reset its counter, the whole value is recent. What it counted before this lbnode
+ * started is not. */
 static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, bool is_first)
 {
 	uint64_t total = counter >= 0 ? (uint64_t)counter : loss->total;
@@ -375,7 +382,8 @@ static void poll_loss_counters(struct hf_interfaces *ifaces)
 	ifaces->next_loss_poll.ms = hf_now().ms + LOSS_POLL_MS;
 }
 
-/* No wire has carried a packet that exceeds the MTU, so GRO has joined it. */
+/* Classifies packets that the data plane found too big. One that exceeds the interface's MTU can't
+ * have come from the wire, so GRO has merged it. */
 static void check_oversize_packets(struct hf_interfaces *ifaces)
 {
 	uint32_t sender;

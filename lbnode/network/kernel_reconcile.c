@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Restores kernel state that other programs have changed (local routes, the BGP device, LRO), and
+ * warns of a strict rp_filter. Netlink notifications are collected, and processed about once a
+ * second. */
 #include "lbnode/network/kernel_reconcile.h"
 
 #include <stdio.h>
@@ -13,7 +16,7 @@
 #include "lib/kernel/own_addresses.h"
 #include "lib/kernel/repairs.h"
 
-#define RP_FILTER_STRICT 1 /* rp_filter */
+#define RP_FILTER_STRICT 1
 
 void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
 			      const struct hf_netlink_changes *changes)
@@ -25,8 +28,8 @@ void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
 	reconcile->pending.settings |= changes->settings;
 }
 
-/* Sets lbbgp's device up again, which lbbgp has no right to do. While it is down, BIRD announces no
- * VIP. */
+/* Brings lbbgp's device up again, since lbbgp lacks the privilege to do so. While the device is
+ * down, BIRD announces no VIP. */
 static void restore_bgp_device(const struct hf_config_bgp *bgp)
 {
 	const char *device = bgp->device;
@@ -49,8 +52,8 @@ static void restore_links(const struct hf_lbnode *lbnode, const struct hf_interf
 			hf_lro_disable_again(lbnode->instance, interfaces->names[i]);
 }
 
-/* rp_filter does not see packets that XDP forwards, but it sees gossip and the answers to
- * checks. */
+/* rp_filter does not affect packets that XDP forwards, but it does affect gossip and the replies to
+ * health checks. */
 void hf_explain_strict_rp_filter(const char *interface, char text[HF_SETUP_TEXT],
 				 char remedy[HF_SETUP_TEXT])
 {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Packet sockets for ARP and IPv6 neighbour discovery on all interfaces. Passes received frames to
+ * the caller's callbacks, and answers requests for the addresses that the caller resolves. */
 #include "lbnode/network/l2_socket.h"
 
 #include <arpa/inet.h>
@@ -13,12 +15,12 @@
 
 #include "lib/base/log.h"
 
-#define READ_BATCH 1000 /* frames per read, so that a flood of them does not stop lbnode */
+#define READ_BATCH 1000 /* frames per read, so that a flood does not stall lbnode */
 
 static const uint16_t protocols[2] = { ETHERTYPE_ARP, ETHERTYPE_IPV6 };
 
-/* Lets only ARP, neighbour discovery and the answers to its own pings pass, so that lbnode wakes
- * for nothing else. */
+/* Attaches a filter that passes only ARP, neighbour discovery and the replies to lbnode's own
+ * pings, so that nothing else wakes lbnode. */
 static int attach_filter(int fd)
 {
 	struct sock_filter code[] = {
@@ -27,13 +29,13 @@ static int attach_filter(int fd)
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_ARP, 9, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_IPV6, 0, 9),
-		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 20), /* the next header */
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 20), /* IPv6 next header */
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMPV6, 0, 7),
-		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 54), /* the type */
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 54), /* ICMPv6 type */
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_SOLICIT, 4, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 3, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ICMP6_ECHO_REPLY, 0, 3),
-		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 58), /* the identifier */
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 58), /* echo identifier */
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, HF_NEIGHBOUR_PING_ID, 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
 		BPF_STMT(BPF_RET | BPF_K, 0),
@@ -128,7 +130,8 @@ void hf_l2_socket_close(struct hf_l2_socket *s)
 	s->groups_fd = s->dad_groups_fd = -1;
 }
 
-/* A socket for all protocols would get a copy of each packet that the host sends. */
+/* Each socket is bound to one protocol, since a socket for all protocols would get a copy of each
+ * packet that the host sends. */
 void hf_l2_socket_listen(struct hf_l2_socket *s, uv_loop_t *loop)
 {
 	if (s->is_listening || s->fd[0] < 0)
@@ -177,7 +180,8 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 	return errno == EADDRINUSE ? 0 : -errno;
 }
 
-/* Two addresses may have one group. If one leaves it, the other joins again when it is renewed. */
+/* Two addresses may share a group. If one leaves it, the other joins again when its subscription is
+ * renewed. */
 int hf_l2_socket_subscribe(const struct hf_l2_socket *s, uint32_t ifindex,
 			   const struct hf_address *address, bool is_wanted)
 {

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Path MTU discovery for the tunnels to backends. Sends the pings that each backend's search
+ * (core/pmtu_search.h) calls for, and passes the results to the forwarding tables. A router's ICMP
+ * report about a tunnel packet only triggers a search, since anybody could forge it. */
 #include "lbnode/network/path_probes.h"
 
 #include <errno.h>
@@ -19,32 +22,33 @@
 #include "lib/packet/flow_hash.h"
 
 #define TICK_MS		100
-#define TICKS_PER_ROUND 10 /* each backend is looked at once a second */
-/* The time between two looks at a path, in ms. It grows if there would be more than LOOKS a
- * second. */
+#define TICKS_PER_ROUND 10 /* each backend is visited once a second */
+/* The time between two searches of a path, in ms. It grows if there would be more than
+ * SEARCHES_PER_S searches a second. */
 #define MIN_INTERVAL_MS 8000
 #define SEARCHES_PER_S	500
 #define REPLY_VALID_MS	(MIN_INTERVAL_MS + 5000)
 #define PACKET_MAX	9216
 #define IPV4_HEADER	20
 #define IPV6_HEADER	40
-/* At most REPORTS_PER_WINDOW reports are taken in REPORT_WINDOW_MS, since each costs a search
- * through all backends. The rest are dropped. */
+/* At most REPORTS_PER_WINDOW ICMP reports are processed in REPORT_WINDOW_MS, since each costs a
+ * scan of all backends. The rest are dropped. */
 #define REPORT_WINDOW_MS   50
 #define REPORTS_PER_WINDOW 64
 
 struct hf_path_probes {
 	struct hf_path_probes_deps deps;
-	struct hf_icmp_listener reports, pings; /* the former about the tunnels' packets */
-	struct hf_ms window_start;		/* when the current period began, */
-	uint32_t window_reports;		/* and how many reports have come in it */
+	/* `reports` receives ICMP errors about tunnel packets. */
+	struct hf_icmp_listener reports, pings;
+	struct hf_ms window_start; /* start of the current rate limit window */
+	uint32_t window_reports;   /* reports received in that window */
 	uv_timer_t timer;
 	uint8_t key[HF_PATH_ECHO_KEY];
 	uint32_t tick;
-	uint32_t backend_count; /* backends that were looked at, since the first turn */
+	uint32_t backend_count; /* backends visited in this round */
 	uint32_t interval_ms;
 	struct hf_pmtu_search search[HF_MAX_BACKENDS];
-	uint16_t full_mtu[HF_MAX_BACKENDS]; /* the MTU before a limit was found */
+	uint16_t full_mtu[HF_MAX_BACKENDS]; /* each path's MTU before a limit was found */
 	struct hf_ms last_reply[HF_MAX_BACKENDS];
 };
 
@@ -131,7 +135,8 @@ static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_pat
 	probes->last_reply[echo->backend] = hf_now();
 	if (!hf_pmtu_search_on_reply(search, echo->size, hf_now(), &limit))
 		return;
-	/* What the last search found is better than what this one begins with. */
+	/* While a search still runs, keep the last search's result, which is better than this one's
+	 * first estimate. */
 	if (!search->size || !forwarding->path[echo->backend].mtu)
 		hf_forwarding_set_path_mtu(forwarding, echo->backend, limit, false, hf_now());
 }
@@ -153,7 +158,8 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 					   hf_now());
 }
 
-/* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */
+/* Returns the flow's backend from its pin (flow table entry), or else its slot's home (the backend
+ * of unpinned connections). Returns HF_NO_BACKEND if it is unknown. */
 static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struct hf_packet *flow)
 {
 	const struct hf_pools *pools = n->forwarding->pools;
@@ -162,6 +168,7 @@ static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struc
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }
 
+/* Handles a router's report that a tunnel packet was too big, by measuring that path soon. */
 static void on_too_big_report(void *context, const struct hf_address *receiver, const void *message,
 			      size_t length)
 {

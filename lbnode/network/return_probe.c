@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sends a test packet through a backend's tunnel, which lbhost, the agent on the backend, sends
+ * back. If the last one did not return, a spare probe from an unprivileged port follows, in case a
+ * firewall blocks privileged ones. */
 #include "lbnode/network/return_probe.h"
 
 #include "lbnode/bpf/hot/outer.h"

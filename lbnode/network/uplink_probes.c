@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tests whether each uplink (gateway towards backends) forwards. In a probe round, one backend is
+ * probed over all paths of its route at once: by a ping, and by a tunnel packet that lbhost, the
+ * backend's agent, sends back. A timer evaluates the rounds (core/uplinks.h), and starts new ones
+ * until every uplink is in one. */
 #include "lbnode/network/uplink_probes.h"
 
 #include <sodium.h>
@@ -17,10 +21,11 @@ struct hf_uplink_probes {
 	struct hf_uplinks *uplinks;
 	struct hf_icmp_listener replies;
 	uv_timer_t timer;
-	/* Both are new in each round. A probe in a tunnel has the secret plus its path's index. */
+	/* The key and the secret change with each interval. A tunnel probe carries the secret plus
+	 * its path's index. */
 	uint8_t key[HF_PATH_ECHO_KEY];
 	uint32_t secret;
-	bool is_full; /* this round takes no more trials */
+	bool is_full; /* no more probe rounds can be added in this interval */
 	bool has_had_lbhost[HF_MAX_BACKENDS];
 	bool has_probe_returned[HF_UPLINKS_MAX];
 };
@@ -44,7 +49,7 @@ void hf_uplink_probes_delete(struct hf_uplink_probes *probes)
 	free(probes);
 }
 
-/* Returns the trial that the answer belongs to, or NULL. */
+/* Marks a path as answered. Returns the probe round that the reply belongs to, or NULL. */
 static const struct hf_probe_round *record_reply(struct hf_uplinks *uplinks, uint16_t backend,
 						 uint32_t path, enum hf_uplink_probe kind)
 {
@@ -72,7 +77,7 @@ void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 		probes->has_probe_returned[round->uplink[path]] = true;
 }
 
-/* These pings have the path's index in place of a size. */
+/* These pings carry the path's index in their `size` field. */
 static void on_ping_reply(void *context, const struct hf_address *receiver, const void *message,
 			  size_t length)
 {
@@ -84,7 +89,8 @@ static void on_ping_reply(void *context, const struct hf_address *receiver, cons
 		record_reply(probes->uplinks, echo.backend, echo.size, HF_UPLINK_BY_PING);
 }
 
-/* The kernel may not have resolved a gateway that nothing has used yet. */
+/* Returns the path's next hop. Also has the kernel resolve the gateway, which it may not have done
+ * if nothing has used it yet. */
 static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struct hf_route *path)
 {
 	const struct hf_network *network = &f->network;
@@ -122,7 +128,7 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 				     &probes->has_probe_returned[round->uplink[index]]);
 }
 
-/* Whether the backend is behind an uplink that is in no trial yet. */
+/* Whether the backend is reached through an uplink that is in no probe round yet. */
 static bool needs_probing(const struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
@@ -148,7 +154,8 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 	if (hf_netlink_route_paths(f->netlink, to, &match) == 0)
 		round = hf_uplinks_add_round(probes->uplinks, &match, to->family);
 	probes->is_full = !round;
-	/* With one path and without BGP, nothing would follow from the result. */
+	/* With one path and without BGP, no action could follow from the result, so send
+	 * nothing. */
 	if (!round || (match.path_count < 2 && !f->plan->config->bgp.local_as))
 		return;
 	round->backend = id;
@@ -157,7 +164,7 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 		probe_path(probes, round, &match.path[i], i);
 }
 
-/* Begins with any backend, so that a dead one is not tried again and again. */
+/* Starts at a random backend, so that a dead one is not probed again and again. */
 static void probe_backends(struct hf_uplink_probes *probes, bool are_down)
 {
 	const struct hf_backends *backends = probes->forwarding->backends;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Sends the probes by which uplinks are judged (network/core/uplinks.h), and takes their answers.
- * They leave as frames to each gateway, because the kernel would choose a path itself. */
+/* Sends the probes that show whether each uplink (gateway towards backends) forwards, and receives
+ * the replies. network/core/uplinks.h evaluates them. The probes are sent as raw frames to each
+ * gateway, because the kernel would choose a path by itself. */
 #ifndef HF_LBNODE_UPLINK_PROBES_H
 #define HF_LBNODE_UPLINK_PROBES_H
 
@@ -13,17 +14,17 @@ struct hf_forwarding;
 struct hf_return_probe;
 struct hf_uplink_probes;
 
-/* Opens the sockets, which takes CAP_NET_RAW. NULL: out of memory. */
+/* Opens the raw sockets, which needs CAP_NET_RAW. Returns NULL if out of memory. */
 struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding);
 void hf_uplink_probes_delete(struct hf_uplink_probes *probes);
 int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop);
 void hf_uplink_probes_stop(struct hf_uplink_probes *probes);
 
-/* Takes any probe that an lbhost has returned. */
+/* Handles any probe that lbhost, the agent on a backend, has sent back. */
 void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 				const struct hf_return_probe *probe);
 
-/* Says that the uplink has failed, or that it works. Returns `text`. */
+/* Writes a message that says that the uplink has failed, or that it works again. Returns `text`. */
 const char *hf_uplink_describe(const struct hf_uplink *uplink, char text[HF_FORMAT_SIZE]);
 
 #endif

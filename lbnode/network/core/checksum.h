@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* The Internet checksum of a buffer, for packets that lbnode builds or parses. */
 #ifndef HF_LBNODE_CHECKSUM_H
 #define HF_LBNODE_CHECKSUM_H
 
@@ -7,7 +8,8 @@
 
 #include "lib/packet/checksum.h"
 
-/* The Internet checksum of these bytes, in network order. 0: they contain a correct one. */
+/* Returns the Internet checksum (RFC 1071) of these bytes, in network order. It is 0 if they
+ * already contain a correct checksum. */
 static inline uint16_t hf_checksum_of(const void *bytes, size_t length)
 {
 	uint64_t sum = 0;

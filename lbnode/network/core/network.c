@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A cache of the kernel's links and neighbours, which netlink.c fills, and the derivation of the
+ * data plane's next hops from it. */
 #include "lbnode/network/core/network.h"
 
 #include <arpa/inet.h>
@@ -119,7 +121,8 @@ uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond
 	return count;
 }
 
-/* Outermost tag first. Tags are collected from the inside out, on the way down to the device. */
+/* Adds a VLAN tag as the outermost one. Tags are collected from the inside out, on the way down to
+ * the base device. */
 static void push_tag(struct hf_nexthop *nexthop, const struct hf_link *vlan)
 {
 	nexthop->vlan[1] = nexthop->vlan[0];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The kernel's links and neighbours, and what follows from them: the next hop that a route leads
- * to. No I/O: netlink.c fills it.
+ * A cache of the kernel's links and neighbours, from which the data plane's next hop for a route is
+ * derived. No I/O: netlink.c fills it.
  */
 #ifndef HF_LBNODE_NETWORK_H
 #define HF_LBNODE_NETWORK_H
@@ -14,14 +14,14 @@
 
 struct hf_link {
 	uint32_t ifindex;
-	uint32_t parent; /* of a VLAN device; else 0 */
-	uint32_t master; /* the bridge or bond that it is a port of; 0: none */
+	uint32_t parent; /* the device below a VLAN device; else 0 */
+	uint32_t master; /* the bridge or bond that the link is a port of; 0: none */
 	uint32_t mtu;
 	uint16_t vlan_protocol; /* ETH_P_8021Q or ETH_P_8021AD, host order */
 	uint16_t vlan_id;
 	uint8_t mac[6];
-	bool up;       /* administratively, and with a carrier */
-	bool ethernet; /* it has MAC addresses */
+	bool up;       /* administratively up, and has a carrier */
+	bool ethernet; /* the link uses MAC addresses */
 	bool is_bond;
 };
 
@@ -30,8 +30,8 @@ struct hf_neighbour {
 	struct hf_address address;
 	uint8_t mac[6];
 	bool usable;	/* the kernel itself would send to this MAC now */
-	bool permanent; /* an operator's entry, not to be touched */
-	bool managed;	/* the kernel keeps it resolved by itself */
+	bool permanent; /* set by an operator; must not be changed */
+	bool managed;	/* the kernel keeps the entry resolved by itself */
 };
 
 static inline bool hf_route_is_on_link(const struct hf_route *route, const struct hf_address *to)
@@ -39,7 +39,7 @@ static inline bool hf_route_is_on_link(const struct hf_route *route, const struc
 	return route->ifindex && !route->is_local && hf_address_equal(&route->via, to);
 }
 
-/* All zero at first. */
+/* Zero-initialize before use. */
 struct hf_network {
 	struct hf_link *links;
 	uint32_t link_count;
@@ -47,7 +47,8 @@ struct hf_network {
 	uint32_t neighbour_count;
 };
 
-/* Each replaces what was known of the same link or neighbour. Returns 0 or -ENOMEM. */
+/* The set functions add a link or neighbour, or replace its earlier entry. They return 0 or
+ * -ENOMEM. */
 int hf_network_set_link(struct hf_network *network, const struct hf_link *link);
 void hf_network_remove_link(struct hf_network *network, uint32_t ifindex);
 int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbour *neighbour);
@@ -57,27 +58,30 @@ void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 /* Forgets everything, and frees the memory. */
 void hf_network_clear(struct hf_network *network);
 
-/* The MAC addresses to which frames for this host are sent on the device: its own, and that of its
- * bridge, or its own again if it is not a bridge's port. False: it has none. */
+/* Writes the MAC addresses that frames for this host may have on the device: the device's own, and
+ * that of its bridge (or its own again, if it is no bridge port). Returns false if the device has
+ * no MAC address. */
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2]);
 
-/* The device below a VLAN device, even if VLANs are nested; or the device itself. */
+/* Returns the device below a VLAN device, even if VLANs are nested. For any other device, returns
+ * `ifindex`. */
 uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifindex);
 
-/* Fills in the ifindexes of a bond's members, `room` at most. Returns their number; 0: it is not a
- * bond. */
+/* Writes the ifindexes of a bond's members, at most `capacity`. Returns their number, or 0 if the
+ * device is not a bond. */
 uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
 				 uint32_t capacity);
 
-/* NULL: not known. Valid until the network changes. */
+/* These lookups return NULL if there is no such entry. The result is valid until the cache
+ * changes. */
 struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex);
 struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
 					  const struct hf_address *address);
 
 /*
- * The data plane's entry for a route: the device below its VLANs, their tags, both MACs and the
- * smaller of the route's MTU and the link's. ifindex is 0 if a link is down or gone, or the
- * neighbour is not resolved.
+ * Returns the data plane's next hop for a route: the device below its VLANs, their tags, both MAC
+ * addresses, and the smaller of the route's MTU and the link's. Its ifindex is 0 if a link is down
+ * or gone, or the neighbour is not resolved.
  */
 struct hf_nexthop hf_network_nexthop(const struct hf_network *network,
 				     const struct hf_route *route);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the ICMP and ICMPv6 pings that probe paths to backends, and parses their replies and "too
+ * big" errors. A keyed hash of the backend's id authenticates each ping. */
 #include "lbnode/network/core/path_echo.h"
 
 #include <arpa/inet.h>

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Parses and validates ICMP "fragmentation needed" and ICMPv6 "packet too big" errors that quote
+ * one of this node's tunnel packets or pings. */
 #include "lbnode/network/core/path_mtu.h"
 
 #include <arpa/inet.h>
@@ -9,7 +11,8 @@
 
 #define IPV6_MIN 1280
 
-/* The kernel checks the checksum of ICMPv6 messages, but not of ICMP ones. */
+/* Locates the ICMP message, and verifies its checksum for IPv4. The kernel does that only for
+ * ICMPv6. */
 static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *p)
 {
 	size_t length = (char *)end - (char *)start;
@@ -23,7 +26,8 @@ static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf
 	return true;
 }
 
-/* Returns 0 if the MTU is not credible: none is below IPv6's minimum (RFC 8201 section 4). */
+/* Returns the MTU in a "too big" error, or 0 if the message is of another type or not credible: no
+ * IPv6 path is below IPv6's minimum (RFC 8201 section 4). */
 static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 {
 	uint32_t mtu = ntohs(icmp->mtu), min = HF_PATH_MTU_LEAST4;
@@ -38,7 +42,8 @@ static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 	return !mtu ? 0 : mtu < min ? min : mtu & ~3U;
 }
 
-/* The size that the message reports, which begins with `p`; 0: it reports none. */
+/* Parses the message's outer packet into `p`. Returns the MTU that it reports, or 0 if it reports
+ * none. */
 static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_packet *p)
 {
 	const struct hf_icmp *icmp;
@@ -57,7 +62,7 @@ static bool is_tunnel(enum hf_parsed parsed, const struct hf_packet *quoted)
 	       (quoted->protocol == IPPROTO_IPIP || quoted->protocol == IPPROTO_IPV6);
 }
 
-/* The length of the outer header of a quoted tunnel packet; 0: it is not complete. */
+/* Returns a quoted packet's length according to its IP header, or 0 if that header is truncated. */
 static uint32_t quoted_packet_length(const struct hf_packet *quoted, void *start, const void *end)
 {
 	const struct ipv6hdr *ip6 = hf_bytes_at(hf_l3_header(quoted, start), sizeof(*ip6), end);
@@ -68,7 +73,7 @@ static uint32_t quoted_packet_length(const struct hf_packet *quoted, void *start
 	return ip6 ? ntohs(ip6->payload_len) + sizeof(*ip6) : 0;
 }
 
-/* Reads the client's packet, which is inside the quoted one. */
+/* Parses the client's packet, which is inside the quoted tunnel packet. */
 static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void *end,
 			     struct hf_packet *flow)
 {
@@ -83,7 +88,8 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 		wrapper.family = gue[1] == IPPROTO_IPV6 ? 6 : 4;
 		start = gue + 4 + (gue[0] & 0x1f) * 4;
 	}
-	/* As if the client's packet were quoted by an error that goes on to the end. */
+	/* Reuse the parser of ICMP errors: pretend that an error, which extends to `end`, quotes
+	 * the client's packet. */
 	start -= sizeof(struct hf_icmp);
 	wrapper.length = (uint8_t *)end - start;
 	return hf_parse_quoted(&wrapper, start, end, flow) == HF_PARSED_FLOW;

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The state machine that finds the path MTU to one backend by pings. It tries the route's full MTU
+ * first. If that gets no reply, it checks with a small ping that the backend answers at all, and
+ * then steps down through common MTUs. pmtu_search.h lists the phases. */
 #include "lbnode/network/core/pmtu_search.h"
 
 #include <stddef.h>
 
 #define REPLY_TIMEOUT_MS 500
 #define TRIES		 3
-#define SMALL_SIZE	 100  /* bytes, which every path takes */
-#define MIN_PATH_MTU	 1332 /* bytes, which every path must take (path_mtu.h) */
+#define SMALL_SIZE	 100  /* bytes; every path carries this size */
+#define MIN_PATH_MTU	 1332 /* bytes; every path must carry this size (path_mtu.h) */
 
-/* The MTUs that are known from real networks, which may use tunnels and encryption of their own
- * (RFC 1191 section 7.1 has such a table). The last is the least of path_mtu.h. */
+/* MTUs that are common in real networks, which may use tunnels and encryption of their own (RFC
+ * 1191 section 7.1 has such a table). The last one is the minimum of path_mtu.h. */
 static const uint16_t common_mtus[] = { 8000, 4352, 2000, 1500, 1492, 1480, 1472, 1460,	       1448,
 					1440, 1428, 1420, 1400, 1380, 1360, 1340, MIN_PATH_MTU };
 
@@ -37,7 +40,8 @@ uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *s, uint16_t mtu, struct hf_m
 {
 	if (now.ms < s->due_at.ms || !mtu)
 		return 0;
-	/* Pings that were lost while the MTU changed say nothing about the path. */
+	/* Start over if the route's MTU has changed: pings that were lost meanwhile say nothing
+	 * about the path. */
 	if (!s->size || s->route_mtu != mtu) {
 		s->route_mtu = s->upper_bound = mtu;
 		s->has_small_reply = false;
@@ -63,7 +67,7 @@ bool hf_pmtu_search_on_reply(struct hf_pmtu_search *s, uint16_t size, struct hf_
 {
 	if (!s->size || size != s->size)
 		return false;
-	/* The backend may have been away until now, so the large ping gets its last try. */
+	/* The backend may have been down until now, so try the large ping once more. */
 	if (s->phase == HF_PMTU_SMALL && !s->has_small_reply) {
 		try_size(s, s->upper_bound == s->route_mtu ? HF_PMTU_FULL : HF_PMTU_REPORTED,
 			 s->upper_bound);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks which uplinks (gateways towards backends) work, from the results of probe rounds. In a
+ * round, one backend is probed over all paths of its route at once. A lost probe counts against an
+ * uplink only if another path was answered. */
 #include "lbnode/network/core/uplinks.h"
 
 #include <stddef.h>
 
-#define IDLE_INTERVALS_MAX 20 /* after which an uplink that no route has is forgotten */
+#define IDLE_INTERVALS_MAX 20 /* an uplink that no route has used for this long is forgotten */
 #define FALL_MASK	   ((1U << HF_UPLINK_FALL) - 1)
 
 const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
@@ -16,7 +19,7 @@ const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
 	return NULL;
 }
 
-/* Returns the index of the path's uplink; HF_UPLINKS_MAX: there is no room for it. */
+/* Returns the index of the path's uplink, or HF_UPLINKS_MAX if the table is full. */
 static uint32_t find_or_add(struct hf_uplinks *uplinks, const struct hf_route *path,
 			    uint32_t family)
 {
@@ -103,7 +106,7 @@ bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
 	return has_changed;
 }
 
-/* If all have failed, one that has answered since is better than the others. */
+/* If all uplinks have failed, prefers one whose latest probe was answered. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 					 const struct hf_fib_match *match, uint32_t family,
 					 uint32_t hash)

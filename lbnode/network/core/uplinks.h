@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which uplinks work: the gateways by which this node reaches its backends. BGP and BFD
- * only show that a router is alive, not that it forwards. No I/O.
+ * Decides which uplinks work. An uplink is a gateway through which this node reaches its backends.
+ * BGP and BFD only show that a router is alive, not that it forwards. No I/O.
  *
- * In each round, each uplink takes part in a *trial*: one backend is probed by all paths of its
- * route at once. A lost probe counts against an uplink only if another one's came back, so a dead
- * backend or a firewall is blamed on none.
+ * In each interval, each uplink takes part in a *probe round*: one backend is probed over all paths
+ * of its route at once. A lost probe counts against an uplink only if another uplink's probe was
+ * answered, so no uplink is blamed for a dead backend or a firewall.
  *
- * An uplink has *failed* if it has lost several trials in a row. It is *silent* if nothing comes
- * back by any path, from backends whose lbhost used to answer.
+ * An uplink has *failed* if it has lost several rounds in a row. It is *silent* if no path gets a
+ * reply from backends whose agent, lbhost, used to answer.
  */
 #ifndef HF_LBNODE_UPLINKS_H
 #define HF_LBNODE_UPLINKS_H
@@ -18,51 +18,55 @@
 #define HF_UPLINKS_MAX	      32
 #define HF_UPLINK_INTERVAL_MS 500
 
-#define HF_UPLINK_FALL	 4  /* trials lost in a row */
-#define HF_UPLINK_RISE	 14 /* trials won, of the last 16 */
-#define HF_UPLINK_SILENT 10 /* trials in a row without an answer */
+#define HF_UPLINK_FALL	 4  /* rounds lost in a row, for an uplink to fail */
+#define HF_UPLINK_RISE	 14 /* rounds answered out of the last 16, for it to recover */
+#define HF_UPLINK_SILENT 10 /* rounds in a row without any reply, for it to be silent */
 
-/* Probes in a tunnel say more than pings, but only lbhost answers them. */
+/* Probes through a tunnel prove more than pings, but only backends with lbhost answer them. */
 enum hf_uplink_probe { HF_UPLINK_BY_TUNNEL, HF_UPLINK_BY_PING, HF_UPLINK_PROBES };
 
 struct hf_uplink {
 	uint32_t ifindex; /* 0: this entry is free */
 	struct hf_address via;
-	uint32_t family;       /* of the backends */
-	uint16_t loss_history; /* a bit for each of its last trials; the lowest is the latest */
+	uint32_t family; /* address family of the backends behind it */
+	/* A bit for each recent round, set if it was lost; the lowest is the latest. */
+	uint16_t loss_history;
 	uint32_t silent_rounds;
-	uint32_t idle_intervals; /* since it was in a trial */
+	uint32_t idle_intervals; /* intervals since the uplink was last in a round */
 	bool is_in_round, has_failed;
-	bool was_answered; /* its last trial, by any path */
+	bool was_answered; /* the uplink's last round got a reply, on any path */
 };
 
 struct hf_probe_round {
 	uint16_t backend;
-	bool expects_answer; /* its lbhost has answered at some time */
+	bool expects_answer; /* the backend's lbhost has answered at some time */
 	uint32_t path_count;
-	uint8_t uplink[HF_ROUTE_PATHS_MAX];  /* the index of each path's */
-	uint32_t answered[HF_UPLINK_PROBES]; /* a bit for each path */
+	uint8_t uplink[HF_ROUTE_PATHS_MAX]; /* index of each path's uplink */
+	/* For each kind of probe, a bitmap of the answered paths. */
+	uint32_t answered[HF_UPLINK_PROBES];
 };
 
-/* All zero at first. */
+/* Zero-initialize before use. */
 struct hf_uplinks {
 	struct hf_uplink uplink[HF_UPLINKS_MAX];
 	struct hf_probe_round rounds[HF_UPLINKS_MAX];
 	uint32_t round_count;
 };
 
-/* Returns the uplink of a route to an address of this family; NULL: it is not known. */
+/* Returns the uplink of a route to an address of this family, or NULL if it is not known. */
 const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
 					const struct hf_route *route, uint32_t family);
 
-/* Adds a trial to this round. Returns NULL if there is no room. */
+/* Adds a probe round over the route's paths to the current interval. Returns NULL if a table is
+ * full. */
 struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
 					    const struct hf_fib_match *match, uint32_t family);
 
-/* Whether the backend has answered by all paths, and so is a good one for the next trial. */
+/* Whether the backend has answered on all paths, and so is a good one for the next round. */
 bool hf_probe_round_is_clean(const struct hf_probe_round *round);
 
-/* Judges the trials, and removes them. Returns whether an uplink has failed, or no longer has. */
+/* Evaluates the interval's probe rounds, and removes them. Returns whether any uplink has failed or
+ * recovered. */
 bool hf_uplinks_evaluate(struct hf_uplinks *uplinks);
 
 /* Returns a path whose uplink works, or NULL. `hash` chooses among several. */

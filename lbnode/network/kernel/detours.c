@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Installs and removes detours by netlink. A detour is a host route, in a separate routing table
+ * with its own policy rule, that leads this host's own packets around a failed uplink. */
 #include "lbnode/network/kernel/detours.h"
 
 #include <errno.h>
@@ -10,7 +12,7 @@
 
 #include "lib/kernel/netlink.h"
 
-#define DETOUR_TABLE  18502 /* "HF" */
+#define DETOUR_TABLE  18502 /* "HF" in ASCII */
 #define RULE_PRIORITY 32765 /* just before the main table's rule */
 #define REQUEST_SIZE  256
 
@@ -63,7 +65,7 @@ static void put_path(struct nlmsghdr *request, const struct hf_route *path, uint
 		mnl_attr_put(request, RTA_PREFSRC, length, path->source.word);
 }
 
-/* Without a path, it removes the route. */
+/* Adds the host route, or removes it if `path` is NULL. */
 static int change_route(const struct hf_address *to, const struct hf_route *path)
 {
 	char buffer[REQUEST_SIZE] __attribute__((aligned(8)));
@@ -124,14 +126,15 @@ void hf_detours_remove(void)
 			flush_table(family);
 }
 
-/* Returns `err`, unless it only means that the rule or route was there. */
+/* Counts a successful addition. Returns `err`, or 0 if the rule or route already existed. */
 static int count_added(int err, uint32_t *added)
 {
 	*added += !err;
 	return err == -EEXIST ? 0 : err;
 }
 
-/* The rule comes first: it shows the next lbnode that there are routes to remove. */
+/* Adds the rule before its routes, since the rule shows the next lbnode that there are routes to
+ * remove. */
 static int add_missing(const struct hf_detour *detours, uint32_t count, uint32_t *added)
 {
 	bool has_rule[2] = { false, false };
@@ -159,7 +162,8 @@ bool hf_detours_restore(const struct hf_detour *detours, uint32_t count)
 
 int hf_detours_set(const struct hf_detour *detours, uint32_t count)
 {
-	/* Somebody else may have removed a rule, and left its routes. */
+	/* Flush the table even if the rule is missing: another program may have removed the rule,
+	 * and left its routes. */
 	for (uint32_t family = 4; family <= 6; family += 2) {
 		change_rule(RTM_DELRULE, family);
 		flush_table(family);

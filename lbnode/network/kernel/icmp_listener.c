@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Raw ICMP and ICMPv6 sockets on the event loop. They receive routers' "packet too big" errors and,
+ * optionally, echo replies. */
 #include "lbnode/network/kernel/icmp_listener.h"
 
 #include <errno.h>
@@ -10,12 +12,13 @@
 #include <unistd.h>
 
 #define MESSAGE_MAX 2048
-#define READ_BATCH  64 /* the most that are read at once */
+#define READ_BATCH  64 /* limit on the messages that are read at once */
 
 bool hf_icmp_listener_open(struct hf_icmp_listener *l, bool is_for_pings)
 {
 	const int type = SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, on = 1;
-	const int pmtu_mode = IP_PMTUDISC_PROBE; /* the kernel neither cuts nor refuses pings */
+	/* The kernel neither fragments nor refuses large pings. */
+	const int pmtu_mode = IP_PMTUDISC_PROBE;
 	const int fd4 = l->sockets[0].fd = socket(AF_INET, type, IPPROTO_ICMP);
 	const int fd6 = l->sockets[1].fd = socket(AF_INET6, type, IPPROTO_ICMPV6);
 	struct icmp_filter blocked = { ~(1U << ICMP_DEST_UNREACH) };

@@ -9,21 +9,23 @@
 #include "lib/net/address.h"
 
 struct hf_icmp_socket {
-	int fd; /* -1: none */
+	int fd; /* -1: not open */
 	uv_poll_t poll;
 };
 
-/* Gets a message. `receiver` has its family, and for IPv6 the address that it was sent to. */
+/* Called for each message. `receiver` has the message's family, and for IPv6 the address that it
+ * was sent to. */
 typedef void (*hf_icmp_handler)(void *context, const struct hf_address *receiver,
 				const void *message, size_t length);
 
 struct hf_icmp_listener {
 	hf_icmp_handler handler;
 	void *context;
-	struct hf_icmp_socket sockets[2]; /* of IPv4 and IPv6 */
+	struct hf_icmp_socket sockets[2]; /* for IPv4 and for IPv6 */
 };
 
-/* Opens the sockets, which takes CAP_NET_RAW. False: one is missing, and errno tells why. */
+/* Opens the sockets, which needs CAP_NET_RAW. Returns false, with errno set, if one can't be
+ * opened. */
 bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings);
 void hf_icmp_listener_close(struct hf_icmp_listener *listener);
 

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* lbnode's rtnetlink client, with one socket for notifications and one for queries. It mirrors the
+ * kernel's links and neighbours in a struct hf_network, looks up routes, and holds addresses: adds
+ * them with a limited lifetime, which must be renewed. */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <arpa/inet.h>
@@ -15,16 +18,16 @@
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
-#define BUFFER_SIZE    32768 /* the kernel's own dumps use as much */
+#define BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
 #define RECEIVE_BUFFER (4 << 20)
 #define HELD_MAX       512
-/* "h": marks the addresses that are held (IFA_PROTO); no one else's. */
+/* "h": the IFA_PROTO value that marks held addresses; no other program uses it. */
 #define HELD_PROTO 104
 
 struct hf_netlink {
 	struct mnl_socket *events;
 	struct mnl_socket *queries;
-	struct nlmsghdr request[16]; /* the header, and room for the rest */
+	struct nlmsghdr request[16]; /* space for the header and the payload */
 	char buffer[BUFFER_SIZE];
 };
 
@@ -36,7 +39,8 @@ static int open_socket(struct mnl_socket **socket, unsigned int groups)
 	return 0;
 }
 
-/* RTMGRP_* bits exist only for groups up to 32, which include those of rules. */
+/* The notification groups to subscribe to. Only groups up to 32 have a bit, and those of rules are
+ * among them. */
 #define GROUPS                                                                  \
 	(RTMGRP_LINK | RTMGRP_NEIGH | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | \
 	 RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE | RTMGRP_TC | \
@@ -58,7 +62,8 @@ int hf_netlink_open(struct hf_netlink **netlink)
 		hf_netlink_close(nl);
 		return err;
 	}
-	/* A full routing table's worth of changes must fit; what does not is dumped again. */
+	/* The buffer should hold the changes of a full routing table. If it overflows, everything
+	 * is dumped again. */
 	if (setsockopt(hf_netlink_fd(nl), SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size)) < 0)
 		setsockopt(hf_netlink_fd(nl), SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
 	*netlink = nl;
@@ -108,7 +113,7 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 		.ethernet = info->ifi_type == ARPHRD_ETHER,
 	};
 
-	if (info->ifi_family == AF_BRIDGE) /* of a bridge's port, not of the link itself */
+	if (info->ifi_family == AF_BRIDGE) /* about a bridge port, not about the link itself */
 		return 0;
 	if (message->nlmsg_type == RTM_DELLINK) {
 		hf_network_remove_link(network, info->ifi_index);
@@ -154,7 +159,7 @@ static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_net
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
-/* Whether hf_netlink_hold_address() has made the address. */
+/* Whether hf_netlink_hold_address() has added the address. */
 static bool is_held(const struct nlmsghdr *message)
 {
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
@@ -186,7 +191,7 @@ static int handle_event(const struct nlmsghdr *message, void *data)
 		break;
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
-		if (!is_held(message)) /* those change no route */
+		if (!is_held(message)) /* held addresses change no route */
 			ctx->changes.routes = true;
 		else
 			ctx->changes.held_addresses |= message->nlmsg_type == RTM_DELADDR;
@@ -212,14 +217,14 @@ static int handle_event(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-/* Drops the rest of an answer that is not needed any more. */
+/* Discards all messages that are queued on the socket. */
 static void discard_queued(struct mnl_socket *socket, char *buffer)
 {
 	while (recv(mnl_socket_get_fd(socket), buffer, BUFFER_SIZE, MSG_DONTWAIT) > 0)
 		;
 }
 
-/* Begins nl->request. Returns its second header, of `length` bytes, all 0. */
+/* Starts a request in nl->request. Returns its type-specific header, of `length` bytes, zeroed. */
 static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags, size_t length)
 {
 	struct nlmsghdr *request = mnl_nlmsg_put_header(nl->request);
@@ -229,14 +234,15 @@ static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags,
 	return mnl_nlmsg_put_extra_header(request, length);
 }
 
-/* The kernel complains in its log about a header whose `length` exceeds that of the type's own. */
+/* Dumps all objects of a type. `length` must not exceed the size of the type's own header, or the
+ * kernel complains in its log. */
 static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family,
 		mnl_cb_t callback, void *data)
 {
 	uint8_t *header = begin_request(nl, type, NLM_F_DUMP, length);
 	int err;
 
-	*header = family; /* the first byte of each */
+	*header = family; /* the family is the first byte of every type's header */
 	err = hf_netlink_request_on(nl->queries, nl->request, callback, data);
 	discard_queued(nl->queries, nl->buffer);
 	return err;
@@ -275,7 +281,7 @@ int hf_netlink_read(struct hf_netlink *nl, struct hf_network *network,
 			"the kernel reported more network changes than could be read: asking for "
 			"all of them again");
 		ctx.changes = HF_NETLINK_ALL_CHANGED;
-		/* What is still queued is older than the dump. */
+		/* The queued notifications are older than the dump, so discard them. */
 		discard_queued(nl->events, nl->buffer);
 		ctx.err = hf_netlink_dump(nl, network);
 	} else if (length < 0 && errno != EAGAIN && errno != EINTR) {
@@ -313,8 +319,9 @@ int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
 	return err == -EEXIST ? 0 : err;
 }
 
-/* The kernel must not choose the address as a source. So it is deprecated, and has no subnet. A
- * narrower scope would put it in front of the host's own addresses. */
+/* The address is added as deprecated and without a subnet, so that the kernel never chooses it as a
+ * source. Its scope is global, since a narrower one would put it in front of the host's own
+ * addresses. */
 int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
 			    const struct hf_address *address, uint32_t seconds)
 {

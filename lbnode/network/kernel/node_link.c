@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Creates and removes the veth pair HF_NODE_LINK and HF_HOST_LINK (lib/packet/own_backend.h). The
+ * data plane needs it if this node is also a backend, or if it runs in tc. */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <linux/ethtool.h>
@@ -10,7 +12,7 @@
 #include "lib/nic/ethtool.h"
 #include "lib/packet/own_backend.h"
 
-#define MTU 9400 /* a jumbo frame in a tunnel */
+#define MTU 9400 /* fits a jumbo frame with a tunnel header */
 
 static void put_link(struct nlmsghdr *request, const char *name)
 {
@@ -19,7 +21,8 @@ static void put_link(struct nlmsghdr *request, const char *name)
 	mnl_attr_put_u32(request, IFLA_MTU, MTU);
 }
 
-/* The kernel ignores the attributes that it does not need for RTM_DELLINK. */
+/* Creates or deletes the pair. For RTM_DELLINK the kernel ignores the attributes that it does not
+ * need. */
 static int change_veth_pair(uint16_t type, uint16_t flags)
 {
 	char buffer[512] __attribute__((aligned(8)));
@@ -42,7 +45,8 @@ static int change_veth_pair(uint16_t type, uint16_t flags)
 
 int hf_node_link_ensure(void)
 {
-	/* XDP needs packets as a wire carries them. Without checksums, TSO is off, too. */
+	/* XDP needs packets as they are on a wire, so turn checksum offload off. That disables TSO,
+	 * too. */
 	struct ethtool_value no_checksums = { .cmd = ETHTOOL_STXCSUM };
 	int err = 0;
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds this node's routers: the gateways through which the kernel would send to the Internet. */
 #include "lbnode/network/kernel/netlink.h"
 
-/* The kernel hashes destinations over the next hops of a route, so several look-ups find them all,
- * whichever rules and tables lead there. */
+/* Number of destinations to look up. The kernel hashes destinations over a route's next hops, so
+ * several lookups find them all, whichever rules and tables lead there. */
 #define LOOKUPS	    32
 #define MEMBERS_MAX 16
 
-/* Whether packets from the route's device pass one of the interfaces. */
+/* Whether the route's device, the device below its VLANs, or a member of that bond is one of
+ * `interfaces`. */
 static bool is_via_interfaces(const struct hf_network *network, const struct hf_route *route,
 			      char *const *interfaces, uint32_t interface_count)
 {

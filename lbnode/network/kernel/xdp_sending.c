@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds out whether a device can transmit frames that XDP redirects to it. If the kernel does not
+ * report the device's XDP features, the answer is inferred from its attached program and its
+ * driver. */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <bpf/libbpf.h>
@@ -7,7 +10,8 @@
 #include "lib/nic/nic.h"
 #include "lib/nic/xdp_features.h"
 
-/* Most drivers create queues for redirected frames only if the device has a program of its own. */
+/* Whether the device has a native XDP program. Most drivers create transmit queues for redirected
+ * frames only then. */
 static bool has_native_program(uint32_t ifindex)
 {
 	LIBBPF_OPTS(bpf_xdp_query_opts, query);
