@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* On a node that is also a backend, keeps the VIPs of DNS and NTP services on the interface
+ * HF_HOST_LINK, because such servers bind only the addresses that interfaces have. */
 #include "lbnode/own_backend/interface_vips.h"
 
 #include <net/if.h>
@@ -14,7 +16,7 @@
 
 #define DNS_PORT	  53
 #define NTP_PORT	  123
-#define LIFETIME_S	  3600 /* for which they outlast a stopped lbnode */
+#define LIFETIME_S	  3600 /* the addresses outlast a stopped lbnode by this long */
 #define RENEW_INTERVAL_MS 60000
 
 static bool has_port(const struct hf_config_service *s, uint16_t port)
@@ -65,7 +67,7 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 	*vips = wanted;
 }
 
-/* The node that holds a VIP by ARP has it on its card, too. */
+/* Checks the interface's name, because a node that holds a VIP by ARP also has it on its NIC. */
 static bool is_on_host_link(const struct ifaddrs *ifaddrs, const struct hf_address *vip)
 {
 	for (const struct ifaddrs *i = ifaddrs; (i = hf_ifaddr_find(i, vip)); i = i->ifa_next)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Servers for DNS and NTP, such as BIND, bind each address that an interface has. A node's own
- * backend has its VIPs only as local routes, unless it holds them. So VIPs with those ports are
- * also addresses of HF_HOST_LINK. Others are not, since scripts take a listed VIP for a held one.
+ * On a node that is also a backend, adds the VIPs of DNS and NTP services as addresses of the
+ * interface HF_HOST_LINK. Such servers, like BIND, bind each address that an interface has, but the
+ * node's own backend otherwise has its VIPs only as local routes, unless the node holds them by
+ * ARP. Other VIPs are not added, since scripts would mistake them for VIPs that the node holds.
  */
 #ifndef HF_LBNODE_OWN_BACKEND_INTERFACE_VIPS_H
 #define HF_LBNODE_OWN_BACKEND_INTERFACE_VIPS_H
@@ -19,11 +20,12 @@ struct hf_interface_vips {
 	struct hf_ms last_renewal;
 };
 
-/* To be called each second. `options` are those of the node's lbhost, which name its VIPs. */
+/* Adds, renews and removes the addresses. Call it each second. `options` is the command line of the
+ * node's lbhost agent, which lists its VIPs. */
 void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink *netlink,
 			      const struct hf_config *config, const char *options);
 
-/* Call this when addresses were removed. */
+/* Adds the addresses again. Call it when the kernel reports that addresses were removed. */
 void hf_interface_vips_restore(const struct hf_interface_vips *vips, struct hf_netlink *netlink);
 
 #endif

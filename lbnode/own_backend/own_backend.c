@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Supervises lbhost, the backend agent, as a child process on a node that is also a backend. Builds
+ * its command line from the plan, restarts it when that changes, and detaches it when it is no
+ * longer needed. Also drains the node's own backend together with the node. */
 #include "lbnode/own_backend/own_backend.h"
 
 #include <signal.h>
@@ -27,11 +30,12 @@
 #include "lib/daemon/preflight.h"
 #include "lib/kernel/subnet.h"
 
-#define STATE_FILE	 "lbhost" /* the state file with hf_own_backend.kept */
-#define ARGS_MAX	 1024	  /* more than lbhost accepts */
+#define STATE_FILE	 "lbhost" /* stores hf_own_backend.active_options across restarts */
+#define ARGS_MAX	 1024	  /* more arguments than lbhost accepts */
 #define RESTART_DELAY_MS 3000
-#define EXIT_NOT_FOUND	 127  /* the exit status if there is no lbhost */
-#define FIRST_COUNT_MS	 6000 /* lists come every 5 s */
+#define EXIT_NOT_FOUND	 127 /* the child's exit status if lbhost is not installed */
+/* Wait after a drain for a fresh connection count; lists come every 5 s. */
+#define FIRST_COUNT_MS 6000
 
 static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable *u)
 {
@@ -63,7 +67,8 @@ static bool is_lbhost_attached(const char *instance)
 	return access(hf_bpffs_path(lbhost_instance_name(instance, name), NULL, path), F_OK) == 0;
 }
 
-/* Runs the words of `command`. The child must not speak to systemd in this process's name. */
+/* Runs lbhost with the space-separated arguments in `command`, and returns its pid, or 0. The
+ * environment is reduced, so that the child can't notify systemd in this process's name. */
 static pid_t spawn_lbhost(const char *command)
 {
 	char *argv[ARGS_MAX + 1] = { NULL }, *copy = strdup(command), *rest = copy;
@@ -77,7 +82,8 @@ static pid_t spawn_lbhost(const char *command)
 		argv[i] = strtok_r(rest, " \n", &rest);
 	pid = copy ? fork() : -1;
 	if (!pid) {
-		prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); /* new ones would clear the signal */
+		/* New privileges would clear the parent-death signal. */
+		prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 		prctl(PR_SET_PDEATHSIG, SIGTERM);
 		closefrom(STDERR_FILENO + 1);
 		execvpe("lbhost", argv, environment);
@@ -88,8 +94,8 @@ static pid_t spawn_lbhost(const char *command)
 	return pid > 0 ? pid : 0;
 }
 
-/* The child must finish, even if this lbnode or its unit is stopped before the child has begun. So
- * it inherits blocked signals. */
+/* Runs `lbhost --detach`. The child must finish even if this lbnode or its unit is stopped before
+ * the child has begun, so it inherits blocked signals. */
 static pid_t detach_lbhost(const char *instance)
 {
 	char name[80], command[128];
@@ -105,7 +111,8 @@ static pid_t detach_lbhost(const char *instance)
 	return child;
 }
 
-/* Other nodes' tunnels come from the subnets of the interfaces, or from cluster.tunnel_sources. */
+/* Writes the --allow options: the sources from which lbhost accepts tunnels. Other nodes' tunnels
+ * come from the subnets of the interfaces, or from cluster.tunnel_sources. */
 static void write_allow_options(FILE *out, const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -153,7 +160,7 @@ static char *build_command(const struct hf_own_backend *o)
 	return command;
 }
 
-/* Replaces *text with `next`, unless that is NULL. Returns whether it differs. */
+/* Replaces *text with `next`, unless that is NULL. Returns whether the text has changed. */
 static bool replace_text(char **text, char *next)
 {
 	const bool differs = next && (!*text || strcmp(*text, next) != 0);
@@ -170,7 +177,8 @@ static void save_options(struct hf_own_backend *o, char *options)
 			      strlen(o->active_options));
 }
 
-/* lbhost can't run without a VIP. So the last one stays in `kept` until lbhost is detached. */
+/* Saves `options` as the active ones, unless they have no VIP. lbhost can't run without a VIP, so
+ * the last one stays in `active_options` until lbhost is detached. */
 static void save_remaining_vips(struct hf_own_backend *o, char *options)
 {
 	if (options && !options[0]) {
@@ -190,7 +198,8 @@ static void reap_lbhost(struct hf_own_backend *o)
 	o->child = 0;
 	if (!status)
 		return;
-	if (WIFSIGNALED(status) && WTERMSIG(status) != SIGTERM) /* it has had no time to say why */
+	/* lbhost had no chance to log the reason. */
+	if (WIFSIGNALED(status) && WTERMSIG(status) != SIGTERM)
 		hf_warning("process lbhost ended with signal %d, and is restarted",
 			   WTERMSIG(status));
 	o->restart_at = HF_MS(hf_now().ms + RESTART_DELAY_MS);
@@ -202,6 +211,7 @@ static void reap_lbhost(struct hf_own_backend *o)
 	}
 }
 
+/* Returns whether the operator has configured or started an lbhost of their own. */
 static bool has_other_lbhost(const struct hf_own_backend *o)
 {
 	char options[HF_LBHOST_OPTIONS_SIZE] = "", name[80];
@@ -220,8 +230,8 @@ static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
 	       !hf_l2_announcer_is_vip_abandoned(l2_announcer, &vips->address);
 }
 
-/* Whether VIPs that are no longer wanted may still have connections. After a reboot they have none,
- * and then lbhost is not attached at this lbnode's first turn. */
+/* Returns whether VIPs that are no longer wanted may still have connections. After a reboot they
+ * have none, which shows in lbhost not being attached at this lbnode's first tick. */
 static bool is_draining_vips(const struct hf_own_backend *o)
 {
 	return !o->has_drained &&
@@ -235,7 +245,8 @@ static void terminate_child(const struct hf_own_backend *o)
 		kill(o->child, SIGTERM);
 }
 
-/* New options end the child, and a later turn starts the next one. */
+/* Starts, stops or detaches lbhost. If the options have changed, the child is terminated, and a
+ * later tick starts the next one. */
 static void supervise_lbhost(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -266,7 +277,8 @@ static void supervise_lbhost(struct hf_own_backend *o)
 	}
 }
 
-/* After a restart, the node is drained only by a hold. */
+/* Drains the own backend when the node starts to drain, and undrains it while the node serves.
+ * After a restart, only a hold (a named drain that the cluster stores) keeps the node drained. */
 static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_pool *pool,
 				 const struct hf_usable *u)
 {
@@ -280,8 +292,9 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 				    deps->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
 }
 
-/* Whether this machine has lost the address of its backend, as it does while its network restarts.
- * That does not end the backend's connections, so lbhost stays for as long as they could drain. */
+/* Returns whether this machine has lost its backend's address, as it does while its network
+ * restarts. That does not end the backend's connections, so lbhost stays for up to the drain
+ * timeout. */
 static bool lacks_own_address(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -349,7 +362,8 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	if (!o->wanted_options)
 		return;
 	supervise_lbhost(o);
-	/* Without lbhost's settings, the host would answer ARP requests for listed VIPs. */
+	/* Without lbhost's settings, the host would answer ARP requests for the VIPs on the
+	 * interface, so remove them. */
 	if (o->interface_vips.count && o->problem && !is_lbhost_attached(deps->lbnode->instance))
 		hf_interface_vips_update(&o->interface_vips, deps->netlink, deps->lbnode->config,
 					 "");
@@ -385,7 +399,8 @@ void hf_own_backend_stop(struct hf_own_backend *o)
 	free(o->command);
 }
 
-/* An operator may have undrained it, or added it to a pool, since the node was drained. */
+/* Returns whether the own backend gets new flows. An operator may have undrained it, or added it to
+ * a pool, since the node was drained. */
 static bool gets_new_flows(const struct hf_own_backend *o)
 {
 	const struct hf_plan *plan = hf_planner_plan(o->deps.planner);
