@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Drives passive health checks. Each second it requests reports from suspect backends and a few
+ * peers (other backends of the pool), and evaluates them. It then writes the resulting penalties
+ * (ejections of a backend from a service) to the data plane. */
 #include "lbnode/passive/passive.h"
 
 #include <errno.h>
@@ -20,12 +23,13 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/log.h"
 
-/* Each second, reports are asked for, and judged a little later. */
+/* A round starts each second by requesting reports, which are evaluated EVALUATE_DELAY_MS later. */
 #define ROUND_MS	  1000
 #define EVALUATE_DELAY_MS 300
-#define ARRIVALS_WINDOW_S 6 /* without a new connection, until a backend counts as getting none */
+/* After this long without a new connection, a backend counts as getting none. */
+#define ARRIVALS_WINDOW_S 6
 
-#define LOG_INTERVAL_MS 300000 /* before a member's failures are logged again */
+#define LOG_INTERVAL_MS 300000 /* minimum time between log lines about one member's failures */
 #define LOGGED_MAX	65536
 
 struct hf_passive {
@@ -33,18 +37,21 @@ struct hf_passive {
 	struct hf_reports *reports;
 	struct hf_ms round_started;
 	bool is_round_evaluated;
-	struct hf_ms last_logged[LOGGED_MAX]; /* by a member's key; a few share a place */
+	/* Indexed by a hash of the member; a few members share an element. */
+	struct hf_ms last_logged[LOGGED_MAX];
 	struct hf_penalties penalties;
-	struct hf_penalty_entry entry[HF_PENALTY_ENTRIES]; /* of this round */
+	/* The data plane's entries for this round. */
+	struct hf_penalty_entry entry[HF_PENALTY_ENTRIES];
 	uint32_t entry_count;
 
-	/* The pool that was entered: */
+	/* The pool that hf_passive_select_pool() has selected: */
 	const struct hf_plan_pool *pool;
-	struct hf_answer_rate pool_counts; /* of all its backends */
+	struct hf_answer_rate pool_counts; /* connection counts, summed over all its backends */
 	uint32_t service_count, peer_count;
 	const struct hf_config_service *service[HF_CONFIG_SERVICES_MAX];
 	bool has_answered[HF_CONFIG_SERVICES_MAX];
-	uint16_t peer[HF_PEERS_MAX + 1]; /* one of them may be the member itself */
+	/* One extra, since the list may include the member under evaluation. */
+	uint16_t peer[HF_PEERS_MAX + 1];
 };
 
 static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_usable *u)
@@ -69,7 +76,7 @@ static bool has_penalty(const struct hf_passive *passive, const struct hf_usable
 	return false;
 }
 
-/* The order in which backends are taken for peers. */
+/* The order of preference in which backends are selected as peers. */
 enum peer_rank { PEER_HEALTHY, PEER_TROUBLED, PEER_PENALISED, PEER_RANKS };
 
 static void add_peers(struct hf_passive *passive, enum peer_rank rank)
@@ -187,7 +194,7 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 	return hf_penalties_summarise(&passive->penalties, &suspect);
 }
 
-/* Whether there is a reason to look at the member at all. */
+/* Whether the member needs to be evaluated at all. */
 static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u)
 {
@@ -211,13 +218,15 @@ static void request_from_peers(const struct hf_passive *passive, const struct hf
 		hf_reports_request(passive->reports, passive->peer[i], key);
 }
 
-/* The first address and port stand for a range. */
+/* Returns the service's key in reports. A range of addresses or ports is represented by its first
+ * one. */
 static struct hf_report_key key_of_service(const struct hf_config_service *service)
 {
 	return (struct hf_report_key){ service->vips.address, service->port, IPPROTO_TCP };
 }
 
-/* Asks for the services that matter most first, since a request has room for a few only. */
+/* Requests reports from the member and its peers. The most important services come first, since a
+ * request can name only a few. */
 static void request_member_reports(struct hf_passive *passive, const struct hf_usable *u)
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
@@ -317,7 +326,7 @@ static void log_penalty(const struct hf_suspect *suspect, const struct hf_penalt
 		hf_notice("backend %s of pool %s is up again for %s", name, pool, service);
 }
 
-/* Logs failures that have not led to a penalty. */
+/* Logs failures of clients that have not led to a penalty. */
 static void log_failure(struct hf_passive *passive, const struct hf_usable *u,
 			const struct hf_evidence *evidence)
 {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Fetches service reports from the lbhost agents on backends, a limited number at a time and
+ * round-robin, and caches the last report of each backend. */
 #include "lbnode/passive/reports.h"
 
 #include <stdlib.h>
@@ -12,11 +14,12 @@
 #define FETCH_TIMEOUT_MS 4000
 #define REPORT_TTL_MS	 5000
 #define HOST_IDLE_MS	 10000
-#define RETRY_MS	 2000		   /* after a fetch that has failed */
-#define FETCHES_RESERVED (FETCHES_MAX / 2) /* so that dead hosts leave room for the others */
+#define RETRY_MS	 2000 /* wait after a failed fetch */
+/* Fetches that a host may not use after a failure, so that dead hosts can't block the others. */
+#define FETCHES_RESERVED (FETCHES_MAX / 2)
 
 struct reporting_host {
-	TAILQ_ENTRY(reporting_host) link; /* in the order in which they get their turn */
+	TAILQ_ENTRY(reporting_host) link; /* the queue, in round-robin order */
 	uint16_t backend;
 	bool is_requested, is_fetching;
 	uint32_t key_count;
@@ -28,7 +31,7 @@ struct reporting_host {
 
 struct report_fetch {
 	struct hf_host_client client;
-	struct reporting_host *host; /* NULL: it is free */
+	struct reporting_host *host; /* NULL: this fetch is not in use */
 	struct hf_host_report *report;
 	size_t used;
 	uint8_t bytes[HF_REPORT_SIZE_MAX];
@@ -147,7 +150,7 @@ static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 	hf_home_updater_connect(r->home_updater, &f->client, h->backend, backend_host->report_port);
 }
 
-/* Returns NULL if there is no room for this host. */
+/* Returns an unused fetch that this host may use, or NULL. */
 static struct report_fetch *find_free_fetch(struct hf_reports *r, const struct reporting_host *h)
 {
 	for (int i = h->error ? FETCHES_RESERVED : 0; i < FETCHES_MAX; i++)

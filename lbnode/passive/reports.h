@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Fetches backends' reports (lib/backend/service_report.h) while somebody wants them, and keeps the
- * last one of each. */
+/* Fetches reports from lbhost, the agent on each backend, as long as they are requested, and caches
+ * the last report of each backend. A report says what became of clients' new connections
+ * (lib/backend/service_report.h). */
 #ifndef HF_LBNODE_REPORTS_H
 #define HF_LBNODE_REPORTS_H
 
@@ -9,22 +10,22 @@
 struct hf_reports;
 struct hf_home_updater;
 
-/* Returns NULL without memory. */
+/* Returns NULL if out of memory. */
 struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater);
-/* The loop must run between these two. */
+/* The event loop must run between hf_reports_stop() and hf_reports_delete(). */
 void hf_reports_stop(struct hf_reports *reports);
 void hf_reports_delete(struct hf_reports *reports);
 
-/* Has the backend's next report fetched, and include this service if there is room. `key` may be
- * NULL. */
+/* Requests the backend's next report. The report will include the service `key` if the request has
+ * space for it. `key` may be NULL. */
 void hf_reports_request(struct hf_reports *reports, uint16_t backend,
 			const struct hf_report_key *key);
 
-/* Begins the fetches that there is room for. To be called 20 times a second. */
+/* Starts as many requested fetches as may run at once. Call it 20 times a second. */
 void hf_reports_tick(struct hf_reports *reports);
 
-/* Returns a recent report, valid until the event loop continues; or NULL, and then *error tells
- * why the last fetch has failed, if it has. */
+/* Returns the backend's recent report, which is valid until the event loop continues. If there is
+ * none, returns NULL, and *error is the last fetch's error or 0. */
 const struct hf_host_report *hf_reports_get(const struct hf_reports *reports, uint16_t backend,
 					    int *error);
 

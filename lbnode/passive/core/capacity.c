@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Decides from backends' reports whether a pool is overloaded, or fails more clients than before
+ * one of its backends was ejected. Peers are the other backends of that pool. */
 #include "lbnode/passive/core/capacity.h"
 
 #include <sys/param.h>
 
-#define TLS_STALL_MAX_S 60 /* TLS replies that stay short for longer may be meant to */
-/* Standard ones, which a count of failures does not reach by chance. */
+/* TLS replies that stay short for longer than this may be intended. */
+#define TLS_STALL_MAX_S 60
+/* Standard deviations that a failure count does not exceed by chance. */
 #define DEVIATIONS	    4
 #define EXCESS_FAILURES_MIN 5
 
@@ -38,7 +41,7 @@ bool hf_service_lacks_capacity(const struct hf_evidence *e, const struct hf_serv
 	return hf_peers_are_overloaded(e, &own->key);
 }
 
-/* Connections whose result is known, without floods and refusals. */
+/* Counts of connections whose result is known, excluding SYN floods and refusals. */
 struct outcomes {
 	double total, failed;
 };
@@ -74,12 +77,13 @@ double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlie
 	}
 	if (service.total && pool.total)
 		share *= service.total / pool.total;
-	/* A few connections that all passed don't show that none fails (Agresti and Coull, 1998).
-	 */
+	/* Adds two failures and two passes, because a few connections that all passed don't show
+	 * that none fails (Agresti and Coull, 1998). */
 	return share * (1 - f->pass_rate) + (1 - share) * (pool.failed + 2) / (pool.total + 4);
 }
 
-/* A fault of one more backend is not the penalty's doing, so most peers must suffer. */
+/* Whether the peers fail significantly more than `baseline` in the last `seconds`. Most peers must
+ * be affected, since a fault of just one more backend is not caused by the penalty. */
 static bool fails_more_within(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
 	uint32_t active = 0, worse = 0;

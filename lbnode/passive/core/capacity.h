@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tells from the reports of a backend's peers whether they can take its load. No I/O. */
+/* Decides whether a backend's peers (other backends of its pool) can carry its load, from the
+ * reports of their lbhost agents. This keeps a penalty, which ejects the backend from a service,
+ * from overloading the pool. No I/O. */
 #ifndef HF_LBNODE_HEALTH_CAPACITY_H
 #define HF_LBNODE_HEALTH_CAPACITY_H
 
@@ -8,17 +10,18 @@
 /* Whether most peers answer the service's clients much later than usual, or have full queues. */
 bool hf_peers_are_overloaded(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
-/* The same, or the backend, whose report this is, and at least one peer are slow. */
+/* Whether most peers are overloaded, or the backend with the report `own` is slow and at least one
+ * peer is overloaded. */
 bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
 			       const struct hf_service_report *own);
 
-/* The share of all new connections of the pool that fail while the backend is in use. `share`: that
- * of the backend in the pool's weights. */
+/* Estimates the fraction of the pool's new connections that fail while the backend is in use.
+ * `share` is the backend's fraction of the pool's weights. */
 double hf_pool_failing_share(const struct hf_evidence *evidence,
 			     const struct hf_outlier_finding *finding, double share);
 
-/* Whether a greater share than `before` fails now, in a way that load can cause. Only the last
- * `seconds` count. */
+/* Whether a significantly greater fraction of connections than `baseline` fails now, in a way that
+ * load can cause. Only the last `seconds` count. */
 bool hf_pool_fails_more(const struct hf_evidence *evidence, double baseline, uint32_t seconds);
 
 #endif

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Composes the texts that explain why a backend fails its health checks or its clients. Each
+ * explain_*() function appends an explanation to `out`, and may set a remedy. The facts come from
+ * the report of lbhost, the agent on the backend; its "doctor" is its self-test. */
 #include "lbnode/passive/core/diagnosis.h"
 
 #include <errno.h>
@@ -30,7 +33,8 @@ __attribute__((format(printf, 2, 3))) static void set_remedy(struct hf_diagnosis
 	va_end(arguments);
 }
 
-/* Starting another kind of unit, such as poweroff.target, would mend no service. */
+/* Whether the systemd unit is a service or a socket with a plain name. Starting another kind of
+ * unit, such as poweroff.target, would repair no service. */
 static bool is_service_unit(const char *unit)
 {
 	const char *suffix = strrchr(unit, '.');
@@ -39,7 +43,8 @@ static bool is_service_unit(const char *unit)
 	       (strcmp(suffix, ".service") == 0 || strcmp(suffix, ".socket") == 0);
 }
 
-/* `command`: for the service's unit. Without a unit, the remedy shows the process. */
+/* Suggests running `command` on the service's systemd unit. If the unit is unknown, suggests how to
+ * find the listening process. */
 static void set_service_remedy(struct hf_diagnosis *out, const struct hf_service_report *s,
 			       const char *command)
 {
@@ -73,8 +78,9 @@ static bool explain_vip(struct hf_diagnosis *out, const struct hf_service_report
 	return s->facts & (HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL);
 }
 
-/* lbhost sees only the listeners of the host's own network namespace. Docker has a proxy there,
- * although its NAT leads clients past it. */
+/* Whether the service probably runs in a container. lbhost sees only the listeners of the host's
+ * own network namespace. Docker has a proxy there, although its NAT leads clients past that
+ * proxy. */
 static bool is_likely_in_container(const struct hf_service_report *s)
 {
 	return (s->facts & (HF_NO_LISTENER | HF_HAD_LISTENER)) == HF_NO_LISTENER ||
@@ -110,7 +116,8 @@ static bool has_doctor_fault(const struct hf_host_report *report)
 	return report->fault.code || report->legacy_fault_text[0];
 }
 
-/* A backend chooses no remedy, and no words but in a quotation. */
+/* Explains the fault that lbhost's doctor has found, and returns false if there is none. A backend
+ * is not trusted: it never chooses the remedy, and its own words appear only as a quotation. */
 static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_report *report)
 {
 	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
@@ -130,7 +137,7 @@ static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_rep
 	return true;
 }
 
-/* The report has no fact that explains the drop, so this names what is possible. */
+/* Lists the possible reasons for dropped SYNs, when no fact in the report explains them. */
 static void explain_unknown_drop(struct hf_diagnosis *out, const struct hf_service_report *s)
 {
 	if (s->half_open) {
@@ -222,7 +229,8 @@ static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence no
 		   "Make it a node again, run `lbhost enable` on it, or remove it from the pool.");
 }
 
-/* Probes don't return from a backend that had lbhost. False: nothing more is known. */
+/* Explains why tunnel probes don't return from a backend that had lbhost. Returns false if nothing
+ * more is known. */
 static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool *pool,
 			   const struct hf_evidence *e)
 {
@@ -352,7 +360,7 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	return out->text[0];
 }
 
-/* For a backend that has not told. */
+/* Returns a hint on what to inspect, for a backend whose report explains nothing or is missing. */
 static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 					const struct hf_evidence *e)
 {
@@ -368,7 +376,7 @@ static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 				 "routers that filter by source"
 			       : ", though its own address answers checks: look at lbhost, its "
 				 "--allow, and the VIP on the loopback device";
-	/* Any other failure shows that packets get through the tunnel. */
+	/* Any failure other than silence shows that packets get through the tunnel. */
 	if (!is_tunnelled || !e->answers_pings || !has_prefix(cause, HF_CAUSE_SILENT))
 		return "";
 	if (!e->had_lbhost && !e->returns_probes && e->node != HF_PRESENCE_ALIVE)
@@ -385,7 +393,8 @@ void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
 			  const struct hf_evidence *e)
 {
 	struct hf_diagnosis detail = { .text = "" };
-	const bool is_client_failure = has_prefix(cause, "clients"); /* and not of checks */
+	/* As opposed to a failed check. */
+	const bool is_client_failure = has_prefix(cause, "clients");
 	const bool is_known = f ? explain_finding(&detail, f, pool, e)
 				: !is_client_failure && explain_check(&detail, cause, pool, e);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Says why a backend fails its checks or its clients, and what mends it. No I/O. */
+/* Explains to an operator why a backend fails its health checks or its clients, and suggests a
+ * remedy. The evidence comes mainly from the report of lbhost, the agent on the backend. No I/O. */
 #ifndef HF_LBNODE_PASSIVE_DIAGNOSIS_H
 #define HF_LBNODE_PASSIVE_DIAGNOSIS_H
 
@@ -15,21 +16,22 @@
 
 struct hf_diagnosis {
 	char text[HF_DIAGNOSIS_TEXT];
-	char remedy[HF_HOST_FAULT_TEXT]; /* a command for the backend, or a sentence; may be empty
-					  */
+	/* A command to run on the backend, or a sentence; may be empty. */
+	char remedy[HF_HOST_FAULT_TEXT];
 };
 
-/* Explains a finding. */
+/* Explains a finding of passive health (outlier_detection.h). */
 void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *finding,
 			     const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 
-/* Writes the cause of a verdict or a failed check, followed by what explains it. `finding`: the one
- * that has led to it, or NULL. */
+/* Writes the cause of a verdict or a failed check, followed by its explanation. `finding` is the
+ * finding that has led to it, or NULL. */
 void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
 			  const struct hf_outlier_finding *finding,
 			  const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 
-/* The service that the pool's checks go to. False: they go elsewhere. */
+/* Sets *key to the service that the pool's checks go to. Returns false if they don't go to a
+ * service. */
 bool hf_diagnosis_checked_service(const struct hf_config_pool *pool,
 				  const struct hf_evidence *evidence, struct hf_report_key *key);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Matches the parts of a backend's report to the pool's services, and limits the time window of
+ * evidence that counts for each service. */
 #include "lbnode/passive/core/evidence.h"
 
 #include <netinet/in.h>
@@ -31,7 +33,8 @@ bool hf_service_matches_key(const struct hf_config_service *service,
 	       hf_prefix_contains(&service->vips, &key->vip);
 }
 
-/* Of several ports or VIPs, many have no server, and only scanners ask for them. */
+/* A service with several ports or VIPs matches only if a connection has ever opened at the reported
+ * one. Many of them have no server, and only scanners connect there. */
 const struct hf_config_service *hf_evidence_find_service(const struct hf_evidence *e,
 							 const struct hf_service_report *report)
 {

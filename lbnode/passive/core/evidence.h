@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The evidence by which passive health judges a backend, and which parts of it count. No I/O. */
+/* The evidence by which passive health rates a backend, and the time window of it that counts. It
+ * consists of reports from lbhost (the agent on each backend), and of this node's own observations.
+ * No I/O. */
 #ifndef HF_LBNODE_HEALTH_EVIDENCE_H
 #define HF_LBNODE_HEALTH_EVIDENCE_H
 
@@ -10,30 +12,35 @@
 #define HF_PEERS_MAX  4
 #define HF_LIMITS_MAX HF_REPORT_REQUESTED_MAX
 
-/* What a node knows of a pool's member. */
+/* What a node knows about one member of a pool. */
 struct hf_evidence {
-	const struct hf_config_service *const *services; /* of the pool */
+	const struct hf_config_service *const *services; /* the pool's services */
 	uint32_t service_count;
-	const struct hf_host_report *report; /* NULL: there is no recent one */
+	/* The backend's own report; NULL if there is no recent one. */
+	const struct hf_host_report *report;
+	/* Reports of other backends of the pool, for comparison. */
 	const struct hf_host_report *peer[HF_PEERS_MAX];
 	uint32_t peer_count;
-	uint32_t seconds; /* for so long nothing has changed, so that connections count */
+	/* Seconds since the backend's state last changed; only connections since then count. */
+	uint32_t seconds;
 
-	bool is_direct;		 /* it has no tunnel */
-	bool had_lbhost;	 /* that could report */
-	bool has_sent_conn_list; /* so its port was open for this node */
-	bool returns_probes;	 /* its lbhost returns this node's probes */
-	bool answers_pings;	 /* its own address answers pings */
-	int error;		 /* why there is no report: a negative errno, or 0 */
-	enum hf_presence node;	 /* of the node on its host, which runs its lbhost */
+	bool is_direct;	 /* the backend is reached by direct routing, without a tunnel */
+	bool had_lbhost; /* the backend has had an lbhost that can send reports */
+	/* lbhost has sent a connection list, so its port was open to this node. */
+	bool has_sent_conn_list;
+	bool returns_probes;   /* lbhost returns this node's tunnel probes */
+	bool answers_pings;    /* the backend's own address answers pings */
+	int error;	       /* why there is no report: a negative errno, or 0 */
+	enum hf_presence node; /* presence of the node on its host, which runs its lbhost */
 
-	/* By the packets of this node's clients, to all of the backend's services: */
-	bool answers_no_client; /* none gets an answer, and nearly all of the other backends' do */
-	uint64_t connections_started, connections_answered; /* in the last 10 s */
-	/* For each of `services`: any backend has ever answered a client. NULL: unknown. */
+	/* Observed in the packets of this node's clients, over all of the backend's services: */
+	/* No client gets an answer, while nearly all clients of other backends do. */
+	bool answers_no_client;
+	uint64_t connections_started, connections_answered; /* counts for the last 10 s */
+	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
 	const bool *has_answered;
 
-	/* Services for which fewer seconds count. */
+	/* Services for which a shorter time than `seconds` counts. */
 	uint32_t limit_count;
 	struct {
 		struct hf_report_key key;
@@ -41,19 +48,20 @@ struct hf_evidence {
 	} limit[HF_LIMITS_MAX];
 };
 
-/* Returns false if there is no room for another limit. */
+/* Limits the evidence about a service to the last `seconds`. Returns false if the array of limits
+ * is full. */
 bool hf_evidence_add_limit(struct hf_evidence *evidence, const struct hf_report_key *key,
 			   uint32_t seconds);
-/* How many of the last seconds count for a service. */
+/* Returns how many of the last seconds count for a service. */
 uint32_t hf_evidence_seconds(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
 bool hf_service_matches_key(const struct hf_config_service *service,
 			    const struct hf_report_key *key);
-/* Returns the pool's TCP service that a part of a report is about, or NULL. */
+/* Returns the pool's TCP service that this part of a report is about, or NULL. */
 const struct hf_config_service *hf_evidence_find_service(const struct hf_evidence *evidence,
 							 const struct hf_service_report *report);
-/* Whether that service has ever served a client. The node may remember this when lbhost does not,
- * as after a reboot of the backend. */
+/* Whether the reported service has ever served a client. The node may remember this when lbhost
+ * does not, as after a reboot of the backend. */
 bool hf_evidence_is_service_used(const struct hf_evidence *evidence,
 				 const struct hf_service_report *report);
 

@@ -1,26 +1,31 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Decides whether a backend fails its real clients, by comparing its connection results with those
+ * of its peers (other backends of the pool). The results come from the reports of lbhost, the agent
+ * on each backend, in buckets of one second. A report also has "facts", such as a missing listener.
+ * Each step of a connection (SYN accepted, handshake, first answer) is evaluated separately. */
 #include "lbnode/passive/core/outlier_detection.h"
 
 #include <sys/param.h>
 
 #include "lbnode/passive/core/capacity.h"
 
-#define MIN_FAILURES 10 /* failures: so many are not there by chance */
-/* The same, if nothing passes, and nearly all does elsewhere. */
+#define MIN_FAILURES 10 /* this many failures are not a coincidence */
+/* Enough if nothing passes here, and nearly everything passes at peers. */
 #define MIN_FAILURES_IF_TOTAL 5
-#define MIN_CONNECTIONS	      3	   /* connections that show more than an accident */
-#define MAX_P_VALUE	      1e-8 /* at most, that usual failures come together like this */
+#define MIN_CONNECTIONS	      3 /* this many connections show more than an accident */
+/* Maximum probability that ordinary failures cluster like this. */
+#define MAX_P_VALUE 1e-8
 
-#define MIN_DURATION_S	 2 /* between the first and the last failure, unless a fact explains them */
+#define MIN_DURATION_S	 2  /* from the first to the last failure, unless a fact explains them */
 #define RECENT_S	 15 /* a connection that began earlier says nothing about the present */
-#define SERVING_WINDOW_S 5  /* the same for one that shows that a backend serves */
+#define SERVING_WINDOW_S 5  /* only a connection this recent shows that a backend serves */
 
 #define IDLE_S		     20
-#define NODE_COUNTS_WINDOW_S 10 /* that a node's own counts look back */
+#define NODE_COUNTS_WINDOW_S 10 /* the time that a node's own connection counts cover */
 
 #define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)
 
-/* The facts of a service that explain such a result. */
+/* Returns those of the service's facts that explain this result. */
 static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_conn_result result)
 {
 	if (result == HF_RESULT_REFUSED)
@@ -28,6 +33,8 @@ static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_c
 	return result == HF_RESULT_DROPPED ? s->facts & (VIP_FACTS | HF_NO_ROUTE) : 0;
 }
 
+/* Counts the connections of the last `seconds` that passed, failed or are pending at a step. `s`
+ * may be NULL. */
 static struct hf_step_counts tally_of(const struct hf_service_report *s, enum hf_conn_step step,
 				      uint32_t seconds)
 {
@@ -38,11 +45,11 @@ static struct hf_step_counts tally_of(const struct hf_service_report *s, enum hf
 	return tally;
 }
 
-/* The connections of other backends to the same service. */
+/* Counts of the peers' connections to the same service. */
 struct peer_tally {
 	uint64_t passed,
-		total;	 /* at those where any has passed; the others may have the same fault */
-	uint64_t failed; /* at all of them */
+		total; /* only at peers where any has passed; the others may have the same fault */
+	uint64_t failed; /* at all peers */
 	uint32_t serving;
 };
 
@@ -58,7 +65,8 @@ static struct peer_tally tally_peers(const struct hf_evidence *e, const struct h
 		sum.failed += t.failed;
 		sum.serving += t.passed > 0;
 		sum.passed += t.passed;
-		/* Backends differ in how long they let a connection wait before it has failed. */
+		/* Pending requests are included, because backends differ in how long a connection
+		 * may wait before it counts as failed. */
 		sum.total += t.passed ? t.passed + t.failed +
 						(step == HF_CONN_STEP_ANSWER ? t.pending : 0)
 				      : 0;
@@ -66,8 +74,8 @@ static struct peer_tally tally_peers(const struct hf_evidence *e, const struct h
 	return sum;
 }
 
-/* How many of the connections would have passed elsewhere. 0 if less than half do there, since then
- * clients may be the cause. */
+/* Returns how many of the backend's connections would have passed at its peers. Returns 0 if less
+ * than half pass there, since clients may then be the cause. */
 static uint64_t expected_passes(const struct hf_step_counts *own, const struct peer_tally *peers)
 {
 	if (peers->passed < MIN_CONNECTIONS || peers->passed * 2 < peers->total)
@@ -75,8 +83,9 @@ static uint64_t expected_passes(const struct hf_step_counts *own, const struct p
 	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->total;
 }
 
-/* Many connections that are not answered are idle, or block by design. So a backend hangs only if
- * it answers next to none. */
+/* Whether the backend passes far fewer connections than its peers would. Many unanswered
+ * connections are idle, or block by design, so a backend counts as hanging only if it answers
+ * almost none. */
 static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_tally *peers,
 				enum hf_conn_result failure)
 {
@@ -84,8 +93,9 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 		failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
 	const uint64_t expected = expected_passes(own, peers);
 
-	/* It closes on bots at once, while its answers take time. And a small site's bots may
-	 * outnumber its visitors for a while. */
+	/* Closed connections need more evidence. A backend closes bots' connections at once, while
+	 * real answers take time. And a small site's bots may outnumber its visitors for a
+	 * while. */
 	if (failure == HF_RESULT_CUT &&
 	    (own->pending >= own->failed || (own->passed && own->failed < 2 * MIN_FAILURES)))
 		return false;
@@ -94,11 +104,11 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 	return expected >= own->passed + MIN_FAILURES && expected > own->passed * factor;
 }
 
-/* The failures of a step in the last seconds. */
+/* The failures at one step, summed over the last seconds. */
 struct failure_sum {
 	uint32_t count[HF_RESULTS], repeated;
 	enum hf_conn_result dominant;
-	uint32_t newest, oldest; /* seconds ago */
+	uint32_t newest, oldest; /* ages of the newest and the oldest failure, in seconds */
 };
 
 static void add_failures(struct failure_sum *sum, const struct hf_second_stats *second,
@@ -128,7 +138,8 @@ static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outl
 	return false;
 }
 
-/* The share of connections that fail at the peers that have served in the last `seconds`. */
+/* Returns the fraction of connections that fail at the peers which have served in the last
+ * `seconds`. */
 static double peer_failure_rate(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 				uint32_t seconds)
 {
@@ -146,8 +157,9 @@ static double peer_failure_rate(const struct hf_evidence *e, const struct hf_out
 	return failed / all;
 }
 
-/* The share of connections that the backend closed before the last `seconds`, while it served most.
- * Its peers may not close on bots, for example because they send an error to every client. */
+/* Returns the fraction of connections that the backend closed unanswered before the last `seconds`,
+ * if it served most of them; or else 0. Peers may be no guide here: they may not close bots'
+ * connections, for example because they send an error to every client. */
 static double own_earlier_close_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, uint32_t seconds)
 {
@@ -159,8 +171,8 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
 }
 
-/* Whether the backend may just have got more than its share of the clients that always fail. The
- * failures of the last `seconds` are then binomial, at the usual rate. */
+/* Whether the backend may merely have got more than its share of the clients that always fail. The
+ * failures of the last `seconds` would then be binomially distributed, at the usual rate. */
 static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 			       const struct hf_step_counts *own, uint32_t seconds)
 {
@@ -176,7 +188,8 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 	return p_value > MAX_P_VALUE;
 }
 
-/* Only its sets of clients are filled in. A report of format 1 has none. */
+/* Returns the union of the client sets of the last `seconds`; the result's other fields are 0. A
+ * report of format 1 has no such sets. */
 static struct hf_second_stats merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
 {
 	struct hf_second_stats all = { .served = 0 };
@@ -190,7 +203,8 @@ static struct hf_second_stats merge_client_sets(const struct hf_service_report *
 	return all;
 }
 
-/* The set of a service's clients. If there have lately been several, it has all bits. */
+/* Returns the set of a service's clients, as a bit mask. All bits are set if the service has
+ * recently had several clients. */
 static uint64_t find_known_clients(const struct hf_service_report *s)
 {
 	return s && s->facts & HF_HAS_MANY_CLIENTS
@@ -198,8 +212,9 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 		       : merge_client_sets(s, HF_REPORT_SECONDS).connected;
 }
 
-/* Counts clients instead of connections. Old connections show that requests are answered, but not
- * that new connections are accepted. */
+/* Whether at least as many clients fail as are served. This counts client addresses, not
+ * connections. Old connections show that requests are answered, but not that new connections are
+ * accepted. */
 static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 					   const struct hf_service_report *s,
 					   enum hf_conn_step step, uint32_t seconds)
@@ -216,7 +231,8 @@ static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 		__builtin_popcountll(failing) >= __builtin_popcountll(served));
 }
 
-/* A missing listener or VIP fails all clients, whoever has met it. */
+/* Whether the failures count against the backend. Usually most clients must fail. But a missing
+ * listener or VIP affects all clients, no matter which of them have run into it. */
 static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf_service_report *s,
 				    const struct hf_outlier_finding *f, uint32_t seconds)
 {
@@ -227,13 +243,15 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 	       is_majority_of_clients_failing(e, s, f->step, seconds);
 }
 
-/* Peers that served only before the failures, or after them, may have had the same. */
+/* Whether the backend fails while its peers serve. Peers must have served during the failures;
+ * those that served only before or after may have had the same fault. */
 static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 		       const struct hf_step_counts *own, const struct failure_sum *failures)
 {
 	const struct peer_tally until_now = tally_peers(e, &f->key, f->step, failures->oldest + 1);
 
-	/* One client without a route says little about the others. */
+	/* A missing route is not conclusive: one client without a route says little about the
+	 * others. */
 	if (f->blocking_facts & ~HF_NO_ROUTE)
 		return has_unblocked_peer(e, f);
 	return is_worse_than_peers(own, &until_now, f->result) &&
@@ -255,7 +273,8 @@ static bool has_stopped_serving(const struct hf_evidence *e, const struct hf_ser
 	return s->facts & HF_LOSES_CLIENTS && !merge_client_sets(s, SERVING_WINDOW_S).served;
 }
 
-/* No connection passes, here or elsewhere. Floods, scans and one-way protocols look like this. */
+/* Rates the harm when no connection passes, here or at peers. Floods, scans and one-way protocols
+ * look the same, so more evidence is needed. */
 static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 					   const struct hf_service_report *s,
 					   const struct failure_sum *failures)
@@ -283,8 +302,8 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	}
 }
 
-/* A service that has never answered may not be meant to. Then a single peer that does may be the
- * broken one, and send error messages. */
+/* Whether the service is expected to answer requests. One that has never answered may not be meant
+ * to. A single peer that does answer may then be the broken one, and be sending error messages. */
 static bool should_answer(const struct hf_service_report *s, enum hf_conn_result failure,
 			  const struct peer_tally *peers)
 {
@@ -298,7 +317,8 @@ static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_fin
 		*worst = other;
 }
 
-/* Looks back no further than it must: a second or two for a busy service, and longer for others. */
+/* Evaluates one step of a service's connections. Goes back only as far as needed: a second or two
+ * for a busy service, and longer for others. */
 static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 					       const struct hf_service_report *s,
 					       enum hf_conn_step step)
@@ -347,7 +367,8 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
 	return false;
 }
 
-/* The nodes' checks wait in the accept queue, too. */
+/* Whether real clients are waiting for the service. The accept queue alone does not show that,
+ * since the nodes' health checks wait there too. */
 static bool are_clients_waiting(const struct hf_service_report *s)
 {
 	return s->unread ||
@@ -355,7 +376,8 @@ static bool are_clients_waiting(const struct hf_service_report *s)
 		       tally_of(s, HF_CONN_STEP_ANSWER, HF_REPORT_SECONDS).passed + MIN_CONNECTIONS;
 }
 
-/* If all backends send less than usual, clients may just be asking for something else. */
+/* Whether this backend stalls after TLS handshakes while a peer does not. If all backends send less
+ * than usual, clients may just be requesting something else. */
 static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_service_report *s)
 {
 	for (uint32_t i = 0; s->facts & HF_TLS_STALLS && i < e->peer_count; i++) {
@@ -367,8 +389,9 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 	return false;
 }
 
-/* Packets for a VIP that lbhost does not take are not watched, so the peers or the node must
- * show that there are clients. */
+/* Detects faults from the report's facts: a stuck service, a missing VIP, or stalled TLS. lbhost
+ * does not observe packets for a VIP that it does not accept, so the peers or this node must show
+ * that there are clients. */
 static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 						const struct hf_service_report *s)
 {
@@ -396,7 +419,9 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 	return finding;
 }
 
-/* Connections of a stateless service can't be sent elsewhere without moving those that exist. */
+/* Returns the worst finding for one service. Harm is never avoidable if the pool lacks capacity, or
+ * if the service is stateless: its new connections can't be redirected without moving the existing
+ * ones. */
 static struct hf_outlier_finding
 evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s, bool is_stateless)
 {
@@ -429,8 +454,8 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 		if (hf_evidence_seconds(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
 	}
-	/* The node's own counts tell neither services nor clients apart, so a report comes first.
-	 */
+	/* This node's own counts are used only if the report shows nothing, since they distinguish
+	 * neither services nor clients. */
 	if (e->seconds < NODE_COUNTS_WINDOW_S ||
 	    (e->returns_probes && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
 		return worst;
@@ -455,8 +480,8 @@ static uint32_t count_waiting(const struct hf_service_report *s, uint32_t second
 	return count;
 }
 
-/* The backend has failed before, so one failure is enough where the peers have hardly any. But a
- * slow answer is one only if it has hung. */
+/* Whether a backend that has failed before fails again. One failure is enough if the peers have
+ * hardly any. A slow answer counts as a failure only if the earlier fault was a hang. */
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
 			const struct hf_outlier_finding *f)
 {
@@ -475,7 +500,8 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 	return false;
 }
 
-/* Then it is no better elsewhere. Failures that load can cause are left to capacity.h. */
+/* Whether peers refuse connections too, so that clients fare no better there. Failures that load
+ * can cause are left to capacity.h. */
 static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
 	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVING_WINDOW_S);
@@ -484,7 +510,8 @@ static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_
 	       peers.failed > peers.passed;
 }
 
-/* Whether the connections that were waiting when the penalty began have got their answers. */
+/* Whether the connections that were waiting when the penalty (ejection) began have since got their
+ * answers. */
 static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_report *s)
 {
 	const struct hf_step_counts since = tally_of(s, HF_CONN_STEP_ANSWER, e->seconds);
@@ -513,11 +540,12 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 	if (own.passed > own.failed + own.pending &&
 	    e->seconds >= (own.passed > 1 ? MIN_CONNECTIONS : NODE_COUNTS_WINDOW_S))
 		return HF_RECOVERY_DONE;
-	/* No trial can tell while the service has no clients. */
+	/* Count an idle service as recovered: without clients, the half-open state can't show
+	 * anything. */
 	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
 	    !tally_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
 		return HF_RECOVERY_DONE;
-	/* The node's own counts are up to 10 s old. */
+	/* Wait before using this node's own counts, which are up to 10 s old. */
 	if (e->seconds < SERVING_WINDOW_S || own.passed || own.pending)
 		return HF_RECOVERY_UNKNOWN;
 	if (e->connections_started >= MIN_CONNECTIONS - 1 && !e->connections_answered)

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The state machine of penalties (drawn in penalty.h). A penalty ejects a backend that fails its
+ * clients from a service, much like a circuit breaker. After a backoff it is half-open, and the
+ * backend gets a small share of connections as a test. A penalty is undone if the pool does worse
+ * without the backend. */
 #include "lbnode/passive/core/penalty.h"
 
 #include <netinet/in.h>
@@ -8,11 +12,12 @@
 #include "lbnode/passive/core/capacity.h"
 #include "lbnode/passive/core/diagnosis.h"
 
-/* In seconds. */
-#define RESTART_S	4
-#define BACKOFF_MIN_S	10
-#define BACKOFF_MAX_S	60
-#define HALF_OPEN_MAX_S 120 /* without a failure, even if no client has come */
+/* All in seconds. */
+#define RESTART_S     4
+#define BACKOFF_MIN_S 10
+#define BACKOFF_MAX_S 60
+/* A half-open penalty without failures then ends, even if no client came. */
+#define HALF_OPEN_MAX_S 120
 #define UNDONE_MAX_S	600
 #define QUIET_S		60
 #define LATE_OVERLOAD_S 5
@@ -85,7 +90,7 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 	return p->finding.step == HF_CONN_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
 }
 
-/* Checks and operators come first. */
+/* Whether the member can get a penalty. Health checks and operators' decisions take precedence. */
 static bool may_have_penalty(const struct hf_suspect *s)
 {
 	return s->member->weight && s->member->state != HF_USABLE_DOWN &&
@@ -94,14 +99,17 @@ static bool may_have_penalty(const struct hf_suspect *s)
 		s->pool->passive == HF_CONFIG_PASSIVE_DOWN);
 }
 
-/* No report tells when a server behind NAT listens again. */
+/* Whether the backend may just be restarting, so that its first penalty should be short. No report
+ * shows when a server behind NAT listens again. */
 static bool may_be_restart(const struct hf_penalty *p)
 {
 	return p->finding.result == HF_RESULT_REFUSED && !p->finding.blocking_facts &&
 	       !p->is_repeat;
 }
 
-/* A penalty that helps, but costs other clients, must not outlast the fault by a long pause. */
+/* Whether it is time to test the backend. That happens early if the other backends fail clients
+ * too: a penalty that helps, but costs other clients, must not outlast the fault by a long
+ * backoff. */
 static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidence *e,
 			     struct hf_stamp stamp)
 {
@@ -115,7 +123,8 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 {
 	enum hf_recovery recovery;
 
-	/* Queues that grow take long to shrink, so this does not wait for time-outs. */
+	/* Undoes the penalty at the first sign of overload, without waiting for timeouts, because
+	 * grown queues take long to shrink. */
 	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
 	    hf_pool_fails_more(&e, p->baseline_failure_rate, seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
@@ -132,7 +141,8 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 	return e.seconds >= HALF_OPEN_MAX_S ? HF_PENALTY_ENDED : HF_PENALTY_HALF_OPEN;
 }
 
-/* Overload shows only after some seconds, by which time a short penalty has ended. */
+/* Whether peers are overloaded just after the penalty's end. Overload shows only after some
+ * seconds, by which time a short penalty has ended. */
 static bool has_caused_overload(const struct hf_penalty *p, const struct hf_suspect *s,
 				struct hf_stamp stamp)
 {
@@ -196,6 +206,8 @@ static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *
 	       hf_report_key_equal(&a->finding.key, &b->finding.key);
 }
 
+/* Whether the pool allows another penalty. It allows none while one is UNDONE. Unless it has
+ * `passive: down`, half of its backends must remain. */
 static bool can_pool_afford(const struct hf_penalties *penalties, const struct hf_suspect *s,
 			    const struct hf_penalty *candidate)
 {
@@ -227,7 +239,8 @@ static double share_of_pool(const struct hf_suspect *s)
 	return s->member->weight / weights;
 }
 
-/* It replaces the member's last penalty of the same width. Returns false if there is no room. */
+/* Inserts the penalty, or replaces the member's earlier one of the same scope. Returns false if the
+ * array is full. */
 static bool insert_penalty(struct hf_penalties *penalties, const struct hf_penalty *candidate)
 {
 	struct hf_penalty *p =
@@ -248,8 +261,9 @@ static bool insert_penalty(struct hf_penalties *penalties, const struct hf_penal
 	return true;
 }
 
-/* Returns whether the member's other services are still to be judged. A backend that fails very
- * many services is taken to fail all. */
+/* Starts a penalty if the pool allows it. A backend that fails very many services is assumed to
+ * fail all, and gets a pool-wide penalty. Returns whether the member's other services still need to
+ * be evaluated. */
 static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspect *s,
 			  const struct hf_outlier_finding *f, struct hf_stamp stamp)
 {

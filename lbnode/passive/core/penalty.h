@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A penalty keeps the new connections of one service from a backend that fails its clients
- * (docs/setup/passive-health.md). It changes no table, so nodes need not agree on it: each decides
- *for itself, from the same reports. No I/O.
+ * A **penalty** ejects a backend from one service: a backend that fails its real clients gets no
+ * new connections of that service (docs/setup/passive-health.md). A penalty changes no Maglev
+ * table, so nodes need not agree on it. Each decides for itself, from the same reports. No I/O.
  *
- *	       a finding       after a pause          clients are served
- *	(none) --------> OUT ----------------> ON TRIAL ---------------> OVER ----> (none)
- *	                 | ^                      |                       ^
- *	                 | '---- clients fail ----'                       |
- *	                 |-- its cause has gone, or an operator ends it --|
- *	                 '-- the pool does worse ----------> UNDONE ------'
+ *            a finding         after a backoff           clients are served
+ *     (none) --------> EJECTED ---------------> HALF_OPEN ---------------> ENDED ----> (none)
+ *                       | ^                         |                        ^
+ *                       | '------ clients fail -----'                        |
+ *                       |---- its cause has gone, or an operator ends it ----|
+ *                       '---- the pool does worse ------------> UNDONE ------'
  *
- * While a penalty is UNDONE, its pool gets no new one. One that is OVER stays for a while: for the
- * slow start, and so that the data plane finds the connections that it has sent elsewhere. It still
- * becomes UNDONE if the other backends turn out to be overloaded just after its end.
+ * While HALF_OPEN, the backend gets a small share of new connections as a test. While a penalty is
+ * UNDONE, its pool gets no new one. An ENDED penalty is retained for a while: for the slow start,
+ * and so that the data plane finds the connections that it has redirected. It still becomes UNDONE
+ * if the other backends turn out to be overloaded just after its end.
  */
 #ifndef HF_LBNODE_HEALTH_PENALTY_H
 #define HF_LBNODE_HEALTH_PENALTY_H
@@ -30,31 +31,36 @@ enum hf_penalty_state {
 };
 
 struct hf_penalty {
-	uint64_t member_key, pool_key; /* by hf_health_key() */
+	uint64_t member_key, pool_key; /* both from hf_health_key() */
 	struct hf_outlier_finding finding;
-	bool is_pool_wide; /* it holds for all TCP services of the pool */
+	bool is_pool_wide; /* the penalty applies to all TCP services of the pool */
 	enum hf_penalty_state state;
-	uint32_t share; /* of its new connections that the backend gets, in HF_PENALTY_PARTS */
+	/* The backend's share of its usual new connections, out of HF_PENALTY_PARTS. */
+	uint32_t share;
 	struct hf_stamp started_at, changed_at;
-	struct hf_stamp last_active;   /* when it last kept connections from the backend */
+	struct hf_stamp last_active;   /* when the penalty last kept connections from the backend */
 	struct hf_stamp last_troubled; /* when the report last showed failures */
-	double baseline_failure_rate; /* the share of the pool's connections, without the penalty */
+	/* The fraction of the pool's connections that failed without the penalty. */
+	double baseline_failure_rate;
+	/* The penalty has replaced an earlier one of the same backend. */
 	bool is_repeat;
-	bool is_renewed; /* since the last hf_penalties_end_round() */
+	/* The penalty was evaluated and retained since the last hf_penalties_end_round(). */
+	bool is_renewed;
 };
 
-/* A member of a pool, and what is known about it. */
+/* A pool member under evaluation, and the evidence about it. */
 struct hf_suspect {
 	const struct hf_config_pool *pool;
 	const struct hf_usable *members, *member;
 	uint32_t member_count;
 	struct hf_evidence evidence;
-	struct hf_stamp undrained_at; /* when an operator has last undrained it */
+	struct hf_stamp undrained_at; /* when an operator last undrained the member */
 };
 
-/* All zero at first, but for changed(). */
+/* All penalties of this node. Initialise it with zeros, and set on_change(). */
 struct hf_penalties {
-	/* Called when a penalty has got another state. A new one is OUT, and was OVER. */
+	/* Called when a penalty has changed its state. A new penalty is reported as a change from
+	 * ENDED to EJECTED. */
 	void (*on_change)(const struct hf_suspect *suspect, const struct hf_penalty *penalty,
 			  enum hf_penalty_state old_state);
 	uint32_t count;
@@ -66,36 +72,37 @@ static inline bool hf_penalty_is_active(const struct hf_penalty *penalty)
 	return penalty->state <= HF_PENALTY_HALF_OPEN;
 }
 
-/* Returns how many penalties the member has, in any state. They begin at *first. */
+/* Returns how many penalties the member has, in any state, and sets *first to the first of them. */
 uint32_t hf_penalties_find(const struct hf_penalties *penalties, uint64_t member_key,
 			   const struct hf_penalty **first);
 
-/* Limits the evidence about each service to the time since its penalty has last changed. */
+/* Limits the evidence about each penalised service to the time since its penalty last changed. */
 void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member_key,
 				 struct hf_evidence *evidence, struct hf_stamp stamp);
 
-/* Reviews the member's penalties, and begins new ones. Call it once a second while the member is
- * suspect, or has any. */
+/* Updates the member's penalties, and starts new ones. Call it once a second while the member is
+ * suspect, or has any penalty. */
 void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspect *suspect,
 			   struct hf_stamp stamp);
-/* Forgets penalties that have long been over, and those of members that were not judged. */
+/* Removes penalties that ended long ago, and those of members that were not evaluated in this
+ * round. */
 void hf_penalties_end_round(struct hf_penalties *penalties);
 
-/* What a member's penalties amount to, for displays. */
+/* A summary of a member's penalties, for display. */
 struct hf_penalty_summary {
-	const struct hf_penalty *example; /* one that holds, or NULL */
-	uint32_t count;			  /* of those that hold */
-	bool is_down;			  /* they cover all services of its pool */
+	const struct hf_penalty *example; /* one of the active penalties, or NULL */
+	uint32_t count;			  /* number of active penalties */
+	bool is_down;			  /* the penalties cover all services of the pool */
 	bool was_undone;
-	uint32_t weight; /* what is left of the member's */
+	uint32_t weight; /* the member's remaining weight */
 };
 
 struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *penalties,
 						 const struct hf_suspect *suspect);
 
-/* When the next trial is due. The pauses double. */
+/* Returns when the penalty next becomes half-open. The backoff doubles each time. */
 struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *penalty);
-/* The cause, in a few words. */
+/* Returns the penalty's cause, in a few words. */
 const char *hf_penalty_cause(const struct hf_penalty *penalty);
 
 #endif
