@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reads the secrets that the configuration names: the cluster's key ring, and each pool's QUIC-LB
+ * keys, cookie key and client certificate. */
 #include "lbnode/plan/key_files.h"
 
 #include <errno.h>
@@ -45,7 +47,7 @@ int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring 
 	return -EINVAL;
 }
 
-/* `key`: the key of the configuration that names the file. */
+/* Reads a key of 16 bytes. `setting` is the configuration key that names the file, for messages. */
 static bool read_pool_key(const struct hf_config_pool *pool, const char *setting, const char *path,
 			  uint8_t bytes[16])
 {

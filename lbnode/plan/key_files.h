@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The key files that the configuration names: the cluster's, and those of pools. */
+/* Reads the key files that the configuration names: the cluster's, and those of pools. */
 #ifndef HF_LBNODE_KEY_FILES_H
 #define HF_LBNODE_KEY_FILES_H
 
@@ -7,16 +7,17 @@
 #include "lib/cluster/keys.h"
 #include "lib/config/config.h"
 
-/* Reads the cluster's keys. 0 or a negative errno, logged. */
+/* Reads the cluster's keys. Returns 0 or a negative errno, which is logged. */
 int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys);
 
-/* Reads the cluster's keys again into `next`, since they may have been rotated. -EINVAL: the flow
- * key differs from that in `now`, under which the flow table was filled. */
+/* Reads the cluster's keys again into `next`, since they may have been rotated. Returns -EINVAL if
+ * the key of the flow hash differs from that in `current`, with which the flow table was filled. */
 int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring *current,
 		       struct hf_key_ring *next);
 
-/* Reads the keys of connection IDs and of cookies, and the client certificates of checks.
- * Returns the keys of each pool, which the caller gives to hf_pool_keys_free(); or NULL, logged. */
+/* Reads the keys for QUIC connection IDs and TCP cookies, and the client certificates of health
+ * checks. Returns an array with the keys of each pool, to be freed with hf_pool_keys_free(); or
+ * NULL after logging an error. */
 struct hf_pool_keys *hf_pool_keys_read(const struct hf_config *config);
 void hf_pool_keys_free(struct hf_pool_keys *keys, const struct hf_config *config);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Finds the pool members that are also load balancer nodes, and gives them a tunnel in place of
+ * direct routing. A node would otherwise balance the bare packet a second time. */
 #include "lbnode/plan/node_tunnels.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
@@ -6,7 +8,8 @@
 #include "lbnode/health/core/health.h"
 #include "lib/kernel/subnet.h"
 
-/* It is filled when it is first needed, since most clusters have no direct routing. */
+/* The addresses of this host and of the other nodes. They are loaded on first use, since most
+ * clusters have no direct routing. */
 struct known_nodes {
 	struct hf_health *health;
 	const struct hf_cluster *cluster;
@@ -72,6 +75,7 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
 	freeifaddrs(nodes.own_addresses);
 }
 
+/* Publishes in the KV store that this node is the member, unless the store says so already. */
 static void publish_own_member(struct hf_health *health, const struct hf_config_pool *pool,
 			       const struct hf_pool_member *m)
 {

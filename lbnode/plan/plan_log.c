@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Logs the differences between two plans: backends that go up or down or are drained, and pools
+ * that fail open, panic, or switch to their backups. */
 #include "lbnode/plan/plan_log.h"
 
 #include <stdlib.h>
@@ -113,7 +115,8 @@ static void log_serving_change(const struct hf_plan_pool *old, const struct hf_p
 			name);
 }
 
-/* Fallbacks change the order of a plan's backends. */
+/* Backends are matched by `index`, because fallbacks (dropped backends that serve again) change
+ * their order in a plan. */
 static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
 {
 	uint32_t *position = calloc(hf_plan_total_backends(old) + 1, sizeof(*position));

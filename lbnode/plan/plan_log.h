@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Logs how a new plan differs from the one before. */
+/* Logs how a new plan (the pools' backends with their states and weights) differs from the previous
+ * one. */
 #ifndef HF_LBNODE_PLAN_LOG_H
 #define HF_LBNODE_PLAN_LOG_H
 
 #include "lbnode/plan/core/plan.h"
 
-/* Both plans are of the same members. */
+/* Logs all changes of backends and pools. Both plans must have the same members. */
 void hf_plan_log_changes(const struct hf_plan *old, const struct hf_plan *next);
-/* Logs only the use of fallbacks. Both plans are of the same configuration. */
+/* Logs only changes in the use of fallbacks: backends that discovery has dropped, but that serve
+ * again because no listed one is usable. Both plans must have the same configuration. */
 void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next);
 
 #endif

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds a new plan (the pools' backends with their states and weights) whenever the configuration,
+ * discovery or health changes, and applies it to the data plane. Changes that come close together
+ * are coalesced. If applying fails, the old plan stays active. */
 #include "lbnode/plan/planner.h"
 
 #include <errno.h>
@@ -21,12 +24,14 @@
 #include "lib/base/step.h"
 #include "lib/base/time.h"
 
-/* How long the first change waits for others like it, and the least time between two changes of the
- * tables. Each costs new tables, and exceptions that must be shared. */
+/* How long a first change waits for further ones, and the minimum time between two changes of the
+ * tables. Each change costs new tables, and flow table entries that must be shared with other
+ * nodes. */
 #define COALESCE_MS	20
 #define MIN_INTERVAL_MS 250
 
-/* Tables differ for a moment after each change. Only after this time may the members be why. */
+/* Nodes' tables differ for a moment after each change. Only a difference that lasts this long may
+ * be due to different members. */
 #define LASTING_DIFFERENCE_MS 3000
 
 #define TOO_MANY_BACKENDS \
@@ -36,14 +41,14 @@ struct hf_planner {
 	struct hf_planner_deps deps;
 	struct hf_health *health;
 	const struct hf_config *config;
-	struct hf_discovery *discovery; /* of the configuration, */
-	struct hf_pool_keys *pool_keys; /* as these are */
-	struct hf_all_members *members; /* that the plan was made of */
-	struct hf_plan *plan;		/* in force */
-	struct hf_plan *next;		/* being made; NULL: none */
-	uint64_t generation;		/* of plans that were put in force */
-	struct hf_ms last_planned;	/* when the last one was made */
-	bool members_changed;		/* since then */
+	struct hf_discovery *discovery; /* the discovery sources of `config` */
+	struct hf_pool_keys *pool_keys; /* the keys of the pools of `config` */
+	struct hf_all_members *members; /* the members from which `plan` was built */
+	struct hf_plan *plan;		/* the active plan */
+	struct hf_plan *next;		/* the plan that is being prepared; NULL: none */
+	uint64_t generation;		/* number of plans applied so far */
+	struct hf_ms last_planned;	/* when the last plan was built */
+	bool members_changed;		/* members have changed since the last plan */
 	uv_timer_t timer;
 	bool is_running;
 };
@@ -71,7 +76,7 @@ void hf_planner_delete(struct hf_planner *planner)
 	free(planner);
 }
 
-/* Keeps the plan that is now in force, and reports it. */
+/* Stores the plan that has just been applied, and notifies the callback. */
 static void set_active_plan(struct hf_planner *planner, struct hf_plan *plan)
 {
 	hf_plan_delete(planner->plan);
@@ -80,7 +85,7 @@ static void set_active_plan(struct hf_planner *planner, struct hf_plan *plan)
 	planner->deps.on_applied(planner->deps.context, plan);
 }
 
-/* Checks these members from now on, and puts a plan of them in force. */
+/* Starts health checks for these members, and applies a plan built from them. */
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members,
 			 const struct hf_all_members *old_members)
 {
@@ -134,8 +139,8 @@ static int apply_discovered_members(struct hf_planner *planner,
 	return err;
 }
 
-/* Applies planner->config with the members that discovery has found. A list that is too long must
- * not hold up the others. */
+/* Applies planner->config with the members that discovery has found. If the backend ids run out,
+ * the longest member list is refused, so that it does not block the other pools. */
 static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *old_members)
 {
 	int err;
@@ -149,7 +154,8 @@ static int apply_discovery(struct hf_planner *planner, const struct hf_all_membe
 	return err;
 }
 
-/* If the plan can't be put in force, the former one stays, and the next change tries again. */
+/* Applies planner->next, whose Maglev tables the worker has computed. On failure, the old plan
+ * stays active, and the next change tries again. */
 static void on_choices_ready(void *context)
 {
 	struct hf_planner *planner = context;
@@ -165,13 +171,15 @@ static void on_choices_ready(void *context)
 	hf_plan_worker_end(planner->deps.worker);
 }
 
-/* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
+/* Builds a new plan from the same members, after health verdicts, overrides or weights have
+ * changed. */
 static void replan(struct hf_planner *planner)
 {
 	struct hf_plan *plan = hf_plan_new(planner->members, planner->health, hf_now());
 
 	planner->last_planned = hf_now();
-	/* Opinions may change without changing a verdict. */
+	/* A node's health vote may change without changing the cluster's verdict, and so the
+	 * plan. */
 	if (!plan || hf_plan_equal(plan, planner->plan)) {
 		hf_plan_delete(plan);
 		return;
@@ -245,7 +253,8 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	hf_pools_set_keys(planner->deps.forwarding->pools, config, keys);
 }
 
-/* `sources` and `members` are those of the configuration before. */
+/* Applies a configuration, and rolls back on failure. `old_sources` and `old_members` belong to the
+ * previous configuration. */
 static int configure(struct hf_planner *planner, const struct hf_config *config,
 		     const struct hf_discovery *old_sources,
 		     const struct hf_all_members *old_members)
@@ -305,7 +314,8 @@ void hf_planner_start(struct hf_planner *planner)
 
 void hf_planner_stop(struct hf_planner *planner)
 {
-	/* The latest notices may not have led to a plan yet. */
+	/* Save the KV store: its latest entries may not have led to a plan yet, which would have
+	 * saved them. */
 	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Runs the slow parts of a change in libuv's thread pool, one change at a time: reading the
+ * configuration, and computing Maglev tables ("choices": the backend for each slot). */
 #include "lbnode/plan/worker.h"
 
 #include <stdlib.h>
@@ -10,7 +12,7 @@
 #include "lbnode/plan/core/plan.h"
 #include "lib/config/config.h"
 
-#define WAITERS_MAX 2 /* reloads and plans */
+#define WAITERS_MAX 2 /* one for reloads, one for the planner */
 
 struct waiter {
 	void (*retry)(void *context);
@@ -24,16 +26,16 @@ struct hf_plan_worker {
 	bool is_busy;
 	struct waiter waiters[WAITERS_MAX];
 	uint32_t waiter_count;
-	void *context; /* for the callback when the thread is done */
-	/* Reading: */
+	void *context; /* argument of the callback when the thread is done */
+	/* For reading the configuration: */
 	const char *path;
-	const struct hf_config *config; /* NULL: it can't be read */
+	const struct hf_config *config; /* NULL: reading has failed */
 	struct hf_config_error error;
 	void (*on_read)(void *context, const struct hf_config *config,
 			const struct hf_config_error *error);
-	/* Choosing: */
+	/* For computing choices: */
 	const struct hf_plan *plan;
-	bool is_outdated[HF_CONFIG_POOLS_MAX]; /* by pool of the plan */
+	bool is_outdated[HF_CONFIG_POOLS_MAX]; /* by pool index in the plan: needs new choices */
 	struct hf_choices *choices;
 	void (*on_built)(void *context);
 };
@@ -84,7 +86,8 @@ void hf_plan_worker_end(struct hf_plan_worker *w)
 	hf_choices_delete(w->choices);
 	w->choices = NULL;
 	w->is_busy = false;
-	/* The first of them may begin a change, for which the others wait again. */
+	/* Copy the waiters: the first one may begin a change, for which the others then register
+	 * again. */
 	memcpy(waiters, w->waiters, sizeof(waiters));
 	w->waiter_count = 0;
 	for (uint32_t i = 0; i < count; i++)

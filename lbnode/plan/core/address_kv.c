@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes and decodes the entry of the gossiped KV store that lists a node's own addresses, which
+ * no node may then serve as a VIP. */
 #include "lbnode/plan/core/address_kv.h"
 
 #include <endian.h>
 #include <string.h>
 
-/* Long enough for a repair, and short enough to reuse the address of a node that has left. */
+/* The lifetime is long enough to repair a broken node, and short enough to reuse the address of a
+ * node that has left. */
 #define ENTRY_LIFETIME (24 * 3600 * HF_STAMPS_PER_SECOND)
 #define RENEW_AFTER    (3600 * HF_STAMPS_PER_SECOND)
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Computes the lookup tables and round keys for the data plane's AES-128, which decrypts QUIC
+ * connection IDs. Section numbers refer to FIPS 197. */
 #include "lbnode/plan/core/aes.h"
 
 #include <string.h>
@@ -16,7 +18,7 @@ static __u8 gf_multiply(__u8 a, __u8 b)
 	return product;
 }
 
-/* The multiplicative inverse: x^254 is x^-1, and 0 stays 0. */
+/* Returns the multiplicative inverse: x^254 is x^-1, and 0 stays 0. */
 static __u8 gf_invert(__u8 x)
 {
 	__u8 power = 1;
@@ -53,8 +55,8 @@ void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt)
 	}
 }
 
-/* lib/packet/aes.h decrypts with the round keys in reverse order, all but the first and the last
- * with InvMixColumns applied (section 5.3.5). */
+/* Converts encryption round keys for decryption. lib/packet/aes.h decrypts with the round keys in
+ * reverse order, all but the first and the last with InvMixColumns applied (section 5.3.5). */
 static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 {
 	__u32 encryption_keys[HF_AES_KEY_WORDS];

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Assigns 16-bit ids to the backends of the plan, and drains and frees the ids of backends that
+ * have left it. An id is freed only when no pin (flow table entry) refers to it. A backend's
+ * identity is a hash of its tunnel endpoint. backends.h has the state diagram. No I/O. */
 #include "lbnode/plan/core/backends.h"
 
 #include <errno.h>
@@ -20,7 +23,7 @@ void hf_backends_delete(struct hf_backends *backends)
 	free(backends);
 }
 
-/* Only these records are in the index. */
+/* Only backends that exist in this sense are in the index. */
 bool hf_backend_exists(const struct hf_backend_info *info)
 {
 	return info->state == HF_BACKEND_SERVING || info->state == HF_BACKEND_DRAINING;
@@ -105,8 +108,9 @@ uint16_t hf_backends_add_draining(struct hf_backends *b, const struct hf_backend
 	return id;
 }
 
-/* If a pool takes up or gives up GUE, its backends get other identities. One keeps its id, and so
- * its pins, unless it changes from one tunnel to the other. Returns that id, or HF_NO_BACKEND. */
+/* If a pool starts or stops using GUE, its backends get other identities. A backend then keeps its
+ * id, and so its pins, unless it changes from one kind of tunnel to the other. Returns the retained
+ * id, or HF_NO_BACKEND. */
 static uint16_t change_identity(struct hf_backends *b, const struct hf_config_pool *pool,
 				const struct hf_pool_member *m)
 {
@@ -124,7 +128,8 @@ static uint16_t change_identity(struct hf_backends *b, const struct hf_config_po
 	return id;
 }
 
-/* Returns the member's id, a new one if it has none; HF_NO_BACKEND: none is free. */
+/* Returns the member's id, and assigns one if it has none. Returns HF_NO_BACKEND if no id is
+ * free. */
 static uint16_t assign_id(struct hf_backends *b, const struct hf_config_pool *pool,
 			  const struct hf_pool_member *member)
 {
@@ -138,8 +143,8 @@ static uint16_t assign_id(struct hf_backends *b, const struct hf_config_pool *po
 		};
 		index_add(b, id);
 	}
-	/* If its pools disagree it gets no tunnel, since it may have nothing that would open one.
-	 */
+	/* If its pools disagree, the backend gets no tunnel, since it may be unable to
+	 * decapsulate. */
 	if (id != HF_NO_BACKEND &&
 	    (b->info[id].state != HF_BACKEND_SERVING || member->encapsulation == HF_CONFIG_DIRECT))
 		b->info[id].encapsulation = member->encapsulation;
@@ -154,14 +159,15 @@ static int mark_serving(struct hf_backends *b, const struct hf_config_pool *pool
 
 	if (id == HF_NO_BACKEND)
 		return -ENOSPC;
-	/* It is not idle if one of its pools can use it. */
+	/* A backend counts as down only if none of its pools can use it. */
 	info->is_down =
 		hf_usable_is_unused(usable) && (info->state != HF_BACKEND_SERVING || info->is_down);
 	info->state = HF_BACKEND_SERVING;
 	return 0;
 }
 
-/* Drains a backend that an operator has taken out. If its drain is over, it gets no new id. */
+/* Drains a backend that an operator has taken out of service. If its drain is over, it gets no new
+ * id. */
 static int drain_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			 const struct hf_usable *usable, struct hf_ms now)
 {
@@ -174,7 +180,7 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	if (id == HF_NO_BACKEND)
 		return -ENOSPC;
 	info = &b->info[id];
-	if (info->state == HF_BACKEND_SERVING) /* in another pool */
+	if (info->state == HF_BACKEND_SERVING) /* the backend serves in another pool */
 		return 0;
 	if (info->state != HF_BACKEND_DRAINING)
 		info->drain_started = now;
@@ -183,7 +189,7 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	return 0;
 }
 
-/* Keeps the id of a removed backend that may serve again, if an id is free. */
+/* Reserves an id for a removed backend that may serve again as a fallback, if an id is free. */
 static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			    const struct hf_pool_member *member)
 {
@@ -196,8 +202,8 @@ static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *
 	b->info[id].is_reserved = true;
 }
 
-/* The order in which members are applied. A backend that serves one pool is not renamed for
- * another, and does not drain, whatever its state there. */
+/* The passes in which members are applied. The order ensures that a backend that serves one pool
+ * does not change its identity for another pool, and does not drain, whatever its state there. */
 enum pass { PASS_KNOWN, PASS_NEW, PASS_OUT_OF_SERVICE, PASS_REMOVED, PASS_COUNT };
 
 static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum pass pass,
@@ -219,8 +225,8 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 	return err;
 }
 
-/* Makes all backends drain, for at most `drain` from now on. The plan is applied after this, and
- * may change it. */
+/* Makes all backends drain, for at most `drain_timeout` from now on. The plan is applied
+ * afterwards, and makes its own backends serve again. */
 static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drain_timeout)
 {
 	const struct hf_ms end = HF_MS(now.ms + drain_timeout.ms);
@@ -275,7 +281,8 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t member,
 				     const struct hf_address *address, uint16_t gue_port)
 {
-	/* Its identity tells its pool's encapsulation, which may differ from its own. */
+	/* The member's identity reflects its pool's encapsulation, which may differ from its
+	 * own. */
 	const struct hf_backend_info *known = &b->info[member];
 	const bool is_gue =
 		known->identity != hf_backend_identity(&known->address, HF_CONFIG_IPIP, 0);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Computes the backend for each slot of a pool's Maglev table (its "choices") from the backends'
+ * weights, and caches results by a hash of the inputs. No I/O. */
 #include "lbnode/plan/core/choices.h"
 
 #include <errno.h>
@@ -16,7 +18,9 @@ struct hf_choices {
 	} by_pool[];
 };
 
-/* A tenth of a weight of 1 is 1. So the others' are multiplied while such a member is on trial. */
+/* Returns the factor by which all weights are multiplied. A half-open backend, which is being tried
+ * again, gets a tenth of its weight, but weights can't go below 1. So while such a backend has a
+ * small weight, the others' weights are scaled up instead. */
 static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 {
 	uint32_t scale = 1;
@@ -53,7 +57,8 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 				(struct hf_maglev_member){ u->member.name, scale_weight(u, scale),
 							   i + 1 };
 	}
-	/* If operators took out all backends, new flows have nowhere to go. */
+	/* If operators have taken all backends out of service, the table stays empty, and new flows
+	 * have nowhere to go. */
 	memset(members, 0, pool->config->table_size * sizeof(*members));
 	if (count)
 		err = hf_maglev_fill(candidates, count, members, pool->config->table_size);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Chooses the member of a pool for each slot of its table (lib/cluster/maglev.h). The result
- * depends only on the members and their weights, and takes at least a millisecond per pool. So a
- * thread makes the choices of many pools in advance, while the event loop keeps running
- * (plan/worker.h). No I/O.
+ * Computes a pool's **choices**: the backend for each slot of its Maglev table
+ * (lib/cluster/maglev.h). The result depends only on the members and their weights, and takes at
+ * least a millisecond per pool. So a thread computes the choices of many pools in advance, while
+ * the event loop keeps running (plan/worker.h). No I/O.
  */
 #ifndef HF_LBNODE_CHOICES_H
 #define HF_LBNODE_CHOICES_H
@@ -12,28 +12,28 @@
 
 #include "lbnode/plan/core/plan.h"
 
-/* Fills members[0..table_size-1]: 1 for the pool's first backend, and so on; 0: none. Returns 0 or
- * -ENOMEM. */
+/* Fills members[0..table_size-1] with each slot's backend: 1 for the pool's first backend, and so
+ * on; 0 for none. Returns 0 or -ENOMEM. */
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool);
 
 /* Returns a hash of everything that the choices depend on. Pools with equal keys have equal
  * choices. */
 uint64_t hf_choices_key(const struct hf_plan_pool *pool);
 
-/* Choices that were made in advance. */
+/* A cache of choices that were computed in advance, by their key. */
 struct hf_choices;
 
-/* Makes room for the choices of `pools` pools. The caller frees it with hf_choices_delete().
- * Returns NULL without memory. */
+/* Allocates a cache for `pool_count` pools. The caller frees it with hf_choices_delete(). Returns
+ * NULL if out of memory. */
 struct hf_choices *hf_choices_new(uint32_t pool_count);
 void hf_choices_delete(struct hf_choices *choices);
 
-/* Adds a pool's choices. Without memory they are left out, and are made later when they are
- * needed. */
+/* Computes a pool's choices, and adds them to the cache. If out of memory, they are left out, and
+ * are computed later when they are needed. */
 void hf_choices_add_pool(struct hf_choices *choices, const struct hf_plan_pool *pool);
 
-/* Returns the choices of a key as hf_choose_members() fills them in, or NULL. They belong to
- * `choices`. */
+/* Returns the cached choices for a key, in the format of hf_choose_members(), or NULL. The cache
+ * owns them. */
 const uint16_t *hf_choices_find(const struct hf_choices *choices, uint64_t key);
 
 #endif

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the data plane's table of the other nodes. For each shard (a part of the flow hash space)
+ * it lists the candidates: the nodes to query about an unknown flow, mainly the shard's owners,
+ * which store replicas of its flow table entries. cluster.h explains their order. No I/O. */
 #include "lbnode/plan/core/cluster.h"
 
 #include <errno.h>
@@ -32,7 +35,8 @@ static bool index_address(struct hf_cluster *c, uint16_t peer)
 	return false;
 }
 
-/* Tunnels to another node are GUE, as to a backend, but come from this node's own address. */
+/* Fills the map entry for another node. Its tunnel is GUE, as to a backend, but comes from this
+ * node's own address. */
 static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m,
 		      const struct hf_address *self)
 {
@@ -50,10 +54,10 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 
 #define NO_MEMBER 0xffff
 
-/* A shard's list of nodes to ask, while it is made. */
+/* State for building one shard's list of nodes to query. */
 struct candidate_list {
 	const struct hf_cluster_report *report;
-	/* By the former table's peers; NO_MEMBER: it has left. */
+	/* Index in the report of each old peer; NO_MEMBER: it has left. */
 	const uint16_t *member_by_old_peer;
 	struct hf_shard *shard;
 	uint32_t count;

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes and decodes the entries of the gossiped KV store that describe a draining backend or
+ * service. The body is a protobuf message (proto/drain.proto). */
 #include "lbnode/plan/core/drain_kv.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
@@ -12,7 +14,8 @@ static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
 			     hf_get_word_pair(s->address + 2));
 }
 
-/* Nodes on which a pool has different services post different notices. */
+/* The key also covers the pool's services, so nodes on which a pool has different services publish
+ * separate entries. */
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
@@ -67,7 +70,8 @@ size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_KV_BODY_MAX])
 		backend.is_down = d->is_down;
 		message.what_case = d->still_serves ? HOLDFAST__DRAIN_NOTICE__WHAT_SERVING
 						    : HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
-		message.backend = &backend; /* in a union with `serving` */
+		/* `backend` shares a union with `serving`, so this sets both. */
+		message.backend = &backend;
 	}
 	for (uint32_t i = 0; i < d->services.count; i++) {
 		list[i] = &served[i];
@@ -109,7 +113,7 @@ static bool decode_draining_backend(const Holdfast__DrainingBackend *from,
 	       hf_is_over_ipv4(to->encapsulation) == (address.len == 4);
 }
 
-/* A later release may name more services. */
+/* Services beyond HF_DRAIN_SERVICES_MAX are ignored, since a later release may send more. */
 static bool decode_pool_services(const Holdfast__DrainNotice *m, struct hf_pool_services *to)
 {
 	for (; to->count < m->n_services && to->count < HF_DRAIN_SERVICES_MAX; to->count++) {

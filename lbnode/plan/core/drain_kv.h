@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Notices about backends and services that drain. They may have left the configuration, so a node
- * that joins can learn of them only from its peers. No I/O.
+ * Entries of the gossiped KV store about backends and services that drain. These may have left the
+ * configuration, so a node that joins can learn of them only from its peers. No I/O.
  *
  * The key is HF_KV_DRAIN and a hash of what drains. The body is a DrainNotice of
- * proto/drain.proto, or empty if the drain has ended early. The notice expires with the drain.
+ * proto/drain.proto, or empty if the drain has ended early. The entry expires when the drain ends.
  */
 #ifndef HF_LBNODE_PLAN_DRAIN_KV_H
 #define HF_LBNODE_PLAN_DRAIN_KV_H
@@ -22,19 +22,23 @@ struct hf_pool_services {
 };
 
 struct hf_drain {
-	uint64_t pool_hash; /* its label */
+	uint64_t pool_hash; /* the pool's name hash, which identifies it on all nodes */
 	bool is_service;
-	bool still_serves;		  /* a backend that drains only on nodes that lack it */
-	bool is_down;			  /* such a backend; those nodes don't check it */
-	struct hf_service service;	  /* without its id, pool and table size */
-	struct hf_backend backend;	  /* only address, encapsulation, port and identity */
-	struct hf_pool_services services; /* by a backend that still serves */
+	/* The backend serves on some nodes, and drains only on those that lack it. */
+	bool still_serves;
+	/* With still_serves: the backend is down; nodes that lack it don't check it. */
+	bool is_down;
+	struct hf_service service; /* if is_service; lacks its id, pool and table size */
+	/* Unless is_service; has only address, encapsulation, port and identity. */
+	struct hf_backend backend;
+	/* With still_serves: the services of the backend's pool. */
+	struct hf_pool_services services;
 };
 
 void hf_drain_key(const struct hf_drain *drain, uint8_t key[HF_DRAIN_KEY_SIZE]);
-/* Returns the body's length. */
+/* Encodes the body of the KV entry, and returns its length. */
 size_t hf_drain_encode(const struct hf_drain *drain, uint8_t body[HF_KV_BODY_MAX]);
-/* False: the notice is of another kind, empty or invalid. */
+/* Decodes a KV entry. Returns false if it is of another kind, empty or invalid. */
 bool hf_drain_decode(const struct hf_kv_entry *entry, struct hf_drain *drain);
 
 #endif

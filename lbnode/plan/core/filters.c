@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the data plane's table for the services' allow and deny lists of clients. The table starts
+ * with one cell per service id, which points to runs of cells further on. Each cell of a run is one
+ * range of addresses. No I/O. */
 #include "lbnode/plan/core/filters.h"
 
 #include <string.h>
@@ -50,7 +53,7 @@ uint32_t hf_filters_count_cells(const struct hf_config *config)
 	return count;
 }
 
-/* Returns the index of its first cell. */
+/* Appends a cell for each prefix of the list. Returns the index of the first one. */
 static uint32_t add_client_list(struct filter_builder *b, const struct hf_client_list *list)
 {
 	for (const struct hf_client_entry *e = list->entry; e < list->entry + list->count; e++) {
@@ -99,7 +102,8 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 	}
 }
 
-/* Packets read the marks meanwhile, so none that stays is cleared in between. */
+/* Packets read the flags concurrently, so they are built in a copy: a flag that stays set is never
+ * cleared in between. */
 void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
 			  const uint16_t *ids)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Makes the data plane's table of lists of clients (bpf/maps/filter_types.h). No I/O. `ids` has the
- * id of each of the configuration's services. */
+/* Builds the data plane's table of client address ranges for the services' allow and deny lists
+ * (bpf/maps/filter_types.h). ids[i] is the id of the configuration's i-th service. No I/O. */
 #ifndef HF_LBNODE_PLAN_FILTERS_H
 #define HF_LBNODE_PLAN_FILTERS_H
 
@@ -8,15 +8,16 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/config/config.h"
 
-/* Changes when the table does. 0: no service has a list, and no table is needed. */
+/* Returns a hash that changes when the table does; 0 if no service has a list, so that no table is
+ * needed. */
 uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids);
 
 uint32_t hf_filters_count_cells(const struct hf_config *config);
-/* Fills so many cells, which must be all 0. */
+/* Fills the table. `cells` must have hf_filters_count_cells() elements, all 0. */
 void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,
 		      const uint16_t *ids);
 
-/* Sets for each id whether its service has lists. */
+/* Sets, for each service id, whether the service has an allow or deny list. */
 void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
 			  const uint16_t *ids);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the command-line options of the lbhost agent that a node runs for its own backend: one
+ * line for each VIP that this backend serves. */
 #include "lbnode/plan/core/host_options.h"
 
 #include <netinet/in.h>

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The options of a node's own lbhost that follow from the plan. They are a text with a line for
- * each VIP, such as "--vip=192.0.2.100 --port=192.0.2.100:80=8080/tcp". No I/O.
+ * Builds the command-line options for lbhost, the backend agent, on a node that is also a backend.
+ * The options follow from the plan. They are a text with a line for each VIP, such as
+ * "--vip=192.0.2.100 --port=192.0.2.100:80=8080/tcp". No I/O.
  */
 #ifndef HF_LBNODE_HOST_OPTIONS_H
 #define HF_LBNODE_HOST_OPTIONS_H
@@ -14,10 +15,12 @@ typedef const struct hf_usable *(*hf_own_member_fn)(const void *context,
 
 typedef bool (*hf_vip_predicate)(void *context, const struct hf_prefix *vips);
 
-/* Both return a text that the caller frees, or NULL without memory. */
+/* Returns the options for the plan. Both functions return a text that the caller frees, or NULL if
+ * out of memory. */
 char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_own_member,
 			    const void *context);
-/* Adds the former lines of VIPs that `wanted` lacks, whose connections may still drain. */
+/* Returns `wanted`, plus the lines of `old_options` for VIPs that `wanted` lacks and whose
+ * connections may still drain. */
 char *hf_host_options_add_draining(const char *wanted, const char *old_options,
 				   hf_vip_predicate may_drain, void *context);
 

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks each backend's state in each pool that it is or was in. The set is rebuilt from each plan.
+ * Backends that a pool has lost are carried over as draining (HF_IN_POOL_DRAINING), and are
+ * remembered for a while after that (HF_IN_POOL_REMOVED). No I/O. */
 #include "lbnode/plan/core/memberships.h"
 
 #include <errno.h>
@@ -7,8 +10,8 @@
 
 #include "lbnode/plan/core/plan.h"
 
-/* In ms: how long a pool remembers a backend after its drain. If it did so for ever, pods that move
- * would in time make every worker a former member of every pool. */
+/* How long a pool remembers a backend after its drain. If it did so for ever, pods that move would
+ * in time make every Kubernetes worker a past member of every pool. */
 #define RETENTION_MS 3600000
 
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *m, uint16_t backend)
@@ -63,7 +66,8 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
 	if (!member)
 		return !hf_memberships_add(m, drain);
-	/* Of two notices that disagree, the first one counts. Else each look would be a change. */
+	/* If two KV entries disagree, the first one wins. Otherwise each pass over the store would
+	 * count as a change. */
 	if (!is_new && member->until.ms == drain->until.ms)
 		return false;
 	has_changed = is_new || member->is_down_elsewhere != drain->is_down_elsewhere;
@@ -125,14 +129,15 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 
 		fresh.pool = id;
 		fresh.backend = hf_backends_id(backends, u->member.identity);
-		if (fresh.backend != HF_NO_BACKEND) /* else its drain has ended */
+		/* A backend without an id has finished draining. */
+		if (fresh.backend != HF_NO_BACKEND)
 			err = hf_memberships_add(m, &fresh);
 	}
 	return err;
 }
 
-/* Makes a backend that is not in the pool's successor `heir` leave that pool, or go on leaving
- * it. */
+/* Adds an old membership to the pool `successor` as draining, unless the backend is already in that
+ * pool. A drain in progress continues, but not beyond `until`. */
 static int carry_over_membership(struct hf_memberships *m, const struct hf_membership *old,
 				 uint16_t successor, struct hf_ms until, bool is_worker)
 {
@@ -158,7 +163,8 @@ static bool is_remembered(const struct hf_membership *member, const struct hf_ba
 		now.ms < member->until.ms + RETENTION_MS);
 }
 
-/* A pool has each address once, but may still drain it under a former tunnel. */
+/* A machine in a pool. A pool has each address once, but may still drain it under a previous
+ * tunnel. */
 struct server {
 	uint32_t pool;
 	struct hf_address address;
@@ -169,7 +175,7 @@ static int compare_servers(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct server));
 }
 
-/* Lists the servers whose flows must end at once, in order. Returns their number. */
+/* Lists the servers whose flows must end at once, sorted. Returns their number. */
 static uint32_t list_terminated_servers(struct server *servers, const struct hf_plan *plan,
 					const uint16_t *pool_ids)
 {
@@ -187,8 +193,9 @@ static uint32_t list_terminated_servers(struct server *servers, const struct hf_
 	return count;
 }
 
-/* A search tries the backends that drain, too. So it would still find the connections of a server
- * that is reset or disabled, by any tunnel that has led there lately. */
+/* Ends the drains of old tunnels to servers that are reset or disabled. The data plane's search for
+ * a connection also tries draining backends, so it would still find such a server's connections
+ * through any tunnel that led there recently. */
 static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 			   const uint16_t *pool_ids, const struct hf_backends *backends,
 			   struct hf_ms now)
@@ -232,7 +239,8 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 	}
 }
 
-/* Nothing counts as new in a node's first plan. */
+/* Sets `new_since` for the memberships that `old_set` lacks. Nothing counts as new in a node's
+ * first plan. */
 static void mark_new_members(struct hf_memberships *m, const struct hf_memberships *old_set,
 			     struct hf_ms now)
 {
@@ -256,7 +264,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 {
 	struct hf_memberships fresh = { .has_down_elsewhere = m->has_down_elsewhere };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
-	uint32_t first_successor[HF_MAX_POOLS]; /* where each pool's heirs begin */
+	uint32_t first_successor[HF_MAX_POOLS]; /* by pool id: its first index in `successors` */
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds a plan: a snapshot of all pools' backends with their current states and weights. Also
+ * computes its digests, the hashes by which nodes compare their tables. No I/O. */
 #include "lbnode/plan/core/plan.h"
 
 #include <netinet/in.h>
@@ -45,14 +47,16 @@ static uint64_t compute_plan_digest(const struct hf_plan *plan)
 	return hf_config_hash_end(&hash);
 }
 
-/* Whether another service can take some of its flows. */
+/* Returns whether the service covers several addresses, ports or protocols, so that a more specific
+ * service can get some of its flows. */
 static bool is_wildcard(const struct hf_config_service *s)
 {
 	return !hf_prefix_is_host(&s->vips) || s->port != s->last_port ||
 	       (s->protocol != IPPROTO_TCP && s->protocol != IPPROTO_UDP);
 }
 
-/* The flows of a wide service depend on all other services, so these count for its pool, too. */
+/* Computes each pool's digest. The flows of a wildcard service depend on all other services, so
+ * these count for its pool, too. */
 static void compute_pool_digests(struct hf_plan *plan)
 {
 	const struct hf_config *config = plan->config;

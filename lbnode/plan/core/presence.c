@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Derives each other node's presence (alive, suspect, dead or left) from the reports of syncd, the
+ * gossip daemon. No I/O. */
 #include "lbnode/plan/core/presence.h"
 
 #include "lbnode/plan/core/cluster.h"
@@ -11,7 +13,8 @@ static enum hf_presence find_presence(const struct hf_presences *all, uint64_t i
 	return HF_PRESENCE_UNKNOWN;
 }
 
-/* syncd tells a dead member from one that has left only at first. */
+/* syncd distinguishes a dead node from one that has left only for a short time, so a node that was
+ * dead stays dead. */
 static enum hf_presence derive_presence(const struct hf_cluster_member *m,
 					enum hf_presence old_presence)
 {
@@ -43,7 +46,7 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_repor
 	}
 }
 
-/* syncd lists living members first. */
+/* The first match wins, because syncd lists live nodes first. */
 enum hf_presence hf_presences_find(const struct hf_presences *all, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < all->count; i++)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Follows the presence of the other nodes through syncd's reports. No I/O. */
+/* Tracks the presence of each other node (alive, suspect, dead or left) from syncd's reports. No
+ * I/O. */
 #ifndef HF_LBNODE_PRESENCE_H
 #define HF_LBNODE_PRESENCE_H
 
@@ -11,10 +12,10 @@ struct hf_node_presence {
 	uint64_t id;
 	struct hf_address address;
 	enum hf_presence presence;
-	bool has_changed; /* with the last news */
+	bool has_changed; /* the last report changed `presence` */
 };
 
-/* All zero at first. */
+/* The presence of all other nodes. Zero-initialize it. */
 struct hf_presences {
 	struct hf_node_presence node[HF_MAX_PEERS];
 	uint32_t count;
@@ -22,14 +23,16 @@ struct hf_presences {
 
 struct hf_cluster_report;
 
-/* Takes a report of syncd. NULL: syncd is away, so nothing is known. */
+/* Updates all nodes from a report of syncd. `report` is NULL if syncd is down, so that nothing is
+ * known. */
 void hf_presences_update(struct hf_presences *all, const struct hf_cluster_report *report);
 
-/* Of the node with this address. If a living one has replaced another there, that one counts. */
+/* Returns the presence of the node with this address. If a live node has replaced another one at
+ * the address, the live one counts. */
 enum hf_presence hf_presences_find(const struct hf_presences *all,
 				   const struct hf_address *address);
 
-/* Whether there are other nodes, and none of them answers. */
+/* Returns whether there are other nodes, and none of them answers. */
 bool hf_presences_are_all_missing(const struct hf_presences *all);
 
 #endif

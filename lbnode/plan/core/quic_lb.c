@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Precomputes the masks and AES round keys with which the data plane extracts a server ID from a
+ * QUIC-LB connection ID, and runs the same decoder in user space. */
 #include "lbnode/plan/core/quic_lb.h"
 
 #include <string.h>

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the table that maps server IDs, which QUIC connection IDs and TCP cookies carry, to
+ * backend ids, and computes the changes between two such tables. No I/O. */
 #include "lbnode/plan/core/server_ids.h"
 
 #include <errno.h>
@@ -38,7 +40,8 @@ static int compare_ids(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct hf_server_id));
 }
 
-/* Rotations whose IDs have the same length have the same names, so these are added twice. */
+/* Adds the backend's server ID for each QUIC-LB configuration, and for cookies. Configurations
+ * whose connection IDs have the same length give duplicate entries, which are removed later. */
 static void add_server_ids(struct hf_server_ids *ids, const struct hf_config_pool *pool,
 			   uint16_t pool_id, const struct hf_pool_member *member, uint16_t backend)
 {
@@ -67,8 +70,8 @@ static bool is_in_plan(const struct hf_plan *plan, const uint16_t *pool_ids, uin
 	return false;
 }
 
-/* Keeps the names of backends that have left their pool. Their flows continue, and may arrive from
- * other nodes. */
+/* Retains the cookie IDs of backends that have left their pool. Their flows continue, and may
+ * arrive from other nodes. */
 static void retain_draining_ids(struct hf_server_ids *ids, const struct hf_plan *plan,
 				const uint16_t *pool_ids, const struct hf_backends *backends,
 				const struct hf_server_ids *current)

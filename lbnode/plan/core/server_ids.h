@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Turns a plan into the data plane's maps that say which backends QUIC connection IDs
- * (bpf/search/quic_server_id.h) and cookies (bpf/search/cookie.h) name. No I/O. */
+/* Builds, from a plan, the data plane's maps from server IDs to backends. A server ID comes in a
+ * QUIC connection ID (bpf/search/quic_server_id.h) or in a TCP cookie (bpf/search/cookie.h). No
+ * I/O. */
 #ifndef HF_LBNODE_SERVER_IDS_H
 #define HF_LBNODE_SERVER_IDS_H
 
@@ -9,9 +10,10 @@
 #include "lbnode/plan/core/plan.h"
 #include "lib/config/certificate.h"
 
-/* The keys by which a pool's connections name their backends, and that of its checks. */
+/* A pool's secrets: the keys that protect its server IDs, and the client certificate of its health
+ * checks. */
 struct hf_pool_keys {
-	uint8_t quic[HF_CONFIG_QUIC_MAX][16]; /* in the order of its quic_lb */
+	uint8_t quic[HF_CONFIG_QUIC_MAX][16]; /* in the order of the pool's quic_lb settings */
 	uint8_t cookie[16];
 	struct hf_certificate certificate;
 };
@@ -22,7 +24,7 @@ struct hf_quic_formats hf_quic_formats(const struct hf_config_pool *pool,
 struct hf_cookie_format hf_cookie_format(const struct hf_config_pool *pool,
 					 const struct hf_pool_keys *keys);
 
-/* The entries of the map, sorted by key, without duplicates. */
+/* The entries of the map from server ID to backend id, sorted by key, without duplicates. */
 struct hf_server_ids {
 	struct hf_server_id_entry {
 		struct hf_server_id id;
@@ -31,20 +33,20 @@ struct hf_server_ids {
 	uint32_t count;
 };
 
-/* Lists all backends of the plan that have a name. pool_ids[i] is the id of the i-th pool. If
- * discovered backends share a name, one of them gets it. Backends that have left the plan and still
- * drain keep the names in cookies that they have in `now`. Returns 0 or -ENOMEM; the caller frees
- * ids->entry. */
+/* Lists the server IDs of all backends of the plan. pool_ids[i] is the id of the i-th pool. If
+ * discovered backends share a server ID, one of them gets it. Backends that have left the plan and
+ * still drain keep the cookie IDs that they have in `current`. Returns 0 or -ENOMEM; the caller
+ * frees ids->entry. */
 int hf_server_ids_build(struct hf_server_ids *ids, const struct hf_plan *plan,
 			const uint16_t *pool_ids, const struct hf_backends *backends,
 			const struct hf_server_ids *current);
 
-/* Returns the entry of that id, or NULL. */
+/* Returns the entry for a server ID, or NULL. */
 const struct hf_server_id_entry *hf_server_ids_find(const struct hf_server_ids *ids,
 						    const struct hf_server_id *id);
 
-/* Calls set() for each change that turns the map's entries from `now` into `next`. An entry that is
- * to be removed has no `backend`. */
+/* Calls set() for each change that turns the map's entries from `current` into `next`. `backend` is
+ * NULL for an entry that is to be removed. */
 int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct hf_server_ids *next,
 			     int (*set)(void *context, const struct hf_server_id *id,
 					const __u32 *backend),

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Tracks services that were removed from the configuration, and keeps them in the service table
+ * until their drain timeout, so that their existing flows continue. No I/O. */
 #include "lbnode/plan/core/service_drains.h"
 
 #include <errno.h>
@@ -29,7 +31,7 @@ int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_serv
 	added += drains->count++;
 	*added = (struct hf_draining_service){ *service, until };
 	added->service.is_draining = 1;
-	/* Another service may have its id, so its traffic is not counted. */
+	/* Another service may now have the removed service's id, so its traffic is not counted. */
 	added->service.id = HF_MAX_SERVICES;
 	return 0;
 }

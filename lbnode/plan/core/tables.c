@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the data plane's read-only tables from a plan: the hash table of services, the pools'
+ * Maglev tables, and the backends' entries. The data plane finds a service by a series of lookups:
+ * one for single addresses, and further ones for each prefix length and for draining services. No
+ * I/O. */
 #include "lbnode/plan/core/tables.h"
 
 #include <arpa/inet.h>
@@ -14,8 +18,8 @@
 
 #define MAX_SEEDS 1000
 
-/* Returns false if there is no room for the service, or no search would find it. If there is a
- * service with the same key, that one stays. */
+/* Returns false if the table has no free cell for the service, or no lookup would find it. If a
+ * service with the same key exists, that one stays. */
 static bool add_service(struct hf_service_table *table, const struct hf_service *service)
 {
 	int index = hf_service_cell_index(table, service);
@@ -29,7 +33,8 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 	return true;
 }
 
-/* Adds the search that finds the service, if it is missing. Returns false if there are too many. */
+/* Adds the lookup that finds the service, if the table lacks it. Returns false if there are too
+ * many lookups. */
 static bool add_lookup(struct hf_service_table *table, const struct hf_service *service)
 {
 	struct hf_lookup_pass lookup = { .family = service->family,
@@ -58,6 +63,7 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_service_query 
 	table->has_vip[at / 64] |= 1ULL << at % 64;
 }
 
+/* Adds a cell without protocol and ports, which says that the service's addresses are VIPs. */
 static bool add_vips(struct hf_service_table *table, const struct hf_service *service)
 {
 	const struct hf_service_query key = { hf_get_word_pair(service->address),
@@ -95,7 +101,8 @@ static struct hf_service build_service_cell(const struct hf_config *config,
 	return cell;
 }
 
-/* A service of all protocols has a cell for TCP, one for UDP, and one for the others. */
+/* Adds the service's cells. A service of all protocols has a cell for TCP, one for UDP, and one for
+ * the others. */
 static bool add_protocols(struct hf_service_table *table, struct hf_service cell, bool has_quic)
 {
 	static const uint8_t all[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
@@ -113,8 +120,8 @@ static bool add_protocols(struct hf_service_table *table, struct hf_service cell
 	return true;
 }
 
-/* Puts services that are searched for first in front: longer prefixes. Within a probe chain,
- * services with fewer ports, and then those of a single protocol, come first. */
+/* Sorts the more specific services first, as lookups must find them: longer prefixes, and then,
+ * within a probe chain, services with fewer ports, and those of a single protocol. */
 static int compare_specificity(const void *left, const void *right)
 {
 	const struct hf_config_service *l = *(const struct hf_config_service *const *)left;
@@ -262,8 +269,8 @@ static uint32_t entropy_mask(const struct hf_prefix *source)
 	return htonl((1U << free_bits) - 1);
 }
 
-/* The sum of the words that all outer IPv4 headers to the address have in common. After a
- * downgrade, lbnode needs it for the nodes in the cluster's table. */
+/* Returns the checksum sum of the words that all outer IPv4 headers to the address have in common.
+ * After a downgrade, the older lbnode needs it for the nodes in the cluster's table. */
 static uint32_t partial_ip_checksum(uint32_t address)
 {
 	return htons(HF_TUNNEL_VERSION << 8) + htons(HF_IPV4_DF) + htons(HF_TUNNEL_TTL << 8) +

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Builds the data plane's read-only tables from a plan. No I/O. */
+/* Builds the data plane's read-only tables from a plan: the service table, the pools' Maglev
+ * tables, and the backends' entries. No I/O. */
 #ifndef HF_LBNODE_TABLES_H
 #define HF_LBNODE_TABLES_H
 
@@ -12,49 +13,51 @@
 /* The ids of services, by which their traffic is counted. */
 struct hf_service_ids {
 	struct {
-		struct hf_config_service service; /* as it was when it got the id */
+		struct hf_config_service service; /* the service as it was when it got the id */
 		bool used;
 	} id[HF_MAX_SERVICES];
 };
 
 /*
- * Gives the configuration's services their ids: given[i] is the i-th's. A service that has an id
- * keeps it, even if its place in the file changes. is_new[i] tells which had none.
+ * Assigns ids to the configuration's services: assigned[i] is that of the i-th. A service that has
+ * an id keeps it, even if its position in the file changes. is_new[i] is set for those that had
+ * none.
  */
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
 			   uint16_t *assigned, bool *is_new);
 
 /*
- * Fills the service table. service_ids[i] is the id of the configuration's i-th service,
- * pool_ids[i] that of its i-th pool. Returns 0, or -ENOSPC if no seed keeps the chains short
- * enough, which takes 4,096 services and very bad luck.
+ * Fills the service table, a hash table. service_ids[i] is the id of the configuration's i-th
+ * service, pool_ids[i] that of its i-th pool. Returns 0, or -ENOSPC if no hash seed keeps the probe
+ * chains short enough, which takes 4,096 services and very bad luck.
  */
 int hf_service_table_build(struct hf_service_table *table, const struct hf_config *config,
 			   const uint16_t *service_ids, const uint16_t *pool_ids);
 
-/* Adds a service that has left the configuration, and its VIP. Returns false if there is no room
- * where it must be. */
+/* Adds a service that has left the configuration, and its VIP. Returns false if the table has no
+ * free cell for it. */
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service);
 
-/* Fills slots[0..table_size-1] with the ids of the pool's backends. `members` has the choices
- * (choices.h); NULL: they are made here. Returns 0 or -ENOMEM. */
+/* Fills slots[0..table_size-1] with the ids of the pool's backends. `members` has precomputed
+ * Maglev results (choices.h); if NULL, they are computed here. Returns 0 or -ENOMEM. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 			const struct hf_backends *backends, const uint16_t *members);
 
 /*
- * Fills slots[0..size-1] from their choices. `before` is the former table, if there was one of that
- * size, or NULL. Where the choice has changed, the former one becomes the slot's previous backend.
+ * Fills slots[0..size-1] from `choices`, the backend id for each slot. `old_slots` is the previous
+ * table, if it had the same size, or NULL. Where the backend has changed, the old one becomes the
+ * slot's `previous`.
  */
 void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *old_slots,
 		   uint32_t size);
 
 /*
- * Returns the data plane's entry of a backend. Its tunnel comes from `source`, and leaves by next
+ * Returns the data plane's entry for a backend. Its tunnel comes from `source`, and leaves by next
  * hop `nexthop`. Flows are spread over the source's bits beyond its prefix, the last 32 at most.
  */
 struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
 				   const struct hf_prefix *source, uint32_t nexthop);
-/* Sets the fields that change between plans. */
+/* Updates the entry's fields that may change without a new plan. */
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *record);
 
 /* Returns the number of buckets of a flow table for `flows` flows. */
