@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The I/O for detecting blackholed VIPs (core/blackhole_detection.h). Sends probes (test packets
+ * addressed to a VIP) to this node's routers, and receives those that come back. Control probes are
+ * addressed to the node itself, and show whether a router passes probes at all. */
 #include "lbnode/reach/vip_probes.h"
 
 #include <sodium.h>
@@ -14,10 +17,10 @@
 #include "lib/base/text.h"
 #include "lib/packet/flow_hash.h"
 
-#define CONTROL_PORT	 9    /* discard */
-#define ANY_PORT	 443  /* stands for a service on all ports */
-#define CONTROL_VALID_MS 2500 /* one control may get lost */
-/* The least time between two searches, since routes may keep changing. */
+#define CONTROL_PORT	 9    /* the discard port */
+#define ANY_PORT	 443  /* probed for a service that covers all ports */
+#define CONTROL_VALID_MS 2500 /* long enough for one control probe to get lost */
+/* Minimum time between two lookups, since routes may keep changing. */
 #define ROUTER_LOOKUP_MS 5000
 
 static const struct hf_config *config_in_force(const struct hf_vip_probes *v)
@@ -44,7 +47,8 @@ static void find_routers(struct hf_vip_probes *v, uint32_t family)
 	hf_blackhole_reset_routers(&v->detector);
 }
 
-/* Probes come from an address of the tunnels, which routers are known to accept. */
+/* Returns the probes' source address. It is a tunnel source address if there is one, since routers
+ * are known to accept those. */
 static struct hf_address select_source(const struct hf_config_node *node,
 				       const struct hf_route *route)
 {
@@ -94,7 +98,7 @@ void hf_vip_probes_send_controls(struct hf_vip_probes *v, uint32_t family, uint8
 	}
 }
 
-/* Returns TCP or UDP; 0: the service has neither. */
+/* Returns the protocol for the service's probes, TCP or UDP; or 0 if the service has neither. */
 static uint8_t select_protocol(const struct hf_config_service *service)
 {
 	if (service->protocol == IPPROTO_TCP || service->protocol == HF_PROTOCOL_ALL)
@@ -102,7 +106,8 @@ static uint8_t select_protocol(const struct hf_config_service *service)
 	return service->protocol == IPPROTO_UDP ? IPPROTO_UDP : 0;
 }
 
-/* A control is needed only for the families and protocols that services have. */
+/* Sends control probes for each combination of address family and protocol that some service
+ * has. */
 static void send_needed_controls(struct hf_vip_probes *v)
 {
 	bool is_sent[2][2] = { { false } };
@@ -129,7 +134,8 @@ static void send_service_probes(void *context, const struct hf_config_service *s
 	};
 	const uint32_t routers = hf_vip_probes_routers(v, destination.address.family)->count;
 
-	/* Several probes are for routers that spread them over the nodes. */
+	/* One probe is enough with ARP only. Several are needed where routers spread them over the
+	 * nodes. */
 	if (hf_config_has_only_arp(config_in_force(v)))
 		count = 1;
 	for (uint32_t i = 0; destination.protocol && i < count * routers; i++)
@@ -158,7 +164,7 @@ static void on_probe_received(void *context, const struct hf_vip_probe *probe)
 		if (is_own)
 			hf_blackhole_on_own_probe(&v->detector, probe->service, probe->router);
 	}
-	/* Any probe that has come back to its sender serves as a control. */
+	/* Any probe that has come back to its sender also serves as a control probe. */
 	if (is_own)
 		v->routers[family == 6].last_delivered[probe->router][probe->is_udp] = hf_now();
 }
@@ -171,6 +177,7 @@ bool hf_vip_probes_router_delivers(const struct hf_probed_routers *routers, uint
 	return delivered.ms && hf_now().ms - delivered.ms < CONTROL_VALID_MS;
 }
 
+/* Returns why a lost probe for the service would prove nothing now, or NULL. */
 static const char *inconclusive_reason(void *context, const struct hf_config_service *service)
 {
 	const struct hf_vip_probes *v = context;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder finds out whether routers deliver packets for VIPs. Start with
- * core/blackhole_detection.h.
+ * This folder detects blackholed VIPs: it finds out whether routers deliver packets for VIPs to the
+ * nodes. Start with core/blackhole_detection.h.
  *
- * Sends probes for VIPs to this node's routers, and takes those that arrive.
- * reach/core/blackhole_detection.h decides what follows from them.
+ * This file sends **probes** (test packets addressed to a VIP) to this node's routers, and receives
+ * those that routers deliver here. A **control** probe is addressed to the node itself, and shows
+ * whether a router passes probes at all. reach/core/blackhole_detection.h draws the conclusions.
  */
 #ifndef HF_LBNODE_VIP_PROBES_H
 #define HF_LBNODE_VIP_PROBES_H
@@ -28,12 +29,13 @@ struct hf_vip_probes_deps {
 
 struct hf_probed_routers {
 	struct hf_route route[HF_ROUTERS_MAX];
-	/* When it last delivered one of this node's probes to this node, of TCP and of UDP. */
+	/* When each router last delivered one of this node's probes back to it, for TCP and for
+	 * UDP. */
 	struct hf_ms last_delivered[HF_ROUTERS_MAX][2];
 	uint32_t count;
 };
 
-/* The last probes of `lbctl probe` that have reached this node. */
+/* A ring of the last probes from `lbctl probe` that have reached this node. */
 #define HF_MANUAL_PROBES_MAX 2048
 struct hf_manual_probes {
 	struct hf_vip_probe probe[HF_MANUAL_PROBES_MAX];
@@ -43,44 +45,46 @@ struct hf_manual_probes {
 struct hf_vip_probes {
 	struct hf_vip_probes_deps deps;
 	struct hf_blackhole_detector detector;
-	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
+	struct hf_probed_routers routers[2]; /* for IPv4 and IPv6 */
 	struct hf_manual_probes manual;
-	struct hf_sip_key key; /* the flow key, as the data plane has it */
+	struct hf_sip_key key; /* the key of the flow hash, as the data plane has it */
+	/* A random ID by which this node recognises its own probes. */
 	uint32_t sender;
-	uint64_t plan_count;	  /* that were put in force, as far as `silence` knows */
-	bool are_routers_current; /* no route has changed since they were looked up */
+	uint64_t plan_count; /* the planner's count of plans when `detector` was last configured */
+	bool are_routers_current; /* no route has changed since the routers were looked up */
 	bool has_announcer;
 	struct hf_ms last_round, last_router_lookup;
 };
 
-/* `probes` must be all zero. */
+/* Initialises `probes`, which must be all zeros. */
 void hf_vip_probes_init(struct hf_vip_probes *probes, const struct hf_vip_probes_deps *deps);
 void hf_vip_probes_free(struct hf_vip_probes *probes);
 
-/* To be called several times a second. */
+/* Runs a round of probes when one is due. Call it several times a second. */
 void hf_vip_probes_tick(struct hf_vip_probes *probes);
-/* To be called when routes may have changed. */
+/* Call it when routes may have changed. */
 void hf_vip_probes_on_route_change(struct hf_vip_probes *probes);
-/* To be called when syncd has reported the nodes. */
+/* Call it when syncd has reported the cluster's nodes. */
 void hf_vip_probes_set_cluster(struct hf_vip_probes *probes,
 			       const struct hf_cluster_report *cluster);
 
 const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *probes,
 						      uint32_t family);
 
-/* Sends a probe to this node's own address through each router. */
+/* Sends a control probe, addressed to this node itself, through each router. */
 void hf_vip_probes_send_controls(struct hf_vip_probes *probes, uint32_t family, uint8_t protocol);
-/* Whether the router has lately delivered this node's probes of this protocol. */
+/* Whether the router has recently delivered this node's probes of this protocol. */
 bool hf_vip_probes_router_delivers(const struct hf_probed_routers *routers, uint32_t router,
 				   uint8_t protocol);
 
-/* The router that has missed most of its share of returning the service's probes to this node, and
- * in *missed how much. NULL: no router's share is known. */
+/* Returns the router that is furthest behind its usual rate of returning the service's probes to
+ * this node, and sets *missed to the shortfall. Returns NULL if no router's usual rate is known. */
 const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *probes,
 						  const struct hf_watched_service *watched,
 						  uint32_t *missed);
 
-/* Sends a probe to the router that the payload names. False: its MAC address is not known. */
+/* Sends a probe to the router that the payload names. Returns false if that router's MAC address is
+ * unknown. */
 bool hf_vip_probes_send(struct hf_vip_probes *probes,
 			const struct hf_probe_destination *destination,
 			const struct hf_vip_probe *payload);

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Decides whether routers still deliver each service's packets to the cluster. Once a second (a
+ * round), each node sends probes (test packets addressed to the services) through its routers, and
+ * publishes a bitmap of the probes that it has received. A service whose probes reach no node for
+ * several rounds is lost. */
 #include "lbnode/reach/core/blackhole_detection.h"
 
 #include <errno.h>
@@ -8,14 +12,18 @@
 
 #include "lib/base/mix.h"
 
-#define KEY_BYTES	  13
-#define ENTRY_TTL	  (30 * HF_STAMPS_PER_SECOND)
-#define REPORT_TIMEOUT_MS 3500 /* a node that has not posted for longer may be hiding probes */
-#define SUSPECT_ROUNDS	  2    /* rounds; in one, a probe's notice may just be late */
-/* Probes to each router for a suspect, since routers may send some to a node that has just died. */
+#define KEY_BYTES 13
+#define ENTRY_TTL (30 * HF_STAMPS_PER_SECOND)
+/* A node that has not published for longer may be receiving probes unreported. */
+#define REPORT_TIMEOUT_MS 3500
+/* Missed rounds; after just one, another node's report may merely be late. */
+#define SUSPECT_ROUNDS 2
+/* Probes to each router for a suspect service. It gets more, since routers may send some to a node
+ * that has just died. */
 #define PROBES_IF_SUSPECT 8
-#define PROBES_NORMAL	  2 /* for other services, so that a node gets one in most rounds */
-/* A node's share of a service's probes is taken from so many hits, at most and at least. */
+#define PROBES_NORMAL	  2 /* for other services; enough for a node to get one in most rounds */
+/* The maximum and minimum number of hits from which a node's share of a service's probes is
+ * estimated. */
 #define SHARE_HITS_MAX 64
 #define SHARE_HITS_MIN 5
 
@@ -289,9 +297,10 @@ static bool is_probed_in_part(const struct hf_config_service *service)
 	return service->port != service->last_port || !hf_prefix_is_host(&service->vips);
 }
 
-/* What is known of a group of services: those of a VIP, or of an address family. */
+/* What is known about a group of services: those of a VIP, or of an address family. */
 struct service_group {
-	bool has_ever_arrived, arrives, is_filtered; /* any of them */
+	/* Each is true if it applies to any service of the group. */
+	bool has_ever_arrived, arrives, is_filtered;
 };
 
 static void add_to_group(struct service_group *group, const struct hf_watched_service *w)
@@ -301,7 +310,8 @@ static void add_to_group(struct service_group *group, const struct hf_watched_se
 	group->is_filtered |= w->is_filtered;
 }
 
-/* A filter shows only at services that have clients, but it may cover the others, too. */
+/* Whether a router's filter for other services of the group may cover this one too. A filter can be
+ * detected only at services that have clients. */
 static bool may_share_filter(const struct hf_watched_service *w, const struct service_group *group)
 {
 	return group->is_filtered && !(group->arrives && w->has_ever_arrived);
@@ -327,8 +337,8 @@ static void evaluate_service(struct hf_watched_service *w, const char *inconclus
 			   : HF_REACH_LOST;
 }
 
-/* Judges the services of one VIP, which begin at `first`. `families`: IPv4 and IPv6. Returns where
- * the next VIP's services begin. */
+/* Evaluates the services of one VIP, which start at index `first`. `families` has the groups for
+ * IPv4 and IPv6. Returns the index of the next VIP's first service. */
 static uint32_t evaluate_vip(struct hf_blackhole_detector *s,
 			     const struct hf_blackhole_callbacks *callbacks, uint32_t first,
 			     const struct service_group families[2], struct hf_ms now)
@@ -359,7 +369,8 @@ static uint32_t evaluate_vip(struct hf_blackhole_detector *s,
 	return end;
 }
 
-/* An outage lasts until a packet arrives, even if it can't be proved for a while. */
+/* Reports the outages that have begun (`is_lost`) or ended. An outage lasts until a packet arrives,
+ * even if probes are inconclusive for a while. */
 static void report_changes(struct hf_blackhole_detector *s,
 			   const struct hf_blackhole_callbacks *callbacks, bool is_lost)
 {
@@ -378,7 +389,8 @@ static void report_changes(struct hf_blackhole_detector *s,
 		callbacks->report_outage(callbacks->context, first, count, is_lost);
 }
 
-/* Goes on where the last round had to stop, so that all services get their turn. */
+/* Sends probes for the services whose probes are missing (`are_missed`), or for the others.
+ * Continues where the last round had to stop, so that all services are probed eventually. */
 static void probe_services(struct hf_blackhole_detector *s,
 			   const struct hf_blackhole_callbacks *callbacks, bool are_missed)
 {
@@ -418,7 +430,8 @@ void hf_blackhole_run_round(struct hf_blackhole_detector *s,
 	if (s->self)
 		publish_round(s, callbacks, stamp);
 	clear_bits(s);
-	/* An older node would forward probes to backends. */
+	/* Send no probes unless all nodes report: a node of an older release would forward them to
+	 * backends. */
 	if (!s->do_all_nodes_report)
 		return;
 	probe_services(s, callbacks, true);

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tells a service without clients from one whose packets routers do not deliver
- * (docs/operation/outages.md). No I/O.
+ * Detects blackholed services: distinguishes a service that has no clients from one whose packets
+ * routers do not deliver (docs/operation/outages.md). No I/O.
  *
- * In each round, a node sends probes for the services to its routers, and posts a notice with a bit
- * for each service whose probes have reached it. A service is lost if no node has had a probe or a
- * client's packet for HF_BLACKHOLE_LOST_ROUNDS rounds. Rounds count only while that proves
- * something: all nodes post such notices, and the routers deliver this node's other probes.
+ * In each round, a node sends **probes** (test packets addressed to the services) to its routers.
+ * It also publishes an entry in the cluster's KV store, with a bit for each service whose probes
+ * have reached it. A service is **lost** if no node has received a probe or a client's packet for
+ * HF_BLACKHOLE_LOST_ROUNDS rounds. Rounds count only while that is conclusive: all nodes publish
+ * such entries, and the routers deliver this node's other probes.
  *
- * If clients' packets arrive but probes don't, a router filters the probes. Nodes tell each other
- * by a second notice, and remember it until a probe arrives.
+ * If clients' packets arrive but probes don't, a router is filtering the probes. Nodes share that
+ * in a second entry, and remember it until a probe arrives.
  *
- * A notice's key is its kind, the node's id and the digest of the services. The body has a bit for
+ * An entry's key is its kind, the node's ID and the digest of the services. Its body has a bit for
  * each service, in the order of `watched`.
  */
 #ifndef HF_LBNODE_REACH_BLACKHOLE_DETECTION_H
@@ -24,10 +25,10 @@
 #include "lib/config/config.h"
 
 #define HF_BLACKHOLE_ROUND_MS	 1000
-#define HF_BLACKHOLE_LOST_ROUNDS 6 /* rounds */
-/* The same if no probe has arrived yet: routers may be learning. */
+#define HF_BLACKHOLE_LOST_ROUNDS 6 /* rounds without a probe until a service is lost */
+/* The limit if no probe has ever arrived; routers may still be learning the route. */
 #define HF_BLACKHOLE_NEW_ROUNDS 15
-/* Probed in a round, and as many again whose probes are missed. */
+/* Services probed in a round, plus up to as many whose probes are missing. */
 #define HF_BLACKHOLE_SERVICES_PER_ROUND 64
 
 enum hf_reach {
@@ -41,97 +42,106 @@ enum hf_reach {
 
 const char *hf_reach_name(enum hf_reach reach);
 
-/* How often some kind of probe for a service reaches this node. It counts rounds in which any node
- * got any probe for it: recent ones up to the last hit, the hits among them, and all rounds since.
- */
+/* How often one kind of probe for a service reaches this node. Only rounds in which some node got
+ * some probe for the service count. `rounds` is the number of recent ones up to the last hit, and
+ * `hits` is how many of those brought a probe here. */
 struct hf_probe_share {
 	uint32_t rounds, hits, rounds_since_hit;
-	bool is_hit; /* in this round */
+	bool is_hit; /* a probe has arrived in this round */
 };
 
-/* Whether there have been enough hits to know the share. */
+/* Whether there have been enough hits to estimate the share. */
 bool hf_probe_share_is_known(const struct hf_probe_share *share);
-/* How many hits there should have been since the last one; 0 if the share is not known. */
+/* Returns how many hits were expected since the last one, or 0 if the share is not known. */
 uint32_t hf_probe_share_missed(const struct hf_probe_share *share);
 
 struct hf_watched_service {
 	struct hf_config_service service;
 	enum hf_reach reach;
-	const char *unknown_reason; /* "" unless it is */
+	const char *unknown_reason; /* "" unless `reach` is HF_REACH_UNKNOWN */
 	struct hf_ms lost_at;	    /* when the first of the missed probes was sent */
 	bool is_filtered;
-	uint64_t arrived_count;				 /* probes at this node */
-	struct hf_probe_share share;			 /* of all nodes' probes */
-	struct hf_probe_share own_share[HF_ROUTERS_MAX]; /* of this node's, through each router */
+	uint64_t arrived_count;	     /* number of probes that have reached this node */
+	struct hf_probe_share share; /* for the probes of all nodes */
+	/* For this node's own probes, through each router. */
+	struct hf_probe_share own_share[HF_ROUTERS_MAX];
 
-	/* The rest is blackhole_detection.c's own. */
+	/* The remaining fields are private to blackhole_detection.c. */
 	bool has_ever_arrived, was_probed, is_reported;
-	uint8_t missed_rounds;	   /* rounds */
-	uint64_t packets_baseline; /* of clients, when probes began to be missed */
+	uint8_t missed_rounds;	   /* consecutive rounds in which no node got a probe */
+	uint64_t packets_baseline; /* count of clients' packets when probes began to go missing */
 };
 
 struct hf_blackhole_callbacks {
-	/* Why a lost probe for the service would prove nothing now; NULL: it would. */
+	/* Returns why a lost probe for the service would prove nothing now, or NULL if it would be
+	 * conclusive. */
 	const char *(*inconclusive_reason)(void *context, const struct hf_config_service *service);
-	/* How many of its clients' packets have reached this node so far. */
+	/* Returns how many packets of the service's clients have reached this node so far. */
 	uint64_t (*count_packets)(void *context, const struct hf_config_service *service);
-	/* Sends `count` probes to each router. `place` is the service's in `watched`. */
+	/* Sends `count` probes to each router. `index` is the service's index in `watched`. */
 	void (*send_probes)(void *context, const struct hf_config_service *service, uint16_t index,
 			    uint32_t count);
 	void (*publish)(void *context, const struct hf_kv_entry *entry);
-	/* Outages of `count` services have begun or ended in this round. */
+	/* Reports that the outages of `count` services have begun (`is_lost`) or ended in this
+	 * round. */
 	void (*report_outage)(void *context, const struct hf_watched_service *first, uint32_t count,
 			      bool is_lost);
 	void *context;
 };
 
-/* All zero at first. */
+/* Initialise it with zeros. */
 struct hf_blackhole_detector {
 	struct hf_watched_service *watched; /* sorted, so that the order is the same on all nodes */
 	uint32_t count;
-	uint32_t digest; /* of the services */
+	uint32_t digest; /* digest of the services */
 
-	/* The rest is blackhole_detection.c's own. */
+	/* The remaining fields are private to blackhole_detection.c. */
 	uint64_t self;
 	struct hf_blackhole_peer {
 		uint64_t id;
 		struct hf_ms last_report;
 	} peer[HF_MAX_PEERS];
 	uint32_t peer_count;
-	bool do_all_nodes_report; /* in this round */
-	/* Since the last round: probes at this node, probes at any node, others' filtered ones. */
+	bool do_all_nodes_report; /* all nodes have published recent entries, as of this round */
+	/* Bitmaps by service, since the last round: a probe has reached this node; a probe has
+	 * reached any node; another node finds its probes filtered. */
 	uint8_t arrived_here[HF_KV_BODY_MAX], arrived_anywhere[HF_KV_BODY_MAX],
 		filtered_elsewhere[HF_KV_BODY_MAX];
-	uint32_t next[2]; /* to be probed: among all services, and among those that are missed */
+	/* round-robin positions: among the services whose probes arrive, and among the others. */
+	uint32_t next[2];
 };
 
-/* Keeps what is known of services that stay. `salt` is the same on nodes that recognise each
- * other's probes. Returns 0, or -ENOMEM: then the former services stay. */
+/* Sets the services to watch; those that remain keep their state. `salt` must be the same on nodes
+ * that recognise each other's probes. Returns 0, or -ENOMEM, which leaves the old services in
+ * place. */
 int hf_blackhole_configure(struct hf_blackhole_detector *detector, const struct hf_config *config,
 			   uint64_t salt);
 void hf_blackhole_free(struct hf_blackhole_detector *detector);
 
-/* Sets the other living nodes, fewer than HF_MAX_PEERS. */
+/* Sets the IDs of the other live nodes, which must be fewer than HF_MAX_PEERS. */
 void hf_blackhole_set_nodes(struct hf_blackhole_detector *detector, uint64_t self,
 			    const uint64_t *others, uint32_t count);
 
-/* Takes any notice of the board. */
+/* Handles a KV entry from another node. Entries of other kinds are ignored. */
 void hf_blackhole_handle_entry(struct hf_blackhole_detector *detector,
 			       const struct hf_kv_entry *entry, struct hf_ms now);
-/* Takes a probe that has reached this node, by its service's place in `watched`. */
+/* Records a probe that has reached this node. `index` is its service's index in `watched`. */
 void hf_blackhole_on_probe(struct hf_blackhole_detector *detector, uint16_t index);
-/* Also, if it is one that this node has sent to this router. */
+/* Call it in addition to hf_blackhole_on_probe() if this node itself has sent the probe, to this
+ * router. */
 void hf_blackhole_on_own_probe(struct hf_blackhole_detector *detector, uint16_t index,
 			       uint32_t router);
-/* To be called when the numbers of routers have new meanings. */
+/* Resets the statistics of all routers. Call it when routers have got new indexes. */
 void hf_blackhole_reset_routers(struct hf_blackhole_detector *detector);
 
-/* To be called every HF_BLACKHOLE_ROUND_MS. `stamp`: the cluster's clock. */
+/* Evaluates the last round, and sends the next probes. Call it every HF_BLACKHOLE_ROUND_MS. `stamp`
+ * is the cluster's clock. */
 void hf_blackhole_run_round(struct hf_blackhole_detector *detector,
 			    const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp,
 			    struct hf_ms now);
 
-/* NULL: the service is not watched yet. Valid until hf_blackhole_configure(). */
+/* Returns the service's state, or NULL if it is not watched yet. The pointer is valid until
+ * hf_blackhole_configure(). */
 const struct hf_watched_service *hf_blackhole_find(const struct hf_blackhole_detector *detector,
 						   const struct hf_config_service *service);
 

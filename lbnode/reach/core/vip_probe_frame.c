@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the Ethernet frame of a VIP probe: a TCP reset or a UDP datagram, addressed to a VIP, that
+ * tests whether a router delivers the VIP's packets. Nodes recognise it by a keyed tag in its
+ * payload. */
 #include "lbnode/reach/core/vip_probe_frame.h"
 
 #include <string.h>
@@ -32,7 +35,7 @@ static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packe
 	checksum = hf_checksum_fold(sum);
 	if (is_tcp)
 		out[4] = checksum;
-	else /* 0 would mean that it has none (RFC 768) */
+	else /* a UDP checksum of 0 would mean "no checksum" (RFC 768) */
 		out[1] |= (uint32_t)(checksum ? checksum : 0xffff) << 16;
 	return length;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Writes a probe for a VIP (bpf/other/vip_probe_types.h) in a frame to a router. No I/O. */
+/* Builds the Ethernet frame of a VIP probe: a test packet, addressed to a VIP, that a node sends to
+ * a router to see whether it comes back (bpf/other/vip_probe_types.h). No I/O. */
 #ifndef HF_LBNODE_VIP_PROBE_FRAME_H
 #define HF_LBNODE_VIP_PROBE_FRAME_H
 
@@ -22,11 +23,13 @@ struct hf_probe_destination {
 struct hf_vip_probe_packet {
 	struct hf_address source;
 	struct hf_probe_destination destination;
-	uint32_t entropy;	     /* selects the source port */
-	struct hf_vip_probe payload; /* without `tag` and `is_udp` */
+	uint32_t entropy; /* selects the source port */
+	/* `tag` and `is_udp` are filled in when the frame is written. */
+	struct hf_vip_probe payload;
 };
 
-/* `key`: the flow key. Returns the frame's length. */
+/* Writes the frame, and returns its length. `key` is the key of the flow hash, from which the
+ * probe's tag is computed. */
 size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 				const struct hf_nexthop *router,
 				const struct hf_vip_probe_packet *packet, struct hf_sip_key key);
