@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Batches queries about unknown flows for syncd, and matches replies to batches by a ticket (a
+ * request id). */
 #include "lbnode/sync/flow_queries.h"
 
 #include <stddef.h>
 
-#define REPLY_TIMEOUT_MS 2000 /* syncd answers sooner, or never */
+#define REPLY_TIMEOUT_MS 2000 /* syncd replies within this time, or never */
 
 bool hf_flow_queries_add(struct hf_flow_queries *queries, const struct hf_flow_query *query)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Questions about unknown flows: gathered into packets, and remembered by their ticket until syncd
- * has answered. No I/O.
+ * Collects queries about unknown flows into batches for syncd. Each batch that was sent is stored
+ * under a ticket (a request id) until syncd has replied. No I/O.
  */
 #ifndef HF_LBNODE_SYNC_FLOW_QUERIES_H
 #define HF_LBNODE_SYNC_FLOW_QUERIES_H
@@ -12,39 +12,41 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_QUERIES_PER_BATCH 128 /* in a packet */
-#define HF_QUERY_BATCHES_MAX 32	 /* that are not answered yet */
+#define HF_QUERIES_PER_BATCH 128 /* a batch is sent as one packet */
+#define HF_QUERY_BATCHES_MAX 32	 /* maximum number of batches that await a reply */
 
-/* A packet of questions. */
+/* A batch of queries. */
 struct hf_query_batch {
-	uint32_t ticket; /* 0: free */
+	uint32_t ticket; /* 0: this batch is free */
 	struct hf_ms sent_at;
 	uint32_t count;
 	struct hf_flow_query query[HF_QUERIES_PER_BATCH];
 };
 
-/* All zero at first. Its fields are flow_queries.c's own. */
+/* Must be zeroed at first. The fields are private to flow_queries.c. */
 struct hf_flow_queries {
-	struct hf_query_batch pending; /* is being gathered */
+	struct hf_query_batch pending; /* the batch that is being collected */
 	struct hf_query_batch sent[HF_QUERY_BATCHES_MAX];
 	uint32_t last_ticket;
 };
 
-/* Adds a question to the packet. False: it is full, and hf_flow_queries_seal() is due first. */
+/* Adds a query to the pending batch. Returns false if that is full; then call
+ * hf_flow_queries_seal() first. */
 bool hf_flow_queries_add(struct hf_flow_queries *queries, const struct hf_flow_query *query);
 
-/* Returns the gathered questions with a new ticket, and begins an empty packet. NULL: there is
- * nothing to send, or too many packets are unanswered. Then the questions are dropped, and the
- * flows' next packets ask again. */
+/* Returns the pending batch with a new ticket, for sending, and starts an empty one. Returns NULL
+ * if there is nothing to send, or if too many batches await a reply. In that case the queries are
+ * dropped, and the flows' next packets cause new ones. */
 struct hf_query_batch *hf_flow_queries_seal(struct hf_flow_queries *queries, struct hf_ms now);
 
-/* Returns the questions with that ticket, valid until hf_query_batch_release(); NULL: they were
- * asked too long ago. */
+/* Returns the batch with that ticket, valid until hf_query_batch_release(), or NULL if it has timed
+ * out. */
 struct hf_query_batch *hf_flow_queries_find(struct hf_flow_queries *queries, uint32_t ticket,
 					    struct hf_ms now);
 void hf_query_batch_release(struct hf_query_batch *batch);
 
-/* To be called when the connection has ended, since there will be no answers. */
+/* Forgets all queries. Call this when the connection to syncd has ended, since there will be no
+ * replies. */
 void hf_flow_queries_clear(struct hf_flow_queries *queries);
 
 #endif

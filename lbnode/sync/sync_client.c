@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* lbnode's connection to syncd, the daemon that communicates with other nodes. Sends this node's
+ * state, records (copies of flow table entries), flow queries and key-value entries, and dispatches
+ * syncd's messages. A flow's owners are the nodes that store its record. */
 #include "lbnode/sync/sync_client.h"
 
 #include <errno.h>
@@ -12,7 +15,8 @@
 #include "proto/kv_message.h"
 #include "proto/node.pb-c.h"
 
-/* Sends a message whose body of the kind KIND is in this `field`. False: it can't be sent now. */
+/* Sends a message of the kind KIND, with `body` in this `field`. Returns false if it can't be sent
+ * now. */
 #define SEND(c, KIND, field, body)                                                               \
 	(hf_client_send((c)->client,                                                             \
 			&(Holdfast__ToSync){                                                     \
@@ -66,7 +70,7 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 	return true;
 }
 
-/* What can't be sent now will be asked again, by the flow's next packet. */
+/* Queries that can't be sent now are dropped; the flow's next packet causes a new one. */
 static void flush_queries(struct hf_sync_client *c)
 {
 	Holdfast__Ask body = HOLDFAST__ASK__INIT;
@@ -212,7 +216,8 @@ static void handle_kv_entries(struct hf_sync_client *c, const Holdfast__Board *m
 static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
 {
 	static struct hf_record records[HF_PACKET_MAX / HF_PACKED_RECORD];
-	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX); /* only ages matter */
+	/* Any base time will do, since only ages matter. */
+	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX);
 	int count = hf_records_unpack_at(message->packed.data, message->packed.len, now, records,
 					 sizeof(records) / sizeof(records[0]));
 
@@ -259,7 +264,8 @@ static void handle_export_again(struct hf_sync_client *c, const Holdfast__Export
 	memcpy(&shards, again->shards.data, sizeof(shards));
 	hf_sharing_reexport(c->sharing, &shards);
 	hf_sharing_nodes_changed(c->sharing, hf_now());
-	/* Exceptions among them are exported before the sweeper reaches them. */
+	/* Export the pins that differ from the Maglev table first, before the sweeper reaches
+	 * them. */
 	hf_sharing_tables_changed(c->sharing);
 }
 
@@ -282,7 +288,7 @@ static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_mem
 	return true;
 }
 
-/* `news` points into the message. False: that can't be understood. */
+/* Fills *update, which then points into the message. Returns false if the message is invalid. */
 static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_report *update)
 {
 	size_t bytes = (size_t)HF_SHARDS * owners->replicas * sizeof(uint16_t);
@@ -322,7 +328,7 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
 	struct hf_cluster_report update;
-	uint64_t nodes[HF_MAX_PEERS]; /* that check backends */
+	uint64_t nodes[HF_MAX_PEERS]; /* the nodes that run health checks */
 	uint32_t count = 0;
 
 	if (!parse_owners(owners, &update))
@@ -406,7 +412,7 @@ static void handle_message(void *context, const ProtobufCMessage *any)
 	case HOLDFAST__FROM_SYNC__BODY_KEEP:
 		handle_records(c, message->keep);
 		break;
-	default: /* of a later version, or not for us */
+	default: /* a message of a later version, or not for lbnode */
 		break;
 	}
 }
