@@ -93,7 +93,7 @@ static void connect_bird(void *bgp)
 	uv_pipe_connect(&c->connecting, &c->pipe, b->config->bgp.bird_socket, on_bird_connected);
 }
 
-/* A command always fits the socket, because BIRD has read the previous one. Errors are noticed when
+/* A command always fits the socket, because BIRD has read the previous one. Errors show up when
  * reading from the connection. */
 static void send_command(void *bgp, const char *text)
 {

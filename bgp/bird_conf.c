@@ -31,7 +31,7 @@ struct peer {
 struct bird_conf {
 	const struct hf_config *config;
 	bool announce_only;
-	struct hf_address own[2]; /* of IPv4 and IPv6; family 0: none */
+	struct hf_address own[2]; /* this node's IPv4 and IPv6 address; family 0: none */
 	struct peer peer[2 * HF_CONFIG_PEERS_MAX];
 	uint32_t peer_count;
 	bool has_ipv4_peer, needs_bfd;
@@ -51,7 +51,8 @@ static bool is_on_link(const struct hf_address *router, struct hf_address *own)
 	return hf_subnet_find(&host, interface, own) == 0;
 }
 
-/* BIRD itself would take the lowest address of all, which may be a VIP, and needs one of IPv4. */
+/* Left alone, BIRD would use the lowest address of all, which may be a VIP. It also needs an IPv4
+ * address. */
 static struct hf_address choose_router_id(const struct bird_conf *c)
 {
 	struct hf_address id;
@@ -251,7 +252,7 @@ static void print_path_options(FILE *out, const struct bird_conf *c, const struc
 		fprintf(out, "    source address %s;\n", HF_ADDRESS_STR(&source));
 }
 
-/* It has no export table, with which BIRD 2.0 would send no MED to another AS. */
+/* The channel gets no export table, because with one BIRD 2.0 would send no MED to another AS. */
 static void print_channel(FILE *out, const struct bird_conf *c, uint32_t family,
 			  const char *options)
 {

@@ -8,8 +8,9 @@
 #include "bgp/neighbour_spec.h"
 #include "lib/config/config.h"
 
-/* Prints the configuration's sessions, and these. `only_announces`: BIRD learns no routes, and
- * announces only VIPs. Returns 0 or -EINVAL, logged. */
+/* Prints a bird.conf with a session for each of bgp.sessions and each of `neighbours`. With
+ * `announce_only`, BIRD learns no routes and announces only VIPs. Returns 0, or -EINVAL, which is
+ * logged. */
 int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool announce_only,
 		       const struct hf_neighbour_spec *neighbours, uint32_t count);
 

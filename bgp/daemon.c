@@ -35,7 +35,7 @@ static int load_config(const char *path, const struct hf_config **config)
 	return -EINVAL;
 }
 
-/* Makes BIRD's announcements follow the states of the VIPs. */
+/* Updates BIRD's announcements to match the states of the VIPs. */
 static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 {
 	uint32_t count;
@@ -137,7 +137,7 @@ void hf_bgp_tick(struct hf_bgp *b)
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
 }
 
-/* The former lbbgp's VIPs are still announced, since its device is still there. */
+/* The previous lbbgp's VIPs are still announced, since its device is still there. */
 static void take_over(struct hf_bgp *b)
 {
 	char *text = hf_file_read(b->config->bgp.include);
@@ -221,7 +221,7 @@ static void run_loop(struct hf_bgp *b)
 	hf_loop_close_all(&b->loop);
 }
 
-/* Takes over the device of a former lbbgp, or makes a new one. */
+/* Takes over the device of a previous lbbgp, or makes a new one. */
 static int get_device(struct hf_bgp *b)
 {
 	const char *name = b->config->bgp.device;

@@ -19,7 +19,7 @@
 #include "lib/socket/server.h"
 
 struct hf_bgp_settings {
-	const char *group; /* of the user that lbbgp becomes */
+	const char *group; /* group of the user that lbbgp switches to */
 	bool replace;	   /* take over from a running lbbgp, if there is one */
 };
 
@@ -33,7 +33,7 @@ struct hf_bgp {
 	struct hf_vip_sets sets;
 	struct hf_driver driver;
 	struct hf_session_links links;
-	struct hf_bird_connection *bird; /* NULL: none */
+	struct hf_bird_connection *bird; /* NULL: not connected */
 	struct hf_server *server;
 	struct hf_lease_vip *pending_vips; /* the VIPs of a lease that is not complete yet */
 	uint32_t pending_vip_count;
@@ -41,9 +41,9 @@ struct hf_bgp {
 	char not_ready_reason[128];	/* why the node is not ready, as the last lease says */
 	char reload_error[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
 	struct hf_problems problems;
-	struct hf_ms next_tick;	  /* when the next turn is due; HF_NEVER: none was yet */
-	bool carrier;		  /* the device has one */
-	uint64_t logged_restores; /* counters.restored, when it was logged last */
+	struct hf_ms next_tick;	  /* when the next tick is due; HF_NEVER before the first */
+	bool carrier;		  /* the TUN device has a carrier */
+	uint64_t logged_restores; /* value of counters.restored when it was last logged */
 	struct hf_metrics_server metrics;
 	bool handed_over;
 	int err;
@@ -58,23 +58,23 @@ struct hf_bgp {
  * errno, which is logged; -EINVAL: the configuration is invalid. */
 int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_settings *settings);
 
-/* Takes all steps that are due. To be called after each change. */
+/* Runs all work that is due. Call it after each change. */
 void hf_bgp_tick(struct hf_bgp *bgp);
 
-/* Reloads the configuration; a trial only checks it. If it is invalid, the former one stays in
- * force. Returns the reason, which is logged, or "". */
+/* Reloads the configuration; a dry run only validates it. If the new configuration is invalid, the
+ * old one stays in force. Returns the error text, which is also logged, or "". */
 const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_dry_run);
 
 /* bird.c. The context is a struct hf_bgp. */
 extern const struct hf_driver_output hf_bgp_driver_output;
 
-/* route_watch.c. Follows the kernel's routes until the loop ends. */
+/* route_watch.c. Watches the kernel's routes until the loop ends. */
 void hf_bgp_watch_routes(struct hf_bgp *bgp);
 
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
 void hf_bgp_metrics(void *bgp, FILE *out);
 
-/* requests.c. See hf_server_callbacks.take; the context is a struct hf_bgp. */
+/* requests.c. The message handler of struct hf_server_callbacks; the context is a struct hf_bgp. */
 bool hf_bgp_handle_request(void *bgp, struct hf_connection *from, const ProtobufCMessage *message);
 
 #endif

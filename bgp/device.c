@@ -124,7 +124,7 @@ int hf_device_request_hand_over(const char *instance, int *device)
 		return 0;
 	if (!err) {
 		err = *device = request_device(fd);
-		/* The connection ends when the former lbbgp has given up its lock, too. */
+		/* The connection ends when the previous lbbgp has given up its lock, too. */
 		if (err >= 0 && hf_seqpacket_receive(fd, lbbgp->reply_type, &more, NULL) == -EAGAIN)
 			hf_warning("the former lbbgp has not ended yet");
 		close(fd);

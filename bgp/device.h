@@ -23,15 +23,15 @@ bool hf_device_has_name(int fd, const char *name);
 /* Returns whether the device is there, and nobody has set it down. */
 bool hf_device_is_up(int fd, const char *name);
 
-/* Switches the carrier on or off. BIRD notices a new carrier at once, and a lost one within a
+/* Switches the carrier on or off. BIRD detects a new carrier at once, and a lost one within a
  * second. */
 void hf_device_set_carrier(int fd, bool carrier);
 
-/* Returns the descriptor that a former lbbgp has left with systemd (FileDescriptorStoreMax=1), or
- * -1.
- */
+/* Returns the descriptor that a previous lbbgp has left with systemd (FileDescriptorStoreMax=1), or
+ * -1. */
 int hf_device_from_fd_store(const char *name);
-/* Leaves it there for the next lbbgp. Does nothing without systemd. */
+/* Leaves the descriptor in systemd's descriptor store for the next lbbgp. Does nothing without
+ * systemd. */
 void hf_device_to_fd_store(int fd);
 
 /* Replaces a running lbbgp without a withdrawal: asks it for the descriptor, after which it ends.

@@ -16,7 +16,7 @@
 #include "lib/base/log.h"
 #include "lib/base/text_file.h"
 
-#define FILE_MAX (8 << 20) /* the largest include has a tenth of it */
+#define FILE_MAX (8 << 20) /* the largest include file has a tenth of this size */
 #define NODE	 "node"	   /* in the place of an address: all VIPs */
 /* Releases up to 0.4.0 skip these lines: the first says that the others are kept. */
 #define DECISIONS "decisions"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* lbbgp's files: the include for BIRD, and, for the next lbbgp, the drained VIPs and the end of the
- * lease. All are replaced as a whole. */
+/* Reads and writes lbbgp's files: the include file for BIRD, and two state files for the next
+ * lbbgp, with the drained VIPs and the end of the lease. Each file is replaced as a whole. */
 #ifndef HF_BGP_FILES_H
 #define HF_BGP_FILES_H
 
@@ -11,7 +11,7 @@
 #define HF_BGP_STATE_PARENT    "/var/lib/holdfast"
 #define HF_BGP_STATE_DIRECTORY HF_BGP_STATE_PARENT "/bgp"
 
-/* Returns the content of a file, the caller's to free, or NULL. */
+/* Returns the content of a file, which the caller must free, or NULL. */
 char *hf_file_read(const char *path);
 /* Returns whether the file has this content. */
 bool hf_file_has_content(const char *path, const char *text);
@@ -19,14 +19,15 @@ bool hf_file_has_content(const char *path, const char *text);
  * to the disk. Returns 0 or a negative errno. */
 int hf_file_write(const char *path, const char *text, bool durable);
 
-/* Drains the VIPs that the former lbbgp had saved as drained. */
+/* Drains the VIPs that the previous lbbgp had saved as drained. */
 void hf_drains_load(const char *instance, struct hf_announcer *announcer, struct hf_ms now);
 /* Saves which VIPs are drained, and the decisions that were acted on, one per line. Older versions
  * skip lines that they don't know. Returns 0 or a negative errno, logged. */
 int hf_drains_save(const char *instance, const struct hf_announcer *announcer);
 
-/* Returns the end of the last lease, as a former lbbgp has saved it, or HF_NEVER if there is none.
- * lbbgp needs it after a restart, because it must not grant lbnode another full `lease_time`. */
+/* Returns the end of the last lease, as a previous lbbgp has saved it, or HF_NEVER if there is
+ * none. lbbgp needs it after a restart, because it must not grant lbnode another full
+ * `lease_time`. */
 struct hf_ms hf_lease_end_load(const char *instance);
 /* Saves the end of the lease. */
 void hf_lease_end_save(const char *instance, struct hf_ms until);

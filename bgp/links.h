@@ -10,12 +10,12 @@
 
 #define HF_LINK_INTERFACES 8
 
-/* The interface whose network the neighbour is in, and then those below it, as below a VLAN or a
- * bridge. */
+/* A session's link: the interface whose subnet contains the neighbour, followed by its lower
+ * devices (the ones below a VLAN or a bridge). */
 struct hf_session_link {
 	char neighbour[HF_NEIGHBOUR_SIZE];
 	char name[HF_LINK_INTERFACES][IF_NAMESIZE];
-	uint32_t count; /* 0: the neighbour is further away, or its address can't be read */
+	uint32_t count; /* 0: the neighbour is not on a link, or its address can't be parsed */
 };
 
 struct hf_session_links {
@@ -23,11 +23,12 @@ struct hf_session_links {
 	struct hf_ms valid_until;
 };
 
-/* Looks again if a session is new, or a second has passed. */
+/* Finds the links again if a session is new or a second has passed. */
 void hf_links_update(struct hf_session_links *links, const struct hf_sessions *sessions,
 		     struct hf_ms now);
 
-/* Whether the link is known to have none of these interfaces. */
+/* Returns true if the link is known to include none of `interfaces`, those that have the data
+ * plane. */
 bool hf_link_is_unattached(const struct hf_session_link *link, char *const *interfaces,
 			   size_t count);
 

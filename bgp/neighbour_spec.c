@@ -32,7 +32,7 @@ bool hf_neighbour_spec_parse(const char *text, uint32_t number, struct hf_neighb
 		snprintf(n->name, sizeof(n->name), "%.*s", (int)(equals - text), text);
 		text = equals + 1;
 	}
-	/* Whether BIRD takes it as a name. Shorter ones may be keywords of its configuration. */
+	/* BIRD must accept the name. Names of fewer than three characters may be its keywords. */
 	if (strlen(n->name) < 3 || isdigit((unsigned char)n->name[0]) ||
 	    strspn(n->name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") !=
 		    strlen(n->name))

@@ -15,8 +15,8 @@ struct hf_neighbour_spec {
 	uint32_t as;
 };
 
-/* Parses such a text. If it has no name, one is made from `number`. Returns false if it is
- * invalid. */
+/* Parses a session in this notation. If the text has no name, one is made from `number`. Returns
+ * false if the text is invalid. */
 bool hf_neighbour_spec_parse(const char *text, uint32_t number,
 			     struct hf_neighbour_spec *neighbour);
 

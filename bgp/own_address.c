@@ -20,7 +20,7 @@ enum evidence { NO_EVIDENCE, NEAR_SEED, IN_NODE_ADDRESSES, IS_SEED };
 struct seeds {
 	struct hf_address address[HF_CONFIG_SEEDS_MAX];
 	uint32_t count;
-	bool are_on_link; /* so they are no loopback addresses */
+	bool are_on_link; /* the seeds are on a local subnet, so they are not loopback addresses */
 };
 
 static void resolve_seeds(const struct hf_config_cluster *cluster, uint32_t family,

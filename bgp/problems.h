@@ -20,7 +20,7 @@ struct hf_problems {
 void hf_problems_add(struct hf_problems *problems, Holdfast__Problem code, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Replaces the list by the problems with BIRD and its exports. If the device is not up, BIRD
+/* Replaces the list with the problems of BIRD and its exports. While the TUN device is down, BIRD
  * exports nothing. */
 void hf_problems_of_bird(struct hf_problems *problems, const struct hf_config_bgp *config,
 			 const struct hf_driver *driver, bool device_is_up);
@@ -29,7 +29,7 @@ void hf_problems_of_bird(struct hf_problems *problems, const struct hf_config_bg
 void hf_problems_of_vips(struct hf_problems *problems, const struct hf_announcer *announcer,
 			 const char *not_ready_reason, struct hf_ms now);
 
-/* Logs new problems, and when there are none any more. */
+/* Logs each new problem, and logs a line when the last problem is gone. */
 void hf_problems_log(const struct hf_problems *previous, const struct hf_problems *current);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbbgp's answers to the lbnode of its node, and to operators (proto/bgp.proto). */
+/* Handles the requests that lbbgp gets from its node's lbnode and from operators
+ * (proto/bgp.proto). */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,8 +19,8 @@
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 
-#define VIPS_PER_PAGE 200 /* VIPs in an answer: far less than fits a packet */
-#define SESSIONS_MAX  64  /* in an answer */
+#define VIPS_PER_PAGE 200 /* a reply with this many VIPs fits a packet easily */
+#define SESSIONS_MAX  64  /* per reply */
 
 static bool reply_result(const char *error, struct hf_connection *to)
 {
@@ -29,7 +30,7 @@ static bool reply_result(const char *error, struct hf_connection *to)
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
-/* `length`: 0 if it is a single address. */
+/* A `length` of 0 means a single address. */
 static bool parse_prefix(const ProtobufCBinaryData *bytes, uint32_t length,
 			 struct hf_prefix *prefix)
 {
@@ -258,7 +259,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->chosen_ms = now.ms - set->since.ms;
 }
 
-/* What the session shows of bird.conf. */
+/* Fills in the settings of bird.conf that can be seen from the session. */
 static void fill_settings(const struct hf_session *s, uint32_t i)
 {
 	static char *const modes[] = { [HF_RESTART_UNKNOWN] = "",
@@ -455,7 +456,7 @@ bool hf_bgp_handle_request(void *context, struct hf_connection *from,
 	case HOLDFAST__TO_BGP__BODY_TRIAL:
 		return handle_reload(b, m->body_case == HOLDFAST__TO_BGP__BODY_TRIAL, from);
 	case HOLDFAST__TO_BGP__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a request of a later version */
 		return false;
 	}
 }

@@ -40,7 +40,7 @@ static int handle_netlink_message(const struct nlmsghdr *message, void *routes)
 	return MNL_CB_OK;
 }
 
-/* Reports that the kernel had to drop are not missed: the first removal is enough. */
+/* Messages that the kernel had to drop do not matter: seeing the first removal is enough. */
 static void on_netlink_readable(uv_poll_t *poll, int status, int events)
 {
 	HF_TIMED_STEP("following the kernel's routes");

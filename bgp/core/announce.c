@@ -191,7 +191,7 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 	return has_changed;
 }
 
-/* Returns why the VIP can't be served. Before the first lease every adopted one can. */
+/* Returns why the VIP can't be served. Before the first lease every adopted VIP can be served. */
 static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct hf_vip *vip,
 				     struct hf_ms now)
 {
@@ -284,7 +284,7 @@ static void set_state(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms 
 	vip->is_early = vip->is_last_resort = false;
 }
 
-/* All nodes have such a fault together, so no other one can take over. */
+/* Returns true for faults that all nodes have together, so that no other node can take over. */
 static bool is_fault_of_pool(enum hf_vip_reason reason)
 {
 	return reason == HF_VIP_REASON_FEW_BACKENDS || reason == HF_VIP_REASON_NO_BACKENDS;
@@ -344,7 +344,7 @@ static void step_draining(const struct hf_announcer *a, struct hf_vip *vip,
 		withdraw(vip, HF_VIP_REASON_NONE, now);
 }
 
-/* Takes one step of the state machine that announce.h draws. Returns whether another may follow. */
+/* Makes one step of the state machine that announce.h draws. Returns whether another may follow. */
 static bool step_state(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
 	const enum hf_vip_reason fault = find_fault(a, vip, now),
@@ -355,7 +355,8 @@ static bool step_state(const struct hf_announcer *a, struct hf_vip *vip, struct 
 		vip->reason = fault ? fault : drain;
 	if (state == HF_VIP_HELD && (fault || drain)) {
 		set_state(vip, HF_VIP_WITHDRAWN, now);
-		vip->has_changed = false; /* it was not announced */
+		/* The VIP was not announced, so there is nothing to log. */
+		vip->has_changed = false;
 	} else if (state == HF_VIP_HELD) {
 		step_held(vip, now);
 	} else if (fault) {

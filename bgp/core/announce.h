@@ -22,19 +22,19 @@
  * be late, and its data plane keeps forwarding. On overloaded machines all leases may expire at
  * once, and withdrawing all VIPs would do more harm than a late node.
  *
- * A VIP that other nodes are to announce (vip_sets.h) counts as drained here. This is not a fault.
- * It takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
+ * A VIP that other nodes are chosen to announce (vip_sets.h) counts as drained here. This is not a
+ * fault. It takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
  *
  * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and after
- * a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer: route
- * flap damping (RFC 2439, section 4.2) with the figures below.
+ * a drain. If the node has repeatedly been unable to reach the backends, the VIP is held longer:
+ * route flap damping (RFC 2439, section 4.2) with the figures below.
  *
  * An operator drains a VIP on this node, or on all. The latter is the cluster's **decision**, which
  * each lease repeats. It is acted on once, so that a later command for this node alone stays in
  * force.
  *
  * These precautions help only while another node takes over (cover.h). If none does, a held VIP is
- * announced early, and that of a drained node is DRAINING, as a last resort.
+ * announced early, and a drained node's VIP stays DRAINING, as a last resort.
  */
 #ifndef HF_BGP_ANNOUNCE_H
 #define HF_BGP_ANNOUNCE_H
@@ -47,7 +47,7 @@
 #include "lib/net/address.h"
 #include "proto/state.h"
 
-#define HF_VIPS_MAX 4096 /* as many as services */
+#define HF_VIPS_MAX 4096 /* equal to the limit on services */
 
 /* Each withdrawal for unreachable backends adds a penalty, which halves with time. Above SUPPRESS
  * the VIP is held until the penalty is below REUSE. That takes 66 s at most, since a held VIP gets
@@ -57,9 +57,10 @@
 #define HF_DAMP_REUSE	  750
 #define HF_DAMP_HALF_LIFE HF_MS(30000)
 
-/* A node that was cut off needs a moment to hear the others again. So for this long, a VIP that was
- * announced early is held again if another node turns out to have it. Then its penalty is forgiven.
- * Others count on it only after twice that time: nodes that were damped together all return. */
+/* A node that was cut off needs a moment to receive the others' gossip again. So for this long, a
+ * VIP that was announced early is held again if another node turns out to announce it. After that,
+ * its penalty is cleared. Other nodes rely on the VIP only after twice this time, because nodes
+ * that were damped together all return at once. */
 #define HF_EARLY_GRACE HF_MS(5000)
 
 /* For this long, a VIP without a lease is still announced, as a last resort. */
@@ -76,42 +77,42 @@
 
 /* Why a VIP is not announced, or is announced as draining. */
 enum hf_vip_reason {
-	HF_VIP_REASON_NONE,	    /* it is announced */
+	HF_VIP_REASON_NONE,	    /* the VIP is announced */
 	HF_VIP_REASON_NO_LEASE,	    /* lbnode has been silent for too long */
 	HF_VIP_REASON_NOT_READY,    /* lbnode says that the node is not ready */
-	HF_VIP_REASON_NO_SERVICE,   /* no service of the configuration has it */
-	HF_VIP_REASON_NO_BACKENDS,  /* a pool has none, or operators disabled them all */
-	HF_VIP_REASON_FEW_BACKENDS, /* a pool has too few usable ones, as all nodes agree */
-	HF_VIP_REASON_UNREACHABLE,  /* this node reaches too few */
+	HF_VIP_REASON_NO_SERVICE,   /* no configured service has the VIP */
+	HF_VIP_REASON_NO_BACKENDS,  /* a pool has no backends, or operators disabled them all */
+	HF_VIP_REASON_FEW_BACKENDS, /* a pool has too few usable backends, as all nodes agree */
+	HF_VIP_REASON_UNREACHABLE,  /* this node reaches too few backends */
 	HF_VIP_REASON_CUT_OFF,	    /* no uplink passes its probes */
 	HF_VIP_REASON_NODE_DRAINED,
 	HF_VIP_REASON_VIP_DRAINED,
-	HF_VIP_REASON_ELSEWHERE, /* enough other nodes are to announce it */
+	HF_VIP_REASON_ELSEWHERE, /* enough other nodes are chosen to announce the VIP */
 	/* A session announces VIPs on a link without the data plane. */
 	HF_VIP_REASON_UNATTACHED_LINK,
 	HF_VIP_REASON_HOLD_DOWN,
 	HF_VIP_REASON_DAMPED,
 };
 
-/* A drain or an undrain for all nodes. */
+/* An operator's decision to drain or undrain a VIP on all nodes. */
 struct hf_vip_decision {
-	uint64_t version; /* 0: there was none */
+	uint64_t version; /* 0: there was no decision */
 	bool is_drained;
 };
 
-/* What lbnode reports about a VIP. The numbers are those of its service that lacks the most
- * backends. */
+/* What lbnode reports about a VIP in a lease. If the VIP has several services, the counts are those
+ * of the service that lacks the most backends. */
 struct hf_lease_vip {
 	struct hf_prefix prefix; /* a single address, or several at once */
 	uint32_t usable;    /* backends that are up, by the cluster's verdicts, and may serve */
-	uint32_t reachable; /* those of `usable` that this node can forward to */
+	uint32_t reachable; /* usable backends that this node can forward to */
 	uint32_t needed;
 	uint32_t enabled;  /* backends that are not disabled, whether up or down */
-	uint32_t routable; /* those of `open` that this node has a next hop for */
-	uint32_t nodes;	   /* how many are to announce it; 0: all */
-	bool is_removed;   /* it has no service any more, but still has flows */
-	bool elsewhere;	   /* this node is not one of them */
-	bool is_cut_off;   /* no uplink to its backends passes its probes */
+	uint32_t routable; /* enabled backends for which this node has a next hop */
+	uint32_t nodes;	   /* number of nodes that should announce the VIP; 0: all */
+	bool is_removed;   /* the VIP has no service any more, but still has flows */
+	bool elsewhere;	   /* other nodes are chosen to announce the VIP, and this one is not */
+	bool is_cut_off;   /* no uplink to the VIP's backends passes its probes */
 	struct hf_vip_decision decision;
 	char service[24];
 };
@@ -120,46 +121,51 @@ struct hf_vip {
 	struct hf_lease_vip facts;
 	enum hf_vip_state state;
 	enum hf_vip_reason reason;
-	struct hf_ms since;	  /* of the state */
-	struct hf_ms until;	  /* HELD, DRAINING */
-	struct hf_ms empty_since; /* since when it has had no backend; HF_NEVER: it has some */
+	struct hf_ms since;	  /* when the state was entered */
+	struct hf_ms until;	  /* end of the state HELD or DRAINING */
+	struct hf_ms empty_since; /* since when the VIP has had no backend; HF_NEVER: it has some */
 	struct hf_ms moved_since; /* since when `elsewhere` has been set; HF_NEVER: it is not */
-	bool is_in_lease;	  /* the lease names it */
+	bool is_in_lease;	  /* the last lease lists the VIP */
 	bool drained;		  /* an operator has drained this VIP */
-	struct hf_vip_decision decision; /* the last one that was acted on */
-	bool has_changed;		 /* its state has changed since this was cleared */
-	bool damped;			 /* it is held until its penalty is low enough */
-	bool has_no_router;    /* no router takes routes of its family from this node (sent.h) */
-	bool is_filtered;      /* routers were not sent it when it was last announced (sent.h) */
-	bool was_accepted;     /* a router has kept its session with this VIP (sent.h) */
-	bool may_be_uncovered; /* no other node is known to announce it (cover.h) */
-	bool is_uncovered;     /* it is known that no other node does (cover.h) */
-	bool is_early; /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
-	bool is_last_resort;	  /* DRAINING: it stays so, because no other node takes over */
-	enum hf_vip_reason fault; /* why it was withdrawn: after a fault it returns later */
+	struct hf_vip_decision decision; /* the last decision that was applied */
+	bool has_changed; /* the state has changed since the caller cleared this flag */
+	bool damped;	  /* the VIP is held until its penalty is low enough */
+	/* No router accepts routes of the VIP's family from this node (sent.h). */
+	bool has_no_router;
+	/* BIRD did not send the VIP to routers when it was last announced (sent.h). */
+	bool is_filtered;
+	bool was_accepted;     /* a router kept its session up after receiving this VIP (sent.h) */
+	bool may_be_uncovered; /* no other node is known to announce the VIP (cover.h) */
+	bool is_uncovered;     /* it is certain that no other node announces the VIP (cover.h) */
+	/* The VIP became ANNOUNCED before its hold ended, less than 2 * HF_EARLY_GRACE ago. */
+	bool is_early;
+	bool is_last_resort; /* the VIP stays DRAINING because no other node takes over */
+	/* Why the VIP was withdrawn; after a fault it is held before it returns. */
+	enum hf_vip_reason fault;
 	uint32_t penalty;
 	struct hf_ms penalty_at;
 };
 
 struct hf_announcer {
 	struct hf_config_bgp rules; /* a copy: only its times and on_all_down are valid */
-	struct hf_vip *vips;	    /* in the order of their prefixes */
+	struct hf_vip *vips;	    /* sorted by prefix */
 	uint32_t count;
 	struct hf_ms lease_until;
-	bool has_lease;	     /* a lease was taken since the start */
-	bool ready;	     /* the last lease says so */
-	bool draining;	     /* the last lease says that lbnode is */
+	bool has_lease;	     /* a lease has arrived since the start */
+	bool ready;	     /* the node is ready, according to the last lease */
+	bool draining;	     /* lbnode is draining, according to the last lease */
 	bool drained;	     /* an operator has drained all VIPs of this node */
 	bool is_disabled[2]; /* an operator has disabled our protocol of IPv4, or IPv6, in BIRD */
 	bool is_shedding;    /* removed VIPs are left out of leases (sent.h) */
-	/* Set by the caller: */
+	/* The caller sets the following fields. */
 	/* The stored drains are those of a release that ignores decisions, and may be newer. */
 	bool has_older_drains;
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_unattached_link;
 };
 
-/* Until the first lease comes, for lease_time at most, adopted VIPs stay as they are. */
+/* Initializes the announcer. Adopted VIPs stay as they are until the first lease comes, but for
+ * lease_time at most. */
 void hf_announcer_init(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 		       struct hf_ms now);
 void hf_announcer_free(struct hf_announcer *announcer);
@@ -167,13 +173,13 @@ void hf_announcer_free(struct hf_announcer *announcer);
 void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 			    struct hf_ms now);
 
-/* Takes over a VIP that a former lbbgp announces, marked as draining or not. Returns 0, -ENOMEM or
+/* Adopts a VIP that the previous lbbgp still announces, as draining or not. Returns 0, -ENOMEM or
  * -ENOSPC. */
 int hf_announcer_adopt(struct hf_announcer *announcer, const struct hf_prefix *vip, bool draining,
 		       struct hf_ms now);
 
-/* Takes a lease, which is valid for lease_time from when it was sent. Returns 0, or -ENOMEM or
- * -ENOSPC: then the former one stays valid. */
+/* Applies a new lease, which is valid for lease_time from when it was sent. Returns 0, -ENOMEM or
+ * -ENOSPC. After an error, the previous lease stays valid. */
 int hf_announcer_renew_lease(struct hf_announcer *announcer, bool ready, bool draining,
 			     const struct hf_lease_vip *vips, uint32_t count, struct hf_ms sent);
 
@@ -182,29 +188,32 @@ int hf_announcer_renew_lease(struct hf_announcer *announcer, bool ready, bool dr
 int hf_announcer_drain(struct hf_announcer *announcer, const struct hf_prefix *vip, bool drained,
 		       struct hf_ms now);
 
-/* Notes that the VIP's drain, or lack of one, results from this decision. Returns as above. */
+/* Records that the VIP's drain, or lack of one, results from this decision. Returns 0, -ENOMEM or
+ * -ENOSPC. */
 int hf_announcer_set_decision(struct hf_announcer *announcer, const struct hf_prefix *vip,
 			      struct hf_vip_decision decision, struct hf_ms now);
 
 /* Acts on the decisions of the last lease. Returns whether there is anything new to store. */
 bool hf_announcer_apply_decisions(struct hf_announcer *announcer);
 
-/* Lets every VIP change its state where that is due. Returns when to call it again. */
+/* Makes all state changes of VIPs that are due. Returns when to call it again. */
 struct hf_ms hf_announcer_tick(struct hf_announcer *announcer, struct hf_ms now);
 
-/* To be called before a turn at `now` that was due at `due`. If the turn is late, leases may have
- * arrived, but not been read yet, so deadlines are extended (lib/base/lateness.h). */
+/* Call this before a tick at `now` that was due at `due`. If the tick is late, leases may have
+ * arrived without being read yet, so deadlines are extended (lib/base/lateness.h). */
 void hf_announcer_extend_deadlines(struct hf_announcer *announcer, struct hf_ms due,
 				   struct hf_ms now);
 
 /* Returns NULL if the VIP is not known. */
 struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer, const struct hf_prefix *vip);
 
-/* Compares two structs that begin with a prefix. Those within a prefix directly follow it. */
+/* Compares two structs that begin with a prefix, for sorting. A prefix sorts directly before the
+ * prefixes that it contains. */
 int hf_vips_compare(const void *first, const void *second);
 
-/* Returns the state of an aggregate. It is WITHDRAWN if all VIPs in it are. It is DRAINING, so that
- * routers prefer other nodes, if this node drains or lacks one that they may have. */
+/* Returns the state of an aggregate route. The aggregate is WITHDRAWN if all VIPs in it are. It is
+ * DRAINING, so that routers prefer other nodes, if this node drains or lacks a VIP that other nodes
+ * may have. */
 enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *announcer,
 					       const struct hf_prefix *aggregate);
 
@@ -213,7 +222,8 @@ static inline bool hf_vip_is_advertised(const struct hf_vip *vip)
 	return vip->state == HF_VIP_ANNOUNCED || vip->state == HF_VIP_DRAINING;
 }
 
-/* Its last service has ended, and the next lease removes it. Nobody misses its route. */
+/* Returns true if the VIP's last service has ended, so that the next lease removes the VIP. Its
+ * route is not needed any more. */
 static inline bool hf_vip_is_gone(const struct hf_vip *vip)
 {
 	return vip->reason == HF_VIP_REASON_NO_SERVICE && !vip->drained;

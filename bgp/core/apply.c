@@ -10,16 +10,16 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define CONFIGURE_TIMEOUT HF_MS(10000) /* for reading all of its configuration */
+#define CONFIGURE_TIMEOUT HF_MS(10000) /* for BIRD to read all of its configuration */
 #define VERIFY_TIMEOUT	  HF_MS(2000)
-#define REPEAT_INTERVAL	  HF_MS(50)   /* between two questions during a reconfiguration */
+#define REPEAT_INTERVAL	  HF_MS(50)   /* between two queries during a reconfiguration */
 #define RETRY_INTERVAL	  HF_MS(1000) /* between two tries */
 #define QUEUED_TIMEOUT	  HF_MS(2000) /* for somebody else's reconfiguration */
 #define STOP_TIMEOUT	  HF_MS(500)  /* for protocols to stop */
 
-/* A trial that has cut the node off has also withdrawn its VIPs, and bird.conf may still have the
- * mistake. So afterwards, VIPs get time to return: then no `configure` is needed. If all are gone,
- * there is no hurry, because the device has withdrawn them. */
+/* An unconfirmed configuration that has cut the node off has also withdrawn its VIPs, and bird.conf
+ * may still have the mistake. So afterwards, VIPs get time to return: then no `configure` is
+ * needed. If all are gone, there is no hurry, because the device has withdrawn them. */
 #define UNCONFIRMED_DELAY	  HF_MS(5000)
 #define UNCONFIRMED_DELAY_NO_VIPS HF_MS(90000)
 
@@ -57,6 +57,7 @@ bool hf_apply_is_file_intact(const struct hf_apply *a)
 	return !written || a->cli->output->has_text(a->cli->context, written);
 }
 
+/* The debug log calls the steps IDLE, QUERY, TIME and VERIFY rest, ask, note and prove. */
 static void set_apply_step(struct hf_apply *a, enum hf_apply_step step)
 {
 	static const char *const names[] = {
@@ -72,21 +73,22 @@ static void retry_later(struct hf_apply *a, enum hf_bird_error error, const char
 			struct hf_ms now)
 {
 	set_apply_step(a, HF_APPLY_IDLE);
-	/* Trouble is reported until BIRD takes a text, even if that is the former one. */
+	/* The error is reported until BIRD accepts a text, even if that is the previous text. */
 	a->is_in_doubt |= error != HF_BIRD_ERROR_NONE;
 	a->has_configured = false;
 	schedule(a, HF_MS(now.ms + RETRY_INTERVAL.ms));
 	hf_bird_cli_set_error(a->cli, error, reason);
 }
 
-/* Takes any step that has a fixed command. */
+/* Enters a step that has a fixed command, and sends that command. */
 static void send_step_command(struct hf_apply *a, enum hf_apply_step step, struct hf_ms now)
 {
 	static const char *const commands[] = {
 		[HF_APPLY_QUERY] = "configure status\n",
 		[HF_APPLY_CHECK] = "configure check\n",
 		[HF_APPLY_LIST] = "show protocols\n",
-		/* Not less than BUSY, or a slow BIRD would never get a confirmation. */
+		/* The timeout must not be less than CONFIGURE_TIMEOUT, or a slow BIRD would never
+		 * get a confirmation. */
 		[HF_APPLY_CONFIGURE] = "configure timeout 10\n",
 		[HF_APPLY_TIME] = "show status\n",
 		[HF_APPLY_VERIFY] = "show protocols\n",
@@ -116,7 +118,7 @@ static void repeat_soon(struct hf_apply *a, struct hf_ms now)
 	a->due_at.ms = now.ms + REPEAT_INTERVAL.ms;
 }
 
-/* Restores the protocols that are due, and then takes the step `next`. REST follows an UNDO. */
+/* Restores the protocols that are due, and then goes to the step `next`. IDLE follows an UNDO. */
 static void restore_protocols(struct hf_apply *a, enum hf_apply_step next, struct hf_ms now)
 {
 	const struct hf_saved_protocol *p = hf_protocols_next_due(&a->protocols);
@@ -156,7 +158,7 @@ void hf_apply_start(struct hf_apply *a, struct hf_ms now)
 		return;
 	}
 	a->cli->is_unconfirmed = false;
-	/* After an interruption, the configuration on trial is our own. */
+	/* After an interruption, the unconfirmed configuration is our own. */
 	send_step_command(a, a->has_configured ? HF_APPLY_CHECK : HF_APPLY_QUERY, now);
 }
 
@@ -198,7 +200,7 @@ static void on_refusal(struct hf_apply *a, struct hf_ms now)
 
 	a->cli->counters.refused++;
 	a->queued_at.ms = HF_NEVER;
-	/* If the fault is in our own text, restore the former one, so that others can configure
+	/* If the fault is in our own text, restore the previous one, so that others can configure
 	 * BIRD. */
 	if (a->in_force && strncmp(t->detail, a->include, strlen(a->include)) == 0) {
 		t->output->write(t->context, a->in_force);
@@ -279,7 +281,8 @@ static void on_verify_reply(struct hf_apply *a, struct hf_ms now)
 
 static bool on_confirm_reply(struct hf_apply *a, struct hf_ms now)
 {
-	/* "Nothing to do": it has been taken back, or somebody has configured something else. */
+	/* "Nothing to do": our configuration was undone, or somebody has configured something
+	 * else. */
 	if (a->cli->code != HF_REPLY_CONFIRMED) {
 		retry_later(a, HF_BIRD_ERROR_DENIED, a->cli->detail, now);
 		return false;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The protocol on BIRD's control socket: one command at a time, and its reply. Bytes and times come
- * in, and commands go out; no I/O.
+ * A client of BIRD's command line interface (CLI) on its control socket: one command at a time, and
+ * its reply. Bytes and times come in, and commands go out; no I/O.
  *
- *	          connected             greeting            a command
- *	    APART ----------> WELCOME ----------> IDLE --------------------> ASKED
+ *	          connected             welcome            a command
+ *	    CLOSED ---------> WELCOME ----------> IDLE --------------------> BUSY
  *	      ^                  |                 |  <--------------------    |
  *	      |                  |                 |    the reply's last line  |
  *	      |                  v                 v                           v
@@ -18,16 +18,16 @@
 
 enum hf_bird_cli_state { HF_CLI_CLOSED, HF_CLI_WELCOME, HF_CLI_IDLE, HF_CLI_BUSY };
 
-/* Why the text is not in force. Some have a text in `why`. */
+/* Why the text of the include file is not in force. Some errors have details in `reason`. */
 enum hf_bird_error {
 	HF_BIRD_ERROR_NONE,
-	HF_BIRD_ERROR_UNREACHABLE,  /* there is no connection; `why` is the error */
+	HF_BIRD_ERROR_UNREACHABLE,  /* there is no connection; `reason` is the error */
 	HF_BIRD_ERROR_TIMEOUT,	    /* BIRD does not answer */
-	HF_BIRD_ERROR_UNSUPPORTED,  /* this is not BIRD 2.0 or newer; `why` has details */
-	HF_BIRD_ERROR_FILE,	    /* the include can't be written; `why` is the error */
-	HF_BIRD_ERROR_BAD_CONFIG,   /* BIRD's configuration has a fault, which `why` names */
+	HF_BIRD_ERROR_UNSUPPORTED,  /* this is not BIRD 2.0 or newer; `reason` has details */
+	HF_BIRD_ERROR_FILE,	    /* the include file can't be written; `reason` is the error */
+	HF_BIRD_ERROR_BAD_CONFIG,   /* BIRD's configuration has an error, which `reason` names */
 	HF_BIRD_ERROR_NOT_INCLUDED, /* BIRD's configuration does not include our file */
-	HF_BIRD_ERROR_DENIED,	    /* BIRD refused a command; `why` is its answer */
+	HF_BIRD_ERROR_DENIED,	    /* BIRD refused a command; `reason` is its reply */
 };
 
 /* The callbacks that the driver needs from the daemon. */
@@ -36,13 +36,13 @@ struct hf_driver_output {
 	 * later. */
 	void (*connect)(void *context);
 	void (*disconnect)(void *context);
-	void (*send)(void *context, const char *command); /* with its newline */
+	void (*send)(void *context, const char *command); /* the command includes its newline */
 	/* Replaces the include. Returns 0 or a negative errno. */
 	int (*write)(void *context, const char *text);
 	/* `was_read` returns whether anybody has read the include since the last `watch`. */
 	void (*watch)(void *context);
 	bool (*was_read)(void *context);
-	/* Returns whether the include holds this text. */
+	/* Returns whether the include file contains exactly this text. */
 	bool (*has_text)(void *context, const char *text);
 	/* The state of the driver has changed, or may have. */
 	void (*report)(void *context);
@@ -50,8 +50,8 @@ struct hf_driver_output {
 
 struct hf_driver_counters {
 	uint64_t configured;   /* texts put in force */
-	uint64_t refused;      /* tries that BIRD refused */
-	uint64_t undone;       /* tries that were taken back */
+	uint64_t refused;      /* attempts that BIRD refused */
+	uint64_t undone;       /* attempts that were undone */
 	uint64_t restored;     /* times that others had changed the include */
 	uint64_t reconfigured; /* times that others configured BIRD */
 	uint64_t timeouts;     /* commands without an answer */
@@ -62,26 +62,26 @@ struct hf_bird_cli {
 	const struct hf_driver_output *output;
 	void *context;
 	enum hf_bird_cli_state state;
-	struct hf_ms deadline;	 /* of each state but IDLE */
-	struct hf_ms busy_until; /* ASKED: how long BIRD may be busy with the command */
+	struct hf_ms deadline;	 /* deadline of the current state; IDLE has none */
+	struct hf_ms busy_until; /* BUSY: until when BIRD may work on the command */
 	struct hf_reply_reader reader;
-	char version[32];    /* BIRD's; empty: not known */
-	int code;	     /* of the last line of the last reply */
-	char detail[256];    /* the text of that line */
+	char version[32];    /* BIRD's version; empty: not known */
+	int code;	     /* code of the last line of the last reply */
+	char detail[256];    /* text of the last line of the last reply */
 	bool is_unconfirmed; /* BIRD will undo its configuration unless somebody confirms it */
 	enum hf_bird_error error;
 	char reason[256];
 	struct hf_driver_counters counters;
 };
 
-/* Sends a command, which ends with a newline. BIRD may take as long as `busy` to answer, and at
- * least two seconds. After two seconds its silence is reported as trouble. */
+/* Sends a command, which ends with a newline. BIRD gets `max_wait` to reply, but at least two
+ * seconds. After two seconds its silence is reported as an error. */
 void hf_bird_cli_send(struct hf_bird_cli *cli, const char *command, struct hf_ms max_wait,
 		      struct hf_ms now);
 
 void hf_bird_cli_connected(struct hf_bird_cli *cli, struct hf_ms now);
 
-/* Takes a line from BIRD. The last line of a reply makes the talk IDLE. Returns false if this is
+/* Parses a line from BIRD. The last line of a reply makes the state IDLE. Returns false if this is
  * not BIRD 2.0 or newer, or if the line does not answer a command. */
 bool hf_bird_cli_parse_line(struct hf_bird_cli *cli, const struct hf_reply_line *line);
 
@@ -92,7 +92,7 @@ bool hf_bird_cli_on_deadline(struct hf_bird_cli *cli, struct hf_ms now);
 /* Ends the connection, if there is one. */
 void hf_bird_cli_close(struct hf_bird_cli *cli, struct hf_ms now);
 
-/* Sets the trouble, and reports it. */
+/* Sets the error, and reports it. */
 void hf_bird_cli_set_error(struct hf_bird_cli *cli, enum hf_bird_error error, const char *reason);
 
 #endif

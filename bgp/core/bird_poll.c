@@ -8,10 +8,10 @@
 #include "lib/base/log.h"
 
 #define POLL_INTERVAL HF_MS(1000)
-/* Between a new text and the next look: BIRD tells its peers first. */
+/* Between a new text and the next poll, so that BIRD can update its peers first. */
 #define FIRST_POLL_DELAY HF_MS(300)
-#define EXPORT_TIME	 HF_MS(900) /* after which exports must be complete */
-#define TIME_JITTER	 2	    /* ms by which BIRD's times may differ from look to look */
+#define EXPORT_TIME	 HF_MS(900) /* after this time, exports must be complete */
+#define TIME_JITTER	 2	    /* ms by which BIRD's times may differ between polls */
 
 static void set_poll_step(struct hf_bird_poll *l, enum hf_poll_step step)
 {
@@ -34,7 +34,7 @@ void hf_poll_expect(struct hf_bird_poll *l, const char *in_force, int64_t config
 	l->in_force_at = now;
 	l->next_at.ms = now.ms + FIRST_POLL_DELAY.ms;
 	l->is_fresh = l->is_outdated = true;
-	/* The exports that the last look showed were those of the former text. */
+	/* The exports that the last poll showed belong to the previous text. */
 	for (uint32_t i = 0; i < l->sessions.count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
 			l->sessions.session[i].channel[f].has_counts = false;

@@ -49,7 +49,7 @@ void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
 		if (other == self)
 			continue;
 		possible |= ~other->missing_vips | ambiguous;
-		/* With another configuration, it may not know the VIP. */
+		/* A node with another configuration may not know the VIP. */
 		if (!self || other->config == self->config)
 			certain |= ~other->missing_vips;
 	}

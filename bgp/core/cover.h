@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides whether another node covers a VIP: takes its traffic if this node withdraws it. No I/O.
+ * Decides whether another node covers a VIP, that is, gets its traffic if this node withdraws it.
+ * No I/O.
  *
- * Each node gossips whether routers hear it, and which VIPs it lacks (lib/cluster/speakers.h). A
- * node that has a VIP only because nobody else does still says that it lacks it. So two nodes never
- * leave a VIP to each other for longer than gossip takes.
+ * Each node gossips whether routers accept its routes, and which VIPs it lacks
+ * (lib/cluster/speakers.h). A node that announces a VIP only because nobody else does still reports
+ * that it lacks the VIP. So two nodes never leave a VIP to each other for longer than gossip takes.
  *
- * Doubts go different ways. lbbgp's own precautions need proof that another node covers the VIP. A
- * drain is overruled only by proof that none does, because an operator goes on to stop syncd.
+ * Uncertainty is resolved in two ways. lbbgp withdraws a VIP as a precaution only with proof that
+ * another node covers it. An operator's drain is overruled only with proof that no node does,
+ * because the operator will stop syncd next.
  */
 #ifndef HF_BGP_COVER_H
 #define HF_BGP_COVER_H
@@ -15,11 +17,11 @@
 #include "bgp/core/announce.h"
 #include "lib/cluster/speakers.h"
 
-/* Sets `is_alone` and `is_needed` of all VIPs. */
+/* Sets `may_be_uncovered` and `is_uncovered` of all VIPs. */
 void hf_cover_update(struct hf_announcer *announcer, const struct hf_speakers *speakers);
 
-/* Returns the bits of the VIPs for which others must not count on this node. A lack of backends is
- * left out, because all nodes have that. */
+/* Returns a bit mask of the VIPs for which other nodes must not rely on this node. A lack of
+ * backends does not count, because it affects all nodes. */
 uint64_t hf_cover_lacking_vips(const struct hf_announcer *announcer);
 
 #endif

@@ -54,7 +54,7 @@ static bool is_text_due(const struct hf_driver *d, struct hf_ms now)
 
 static void start_poll(struct hf_driver *d, struct hf_ms now)
 {
-	/* If the file can't be written, the look goes on: BIRD's state must be known. */
+	/* If the file can't be written, the poll goes on: BIRD's state must be known. */
 	if (!hf_apply_is_file_intact(&d->apply)) {
 		hf_apply_start(&d->apply, now);
 		if (d->apply.step != HF_APPLY_IDLE)
@@ -63,7 +63,7 @@ static void start_poll(struct hf_driver *d, struct hf_ms now)
 	hf_poll_start(&d->poll, now);
 }
 
-/* Starts a machine, if one is due. Both are at rest, and the talk is idle. */
+/* Starts a state machine, if one is due. Both machines and the CLI must be idle. */
 static void start_due_work(struct hf_driver *d, struct hf_ms now)
 {
 	if (is_text_due(d, now))
@@ -127,7 +127,7 @@ static bool on_reply_line(void *context, const struct hf_reply_line *line)
 		advance_apply(d, t->now);
 	else if (d->poll.step != HF_POLL_IDLE)
 		advance_poll(d, t->now);
-	else /* this was BIRD's greeting */
+	else /* this was BIRD's welcome banner */
 		start_due_work(d, t->now);
 	return d->cli.state != HF_CLI_CLOSED;
 }

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Controls BIRD through its control socket: has it load an include's text, and checks that it still
- * uses it. Bytes and times come in, commands and requests go out; no I/O.
+ * Controls BIRD through its control socket: makes it load the text of an include file, and checks
+ * that it still uses that text. Bytes and times come in, commands and requests go out; no I/O.
  *
- *	    driver ---- apply.h: puts a text in force ----.
- *	           \                                       +---- bird_cli.h: one command at a time
- *	            `-- bird_poll.h: looks, each second -------'
+ *     apply.h        a state machine that puts a text in force
+ *     bird_poll.h    a state machine that polls BIRD each second
+ *     bird_cli.h     sends their commands, one at a time
  *
- * Only one of the two state machines runs at a time. A text that is due takes precedence: a look is
- * broken off for it when the current reply has ended. If BIRD does not answer in time or the
- * connection ends, both machines return to REST, and start again with the next connection.
+ * Only one of the two state machines runs at a time. A text that is due takes precedence: a poll is
+ * aborted for it when the current reply has ended. If BIRD does not answer in time or the
+ * connection ends, both machines return to IDLE, and start again with the next connection.
  */
 #ifndef HF_BGP_DRIVER_H
 #define HF_BGP_DRIVER_H
@@ -31,13 +31,14 @@ void hf_driver_init(struct hf_driver *driver, const char *include,
 void hf_driver_free(struct hf_driver *driver);
 
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
-/* The connection has ended, or could not be made (APART); or BIRD accepts none (SILENT). */
+/* Reports that the connection has ended or could not be made (HF_BIRD_ERROR_UNREACHABLE), or that
+ * BIRD accepts no connections (HF_BIRD_ERROR_TIMEOUT). */
 void hf_driver_disconnect(struct hf_driver *driver, enum hf_bird_error error, const char *reason,
 			  struct hf_ms now);
 void hf_driver_receive(struct hf_driver *driver, const char *bytes, size_t count, struct hf_ms now);
 
-/* To be called before a turn at `now` that was due at `due`. If the turn is late, BIRD's answer may
- * have arrived, but not been read yet, so deadlines are extended (lib/base/lateness.h). */
+/* Call this before a tick at `now` that was due at `due`. If the tick is late, BIRD's reply may
+ * have arrived without being read yet, so deadlines are extended (lib/base/lateness.h). */
 void hf_driver_extend_deadlines(struct hf_driver *driver, struct hf_ms due, struct hf_ms now);
 /* Does what is due. Returns when to call it again. */
 struct hf_ms hf_driver_tick(struct hf_driver *driver, struct hf_ms now);

@@ -13,32 +13,33 @@
 struct hf_export {
 	struct hf_prefix vip;
 	uint32_t expected, seen;
-	bool is_in_aggregate; /* the reply has an aggregate of ours that contains it */
-	bool is_in_other;     /* or somebody else's route */
-	bool is_sent;	      /* to a router, as far as the current look has come */
-	bool was_sent;	      /* the same, by the last whole look */
+	bool is_in_aggregate; /* the reply has an aggregate of ours that contains the VIP */
+	bool is_in_other;     /* the reply has somebody else's route that contains the VIP */
+	bool is_sent;	      /* the poll in progress has found the VIP sent to a router */
+	bool was_sent;	      /* the last complete poll found the VIP sent to a router */
 };
 
 struct hf_exports {
-	struct hf_export *vips; /* in the order of hf_vips_compare() */
+	struct hf_export *vips; /* sorted by hf_vips_compare() */
 	uint32_t count;
 	struct hf_export *current; /* the VIP that the next lines are about; NULL: none of ours */
 	uint32_t surplus;	   /* routes of our protocols that are not expected */
-	struct hf_prefix prefix;   /* that the next lines are about; family 0: none */
-	bool is_other;		   /* they are about somebody else's route, which contains a VIP */
+	struct hf_prefix prefix;   /* the prefix that the next lines are about; family 0: none */
+	bool is_other; /* the next lines are about somebody else's route that contains a VIP */
 	/* The protocol of the last line, if that was somebody else's route to any prefix; else "".
 	 */
 	char other_protocol[HF_PROTOCOL_NAME_SIZE];
 	struct hf_prefix fixed_route; /* as in struct hf_channel */
-	bool is_complete;	      /* there has been a whole look */
+	bool is_complete;	      /* a poll has been completed */
 };
 
-/* Expects the VIPs of an include's text. Returns 0, or -ENOMEM: then none are expected. */
+/* Sets the expected VIPs to those in an include file's text. Returns 0 or -ENOMEM. After an error,
+ * no VIPs are expected. */
 int hf_exports_expect(struct hf_exports *exports, const char *include);
 void hf_exports_free(struct hf_exports *exports);
 
-/* To be called before the lines of each reply, which then go to hf_exports_parse_line(). `device`:
- * the one that our routes lead to. */
+/* Call this before each reply, and then pass its lines to hf_exports_parse_line(). There, `device`
+ * is the device that our routes lead to. */
 void hf_exports_start_reply(struct hf_exports *exports);
 void hf_exports_parse_line(struct hf_exports *exports, const struct hf_reply_line *line,
 			   const char *device);
@@ -47,13 +48,13 @@ void hf_exports_parse_line(struct hf_exports *exports, const struct hf_reply_lin
 void hf_exports_fill_channel(const struct hf_exports *exports, enum hf_family_index family,
 			     struct hf_channel *channel);
 
-/* A look begins with no VIP sent. Each session with a router then adds those of its reply, or all
- * of the family if there is no reply to go by. */
+/* A poll starts with no VIP marked as sent. Each session with a router then marks the VIPs in its
+ * reply, or all VIPs of the family if there is no reply. */
 void hf_exports_start_poll(struct hf_exports *exports);
 void hf_exports_add_sent(struct hf_exports *exports, enum hf_family_index family, bool has_reply);
 void hf_exports_end_poll(struct hf_exports *exports);
 
-/* Whether the last whole look found a route to the VIP that a router is sent. */
+/* Returns whether the last complete poll found that a router is sent a route to the VIP. */
 bool hf_exports_was_sent(const struct hf_exports *exports, const struct hf_prefix *vip);
 
 /* Returns how many VIPs of the family are expected. */

@@ -15,7 +15,7 @@
 #define LINK_BANDWIDTH 0x0004
 
 struct route {
-	const char *start; /* of its line */
+	const char *start; /* the text that its line begins with */
 	const struct hf_prefix *prefix;
 	enum hf_vip_state state;
 };

@@ -30,13 +30,13 @@
 #define HF_BIRD_AGGREGATES HF_BIRD_STATIC "_aggregates"
 #define HF_BANDWIDTH_UNIT  10000
 
-/* Returns the whole text, the caller's to free, or NULL if there is no memory. *count becomes the
- * number of VIPs in it. */
+/* Returns the whole text, which the caller must free, or NULL if there is no memory. Sets *count to
+ * the number of VIPs in it. */
 char *hf_include_generate(const struct hf_config *config, const struct hf_announcer *announcer,
 			  uint32_t *count);
 
-/* Finds the next route to a VIP in such a text, and moves *text past it. Ignores all other lines.
- * Returns false at the end. */
+/* Finds the next route to a VIP in the text of an include file, and moves *text past it. Ignores
+ * all other lines. Returns false at the end. */
 bool hf_include_next_route(const char **text, struct hf_prefix *vip, bool *draining);
 
 #endif

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Other programs, such as systemd-networkd, remove BIRD's routes from the kernel. BIRD notices that
- * only at its next scan, up to a minute later. This decides when its kernel protocols must export
- * their routes again (`reload out`), which needs no change of bird.conf and touches no session.
+ * Other programs, such as systemd-networkd, remove BIRD's routes from the kernel. BIRD detects that
+ * only at its next scan, up to a minute later. This module decides when its kernel protocols must
+ * export their routes again (`reload out`), which needs no change of bird.conf and touches no
+ * session.
  *
  * The kernel reports by which netlink port a route was changed. A port that adds BIRD's routes is
  * BIRD's own, and may also remove them. No I/O.
@@ -18,10 +19,10 @@
 #define HF_BIRD_PORTS		4 /* a host may run several BIRDs, and they restart */
 
 struct hf_route_loss {
-	bool is_due;		    /* for a reload */
-	uint32_t port;		    /* by which routes were removed; 0: not by a single one */
+	bool is_due;		    /* a reload is needed */
+	uint32_t port;		    /* the netlink port that removed routes; 0: not a single port */
 	uint32_t reloaded_for;	    /* `port` at the last reload */
-	struct hf_ms restore_until; /* a route that comes back until then shows that it was lost */
+	struct hf_ms restore_until; /* a route that returns before this time must have been lost */
 };
 
 struct hf_kernel_protocol {
@@ -33,17 +34,18 @@ struct hf_kernel_protocol {
 struct hf_kernel_routes {
 	uint32_t bird_port[HF_BIRD_PORTS], ports_seen;
 	struct hf_route_loss loss[HF_FAMILIES];
-	bool has_lost_address;		    /* ever */
+	bool has_lost_address;		    /* an IPv4 address has been removed at some time */
 	char listed[HF_PROTOCOL_NAME_SIZE]; /* the kernel protocol whose lines are read, or "" */
 	struct hf_kernel_protocol due[HF_KERNEL_PROTOCOLS_MAX];
 	uint32_t due_count;
 };
 
-/* The kernel reports that a route of BIRD's was removed. */
+/* Handles the kernel's report that one of BIRD's routes was removed. */
 void hf_kernel_routes_removed(struct hf_kernel_routes *routes, enum hf_family_index family,
 			      uint32_t port);
 
-/* The same for one that was added. Returns true, once, if a reload has put lost routes back. */
+/* Handles the kernel's report that one of BIRD's routes was added. Returns true, once, if a reload
+ * has put lost routes back. */
 bool hf_kernel_routes_added(struct hf_kernel_routes *routes, enum hf_family_index family,
 			    uint32_t port, struct hf_ms now);
 
@@ -51,7 +53,7 @@ bool hf_kernel_routes_added(struct hf_kernel_routes *routes, enum hf_family_inde
  * source, and BIRD can add them again when it is back. */
 void hf_kernel_routes_address_changed(struct hf_kernel_routes *routes, bool is_added);
 
-/* Takes a line of `show protocols all`. */
+/* Parses a line of `show protocols all`. */
 void hf_kernel_routes_parse_line(struct hf_kernel_routes *routes, const struct hf_reply_line *line);
 
 /* Returns the next protocol to reload, or NULL. */

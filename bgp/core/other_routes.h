@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The routes that BIRD sends to routers, but that are not lbbgp's. One that leads to a VIP keeps
- * attracting its packets when lbbgp withdraws it. No I/O. */
+/* The routes that BIRD sends to routers, but that are not lbbgp's. Such a route that leads to a VIP
+ * keeps attracting its packets when lbbgp withdraws it. No I/O. */
 #ifndef HF_BGP_OTHER_ROUTES_H
 #define HF_BGP_OTHER_ROUTES_H
 
 #include "bgp/core/protocols.h"
 #include "lib/net/address.h"
 
-#define HF_OTHER_ROUTES_MAX 16384 /* further ones are ignored */
+#define HF_OTHER_ROUTES_MAX 16384 /* further routes are ignored */
 
 struct hf_other_route {
 	struct hf_prefix prefix;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Remembers which of BIRD's protocols are disabled. `configure` resets each protocol to what
- * bird.conf says, and so undoes `birdc disable` and `birdc enable`. The driver notes the states
+ * bird.conf says, and so undoes `birdc disable` and `birdc enable`. The driver saves the states
  * beforehand, and restores them afterwards. No I/O.
  */
 #ifndef HF_BGP_PROTOCOLS_H
@@ -15,7 +15,7 @@
 enum hf_protocol_state {
 	HF_PROTOCOL_ENABLED,
 	HF_PROTOCOL_DISABLED,
-	HF_PROTOCOL_STOPPING, /* it may start again, stay disabled, or be removed */
+	HF_PROTOCOL_STOPPING, /* the protocol may start again, stay disabled, or be removed */
 	HF_PROTOCOL_FAILED,   /* BIRD could not start it, and tries again at a `configure` */
 };
 
@@ -27,29 +27,30 @@ struct hf_protocol_row {
 	int32_t since_ms; /* time of day of its last change; -1: not known */
 };
 
-/* Returns false for any other line. */
+/* Parses a row of `show protocols`. Returns false for any other line. */
 bool hf_protocol_row_parse(const struct hf_reply_line *line, struct hf_protocol_row *row);
 
 struct hf_saved_protocol {
 	char name[HF_PROTOCOL_NAME_SIZE];
 	bool is_disabled;
-	bool is_due; /* that state must be restored */
+	bool is_due; /* the saved state must be restored */
 };
 
 struct hf_protocols {
 	struct hf_saved_protocol protocol[HF_PROTOCOLS_MAX];
 	uint32_t count;
-	bool is_stopping; /* a protocol of the last reply is; the caller clears this */
+	bool is_stopping; /* a protocol in the last reply is stopping; the caller clears this */
 };
 
-/* Adds a line of `show protocols` from before a `configure`. */
+/* Saves the state of the protocol in a line of `show protocols`, before a `configure`. */
 void hf_protocols_save(struct hf_protocols *protocols, const struct hf_reply_line *line);
 
-/* To be called after a `configure`. Disabled protocols are due without a look, so that sessions
- * have no time to come up. */
+/* Call this after a `configure`. Disabled protocols become due for restoring at once, without a
+ * query, so that their sessions have no time to come up. */
 void hf_protocols_reset(struct hf_protocols *protocols);
 
-/* Takes a line of `show protocols` from afterwards. A protocol that has changed is due. */
+/* Compares a line of `show protocols` from after the `configure` with the saved state. A protocol
+ * that has changed becomes due for restoring. */
 void hf_protocols_compare(struct hf_protocols *protocols, const struct hf_reply_line *line);
 
 /* Returns the next protocol that is due, which the caller restores; NULL: there is none. */

@@ -23,37 +23,38 @@ enum hf_reply_code {
 	HF_REPLY_WELCOME = 1,
 	HF_REPLY_READING = 2, /* names the configuration file */
 	HF_REPLY_RECONFIGURED = 3,
-	HF_REPLY_IN_PROGRESS = 4,  /* sessions have to restart first */
-	HF_REPLY_QUEUED = 5,	   /* another reconfiguration is in progress */
-	HF_REPLY_CONFIRMED = 18,   /* 19: there was nothing to confirm */
-	HF_REPLY_CHECKED = 20,	   /* the configuration is valid */
-	HF_REPLY_UNCONFIRMED = 22, /* BIRD will take a configuration back unless it is confirmed */
-	HF_REPLY_PROTOCOL = 1002,  /* a row of `show protocols` */
-	HF_REPLY_PROTOCOL_MORE = 1006, /* what `show protocols all` adds to it */
+	HF_REPLY_IN_PROGRESS = 4,      /* sessions have to restart first */
+	HF_REPLY_QUEUED = 5,	       /* another reconfiguration is in progress */
+	HF_REPLY_CONFIRMED = 18,       /* 19: there was nothing to confirm */
+	HF_REPLY_CHECKED = 20,	       /* the configuration is valid */
+	HF_REPLY_UNCONFIRMED = 22,     /* BIRD will undo a configuration unless it is confirmed */
+	HF_REPLY_PROTOCOL = 1002,      /* a row of `show protocols` */
+	HF_REPLY_PROTOCOL_MORE = 1006, /* the details that `show protocols all` adds to a row */
 	HF_REPLY_ROUTE = 1007,
 	HF_REPLY_BFD = 1020,
 	HF_REPLY_REFUSED = 8002, /* the configuration has a fault, which the text names */
-	HF_REPLY_ERROR = 8000,	 /* and above: the command failed */
+	HF_REPLY_ERROR = 8000,	 /* this code and all higher ones: the command failed */
 };
 
 struct hf_reply_line {
 	int code;
-	bool last; /* the last one of its reply */
+	bool last; /* this is the last line of its reply */
 	const char *text;
 };
 
 struct hf_reply_reader {
 	char line[HF_REPLY_LINE_MAX];
 	size_t length;
-	int code; /* of the line before; -1: this is the first of its reply */
+	int code; /* code of the previous line; -1: the current line is the first of its reply */
 };
 
-/* Takes a line. Returns false to stop reading: the reader may be gone then. */
+/* Callback for one line. Returns false to stop reading; the reader may have been freed then. */
 typedef bool (*hf_reply_handler)(void *context, const struct hf_reply_line *line);
 
 void hf_reply_reader_init(struct hf_reply_reader *reader);
 
-/* Calls `take` for each line that the bytes complete. Returns 0, or -EPROTO if this is not BIRD. */
+/* Calls `on_line` for each line that the bytes complete. Returns 0, or -EPROTO if this is not
+ * BIRD. */
 int hf_reply_read(struct hf_reply_reader *reader, const char *bytes, size_t count,
 		  hf_reply_handler on_line, void *context);
 
@@ -63,14 +64,14 @@ int hf_reply_read(struct hf_reply_reader *reader, const char *bytes, size_t coun
  * times in the same reply are meaningful, and they may be off by a millisecond or two.
  */
 struct hf_bird_times {
-	int64_t started;    /* ms of BIRD's clock; -1: not known */
-	int64_t configured; /* ms after its start, when it last took a configuration; -1: not known
-			     */
+	int64_t started; /* ms of BIRD's clock; -1: not known */
+	/* When BIRD last loaded a configuration, in ms after its start; -1: not known. */
+	int64_t configured;
 };
 
 #define HF_BIRD_TIMES_UNKNOWN ((struct hf_bird_times){ -1, -1 })
 
-/* Takes a line of the reply; ignores those without a time. */
+/* Parses a line of `show status`. Lines without a time are ignored. */
 void hf_bird_times_parse(struct hf_bird_times *times, const char *line);
 
 #endif

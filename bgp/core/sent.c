@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/sent.h"
 
-#define SENT_WITHIN HF_MS(2000) /* for BIRD to load a new VIP, and for a look at it */
+#define SENT_WITHIN HF_MS(2000) /* for BIRD to load a new VIP, and for a poll to see it */
 
 static bool has_router(const struct hf_bird_poll *poll, enum hf_family_index family)
 {
@@ -34,7 +34,7 @@ void hf_sent_update(struct hf_announcer *a, const struct hf_bird_poll *poll, str
 		const enum hf_family_index family = hf_family_index_of(&vip->facts.prefix);
 
 		vip->has_no_router = !has_any_router[family];
-		/* Until a text of ours is in force, looks do not know which VIPs to expect. */
+		/* Until a text of ours is in force, polls do not know which VIPs to expect. */
 		if (vip->has_no_router || !hf_vip_is_advertised(vip) ||
 		    !poll->exports.is_complete || poll->in_force_at.ms == HF_NEVER)
 			continue;

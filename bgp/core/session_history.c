@@ -21,7 +21,7 @@ static const struct hf_session *find_by_name(const struct hf_sessions *all, cons
 	return NULL;
 }
 
-/* A session may also go down and come back between two looks. */
+/* A session may also go down and come back between two polls. */
 static bool was_reset(const struct hf_session *s, const struct hf_session *previous)
 {
 	if (!previous->established || s->is_disabled || s->is_restarting)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What has happened to a BGP session lately. A single look at BIRD may catch a session that flaps
- * in a good moment. No I/O. */
+/* Tracks what has happened to a BGP session lately, because a single poll of BIRD may catch a
+ * flapping session in a good moment. No I/O. */
 #ifndef HF_BGP_SESSION_HISTORY_H
 #define HF_BGP_SESSION_HISTORY_H
 
@@ -19,16 +19,17 @@ struct hf_session;
 struct hf_sessions;
 
 struct hf_session_history {
-	struct hf_ms reset_at[HF_RESETS_MAX]; /* when it went down; the latest first */
-	uint32_t resets;		      /* within HF_RESETS_WINDOW */
-	struct hf_ms unstable_at;	      /* when it was last down, or was first seen */
-	bool is_stable;			      /* it has been established for HF_SESSION_STABLE */
-	bool hit_prefix_limit; /* the router has ended it for that, since it was last stable */
-	bool has_exported;     /* a VIP, at any time */
-	bool has_lost_bfd;     /* BFD has failed, and has not been up since */
+	struct hf_ms reset_at[HF_RESETS_MAX]; /* when the session went down; the latest first */
+	uint32_t resets;		      /* number of resets within HF_RESETS_WINDOW */
+	struct hf_ms unstable_at; /* when the session was last down, or was first seen */
+	bool is_stable;		  /* the session has been established for HF_SESSION_STABLE */
+	/* The router closed the session for its prefix limit since it was last stable. */
+	bool hit_prefix_limit;
+	bool has_exported; /* the session has exported a VIP at some time */
+	bool has_lost_bfd; /* BFD has failed, and has not been up since */
 };
 
-/* Continues the histories of the look `before` in the sessions of a new one. */
+/* Carries the histories over from the sessions of the `previous` poll to those of a new poll. */
 void hf_session_history_update(struct hf_sessions *sessions, const struct hf_sessions *previous,
 			       struct hf_ms now);
 

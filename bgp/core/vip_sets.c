@@ -13,13 +13,15 @@ struct ranked {
 	uint64_t id, lacks, score;
 };
 
-/* The state of a choice. */
+/* The working state while sets are chosen. */
 struct selection {
 	uint32_t speaker_count;
-	struct ranked *rank;		    /* those that can announce the current VIP; */
-	uint32_t count, sorted_count;	    /* the first `sorted_count` are sorted by score */
+	struct ranked *rank; /* the speakers that can announce the current VIP */
+	/* Entries in `rank`; the first `sorted_count` are sorted by score. */
+	uint32_t count, sorted_count;
 	uint64_t used_sets[USED_SETS_SIZE]; /* digests of sets; 0: free */
-	struct ranked speaker[];	    /* all that may announce VIPs; `rank` follows */
+	/* All speakers that may announce VIPs; the memory of `rank` follows. */
+	struct ranked speaker[];
 };
 
 static uint64_t digest_inputs(const struct selection *c, uint64_t self,
@@ -94,7 +96,7 @@ static void list_candidates(struct selection *c, uint64_t key)
 }
 
 /* Returns the id of the speaker with the `place`-th best score. Sorts only as far as needed, since
- * few places are. */
+ * only the first few places are used. */
 static uint64_t speaker_at(struct selection *c, uint32_t place)
 {
 	for (; c->sorted_count <= place; c->sorted_count++) {
@@ -110,7 +112,7 @@ static uint64_t speaker_at(struct selection *c, uint32_t place)
 	return c->rank[place].id;
 }
 
-/* Marks a set as taken. Returns false if another VIP already has it. */
+/* Marks a set as used. Returns false if another VIP already has it. */
 static bool mark_set_used(struct selection *c, const uint64_t *node, uint32_t count)
 {
 	uint64_t digest = 0;
@@ -148,7 +150,7 @@ static void pick_nodes(struct selection *c, struct hf_vip_set *set, const uint32
 }
 
 /* Each attempt that fails has found another VIP's set, so there are fewer attempts than VIPs. A VIP
- * that is `leaving` is not known to all nodes, so it does not mark its set as taken. */
+ * whose service was removed is not known to all nodes, so it does not mark its set as used. */
 static void choose_nodes(struct selection *c, struct hf_vip_set *set, bool is_removed)
 {
 	uint32_t best[HF_CONFIG_VIP_NODES_MAX] = { 0 }, place[HF_CONFIG_VIP_NODES_MAX] = { 0 };
@@ -237,7 +239,7 @@ int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speak
 		sets->others_known_at = now;
 	if (speakers->self || has_grace_ended(sets->others_known_at, now))
 		return choose_anew(sets, speakers, vips, count, now);
-	/* Keeps the former sets without syncd, which may be back in a moment. */
+	/* Keeps the previous sets while syncd is away, since it may be back in a moment. */
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_vip_set *set = hf_vip_sets_find(sets, &vips[i].prefix);
 

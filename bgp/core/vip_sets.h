@@ -30,16 +30,16 @@
 
 struct hf_vip_set {
 	struct hf_prefix vip;
-	uint32_t count;				/* of `node`; 0: all nodes announce it */
-	uint64_t node[HF_CONFIG_VIP_NODES_MAX]; /* ids, the best one first */
-	bool is_mine;				/* this node is to announce it */
+	uint32_t count; /* number of entries in `node`; 0: all nodes announce the VIP */
+	uint64_t node[HF_CONFIG_VIP_NODES_MAX]; /* node IDs, the best first */
+	bool is_mine;				/* this node should announce the VIP */
 	struct hf_ms since;			/* when these nodes were chosen */
 };
 
 struct hf_vip_sets {
-	struct hf_vip_set *set; /* `count` of them, in the order of the VIPs */
+	struct hf_vip_set *set; /* `count` sets, in the order of the VIPs */
 	uint32_t count;
-	uint64_t inputs;	      /* digest of what they were chosen from */
+	uint64_t inputs;	      /* digest of the inputs from which the sets were chosen */
 	struct hf_ms others_known_at; /* when this node last knew the others, or started */
 	struct hf_ms same_config_at;  /* when all speakers last had this node's configuration */
 };
@@ -49,7 +49,7 @@ void hf_vip_sets_free(struct hf_vip_sets *sets);
 
 /* Chooses the sets of all VIPs, unless nothing has changed, and sets vips[].elsewhere. `vips` are
  * in the order of their prefixes' bytes, as those of a lease. Returns 0, or -ENOMEM: then the
- * former sets stay, and this node is to announce all VIPs. */
+ * previous sets stay, and this node is to announce all VIPs. */
 int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
 		       struct hf_lease_vip *vips, uint32_t count, struct hf_ms now);
 
