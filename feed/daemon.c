@@ -30,28 +30,30 @@
 #include "lib/discovery/node_report.h"
 #include "lib/version.h"
 
-#define FILE_CHECK_MS 5000 /* checks the file, which others may change, or can't be written */
+/* Interval of checking the file, which others may change, or which may be unwritable. */
+#define FILE_CHECK_MS 5000
 /* The controller collects changes for so long, because each new file makes lbnode plan again. */
 #define COLLECT_MS 200
 
 /* A source, and the requests that it makes. */
 struct channel {
 	struct feed *feed;
-	const char *objects; /* that it follows; NULL: it is the controller's writer */
+	/* Name of the objects that the source watches; NULL: the controller's writer. */
+	const char *objects;
 	struct hf_feed_http http;
 	uv_timer_t request_timer;
-	char logged_error[200]; /* the source's trouble, as logged */
+	char logged_error[200]; /* the source's error, as last logged */
 };
 
 struct feed {
 	const struct hf_feed_settings *settings;
-	struct hf_feed_source *source; /* that of the first line, which has the file's text */
+	struct hf_feed_source *source; /* the first channel's source, which has the file's text */
 	struct channel channel[1 + HF_TABLES];
 	uint32_t channel_count;
 	struct hf_view view;
 	struct hf_writer writer;
-	uint64_t changes;		      /* of the view, which the text has */
-	bool is_leader;			      /* as logged */
+	uint64_t changes;		      /* the view's change count when the text was made */
+	bool is_leader;			      /* as last logged */
 	uint64_t requests, failures, written; /* counters for the metrics */
 	int write_error;		      /* as logged; 0: none */
 	uv_loop_t loop;
@@ -60,7 +62,7 @@ struct feed {
 	struct hf_metrics_server metrics;
 };
 
-/* Returns whether the source's trouble has begun, changed or ended. */
+/* Logs the source's error. Returns whether the error has begun, changed or ended. */
 static bool log_source_error(struct channel *l)
 {
 	const struct hf_feed_settings *s = l->feed->settings;
@@ -123,8 +125,8 @@ static int write_members(struct feed *f)
 	return err;
 }
 
-/* Keeps a file beside that of services or members. Its time shows that this program runs.
- * write_members() reports a directory that can't be written. */
+/* Updates a file next to the service or member file. Its modification time shows that this program
+ * runs. write_members() reports a directory that can't be written. */
 static void write_side_file(const struct feed *f, const char *suffix, const char *text)
 {
 	const char *path = HF_FORMAT("%s%s", f->settings->file, suffix);
@@ -202,7 +204,7 @@ static void on_write_timer(uv_timer_t *timer)
 		f->changes = changes;
 	}
 	f->write_error = write_members(f);
-	/* Nodes take a fresh status without trouble as proof that the member file is current. So
+	/* Nodes treat a fresh status without an error as proof that the member file is current. So
 	 * the status is written second, and only after the source has answered or failed. */
 	if (!f->settings->service || f->source->text || f->source->error[0])
 		report_to_node(f);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Runs one feed: asks a source, and writes what it reports to a pool's member file. As a
- * controller it writes a file of services instead. */
+/* Runs one feed: queries a source (Kubernetes or Consul), and writes what it reports to a pool's
+ * member file. As a Kubernetes controller, the feed writes a service file instead. */
 #ifndef HF_FEED_DAEMON_H
 #define HF_FEED_DAEMON_H
 
@@ -10,15 +10,16 @@
 
 struct hf_feed_settings {
 	struct hf_feed_server server;
-	bool is_consul;		       /* else it is Kubernetes */
-	const char *name_space, *port; /* Kubernetes; port NULL: any */
-	const char *service;	       /* NULL: it is a controller */
+	bool is_consul;		       /* the source is Consul; otherwise Kubernetes */
+	const char *name_space, *port; /* for Kubernetes; `port` NULL: any port */
+	const char *service;	       /* NULL: the feed is a controller */
 	struct hf_consul_tags tags;
 	struct hf_controller_settings controller;
 	const char *instance;
 	const char *file;
-	const char *node_report;	  /* a file (lib/discovery/node_report.h); NULL: none */
-	struct hf_config_metrics metrics; /* port 0: none are served */
+	/* Path of the node's report (lib/discovery/node_report.h); NULL: none. */
+	const char *node_report;
+	struct hf_config_metrics metrics; /* port 0: metrics are not served */
 };
 
 /* Runs until SIGTERM or SIGINT. If it was started by root, it becomes `user`. Returns 0 or a

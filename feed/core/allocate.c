@@ -80,7 +80,8 @@ static const char *sharing_error(const struct hf_k8s_service *s, const struct hf
 	return NULL;
 }
 
-/* Whether no other has the address, or all share it. If not, writes why. */
+/* Returns true if no other Service has the address, or all of them share it. Otherwise writes the
+ * reason. */
 static bool is_free_for(const struct hf_view *v, const struct hf_k8s_service *s,
 			const struct hf_address *address, char reason[HF_FORMAT_SIZE])
 {
@@ -118,7 +119,7 @@ static const struct hf_address *find_shared(const struct hf_view *v, const struc
 	return NULL;
 }
 
-/* Whether a Service waits for the address, which it may get as soon as it is its turn. */
+/* Returns whether a Service has requested the address, and may get it once it is processed. */
 static bool is_requested(const struct hf_view *v, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
@@ -275,7 +276,7 @@ void hf_allocation_init(struct hf_allocation *a, struct hf_view *v)
 	hf_address_uses_index(v);
 }
 
-/* Sets `why`, and returns whether the Service's status is to change. */
+/* Sets `reason`, and returns whether the Service's status is to change. */
 static bool choose_pair(struct hf_allocation *a, const struct hf_k8s_service *s,
 			struct hf_address_use pair[2])
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Chooses the addresses of Services. A Service keeps its address until it asks for another one that
- * it can have, or an edit gives it another Service's port. No I/O. */
+/* Allocates the addresses of Services. A Service keeps its address until it requests another
+ * available one, or an edit gives it another Service's port. No I/O. */
 #ifndef HF_FEED_CORE_ALLOCATE_H
 #define HF_FEED_CORE_ALLOCATE_H
 
@@ -10,20 +10,23 @@
 /* One pass over the Services, during which the tables must not change. */
 struct hf_allocation {
 	struct hf_view *view;
-	struct hf_address next[HF_RANGES_MAX]; /* all before it in the range are taken */
+	/* For each range: all addresses before this one are in use. */
+	struct hf_address next[HF_RANGES_MAX];
 	char reason[HF_FORMAT_SIZE]; /* what is wrong with the last Service; "": nothing */
 };
 
-/* Indexes the addresses of workers, statuses and promises, until the tables change. */
+/* Indexes the addresses of workers, statuses and promises (writer.h). The index is valid until the
+ * tables change. */
 void hf_address_uses_index(struct hf_view *view);
-/* Returns the address's next holding after `holding`, or its first one after NULL. NULL: no more.
- */
+/* Returns the address's next use after `use`, or its first use if that is NULL. Returns NULL at the
+ * end. */
 const struct hf_address_use *hf_address_uses_next(const struct hf_view *view,
 						  const struct hf_address *address,
 						  const struct hf_address_use *use);
 
 void hf_allocation_init(struct hf_allocation *allocation, struct hf_view *view);
-/* Gives the Service a promise if its status is to change, and sets `why`. */
+/* Gives the Service a promise (the addresses that it will get) if its status must change, and sets
+ * `reason`. */
 void hf_allocate(struct hf_allocation *allocation, struct hf_k8s_service *service);
 /* Returns why the Service has no address, and makes no promise. */
 const char *hf_allocation_explain(struct hf_allocation *allocation,

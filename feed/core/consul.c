@@ -11,8 +11,8 @@
  * wait ends. Consul adds up to a sixteenth to the wait. */
 #define WAIT	"20s"
 #define TIMEOUT HF_MS(30000)
-#define PERIOD	1000 /* ms between queries, */
-#define BURST	2    /* and how many may follow each other at once */
+#define PERIOD	1000 /* ms between queries */
+#define BURST	2    /* queries that may follow each other at once */
 
 _Static_assert(HF_CONSUL_TAGS_MAX + 3 <= HF_FEED_PARAMETERS_MAX,
 	       "a query must have room for all tags, and for index, wait and near");
@@ -21,7 +21,7 @@ struct consul {
 	struct hf_feed_source source;
 	char *path;
 	struct hf_consul_tags tags;
-	uint64_t index; /* of the last answer; 0: the server answers the next query at once */
+	uint64_t index; /* index of the last answer; 0: the server answers the next query at once */
 	char index_text[24];
 	struct hf_ms rate_limit_at; /* rate limit: each query moves it by PERIOD */
 };
@@ -166,7 +166,7 @@ static struct hf_ms on_consul_end(struct hf_feed_source *source,
 		good = parse_health(c);
 	}
 	if (!good) {
-		c->index = 0; /* so that the server answers at once, and the trouble ends */
+		c->index = 0; /* so that the server answers at once, and the error ends */
 		return hf_feed_back_off(source, now, random);
 	}
 	source->failures = 0;

@@ -40,7 +40,7 @@ void hf_feed_list_normalize(struct hf_feed_list *list);
 /* Returns how many members are drained. */
 uint32_t hf_feed_list_count_drained(const struct hf_feed_list *list);
 
-/* Writes the member file of a tidy list. The caller frees the text. NULL: no memory. */
+/* Writes the member file of a normalized list. The caller frees the text. NULL: no memory. */
 char *hf_feed_list_text(const struct hf_feed_list *list);
 
 #endif

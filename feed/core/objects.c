@@ -37,7 +37,7 @@ uint64_t hf_text_hash(const char *text)
 	return hash;
 }
 
-/* Takes an address unless the pair has one of its family. */
+/* Adds an address to the pair, unless the pair has one of its family. */
 static bool add_to_pair(const char *text, struct hf_address pair[2])
 {
 	struct hf_address address;
@@ -392,7 +392,7 @@ static int put_object(struct hf_watch *watch, const json_t *json)
 	if (!*version || strlen(version) >= sizeof(o->version))
 		return -EINVAL;
 	t->is_synced &= watch->version != NULL;
-	if (o && strcmp(o->version, version) == 0) { /* it keeps the leader's notes */
+	if (o && strcmp(o->version, version) == 0) { /* the record keeps the leader's state */
 		o->is_listed = !watch->version;
 		return 0;
 	}

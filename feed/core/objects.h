@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What the controller keeps of Kubernetes' objects: small records, in tables that watches keep
- * current. Pairs of addresses have IPv4 first, and the family 0 for none. No I/O. */
+/* The controller's cache of Kubernetes objects: small records, in tables that watches keep current.
+ * In a pair of addresses IPv4 comes first, and family 0 means none. No I/O. */
 #ifndef HF_FEED_CORE_OBJECTS_H
 #define HF_FEED_CORE_OBJECTS_H
 
@@ -16,79 +16,83 @@ struct hf_controller_settings {
 	struct hf_ranges ranges;
 	const char *class_name;
 	bool accepts_classless, uses_all_workers;
-	bool omits_proxy_check; /* the nodes judge workers by their tunnels */
-	bool filters_sources;	/* the nodes know the key `allow` */
-	bool is_by_arp;		/* so the nodes serve a limited number of addresses */
-	const char *worker;	/* whose labels are kept; NULL: none */
-	json_t *each_pool;	/* keys to add to each pool of the file; may be NULL */
-	const char *prefix;	/* of the names of the file's pools; NULL: none */
+	bool omits_proxy_check; /* the nodes check workers through their tunnels instead */
+	bool filters_sources;	/* the nodes support the key `allow` */
+	bool is_by_arp; /* the nodes announce by ARP, and so serve a limited number of addresses */
+	const char *worker; /* name of the worker whose labels are stored; NULL: none */
+	json_t *each_pool;  /* keys to add to each pool of the file; may be NULL */
+	const char *prefix; /* prefix of the names of the file's pools; NULL: none */
 	const char *name_space, *lease;
-	char identity[100];	     /* HOST_RANDOM, as the Lease's holder */
+	char identity[100];	     /* HOST_RANDOM: this controller's name as the Lease's holder */
 	int64_t (*wall_clock)(void); /* ms since 1970 */
 };
 
 /* The first member of each record. */
 struct hf_object {
-	char *key; /* orders the table */
+	char *key; /* the table's sort key */
 	char version[40], uid[40];
-	bool is_listed; /* by the list that is in progress */
+	bool is_listed; /* the object was seen in the list that is in progress */
 };
 
-/* An address that a Service or a worker has, in the index of allocate.h. */
+/* One use of an address by a Service or a worker: an entry in the index of allocate.h. */
 struct hf_address_use {
 	struct hf_address address;
 	const struct hf_k8s_service *service; /* NULL: a worker or an API server */
 	struct hf_address_use *next;
 };
 
-/* A Service of type LoadBalancer. The oldest is the first of the table. */
+/* A Service of type LoadBalancer. Their table is sorted by age, the oldest first. */
 struct hf_k8s_service {
 	struct hf_object object;
 	char name_space[64], name[64];
 	bool is_ours, is_deleted, has_affinity;
-	bool wants[2], is_ipv6_first, needs_both; /* families */
-	bool is_proxied;			  /* its status has an ipMode other than VIP */
-	const char *request_error;		  /* in what it asks for; NULL: none */
+	bool wants[2], is_ipv6_first, needs_both; /* the address families that the Service wants */
+	bool is_proxied;			  /* the status has an ipMode other than VIP */
+	const char *request_error; /* what is wrong with the address request; NULL: nothing */
 	struct hf_address requested[2];
-	char pool[HF_CONFIG_NAME_MAX + 1]; /* that it asks for; "": any */
-	uint64_t sharing_key;		   /* hash of its sharing key; 0: none */
-	uint16_t health_port;		   /* 0: its policy is Cluster */
-	struct hf_address_use assigned[2]; /* by its status */
+	char pool[HF_CONFIG_NAME_MAX + 1]; /* the requested address pool; "": any */
+	uint64_t sharing_key;		   /* hash of the sharing key; 0: none */
+	uint16_t health_port;		   /* 0: externalTrafficPolicy is Cluster */
+	struct hf_address_use assigned[2]; /* the addresses in the Service's status */
 	const char *over_quota[2]; /* which limit an address exceeds (quota.h); NULL: none */
-	const char *unserved;	   /* why the file lacks some of it; NULL: it does not */
-	const char *obstacle;	   /* why the nodes can't serve it; NULL: nothing is known */
-	struct hf_ms grace_ends;   /* when what they report counts; 0: they report nothing */
-	uint64_t ports_changed;	   /* its table's `changes` then; 0: not since it was first seen */
-	/* The leader's notes, which end with this version of the Service. */
+	/* Why the file lacks all or part of the Service; NULL: it lacks nothing. */
+	const char *unserved;
+	const char *obstacle; /* why the nodes can't serve the Service; NULL: nothing is known */
+	/* When an obstacle that the nodes report starts to count; 0: they report none. */
+	struct hf_ms grace_ends;
+	/* The table's `changes` when the ports last changed; 0: they never have. */
+	uint64_t ports_changed;
+	/* The leader's state, which is reset with each new version of the Service. */
 	bool has_promise;
 	struct hf_address_use promised[2];
 	struct hf_ms write_at, warn_at;
 	uint32_t failures;
 	uint64_t warning;	  /* hash of the last warnings */
-	struct hf_prefix *source; /* loadBalancerSourceRanges; they follow the ports */
+	struct hf_prefix *source; /* loadBalancerSourceRanges, stored after the ports */
 	uint32_t source_count;
 	uint32_t port_count;
-	uint32_t
-		*sorted; /* the same ports. The file has the Service's order, which digests cover */
-	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
+	uint32_t *sorted; /* the ports, sorted. The file keeps the Service's order, which digests
+			     cover */
+	uint32_t port[];  /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
 };
 
 /* An EndpointSlice. Its key begins with NAMESPACE/SERVICE/FAMILY/. */
 struct hf_endpoint_slice {
 	struct hf_object object;
-	char endpoints[1]; /* each a byte of enum hf_condition, its worker's name and NUL; then NUL
-			    */
+	/* For each endpoint: a byte of enum hf_condition, its worker's name and NUL; then NUL. */
+	char endpoints[1];
 };
 
 /* A Node. Its key is its name. */
 struct hf_worker {
 	struct hf_object object;
-	struct hf_address address[2];				  /* as a backend */
-	struct hf_address_use all_addresses[HF_WORKER_ADDRESSES]; /* these, and its others */
+	struct hf_address address[2]; /* the addresses used for the worker as a backend */
+	/* `address`, and the worker's other addresses. */
+	struct hf_address_use all_addresses[HF_WORKER_ADDRESSES];
 	bool is_excluded, is_being_deleted;
-	bool lacks_network; /* its pods may count as ready all the same */
-	bool is_unready;    /* by its own report, or that of its network */
-	bool is_avoided;    /* it is cordoned, or its kubelet is silent */
+	bool lacks_network; /* the worker has no network, though its pods may count as ready */
+	bool is_unready;    /* not ready, by the worker's own report or that of its network */
+	bool is_avoided;    /* the worker is cordoned, or its kubelet is silent */
 	char labels[];	    /* a JSON object for the settings' worker, and otherwise "" */
 };
 
@@ -101,13 +105,15 @@ struct hf_k8s_lease {
 struct hf_objects {
 	struct hf_watch watch;
 	const struct hf_controller_settings *settings;
-	/* Returns 0, with NULL if the object is of no interest, or -ENOMEM. */
+	/* Converts an object to a record, which is NULL if the object is of no interest. Returns 0
+	 * or -ENOMEM. */
 	int (*read)(struct hf_objects *table, const json_t *json, void **record);
 	void **record; /* sorted by key */
 	uint32_t count;
-	bool is_synced;	  /* a list was completed, and no other has changed the records since */
-	uint64_t changes; /* a counter */
-	struct hf_address_use api_servers[HF_API_SERVERS_MAX]; /* in the table of EndpointSlices */
+	bool is_synced;	  /* a list was completed, and no later list has changed the records */
+	uint64_t changes; /* counts the table's changes */
+	/* Used only in the table of EndpointSlices. */
+	struct hf_address_use api_servers[HF_API_SERVERS_MAX];
 };
 
 enum { HF_SERVICES, HF_ENDPOINT_SLICES, HF_WORKERS, HF_K8S_LEASES, HF_TABLES };
@@ -117,16 +123,16 @@ struct hf_view {
 	const struct hf_controller_settings *settings;
 	struct hf_objects table[HF_TABLES];
 	struct hf_address_use *address_uses[HF_ADDRESS_USE_BUCKETS];
-	uint32_t served, pending; /* Services, by the last file */
+	uint32_t served, pending; /* numbers of Services, according to the last file */
 };
 
 /* Returns 0 or -ENOMEM. In both cases the source of each table must be freed. */
 int hf_view_init(struct hf_view *view, const struct hf_controller_settings *settings);
-/* Returns a number that grows with each change of what the file is made of; 0: a list is missing.
- */
+/* Returns a number that grows with each change of the objects that the file is made from, or 0
+ * while a table is not synced. */
 uint64_t hf_view_changes(const struct hf_view *view);
 
-/* Returns the place of the first record whose key is not less than `key`. */
+/* Returns the index of the first record whose key is not less than `key`. */
 uint32_t hf_objects_lower_bound(const struct hf_objects *table, const char *key);
 /* Returns the record with this key, or NULL. */
 void *hf_objects_find(const struct hf_objects *table, const char *key);

@@ -5,10 +5,12 @@
 
 #include "feed/core/objects.h"
 
-/* Checks, sessions and a node's start take time. It is longer than a report stays fresh. */
+/* How long a reported obstacle is ignored, because checks, sessions and a node's start take time.
+ * This is longer than a report stays fresh. */
 #define HF_OBSTACLE_GRACE_MS 12000
 
-/* Sets each Service's `obstacle`. The report is overwritten; NULL: there is no fresh one. */
+/* Sets each Service's `obstacle` from the report, whose text is overwritten. `report` is NULL if
+ * there is no fresh one. */
 void hf_obstacles_update(struct hf_view *view, char *report, struct hf_ms now);
 
 #endif

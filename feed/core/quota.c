@@ -16,9 +16,9 @@
 /* One address of a Service. */
 struct claim {
 	struct hf_k8s_service *service;
-	int family;	/* its index in pairs */
-	uint64_t total; /* what it needs; once ranked, together with its namespace's earlier claims
-			 */
+	int family; /* index in a pair of addresses */
+	/* What the claim needs; once ranked, together with its namespace's earlier claims. */
+	uint64_t total;
 };
 
 static int compare_by_total(const void *left, const void *right)

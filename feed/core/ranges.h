@@ -11,9 +11,10 @@
 struct hf_range {
 	char pool[HF_CONFIG_NAME_MAX + 1];
 	struct hf_address_range addresses;
-	const char *name_spaces; /* that may use it, with commas; NULL: all */
-	bool skips_edges;	 /* IPv4 addresses that end in .0 or .255 are not given out */
-	bool is_reserved; /* for Services that ask for this pool, or for one of its addresses */
+	/* Namespaces that may use the range, separated by commas; NULL: all. */
+	const char *name_spaces;
+	bool skips_edges; /* IPv4 addresses that end in .0 or .255 are not given out */
+	bool is_reserved; /* only for Services that request this pool, or one of its addresses */
 };
 
 struct hf_ranges {
@@ -27,8 +28,8 @@ bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved)
 bool hf_ranges_contain(const struct hf_ranges *ranges, const char *pool,
 		       const struct hf_address *address);
 
-/* These set a rule for a pool that was added before, and return false if there is none. The text,
- * POOL=NAMESPACE[,NAMESPACE...], must outlive the ranges. */
+/* The next two functions set a rule for a pool that was added before, and return false if there is
+ * no such pool. The text, POOL=NAMESPACE[,NAMESPACE...], must outlive the ranges. */
 bool hf_ranges_set_namespaces(struct hf_ranges *ranges, const char *text);
 bool hf_ranges_skip_edges(struct hf_ranges *ranges, const char *pool);
 

@@ -11,7 +11,8 @@
 #include "lib/packet/base.h"
 
 #define KUBE_PROXY_PORT 10256
-/* There may be thousands of Local pools. It is a prime above Kubernetes' limit of 5,000 workers. */
+/* There may be thousands of Local pools. Their table size is a prime above Kubernetes' limit of
+ * 5,000 workers. */
 #define LOCAL_SLOTS 5003
 /* Prefixes in `allow`, which each port repeats: of one Service's address, and of the whole file. */
 #define ALLOWED_EACH_MAX 4096
@@ -130,8 +131,9 @@ static bool has_value(const json_t *object, const char *key, const char *value)
 	return strcmp(json_string_value(json_object_get(object, key)) ?: "", value) == 0;
 }
 
-/* Nodes then judge workers by what their lbhost answers through the tunnel. But keys of the
- * operator's need a check to go into, and so does `passive: down` without tunnels. */
+/* Returns whether pools get no check of kube-proxy. Nodes then rate workers by what their lbhost
+ * answers through the tunnel. But a check is needed if the operator has given keys for it, and for
+ * `passive: down` without tunnels. */
 static bool omits_check(const struct hf_controller_settings *settings)
 {
 	const json_t *each = settings->each_pool;

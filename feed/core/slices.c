@@ -189,7 +189,7 @@ int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *
 
 struct slice_watch {
 	struct hf_watch watch;
-	struct hf_feed_slices slices; /* of WATCHING */
+	struct hf_feed_slices slices; /* the slices while WATCHING */
 	struct hf_feed_slices listed; /* from the pages of LISTING so far */
 };
 
@@ -235,7 +235,8 @@ static void free_slice_watch(struct hf_watch *watch)
 struct hf_feed_source *hf_slices_watch(const char *name_space, const char *service,
 				       const char *port)
 {
-	/* Pages are as long as kubectl's. Full ones are 9, but the server may send shorter ones. */
+	/* Pages are as long as kubectl's. Nine full pages are enough, but the server may send
+	 * shorter ones. */
 	static const struct hf_watch_kind kind = {
 		"EndpointSlices", "labelSelector", "500",	    100, put_slice, remove_slice,
 		end_slices,	  report_slices,   free_slice_watch

@@ -14,10 +14,11 @@
 
 #include "feed/core/source.h"
 
-/* Of one service. Kubernetes fills each slice with up to 100 endpoints, and may leave gaps. */
+/* The limit on one service's slices. Kubernetes fills each slice with up to 100 endpoints, and may
+ * leave gaps. */
 #define HF_SLICES_MAX 4096
 
-/* Of an endpoint, the worst first. One that is terminating still serves. */
+/* An endpoint's condition, the worst first. A terminating endpoint still serves. */
 enum hf_condition { HF_NOT_READY = 1, HF_TERMINATING, HF_READY };
 
 enum hf_condition hf_condition_of(const json_t *endpoint);
@@ -42,7 +43,7 @@ void hf_slices_clear(struct hf_feed_slices *slices);
 /* Adds the members of all slices to the list. Returns 0 or -ENOMEM. */
 int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *list);
 
-/* Returns a source that follows a service's slices, or NULL if there is no memory. `port` must
+/* Returns a source that watches a service's slices, or NULL if there is no memory. `port` must
  * outlive it; NULL: any. */
 struct hf_feed_source *hf_slices_watch(const char *name_space, const char *service,
 				       const char *port);

@@ -10,7 +10,7 @@
 const char *hf_unserved_explain(const struct hf_view *view, const struct hf_k8s_service *service,
 				char text[HF_FORMAT_SIZE]);
 
-/* Notes the Services that the last file lacks, in whole or in part. */
+/* Lists in `status` the Services that the last file lacks, in whole or in part. */
 void hf_unserved_list(struct hf_view *view, struct hf_feed_status *status);
 
 #endif

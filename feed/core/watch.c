@@ -118,7 +118,7 @@ static void update_continue_token(struct hf_watch *k, const json_t *list)
 	free(last);
 }
 
-/* Sets the source's `why` if the page is wrong. */
+/* Sets the source's `abort_reason` if the page is wrong. */
 static void parse_page(struct hf_watch *k)
 {
 	json_t *list = parse_objects(k->source.body, k->source.length);
@@ -137,7 +137,7 @@ static void parse_page(struct hf_watch *k)
 	json_decref(list);
 }
 
-/* Takes an ERROR event, whose object is a Status. */
+/* Handles an ERROR event, whose object is a Status. */
 static void handle_error_event(struct hf_watch *k, const json_t *status)
 {
 	const char *message = json_string_value(json_object_get(status, "message"));
@@ -155,7 +155,7 @@ static void apply_change(struct hf_watch *k, const char *type, const json_t *obj
 	k->has_changed = true;
 }
 
-/* Sets the source's `why` if the watch can't go on. */
+/* Sets the source's `abort_reason` if the watch can't go on. */
 static void parse_event(struct hf_watch *k, char *line, size_t length)
 {
 	json_t *event = parse_objects(line, length);
@@ -216,7 +216,7 @@ static bool on_kubernetes_data(struct hf_feed_source *source, long status, const
 static bool end_list(struct hf_watch *k, const struct hf_feed_response *response)
 {
 	if (!hf_feed_response_is_ok(response)) {
-		/* The server forgets old tokens. This is no trouble unless the next list fails,
+		/* The server forgets old tokens. This is no error unless the next list fails,
 		 * too. */
 		if (response->status != GONE || !k->continue_token)
 			hf_feed_fail_response(&k->source, response);
@@ -234,7 +234,7 @@ static bool end_list(struct hf_watch *k, const struct hf_feed_response *response
 	return true;
 }
 
-/* The server forgets old versions, and proxies end long streams. Neither is trouble, unless the
+/* The server forgets old versions, and proxies end long streams. Neither is an error, unless the
  * list that follows fails, too. */
 static bool is_usual_end(const struct hf_watch *k, const struct hf_feed_response *response)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Follows objects of Kubernetes, as its API requires (Kubernetes' documentation, "API Concepts"):
+ * Lists and watches objects of Kubernetes, as its API requires (Kubernetes' documentation, "API
+ * Concepts"):
  *
  *	          list: page after page          from the list's resourceVersion on
  *	LISTING ---------------------------> WATCHING -----.  an answer that ended as it should:
@@ -18,19 +19,19 @@
 
 struct hf_watch;
 
-/* What is followed, and how it is kept. */
+/* Describes the watched objects, and has the callbacks that store them. */
 struct hf_watch_kind {
-	const char *objects;	   /* their name in messages */
-	const char *selector_name; /* the parameter that has the selector */
-	const char *page_size;	   /* how many objects an answer may have */
+	const char *objects;	   /* name of the objects in messages */
+	const char *selector_name; /* name of the query parameter that has the selector */
+	const char *page_size;	   /* maximum number of objects in a response */
 	uint32_t pages_max;
-	/* Adds or replaces an object, of a list if the watch has no version. Returns 0, -EINVAL,
-	 * -E2BIG or -ENOMEM. */
+	/* Adds or replaces an object. While the watch has no version, the object comes from a list.
+	 * Returns 0, -EINVAL, -E2BIG or -ENOMEM. */
 	int (*put)(struct hf_watch *watch, const json_t *object);
 	void (*remove)(struct hf_watch *watch, const json_t *object);
 	/* A complete list replaces all objects. */
 	void (*end_list)(struct hf_watch *watch, bool is_complete);
-	/* The objects have changed. Sets or clears the source's trouble. */
+	/* Called when the objects have changed. Sets or clears the source's error. */
 	void (*report)(struct hf_watch *watch);
 	void (*free)(struct hf_watch *watch);
 };
@@ -40,19 +41,22 @@ struct hf_watch {
 	struct hf_feed_source source;
 	const struct hf_watch_kind *kind;
 	char *path, *selector;
-	char *version;	       /* that the next watch begins after; NULL: LISTING */
-	char *continue_token;  /* the token of the list's next page; NULL: the first one */
-	uint32_t pages;	       /* number of pages so far */
-	uint32_t short_pages;  /* so many more have a single object, after one that was too large */
-	bool is_oversized;     /* this page is too large */
-	bool has_event;	       /* this watch has brought an event */
-	bool is_gone;	       /* the watch has said that its version is too old */
-	bool has_changed;      /* the objects have changed since the last report */
-	char watch_error[200]; /* of the last watch; reported until one succeeds; "": none */
+	char *version; /* the resourceVersion after which the next watch begins; NULL: LISTING */
+	char *continue_token; /* the token of the list's next page; NULL: the first one */
+	uint32_t pages;	      /* number of pages so far */
+	/* Number of further pages with a single object, after a page that was too large. */
+	uint32_t short_pages;
+	bool is_oversized; /* this page is too large */
+	bool has_event;	   /* this watch has brought an event */
+	bool is_gone;	   /* the server has reported that the watch's version is too old */
+	bool has_changed;  /* the objects have changed since the last report */
+	/* Error of the last watch; reported until a watch succeeds; "": none. */
+	char watch_error[200];
 	struct hf_ms requested_at;
 };
 
-/* `selector` NULL: all objects. Returns 0 or -ENOMEM; the source must be freed in both cases. */
+/* Initializes a watch. A NULL `selector` selects all objects. Returns 0 or -ENOMEM; the source must
+ * be freed in both cases. */
 int hf_watch_init(struct hf_watch *watch, const struct hf_watch_kind *kind, const char *path,
 		  const char *selector);
 /* Starts to list everything again. The last report stays valid. */

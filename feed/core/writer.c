@@ -46,7 +46,8 @@ static const char *format_promise(const struct hf_k8s_service *s, char *text)
 			 v4->family && v6->family ? "," : "", v6->family ? HF_ADDRESS_STR(v6) : "");
 }
 
-/* Takes over the body. Without memory it is empty, and the server refuses it. */
+/* Builds the request, and takes ownership of `body`. Without memory the body is empty, and the
+ * server refuses it. */
 static void set_request(struct hf_writer *w, struct hf_feed_request *q, const char *method,
 			json_t *body)
 {
@@ -69,7 +70,7 @@ static json_t *new_event(const struct hf_writer *w, const struct hf_k8s_service 
 			 "lastTimestamp", NOW(w), "count", 1);
 }
 
-/* Takes over the event. */
+/* Queues the event, and takes ownership of it. */
 static void queue_event(struct hf_writer *w, json_t *event, const char *type, const char *reason,
 			const char *text)
 {
@@ -202,8 +203,8 @@ static void inherit_promises(struct hf_writer *w)
 	w->inherited = NULL;
 }
 
-/* `why` is what is wrong with its allocation, or "". An Event is repeated only when the Service's
- * warnings change, or the server is about to forget it. */
+/* `reason` is what is wrong with the Service's allocation, or "". An Event is repeated only when
+ * the Service's warnings change, or the server is about to forget it. */
 static void warn_about(struct hf_writer *w, struct hf_k8s_service *s, const char *reason,
 		       struct hf_ms now)
 {
@@ -296,7 +297,8 @@ static bool on_writer_data(struct hf_feed_source *source, long status, const cha
 	return hf_feed_append_body(source, bytes, length);
 }
 
-/* After any failure it no longer leads, so it keeps no promise that the Lease may lack. */
+/* After any failure this controller no longer leads, so it keeps no promise that the Lease may
+ * lack. */
 static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 {
 	json_t *lease = is_written ? hf_feed_parse(w->source.body, w->source.length) : NULL;

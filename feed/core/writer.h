@@ -2,7 +2,8 @@
 /*
  * The controller's writes: the Lease, and while it leads, statuses and Events. No I/O.
  *
- * No address is given twice, however late a former leader's write arrives, and whatever clocks do:
+ * No address is given twice, however late a previous leader's write arrives, and whatever clocks
+ * do:
  *
  *  1. Each write names the resourceVersion that it is based on, and fails if there is a newer one.
  *  2. Before a leader writes a status, it records a promise in the Lease: this version of a Service
@@ -16,29 +17,32 @@
 #include "feed/core/objects.h"
 #include "lib/base/format.h"
 
-/* It starts zeroed. */
+/* The state of the controller's writes. Starts zeroed. */
 struct hf_writer {
 	struct hf_feed_source source;
 	struct hf_view *view;
 	bool is_leader;
-	bool is_resigning; /* set by its user: it gives up the Lease */
-	char version[40];  /* of the Lease: as last seen, or as last written while it leads */
-	struct hf_ms expires, lease_at; /* when another's Lease ends; when to write it next */
-	struct hf_ms retry_at;		/* the server wants no request before */
-	json_t *inherited;		/* the Lease's promises, until the Services are listed */
-	json_t *events;			/* to send */
-	struct hf_ms event_at;		/* none is sent before */
-	uint64_t reviewed;		/* the view's changes at the last allocation */
-	char lease_error[200];		/* why the last write of the Lease failed; "": it did not */
-	uint64_t lease_changes;		/* those of the Lease's table at that time */
+	bool is_resigning; /* set by the caller to give up the Lease */
+	/* The Lease's resourceVersion: as last seen, or as last written by this leader. */
+	char version[40];
+	/* When another holder's Lease ends; when to write the Lease next. */
+	struct hf_ms expires, lease_at;
+	struct hf_ms retry_at;	/* the server wants no request before this time */
+	json_t *inherited;	/* the Lease's promises, until the Services are listed */
+	json_t *events;		/* queue of Events to send */
+	struct hf_ms event_at;	/* no Event is sent before this time */
+	uint64_t reviewed;	/* the view's changes at the last allocation */
+	char lease_error[200];	/* why the last write of the Lease failed; "": it succeeded */
+	uint64_t lease_changes; /* the Lease table's `changes` at the time of that write */
 	/* The request in progress. */
 	enum { HF_WRITES_LEASE, HF_WRITES_RELEASE, HF_WRITES_STATUS, HF_WRITES_EVENT } writes;
 	char path[HF_FORMAT_SIZE], *body;
-	json_t *event; /* about the status; it lacks its type, reason and message */
+	/* The Event about the status being written, still without type, reason and message. */
+	json_t *event;
 	char addresses[HF_FORMAT_SIZE];
 };
 
-/* Its source must be asked again whenever the view has changed. */
+/* Initializes the writer. Its source must be asked for a request whenever the view has changed. */
 void hf_writer_init(struct hf_writer *writer, struct hf_view *view);
 
 /* Returns why the Lease can't be written, unless another controller has written it since; or NULL.
