@@ -14,13 +14,13 @@
 
 #define DEFAULT_TIMEOUT_S 300
 
-/* With the dash, getopt_long() returns the other words, too, in their order, as KEY_POSITIONAL. */
+/* The leading dash makes getopt_long() return positional arguments in order, as KEY_POSITIONAL. */
 #define COMMON_SHORT_OPTIONS "-?hi:V"
 #define KEY_POSITIONAL	     1
 
 enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_FIRST_SETTING = 0x100 };
 
-/* The options that are not in hf_settings. */
+/* The options of all commands. They are not in hf_settings. */
 static const struct option common_options[] = {
 	{ "instance", required_argument, NULL, 'i' },
 	{ "pid", required_argument, NULL, KEY_PID },
@@ -31,7 +31,8 @@ static const struct option common_options[] = {
 };
 #define COMMON_OPTION_COUNT (sizeof(common_options) / sizeof(common_options[0]))
 
-/* Releases have accepted these abbreviations, which later options have made ambiguous. */
+/* Number of abbreviations (--a, --v) that must keep working, although newer options have made them
+ * ambiguous. */
 #define ABBREVIATION_COUNT 2
 
 struct parser {
@@ -42,8 +43,8 @@ struct parser {
 	bool is_given[HF_SETTING_COUNT];
 	bool wants_help, wants_version;
 	const char *pid;
-	const char *bad_option; /* the first word that getopt_long() has refused; NULL: none */
-	char error[HF_SETTING_ERROR_SIZE]; /* the first value that is invalid; "": none */
+	const char *bad_option; /* first argument that getopt_long() rejected; NULL: none */
+	char error[HF_SETTING_ERROR_SIZE]; /* error for the first invalid value; "": none */
 };
 
 static int getopt_key(const struct hf_setting *s)
@@ -79,7 +80,7 @@ static void apply_setting(struct parser *p, int key, const char *value)
 	}
 }
 
-/* `word`: the one in which the option stands. */
+/* `arg` is the element of argv that contains the option. */
 static void apply_option(struct parser *p, int key, const char *arg)
 {
 	switch (key) {
@@ -113,7 +114,7 @@ static void apply_option(struct parser *p, int key, const char *arg)
 	}
 }
 
-/* Moves the words that are no options to the front of argv, behind the program's name. */
+/* Applies the options, and moves positional arguments to the front of argv, after argv[0]. */
 static void parse_argv(struct parser *p, int argc, char **argv)
 {
 	char letters[sizeof(COMMON_SHORT_OPTIONS) + 2 * (size_t)HF_SETTING_COUNT];
@@ -149,7 +150,7 @@ static const char *suggest_option(const struct hf_command *command, const char *
 	return spelling.edits ? spelling.nearest : NULL;
 }
 
-/* getopt_long() has said what is wrong with the option. */
+/* Prints only a hint: getopt_long() has already printed the error. */
 static void print_option_hint(const struct hf_command *command, const char *arg)
 {
 	const char *suggestion = suggest_option(command, arg);
@@ -180,7 +181,9 @@ static bool has_valid_options(const struct parser *p, const struct hf_command *c
 	return true;
 }
 
-/* A backend may be called "backend", so that word is skipped only if there is one too many. */
+/* Sets the positional arguments, and checks their number. An optional keyword, as in `disable
+ * backend web1`, is skipped only if there is one argument too many, since a backend may be called
+ * "backend". */
 static bool set_command_args(const struct parser *p, const struct hf_command *command)
 {
 	struct hf_context *c = &p->arguments->context;
@@ -203,7 +206,7 @@ static bool set_command_args(const struct parser *p, const struct hf_command *co
 	return false;
 }
 
-/* Returns the exit status if it fails, and else 0. */
+/* Returns 0, or the exit status on failure. */
 static int choose_instance(const struct parser *p)
 {
 	struct hf_arguments *a = p->arguments;

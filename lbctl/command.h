@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* lbctl's commands: each is a row of a table in commands/, which also has its help. */
+/* The entry points of lbctl's commands, and the parsed command line that they get. The tables in
+ * commands/ list the commands, with their help texts. */
 #ifndef HF_LBCTL_COMMAND_H
 #define HF_LBCTL_COMMAND_H
 
@@ -7,7 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Documented in `lbctl help all` and docs/reference/exit-statuses.md. */
+/* Exit statuses. They are documented in `lbctl help all` and docs/reference/exit-statuses.md. */
 enum {
 	HF_EXIT_OK = 0,
 	HF_EXIT_DEGRADED = 1,
@@ -25,6 +26,7 @@ struct hf_option_values {
 	uint32_t count;
 };
 
+/* The options and arguments of a command. Most fields are named after their option. */
 struct hf_context {
 	FILE *out; /* where JSON goes */
 	const char *instance;
@@ -33,7 +35,7 @@ struct hf_context {
 	const char *pool, *service, *backend, *state;
 	const char *sort, *since;
 	const char *by, *reason;
-	const char *hold; /* NULL: none */
+	const char *hold; /* --hold: the name of a drain; NULL: none */
 	uint32_t for_s, timeout_s, confirm_s;
 	const char *canary;
 	const char *revision; /* --to */
@@ -45,14 +47,15 @@ struct hf_context {
 	const char *echo; /* TSecr, as tcpdump prints it */
 	const char *listen, *token_file, *tls_cert, *tls_key;
 	struct hf_option_values vips, backends;
-	const struct hf_applied *applied; /* NULL: nodes reload their files as they are */
-	uint64_t change_id;		  /* the id of that change (lib/cluster/change_id.h) */
-	bool is_multi_node;		  /* nodes, with that change */
-	char **args;			  /* arguments after the command's name */
+	/* Change to apply; NULL: nodes reload their files unchanged. */
+	const struct hf_applied *applied;
+	uint64_t change_id; /* ID of the applied change (lib/cluster/change_id.h) */
+	bool is_multi_node; /* the applied change goes to several nodes */
+	char **args;	    /* positional arguments after the command's name */
 	int arg_count;
 };
 
-/* All return the exit status. */
+/* Each command returns the exit status. */
 int hf_command_status(const struct hf_context *context);
 int hf_command_export_status(const struct hf_context *context);
 int hf_command_nodes(const struct hf_context *context);

@@ -7,7 +7,7 @@
 #include "lib/base/log.h"
 #include "lib/base/spelling.h"
 
-#define MIN_PREFIX_LENGTH 3 /* letters; fewer could begin anything */
+#define MIN_PREFIX_LENGTH 3 /* a shorter prefix is too ambiguous for a suggestion */
 
 const struct hf_command_group hf_command_groups[] = {
 	{ "Look at the cluster", hf_monitoring_commands },
@@ -44,8 +44,8 @@ static bool has_synonym(const struct hf_command *command, const char *word)
 	       strstr(HF_FORMAT(" %s ", command->synonyms), HF_FORMAT(" %.80s ", word));
 }
 
-/* Returns the first command that has the word as a synonym or as its beginning, or else the most
- * similar one, or NULL. */
+/* Returns the first command that has `word` as a synonym or prefix, or else the most similar
+ * command, or NULL. */
 static const char *suggest_command(const char *word)
 {
 	struct hf_spelling spelling = { .word = word };

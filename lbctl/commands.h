@@ -12,8 +12,8 @@
 /* An option of hf_settings that a command accepts. */
 struct hf_option {
 	const char *name;
-	const char *help; /* what it does in this command; NULL: what its setting says */
-	bool is_hidden;	  /* it has no effect here, but scripts may pass it */
+	const char *help; /* help text for this command; NULL: use the text in hf_settings */
+	bool is_hidden;	  /* accepted for the sake of scripts, but has no effect */
 };
 
 #define HF_OPTIONS(...) ((const struct hf_option[]){ __VA_ARGS__, { .name = NULL } })
@@ -29,15 +29,15 @@ struct hf_option {
 	{                                           \
 		.name = (option), .is_hidden = true \
 	}
-/* Those of a command that shows something, and of one that records a change. */
+/* The options shared by commands that show state, and by commands that record a change. */
 #define HF_VIEW_OPTIONS	  HF_OPTION("node"), HF_OPTION("here"), HF_OPTION("json")
 #define HF_CHANGE_OPTIONS HF_OPTION("reason"), HF_OPTION("by"), HF_OPTION("json")
 
 struct hf_command {
 	const char *name;
-	const char *synopsis;	/* its arguments, as the help shows them; NULL: it takes none */
-	int min_args, max_args; /* number of arguments */
-	/* A word that may stand before them, as in `disable backend web1`. NULL: none. */
+	const char *synopsis;	/* the arguments, as shown in the help; NULL: none */
+	int min_args, max_args; /* number of positional arguments */
+	/* Keyword that may precede the arguments, as in `disable backend web1`. NULL: none. */
 	const char *optional_keyword;
 	int (*run)(const struct hf_context *context);
 	const struct hf_option *options; /* in addition to --instance and --pid; NULL: none */
@@ -45,9 +45,10 @@ struct hf_command {
 	const char *summary;  /* at most 60 characters */
 	const char *details;  /* paragraphs, separated by newlines; NULL: none */
 	const char *examples; /* separated by newlines; NULL: none */
-	/* What other programs call it, separated by spaces. These words get a suggestion. */
+	/* Names of this command in other programs, separated by spaces. A user who types one gets
+	 * this command as a suggestion. */
 	const char *synonyms;
-	bool is_rare; /* `lbctl --help` has only its name */
+	bool is_rare; /* `lbctl --help` lists only the name, without the summary */
 
 	/* Names of the arguments in the API, separated by spaces. NULL: the API does not serve the
 	 * command. */
@@ -56,21 +57,22 @@ struct hf_command {
 
 struct hf_command_group {
 	const char *task;
-	const struct hf_command *commands; /* the last one has no name */
+	const struct hf_command *commands; /* ends with an entry whose name is NULL */
 };
 
-/* The last one has no task. */
+/* Ends with an entry whose task is NULL. */
 extern const struct hf_command_group hf_command_groups[];
 
 extern const struct hf_command hf_monitoring_commands[], hf_maintenance_commands[],
 	hf_configuration_commands[], hf_diagnosis_commands[], hf_installation_commands[],
 	hf_help_commands[];
 
-/* Returns a command by its number, which begins at 0. NULL: there are no more. */
+/* Returns the command at this index, counted from 0 over all groups, or NULL past the end. */
 const struct hf_command *hf_command_at(size_t index);
 /* Returns NULL if there is no such command. */
 const struct hf_command *hf_command_find(const char *name);
-/* The same, but logs an error for NULL, with a suggestion if there is one. */
+/* Like hf_command_find(), but logs an error for an unknown command, with a suggestion if
+ * possible. */
 const struct hf_command *hf_command_require(const char *name);
 
 /* Returns NULL if the command does not accept the option. */

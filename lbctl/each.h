@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Loops that declare `item`, a pointer to each entry in turn. The list must not move meanwhile. */
+/* Loop macros that declare `item` as a pointer to each entry. The array must not move in the
+ * loop. */
 #ifndef HF_LBCTL_EACH_H
 #define HF_LBCTL_EACH_H
 
@@ -8,7 +9,7 @@
 
 #define HF_EACH_NODE(node, cluster) HF_EACH_IN (node, (cluster)->nodes, (cluster)->count)
 
-/* For a repeated field of submessages or strings. A message that is NULL has none. */
+/* Loops over a repeated protobuf field of submessages or strings. `message` may be NULL. */
 #define HF_EACH(item, message, field)                                                       \
 	for (const __typeof__(**(message)->field) *(item),                                  \
 		     *const *item##_at = (message) ? (void *)(message)->field : NULL;       \

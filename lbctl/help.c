@@ -18,7 +18,7 @@
 	"Usage: lbctl COMMAND [ARGUMENT...] [OPTION...]\n" \
 	"Shows and changes a Holdfast cluster. It works on any node, for all nodes.\n"
 
-/* Breaks the text into lines. The cursor is in the column `indent` already. */
+/* Prints the text with word wrap. The cursor must already be in column `indent`. */
 static void show_wrapped(FILE *out, const char *text, int indent)
 {
 	for (;;) {

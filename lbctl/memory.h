@@ -17,16 +17,17 @@ static inline void hf_free_indirect(void *pointer)
 /* Returns zeroed memory, like calloc(3). */
 void *hf_allocate(size_t count, size_t size);
 
-/* Resizes a list, which is NULL or from malloc(3), to `count` entries. New ones are not zeroed. */
+/* Resizes an array (NULL or from malloc(3)) to `count` entries. New entries are not zeroed. */
 void *hf_resize_array(void *list, size_t count, size_t size);
 
-/* Does nothing: for tdestroy(3), if the tree's entries are part of a list. */
+/* A no-op callback for tdestroy(3), for trees whose entries belong to an array. */
 void hf_free_nothing(void *entry);
 
-/* Formats a text, and makes it safe for terminals and JSON (lib/base/text.h). */
+/* Returns a newly allocated, formatted string, sanitized for terminals and JSON
+ * (lib/base/text.h). */
 char *hf_vformat_text(const char *format, va_list arguments) __attribute__((format(printf, 1, 0)));
 
-/* Appends to *text, which is NULL or from malloc(3). */
+/* Appends formatted, sanitized text to *text, which is NULL or from malloc(3). */
 void hf_append_text(char **text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Handles any message by its protobuf descriptor. So the files in proto/ also document the JSON
- * output. */
+/* Generic operations on protobuf messages, driven by their descriptors, including conversion to
+ * JSON. The files in proto/ therefore also document the JSON output. */
 #ifndef HF_LBCTL_MESSAGE_H
 #define HF_LBCTL_MESSAGE_H
 
@@ -13,17 +13,19 @@
 ProtobufCMessage *hf_message_new(const ProtobufCMessageDescriptor *type);
 /* Returns the address of the field with this name. NULL: there is none, or it is not set. */
 void *hf_message_field(ProtobufCMessage *message, const char *name);
-/* Sets this field of the message's oneof, or with NULL none. Does not free the former value. */
+/* Sets this field of the message's oneof; a NULL `body` clears the oneof. Does not free the old
+ * value. */
 void hf_message_set_body(ProtobufCMessage *message, const char *name, const ProtobufCMessage *body);
-/* Moves the bytes or submessages of a field of `more` to the end of the same field of `message`. */
+/* Moves the bytes or submessages of a field of `source` to the end of that field in `message`. */
 void hf_message_append_field(ProtobufCMessage *message, ProtobufCMessage *source, const char *name);
 
-/* Returns the address in 4 or 16 bytes. For other lengths, its family is 0. */
+/* Converts 4 or 16 bytes to an IP address. For other lengths, the address has family 0. */
 struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
 
-/* The reverse. The bytes point into the address; for family 0 there are none. */
+/* Converts an IP address to bytes, which point into `address`. Family 0 gives no bytes. */
 ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *address);
-/* Returns the address as text, with the port unless that is 0; or `none` for other lengths. */
+/* Formats the bytes as an IP address, with the port unless it is 0. Returns `fallback` if they are
+ * not 4 or 16 bytes long. */
 const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *fallback,
 			  char text[HF_ADDRESS_TEXT]);
 #define HF_BYTES_TEXT(bytes, port, fallback) \
@@ -41,14 +43,17 @@ void hf_message_sanitize(ProtobufCMessage *message);
  */
 json_t *hf_json_of_message(const ProtobufCMessage *message);
 
-/* The same with only these fields, separated by blanks, in this order. NAME=FIELD renames one. */
+/* Like hf_json_of_message(), but only with the space-separated `fields`, in their order. NAME=FIELD
+ * renames a field. */
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
 
-/* Append to a list, and add members to an object, with the arguments of json_pack(). */
+/* Append to a JSON array, or add members to a JSON object. The arguments are those of
+ * json_pack(). */
 #define HF_JSON_APPEND(list, ...) json_array_append_new(list, json_pack(__VA_ARGS__))
 #define HF_JSON_ADD(object, ...)  json_object_update_new(object, json_pack(__VA_ARGS__))
 
-/* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
+/* Returns a new JSON string from untrusted text. "?" replaces what is unsafe in JSON or
+ * terminals. */
 json_t *hf_json_sanitized(const char *text);
 
 /* Returns the text of an object's member, or "". */

@@ -24,7 +24,7 @@ const struct hf_setting hf_settings[] = {
 	{ "canary", "NAME", "Change node NAME first, and the others only if that causes no problem",
 	  SETS(TEXT, canary), 0 },
 
-	/* Each command that has one of these says what it does. */
+	/* The options below get their help text from each command that accepts them. */
 	{ "all", NULL, NULL, SETS(FLAG, all), 0 },
 	{ "config", "FILE", NULL, SETS(TEXT, config), 'C' },
 	{ "count", "NUMBER", NULL, SETS(NUMBER, count), 'c' },
