@@ -12,7 +12,7 @@
 /* A client in the answer of one node. */
 struct client_entry {
 	struct hf_address address;
-	uint32_t answer_index; /* index */
+	uint32_t answer_index;
 	const Holdfast__ClientLoad *load;
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Adds up what the nodes have counted for each client, and how certain that is. No I/O. */
+/* Adds up the nodes' per-client traffic counts, and their margins of error. No I/O. */
 #ifndef HF_LBCTL_CLIENT_CLIENT_SUMS_H
 #define HF_LBCTL_CLIENT_CLIENT_SUMS_H
 
@@ -7,7 +7,7 @@
 #include "proto/control.pb-c.h"
 #include "proto/measure.h"
 
-/* The sum of several messages Tally. */
+/* The sum of several Tally messages. */
 struct hf_tally_sum {
 	uint64_t count, missed;
 	double variance;
@@ -19,7 +19,7 @@ struct hf_client_sum {
 };
 
 struct hf_client_sums {
-	double seconds; /* for how long the nodes have counted, on average */
+	double seconds; /* duration of the measurement, averaged over the nodes */
 	struct hf_client_sum total;
 	struct hf_client_sum *list; /* the busiest first; the caller frees it */
 	uint32_t count;
@@ -30,8 +30,8 @@ struct hf_client_sums {
 struct hf_client_sums hf_sum_clients(const Holdfast__Clients *const *answers, uint32_t count,
 				     enum hf_measure measure);
 
-/* Returns how far the true number may be from the count: what was missed, and two standard
- * deviations. 0: the count is exact. */
+/* Returns the count's margin of error: the missed amount plus two standard deviations. 0 means that
+ * the count is exact. */
 uint64_t hf_tally_margin(const struct hf_tally_sum *tally);
 
 #endif

@@ -6,8 +6,8 @@
 
 #include "lbctl/message.h"
 
-/* syncd hears each member at least every PROBE_INTERVAL_MS times the number of members.
- * CONTACT_MARGIN_MS is added to that. */
+/* syncd receives a packet from each member at least every PROBE_INTERVAL_MS times the number of
+ * members. CONTACT_MARGIN_MS is added to that time. */
 #define CONTACT_MARGIN_MS 10000
 #define PROBE_INTERVAL_MS 100
 
@@ -139,7 +139,7 @@ bool hf_member_has_direct_contact(const Holdfast__Status *syncd, const Holdfast_
 {
 	int64_t silent_ms = m->heard_ms;
 
-	/* A new member may not have been heard yet. */
+	/* A new member may not have sent a packet yet. */
 	if (silent_ms < 0 || silent_ms > m->since_ms)
 		silent_ms = m->since_ms;
 	return silent_ms < CONTACT_MARGIN_MS + (int64_t)syncd->n_members * PROBE_INTERVAL_MS;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The state of a cluster: for each node, the answers of its daemons, which are messages of proto/.
- * Everything that lbctl prints comes from here. gather.h asks the daemons; this file does no I/O.
+ * Everything that lbctl prints comes from here. gather.h queries the daemons; this file does no
+ * I/O.
  */
 #ifndef HF_LBCTL_CLIENT_CLUSTER_H
 #define HF_LBCTL_CLIENT_CLUSTER_H
@@ -16,9 +17,9 @@
 #include "proto/node.pb-c.h"
 #include "proto/state.h"
 
-#define HF_NAME_SIZE	    64	/* of a node, or a cluster */
-#define HF_QUERY_ERROR_SIZE 240 /* why a daemon gave no answer */
-#define HF_PROGRAM_COUNT    4	/* values of Holdfast__Program */
+#define HF_NAME_SIZE	    64	/* size of a node's or cluster's name */
+#define HF_QUERY_ERROR_SIZE 240 /* size of the text that says why a daemon did not answer */
+#define HF_PROGRAM_COUNT    4	/* number of values of Holdfast__Program */
 
 /* The parts of a node's state. Each is the answer of one daemon (hf_part_program()). */
 enum hf_part {
@@ -41,25 +42,26 @@ enum hf_query_failure {
 	HF_QUERY_TIMED_OUT
 };
 
-/* A node's state, as reported by this node's syncd. */
+/* Whether a node is alive, according to the local syncd. */
 enum hf_node_liveness {
 	HF_NODE_UNKNOWN, /* syncd does not answer */
-	HF_NODE_ALIVE,	 /* from here on in the order of enum hf_member_state */
+	HF_NODE_ALIVE, /* this and the following values are in the order of enum hf_member_state */
 	HF_NODE_SUSPECT,
 	HF_NODE_DEAD,
 	HF_NODE_LEFT
 };
 
+/* One node of the cluster, with what its daemons have answered. */
 struct hf_node {
 	char name[HF_NAME_SIZE];
 	uint64_t id;
 	struct hf_address address; /* family 0: unknown */
 	uint32_t port;
-	bool local; /* lbctl runs on it */
+	bool local; /* lbctl runs on this node */
 	enum hf_node_liveness liveness;
-	int64_t since_ms; /* how long it has been alive, or gone */
+	int64_t since_ms; /* how long the node has been alive, or gone */
 
-	/* The daemons' answers, owned by the node. NULL: not asked, or no answer. */
+	/* The daemons' answers, owned by this struct. NULL: not queried, or no answer. */
 	Holdfast__Status *syncd;
 	Holdfast__NodeFacts *lbnode;
 	Holdfast__BgpState *lbbgp;
@@ -71,20 +73,22 @@ struct hf_node {
 	char error[HF_PROGRAM_COUNT][HF_QUERY_ERROR_SIZE]; /* error of each program, or "" */
 	enum hf_query_failure failure[HF_PROGRAM_COUNT];
 
-	/* The answers a moment later, from which rates are computed. NULL: asked only once. */
+	/* The answers to a second query a moment later, for computing rates. NULL: queried only
+	 * once. */
 	struct hf_node *second_sample;
 };
 
+/* A snapshot of all nodes, as seen from the local node. */
 struct hf_cluster {
 	char name[HF_NAME_SIZE];       /* "": unknown */
-	char local_name[HF_NAME_SIZE]; /* this node's name */
-	/* Why other nodes are unknown; "": they are known. */
+	char local_name[HF_NAME_SIZE]; /* name of the local node */
+	/* Why the other nodes are unknown; "": they are known. */
 	char members_error[HF_QUERY_ERROR_SIZE];
 	enum hf_query_failure members_failure;
-	char only_node[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
+	char only_node[HF_NAME_SIZE]; /* the only node that was queried; "": all were */
 	struct hf_node *nodes;	      /* sorted by name */
 	uint32_t count;
-	uint32_t timeout_ms; /* time-out for each answer */
+	uint32_t timeout_ms; /* timeout for each answer */
 };
 
 /* Accepts NULL. */
@@ -97,30 +101,31 @@ static inline void hf_cluster_free_indirect(struct hf_cluster **cluster)
 	hf_cluster_free(*cluster);
 }
 
-/* Means this node, in place of a node's name. It works even if some of its daemons do not run. */
+/* Stands for the local node in place of a name. Works even if some local daemons do not run. */
 #define HF_HERE ""
 
-/* Whether `name` is that of the node, or HF_HERE and it is this node. NULL matches all nodes. */
+/* Returns true if `name` is the node's name, or is HF_HERE and the node is local, or is NULL. */
 bool hf_node_matches(const struct hf_node *node, const char *name);
 /* Returns NULL if there is no such node. */
 const struct hf_node *hf_cluster_node(const struct hf_cluster *cluster, const char *name);
-/* Returns the node that gossips by this address, or NULL. */
+/* Returns the node that has this gossip address, or NULL. */
 const struct hf_node *hf_cluster_node_by_address(const struct hf_cluster *cluster,
 						 const char *address);
-/* Returns this node, or NULL if only another one was asked. */
+/* Returns the local node, or NULL if only another node was queried. */
 const struct hf_node *hf_cluster_local(const struct hf_cluster *cluster);
 
-/* "alive", "dead" and so on, as in messages. */
+/* Returns "alive", "dead" and so on, as in the daemons' messages. */
 const char *hf_node_liveness_name(enum hf_node_liveness liveness);
-/* Whether the node may answer: it is this one, or it is alive, or only suspected to be dead. */
+/* Returns true if the node may answer: it is local, alive, or only suspected to be dead. */
 bool hf_node_can_query(const struct hf_node *node);
 /* Whether the node has answered any of these parts. */
 bool hf_node_has_part(const struct hf_node *node, unsigned int parts);
 /* Frees the answers to these parts, and sets them to NULL. */
 void hf_node_free_parts(struct hf_node *node, unsigned int parts);
-/* Whether all nodes that can be asked have answered the part. */
+/* Whether all nodes that can be queried have answered the part. */
 bool hf_cluster_all_answered(const struct hf_cluster *cluster, enum hf_part part);
-/* The same for both answers of nodes that were asked twice (hf_gather_second_sample()). */
+/* Like hf_cluster_all_answered(), but nodes that were queried twice (hf_gather_second_sample())
+ * must have answered both times. */
 bool hf_cluster_has_all_samples(const struct hf_cluster *cluster, enum hf_part part);
 /* Returns the first node that has answered the part, or NULL. */
 const struct hf_node *hf_cluster_first_with(const struct hf_cluster *cluster, enum hf_part part);
@@ -137,13 +142,14 @@ const Holdfast__VipState *hf_vip_on_node(const struct hf_node *node,
 const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *node, uint64_t id);
 /* Returns the version of the node's lbnode, which must have answered. */
 const char *hf_node_version(const struct hf_node *node);
-/* Whether syncd has recently received packets from the member itself, not only news about it. */
+/* Whether syncd has recently received packets from the member itself, not only gossip about it. */
 bool hf_member_has_direct_contact(const Holdfast__Status *syncd,
 				  const Holdfast__NodeMember *member);
 /* Returns the member's address and port, written to `text` (HF_ADDRESS_TEXT bytes), or "-" if syncd
  * does not know them. */
 const char *hf_member_endpoint(const Holdfast__NodeMember *member, char *text);
-/* Returns how many records syncd has not sent to other nodes yet, or they have not confirmed. */
+/* Returns the number of records (copies of pins) that other nodes have not been sent yet, or have
+ * not acknowledged. */
 uint64_t hf_count_queued_records(const Holdfast__Status *syncd);
 /* Whether BIRD announces what lbbgp wants: it answers, has sessions, and has applied everything. */
 bool hf_bgp_is_in_sync(const Holdfast__BgpState *lbbgp);
@@ -158,34 +164,37 @@ bool hf_session_is_established(const Holdfast__SessionState *session);
 Holdfast__Problem hf_problem_of_syncd(const Holdfast__Status *syncd, size_t i);
 Holdfast__Problem hf_problem_of_lbbgp(const Holdfast__BgpState *lbbgp, size_t i);
 
-/* The code's name in --json. */
+/* Returns the problem code's name, as --json prints it. */
 const char *hf_problem_code_name(Holdfast__Problem code);
 
 /* Returns the number of established sessions. */
 uint32_t hf_bgp_count_established(const Holdfast__BgpState *lbbgp);
 
-/* A node's VIPs by ARP, and after them its virtual next hops. */
+/* Returns entry `i` of a list that has the node's ARP-announced VIPs, then its virtual next
+ * hops. */
 static inline const Holdfast__NextHop *hf_hop_by_index(const Holdfast__NodeFacts *f, size_t i)
 {
 	return i < f->n_arp_vips ? f->arp_vips[i] : f->next_hops[i - f->n_arp_vips];
 }
 
-/* Returns one of these as the node has it, or NULL. */
+/* Returns the node's state of the ARP-announced VIP or virtual next hop with this address, or
+ * NULL. */
 const Holdfast__NextHop *hf_hop_on_node(const struct hf_node *node, const char *address);
 uint32_t hf_count_held_hops(Holdfast__NextHop *const *hops, size_t count);
 
-/* Whether none of its seeds has answered. A host that it does not know may then be a node. */
+/* Whether none of the node's seeds has answered. A host unknown to it may then still be a node. */
 bool hf_node_reaches_no_seed(const struct hf_node *node);
-/* Whether it knows of two nodes with one name. One of them is not a member then. */
+/* Whether the node knows of two nodes with the same name. One of the two is then not a member. */
 bool hf_node_has_name_conflict(const struct hf_node *node);
-/* Whether a node is apart, is dead, has left, or has lost its name to another. One that is out of
- * touch may still hold VIPs. */
+/* Whether any node reaches no seed, is dead, has left, or has lost its name to another node. A node
+ * that is out of contact may still hold VIPs. */
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
 
 /* For tsearch(3): compares two structs whose first member is a `const char *`. */
 int hf_compare_keys(const void *a, const void *b);
 
-/* lbnode listens before it loads its data plane, and connects to syncd after that. */
+/* Whether lbnode is still starting: it listens before it loads its data plane, and connects to
+ * syncd only afterwards. */
 static inline bool hf_lbnode_is_starting(const struct hf_node *n)
 {
 	return n->syncd && !n->syncd->lbnode &&

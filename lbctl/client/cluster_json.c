@@ -62,7 +62,7 @@ json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides)
 	return answer_to_json(overrides, "overrides");
 }
 
-/* Leaves out what is missing. */
+/* Missing answers are omitted. */
 static json_t *json_of_answers(const struct hf_node *n)
 {
 	return json_pack("{s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "syncd",

@@ -10,9 +10,9 @@
 /* Each returns a new value. */
 json_t *hf_json_of_cluster(const struct hf_cluster *cluster);
 json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides);
-/* An object with the error of each program that did not answer. */
+/* Returns an object with the error of each program that did not answer. */
 json_t *hf_json_of_errors(const struct hf_node *node);
-/* A list of lbnode's versions, each with the nodes that run it. */
+/* Returns a list of lbnode's versions, each with the nodes that run it. */
 json_t *hf_json_of_versions(const struct hf_cluster *cluster);
 
 /* Returns a string, or null for "". */
@@ -20,7 +20,8 @@ json_t *hf_json_or_null(const char *text);
 
 #define HF_DAEMON_UNKNOWN 2 /* exit status: the daemon did not answer */
 
-/* Returns a new object: lbbgp's if `parts` has HF_PART_BGP, or else syncd's. NULL: no answer. */
+/* Returns lbbgp's status if `parts` has HF_PART_BGP, or else syncd's, as a new object. Returns NULL
+ * if the daemon did not answer. */
 json_t *hf_json_of_daemon(const struct hf_cluster *cluster, unsigned int parts);
 
 #endif

@@ -47,7 +47,7 @@ const Holdfast__VipState *hf_vips_find_other_route(const Holdfast__BgpState *b)
 	return NULL;
 }
 
-/* An older lbbgp does not set `unsent`, so the sessions are looked at, too. */
+/* An older lbbgp does not set `unsent`, so the sessions are checked, too. */
 bool hf_vip_is_exported(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
 	return (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) && !v->unsent &&

@@ -11,14 +11,14 @@
 #include "lib/base/time.h"
 
 #define SAMPLE_INTERVAL_MS   200   /* between two readings of the counters */
-#define ALL_PAGES_TIMEOUT_MS 10000 /* ten times what the documented limits take */
+#define ALL_PAGES_TIMEOUT_MS 10000 /* ten times the time needed at the documented limits */
 
 static const struct part {
 	enum hf_part part;
-	size_t offset;				  /* of the answer, in struct hf_node */
-	const ProtobufCMessageDescriptor *type;	  /* of the question */
-	const char *request_field, *answer_field; /* their fields in the program's messages */
-	/* The answer's field that further pages continue. NULL: it has one page. */
+	size_t offset;				  /* offset of the answer in struct hf_node */
+	const ProtobufCMessageDescriptor *type;	  /* type of the request */
+	const char *request_field, *answer_field; /* field names in the program's messages */
+	/* The field of the answer that further pages extend. NULL: the answer has only one page. */
 	const char *paged_field;
 } part_table[HF_PART_COUNT] = {
 #define PART(part, field, type) \
@@ -129,8 +129,8 @@ static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uin
 	}
 }
 
-/* Asks for a node's `later` if it has one. Skips parts that are there already, and daemons that did
- * not answer the first time. */
+/* Fills in each node's `second_sample` if it has one, or else the node itself. Skips parts that are
+ * already present, and daemons that did not answer the first time. */
 static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
 	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PART_COUNT, sizeof(*jobs));
@@ -196,7 +196,7 @@ static void add_self(const char *instance, struct hf_cluster *c, const struct hf
 	c->members_failure = self->failure[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
 }
 
-/* Asks this node's syncd for the members of the cluster. */
+/* Queries the local syncd for the members of the cluster. */
 static struct hf_cluster *find_nodes(const char *instance, uint32_t timeout_ms)
 {
 	struct hf_cluster *c = hf_allocate(1, sizeof(*c));

@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Asks the daemons of all nodes at once. */
+/* Queries the daemons of all nodes in parallel, and collects the answers in a struct hf_cluster. */
 #ifndef HF_LBCTL_CLIENT_GATHER_H
 #define HF_LBCTL_CLIENT_GATHER_H
 
 #include "lbctl/client/cluster.h"
 #include "lbctl/client/query.h"
 
-#define HF_QUERY_TIMEOUT_MS  700  /* time-out for an answer */
-#define HF_CHANGE_TIMEOUT_MS 5000 /* the same, for a change */
+#define HF_QUERY_TIMEOUT_MS  700  /* timeout for an answer */
+#define HF_CHANGE_TIMEOUT_MS 5000 /* timeout for an answer in commands that change state */
 
-/* Asks for these parts (enum hf_part) of each node's state. `only` is the name of the only node to
- * ask, or HF_HERE; NULL: all nodes. The caller frees the result with hf_cluster_free(). */
+/* Fetches these parts (enum hf_part) of each node's state. `only` is the name of the only node to
+ * query, or HF_HERE, or NULL for all nodes. The caller frees the result with hf_cluster_free(). */
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only);
-/* The same for a change that fails if an answer is missing. It also waits for a daemon that is
- * busy, for instance because it has just started. */
+/* Like hf_gather(), but with a longer timeout, for a change that fails if an answer is missing. A
+ * daemon may be busy, for instance because it has just started. */
 struct hf_cluster *hf_gather_for_change(const char *instance, unsigned int parts, const char *only);
 
-/* Asks the same nodes again after 200 ms, and stores the answers in each node's `later`. Daemons
- * that did not answer the first time are not asked again. */
+/* Queries the same nodes again after 200 ms, and stores the answers in each node's `second_sample`.
+ * Skips daemons that did not answer the first time. */
 void hf_gather_second_sample(const char *instance, struct hf_cluster *cluster, unsigned int parts);
 
-/* Addresses the question to this node. */
+/* Sets the node to which the query is sent. */
 void hf_query_set_node(const struct hf_node *node, struct hf_daemon_query *query);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Pools with more backends than the promise holds for (docs/concepts/promise.md). They work, so
- * this is not a problem of the status, which stays fine. */
+/* Detects pools with more backends than the promise not to break connections covers
+ * (docs/concepts/promise.md). Such pools work, so `lbctl status` does not count them as a
+ * problem. */
 #ifndef HF_LBCTL_CLIENT_LARGE_POOLS_H
 #define HF_LBCTL_CLIENT_LARGE_POOLS_H
 
@@ -10,7 +11,7 @@
 
 #define HF_LARGE_POOL_REMEDY "Split the pool, and give each part a VIP of its own."
 
-/* Nodes ask removed backends for a connection, too, while these drain. */
+/* Includes removed backends: while these drain, nodes search them for connections, too. */
 static inline uint32_t hf_pool_size(const struct hf_pool_sum *pool)
 {
 	return pool->total + pool->removed;

@@ -27,7 +27,7 @@ static void warn_unanswered_once(struct hf_log_source *s, const char *error)
 	s->is_error_logged = error[0];
 }
 
-/* Moves the entries of the log to `lines`. */
+/* Moves the entries of the log to `events`. */
 static void move_entries(struct hf_log_source *s, Holdfast__Log *log, struct hf_events *events)
 {
 	events->list = hf_resize_array(events->list, events->count + log->n_entries,

@@ -11,9 +11,9 @@ struct hf_log_source {
 	struct hf_node node; /* only its name, ID and `local` are set */
 	Holdfast__Program program;
 	uint64_t last_read;   /* number of the last entry that was read */
-	uint64_t started_ms;  /* start of the daemon: after a restart, numbers begin again */
-	bool has_more;	      /* it has more entries */
-	bool is_error_logged; /* it did not answer, which was logged */
+	uint64_t started_ms;  /* the daemon's start time; a restart resets the entry numbers */
+	bool has_more;	      /* the daemon has unread entries */
+	bool is_error_logged; /* the daemon did not answer, and that has been logged */
 };
 
 /* Must be zeroed before use. The caller frees `list`. */
@@ -31,14 +31,15 @@ struct hf_event {
 struct hf_events {
 	struct hf_event *list; /* sorted by time */
 	uint32_t count;
-	bool is_partial; /* a daemon that was asked has not answered */
+	bool is_partial; /* a queried daemon has not answered */
 };
 
-/* Adds the node's daemons, unless it can't be asked, or has been added. */
+/* Adds the node's daemons as sources, unless the node can't be queried or was already added. */
 void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *node);
 /* Returns the entries since the last call. The caller frees them with hf_events_free(). */
 struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sources);
-/* The same, once, for all daemons of the cluster that have not failed to answer. */
+/* Reads the logs once, of all daemons in the cluster that have not already failed to answer. The
+ * caller frees the result with hf_events_free(). */
 struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluster *cluster);
 /* Frees and removes the entries before this time, in ms since 1970. */
 void hf_events_drop_before(struct hf_events *events, int64_t since_ms);

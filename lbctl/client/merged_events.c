@@ -23,7 +23,7 @@ static bool is_same_event(const struct hf_merged_event *event, const struct hf_e
 	       !is_reported_by(event, message->node);
 }
 
-/* Returns the oldest one, so that the repeats of several nodes are merged in their order. */
+/* Returns the oldest matching event, so that the repeats of several nodes are merged in order. */
 static struct hf_merged_event *find_event(const struct hf_merged_events *merged,
 					  const struct hf_event *message)
 {

@@ -10,7 +10,7 @@
 #include "lbctl/client/logs.h"
 
 struct hf_merged_event {
-	int64_t at_ms; /* of the first report, since 1970 */
+	int64_t at_ms; /* time of the first report, in ms since 1970 */
 	Holdfast__Program program;
 	uint32_t level;
 	char *text;

@@ -14,14 +14,14 @@
 
 #define MAX_BATCH_SIZE 200 /* syncd accepts 256 open calls */
 
-/* Questions that are sent together. */
+/* Queries that are sent together. */
 struct hf_query_batch {
 	uv_loop_t loop;
 	uv_timer_t timer;
 	struct hf_daemon_query *queries;
 	uint32_t count, pending;
-	uint32_t previous_pending; /* `open` at the last run of the timer */
-	struct hf_client *syncd;   /* forwards questions to other nodes */
+	uint32_t previous_pending; /* `pending` when the timer last fired */
+	struct hf_client *syncd;   /* forwards queries to other nodes */
 	const char *instance;
 	bool is_syncd_connected;
 };
@@ -54,7 +54,7 @@ void *hf_answer_body(const struct hf_daemon_query *q, const char *name)
 	return body ? *body : NULL;
 }
 
-/* `why` is "" if the question has got its answer. */
+/* `error` is "" if the query was answered. */
 static void finish_query(struct hf_daemon_query *q, const char *error)
 {
 	if (q->answer)
@@ -65,7 +65,8 @@ static void finish_query(struct hf_daemon_query *q, const char *error)
 		uv_stop(&q->batch->loop);
 }
 
-/* Daemons hang up on users who may not ask. Root always may, so its daemon has just ended. */
+/* Daemons close the connection of users who lack permission. Root always has permission, so for
+ * root a closed connection means that the daemon has just exited. */
 static enum hf_query_failure classify_error(int err)
 {
 	if (err == -ECONNRESET || err == -EPIPE)
@@ -188,7 +189,7 @@ static void on_syncd_closed(void *context, int err)
 }
 
 /* libuv runs timers before it reads sockets. If this process was delayed, answers may be waiting,
- * so the time is up only when a further round has brought none. */
+ * so the batch times out only when a further loop iteration has brought no answer. */
 static void on_timeout(uv_timer_t *timer)
 {
 	struct hf_query_batch *batch = timer->data;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Rates of a node, from two answers a moment apart (hf_gather_second_sample()). */
+/* Computes a node's packet rates from two samples of its counters (hf_gather_second_sample()). */
 #ifndef HF_LBCTL_CLIENT_RATES_H
 #define HF_LBCTL_CLIENT_RATES_H
 
@@ -10,9 +10,9 @@
 double hf_node_sample_seconds(const struct hf_node *node);
 
 struct hf_node_rates {
-	double forwarded, dropped; /* packets a second */
-	double lost;		   /* dropped, but not because a list denies their clients */
-	/* The reason for most of those; NULL: there were none. */
+	double forwarded, dropped; /* packets per second */
+	double lost; /* like `dropped`, but without packets that an access list denied */
+	/* The counter with the largest share of `lost`; NULL: no loss. */
 	const Holdfast__Counter *top_loss_counter;
 };
 
@@ -24,7 +24,7 @@ const Holdfast__Counter *hf_counter_find(const Holdfast__NodeFacts *lbnode, cons
 /* Returns the counter's growth per second, or 0 if it is unknown. */
 double hf_counter_rate(const struct hf_node *node, const char *name);
 
-/* Whether the counter is one of dropped packets. */
+/* Whether the counter counts dropped packets. */
 bool hf_counter_is_drop(const Holdfast__Counter *counter);
 
 #endif

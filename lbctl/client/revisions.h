@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Asks nodes for the history of the configuration (lbnode/config/core/revisions.h), and for the
- * texts that they have stored. */
+/* Fetches the history of the configuration (lbnode/config/core/revisions.h) from nodes, and the
+ * configuration texts that they have stored. */
 #ifndef HF_LBCTL_CLIENT_REVISIONS_H
 #define HF_LBCTL_CLIENT_REVISIONS_H
 
@@ -9,7 +9,8 @@
 
 #define HF_REVISION_NAME 24
 
-/* False: its lbnode has not sent HF_PART_FACTS, or is of release 0.4.0 or older. */
+/* Returns false if the node's lbnode has not sent HF_PART_FACTS, or is of release 0.4.0 or
+ * older. */
 bool hf_node_has_history(const struct hf_node *node);
 
 /* Returns the most recent history that any of these nodes has, or NULL if none has sent one. It has
@@ -23,8 +24,8 @@ static inline void hf_revisions_free_indirect(Holdfast__History **history)
 	holdfast__history__free_unpacked(*history, NULL);
 }
 
-/* Writes the name by which users know the entry, and returns it. That is its number. If nodes that
- * could not hear each other have given that number twice, a part of the id follows: "7-3fa2". */
+/* Writes and returns the name by which users know the entry: its revision number. If nodes on both
+ * sides of a partition have used that number, a part of the ID is appended: "7-3fa2". */
 const char *hf_revision_name(const Holdfast__History *history, const Holdfast__HistoryEntry *entry,
 			     char name[HF_REVISION_NAME]);
 #define HF_REVISION(history, entry) hf_revision_name(history, entry, (char[HF_REVISION_NAME]){ "" })
@@ -36,8 +37,8 @@ const Holdfast__HistoryEntry *hf_revision_by_name(const Holdfast__History *histo
 const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *history,
 						       uint64_t target);
 
-/* Returns a text with these shared values that the node runs or has stored, or NULL. The
- * caller frees it. */
+/* Returns a configuration text, running or stored on the node, whose shared sections have this
+ * digest; or NULL. The caller frees it. */
 char *hf_revision_fetch_text(const char *instance, const struct hf_node *node,
 			     struct hf_shared_digest digest);
 

@@ -7,7 +7,7 @@
 
 #include "lbctl/each.h"
 
-#define DIGITS_MAX 10		      /* of a number: enough for seconds since 1970 */
+#define DIGITS_MAX 10		      /* digits of a number: enough for seconds since 1970 */
 #define SPAN_MAX   (INT64_C(1) << 50) /* ms: far beyond 1970, and far from an overflow */
 
 static const struct unit {

@@ -323,9 +323,9 @@ const struct hf_pool_sum *hf_find_pool_sum(const struct hf_pool_sum *pools, uint
 
 struct pool_sums {
 	struct hf_pool_sum *list;
-	int64_t *packets; /* of one node, between its two answers */
+	int64_t *packets; /* per pool: one node's packets between its two samples */
 	uint32_t count, last_found;
-	bool has_rates; /* known for at least one node */
+	bool has_rates; /* rates are known for at least one node */
 };
 
 /* Returns the pool's index, or p->count if it is missing. Tries the last result first, because

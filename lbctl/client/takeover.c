@@ -6,10 +6,11 @@
 #include "lbctl/client/exported_vips.h"
 #include "lbctl/memory.h"
 
-/* With a new flow or a probe this often, a pause is not by chance. */
+/* If a VIP gets a new flow or a probe at least this often, a pause in its traffic is no
+ * accident. */
 #define BUSY_INTERVAL_MS 1000
 
-/* What has arrived for a VIP between the two looks. */
+/* The traffic that has arrived for a VIP between the two snapshots. */
 struct vip_traffic {
 	const char *address; /* the key of the tree */
 	int64_t on_drained;  /* new flows and probes at the drained node */

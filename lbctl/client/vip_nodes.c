@@ -85,7 +85,7 @@ bool hf_vip_nodes_is_assigned(const struct hf_vip_nodes *vip, const struct hf_no
 	return vip->assignment->n_nodes == 0;
 }
 
-/* A VIP that is held back, or left to other nodes, is announced when these are gone. */
+/* A VIP that is held back, or left to other nodes, counts: it is announced once those are gone. */
 static bool can_take_over(const Holdfast__BgpState *b, const char *address)
 {
 	if (!b || b->draining || b->drained || !is_bird_exporting(b))

@@ -6,11 +6,12 @@
 #include "lbctl/client/cluster.h"
 
 struct hf_vip_nodes {
-	const char *address;	   /* the key of a tree */
-	bool *announces;	   /* for each node of the cluster */
-	uint32_t count;		   /* of nodes that announce it */
-	bool is_drain_ineffective; /* on a node where another protocol still announces it */
-	/* The state with the most recent choice of the nodes that should announce it. */
+	const char *address; /* the key of a tree */
+	bool *announces;     /* for each node of the cluster */
+	uint32_t count;	     /* number of nodes that announce the VIP */
+	/* Drained on a node where another BIRD protocol still announces it. */
+	bool is_drain_ineffective;
+	/* The VipState with the most recent choice of the nodes that should announce the VIP. */
 	const Holdfast__VipState *assignment;
 };
 
@@ -22,8 +23,9 @@ void hf_vip_nodes_free(struct hf_vip_nodes *vips, uint32_t count);
 /* Whether the node should announce the VIP. */
 bool hf_vip_nodes_is_assigned(const struct hf_vip_nodes *vip, const struct hf_node *node);
 
-/* Returns a VIP that routers would lose if the node withdrew it, or NULL. With an `address`, only
- * that VIP is looked at. `is_ignored` may say for each node that routers do not use its routes. */
+/* Returns a VIP that routers would lose if the node withdrew it, or NULL. If `address` is set, only
+ * that VIP is considered. The optional array `is_ignored` marks the nodes whose routes routers do
+ * not use. */
 const Holdfast__VipState *hf_find_vip_without_backup(const struct hf_cluster *cluster,
 						     const struct hf_node *node,
 						     const char *address, const bool *is_ignored);
