@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl apply: sends a file's shared sections to all nodes, which then reload with them.
- * lbctl catch-up: does the same for this node, with another node's. */
+/* lbctl apply: sends a file's shared sections to all nodes, which then reload with them. lbctl
+ * catch-up: applies another node's shared sections to this node. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -73,7 +73,7 @@ static const struct hf_config *load_applied(const char *path, const struct hf_no
 	return config;
 }
 
-/* The lines that say what has become of decisions are prepared before the change. */
+/* The report on what happens to operators' drains and overrides is prepared before the change. */
 static int apply_and_report(const struct hf_context *c, const struct hf_config *config)
 {
 	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_DECISIONS_PARTS, c->node ?: HF_HERE);

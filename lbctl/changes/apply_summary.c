@@ -81,7 +81,7 @@ static void show_success(const struct hf_context *c, const struct hf_cluster *no
 		printf("; `lbctl rollback` undoes it\n");
 }
 
-/* The verdict goes by what the nodes run now. `changes` is NULL if the file had no new value. */
+/* The result is based on what the nodes run now. `changes` is NULL if the file had no new value. */
 static void show_result(const struct hf_context *c, int status, struct hf_shared_digest digest,
 			const struct hf_changes *changes)
 {

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What `lbctl apply` prints on a terminal: what has changed, and one verdict. */
+/* Prints the summary of `lbctl apply` on a terminal: the changes, and one line with the result. */
 #ifndef HF_LBCTL_APPLY_SUMMARY_H
 #define HF_LBCTL_APPLY_SUMMARY_H
 
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
-/* Puts context->applied, which is from `config`, on the nodes. Returns the exit status. */
+/* Applies context->applied, which was extracted from `config`, to the nodes. Returns the exit
+ * status. */
 int hf_apply_and_summarize(const struct hf_context *context, const struct hf_config *config);
 
 #endif

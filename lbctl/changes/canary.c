@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * A canary fails as soon as the cluster has a new fault. It passes after WATCH_MS if it has the
- * evidence that canary_evidence.h asks for, and otherwise waits a little longer for that.
+ * evidence that canary_evidence.h requires, and otherwise waits a little longer for that.
  */
 #include "lbctl/changes/canary.h"
 
@@ -26,7 +26,7 @@ struct canary_watch {
 	const struct hf_node *canary;
 	const struct hf_status *before;
 	struct hf_canary_probes probes;
-	struct hf_evidence_report report; /* of the last poll */
+	struct hf_evidence_report report; /* result of the last poll */
 };
 
 /* Whether the cluster had the problem before, or it is expected while the canary's configuration
@@ -61,8 +61,8 @@ static bool is_same_config(const struct hf_node *a, const struct hf_node *b)
 	return a->lbnode && b->lbnode && a->lbnode->config == b->lbnode->config;
 }
 
-/* Returns the node whose former state shows what is new. That is the canary, unless it had the
- * change already, as after an interrupted command. */
+/* Returns the node whose old state is the baseline for finding what is new. That is the canary,
+ * unless it already had the change, as after an interrupted command. */
 static const struct hf_node *find_baseline(const struct canary_watch *w, const struct hf_node *now)
 {
 	const struct hf_node *old_self = hf_cluster_node(w->before->cluster, w->canary->name);
@@ -76,8 +76,8 @@ static const struct hf_node *find_baseline(const struct canary_watch *w, const s
 	return old_self;
 }
 
-/* A failed canary gets its former file back, so a second reload would not test the others' files.
- */
+/* A failed canary gets its old file back, so a second reload would not test the other nodes'
+ * files. */
 static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
 {
 	const Holdfast__ChangeState *canary_state = now->lbnode ? now->lbnode->changes : NULL;
@@ -112,7 +112,7 @@ static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cl
 	hf_canary_probe(&w->probes, w->context->instance, before, now, &w->report);
 }
 
-/* Renews w->report. Returns whether the cluster has a new fault, which is then the report's. */
+/* Rebuilds w->report. Returns true if the cluster has a new fault, and puts that in the report. */
 static bool poll_cluster(struct canary_watch *w)
 {
 	const struct hf_problem *fault;

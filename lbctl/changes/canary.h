@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Decides whether a canary has passed. */
+/* Decides whether a canary (the node that gets a new configuration first) has passed. */
 #ifndef HF_LBCTL_CANARY_H
 #define HF_LBCTL_CANARY_H
 
 #include "lbctl/views/status.h"
 
-/* After this time, a canary that has heard no verdict rolls itself back. */
+/* A canary that is not confirmed within this time rolls itself back. */
 #define HF_CANARY_CONFIRM_S 30
 
 /*
- * Watches the cluster after `canary` has reloaded. `all` names no node, and `before` is the status
- * from before that reload. Returns NULL if the canary has passed, or else the reason, which the
- * caller frees.
+ * Watches the cluster after `canary` has reloaded. `context` must not select a node, and `before`
+ * is the status from before that reload. Returns NULL if the canary has passed, or else the reason,
+ * which the caller frees.
  *
  * *deadline_ms is the last time (hf_now()) at which a verdict reaches the canary before it rolls
  * itself back. It is moved if slow checks make it necessary to restart the canary's timer.

@@ -11,9 +11,9 @@
 
 enum check_result {
 	RESULT_UNCHANGED,
-	RESULT_UNKNOWN, /* the canary can't tell */
+	RESULT_UNKNOWN, /* the canary can't determine the result */
 	RESULT_AWAITED,
-	RESULT_FAILING, /* fewer than `fall` times */
+	RESULT_FAILING, /* has failed fewer than `fall` times */
 	RESULT_FAILED,
 	RESULT_OTHER_ROLE,
 	RESULT_PASSED,
@@ -73,7 +73,7 @@ static const Holdfast__BackendState *find_old_backend(const struct hf_node *befo
 	return similar;
 }
 
-/* The same, but it tries the backend at *next first, since most keep their order. */
+/* Like find_old_backend(), but starts at index *next, since most backends keep their order. */
 static const Holdfast__BackendState *find_old_backend_hinted(const struct hf_node *before,
 							     const struct hf_node *now,
 							     const Holdfast__BackendState *b,
@@ -304,7 +304,7 @@ void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__Service
 			   enum hf_probe_outcome outcome, bool control_answered)
 {
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
-	/* Of a range of ports or addresses, backends need not serve the one that was probed. */
+	/* In a range of ports or addresses, backends need not serve the one that was probed. */
 	const bool is_conclusive = strcmp(s->protocol, "tcp") == 0 && s->port && !s->last_port &&
 				   !strchr(s->address, '/');
 

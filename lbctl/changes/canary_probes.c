@@ -17,7 +17,7 @@
 #define POLL_MS		  20
 #define DEFAULT_PORT	  443
 
-/* Sets *next to the first backend of the next part, or 0. */
+/* Sets *next to the first backend of the next page, or 0. */
 static enum hf_probe_outcome query_probe(const char *instance, const struct hf_node *n,
 					 const Holdfast__ProbeAsk *request, uint32_t *next)
 {
@@ -36,7 +36,8 @@ static enum hf_probe_outcome query_probe(const char *instance, const struct hf_n
 	return outcome;
 }
 
-/* Probes the backends from ask->from on, and moves that to the next part, or to 0. */
+/* Probes one page of backends, starting at request->from. Advances that to the next page, or to
+ * 0. */
 static enum hf_probe_outcome probe_page(const char *instance, const struct hf_node *n,
 					Holdfast__ProbeAsk *request)
 {
@@ -57,8 +58,9 @@ static enum hf_probe_outcome probe_page(const char *instance, const struct hf_no
 	return outcome;
 }
 
-/* Whether the node's release sends probes. Each that reports `changes` does. Of older ones only the
- * service's `probes` shows it, which is empty for a moment after the service was added. */
+/* Whether the node's release can send probes. Every release that reports `changes` can. For older
+ * releases, only the service's `probes` shows it, which is empty for a moment after the service was
+ * added. */
 static bool can_probe(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
 	return s->probes[0] || (n->lbnode && n->lbnode->changes);

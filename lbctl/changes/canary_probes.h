@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Has a canary connect to the backends of its new services, through their tunnels. The path from
- * routers to nodes is left out, because the other nodes do not have these services yet.
+ * Makes a canary probe the backends of its new services, by connecting through their tunnels. The
+ * path from routers to nodes is not tested, because the other nodes do not have these services yet.
  */
 #ifndef HF_LBCTL_CANARY_PROBES_H
 #define HF_LBCTL_CANARY_PROBES_H
@@ -10,8 +10,9 @@
 
 /* Must be zeroed before use. The caller frees `outcomes`. */
 struct hf_canary_probes {
-	const struct hf_cluster *cluster; /* the canary's, as it is now; set before each call */
-	enum hf_probe_outcome *outcomes;  /* for each service of the canary */
+	/* Current state of the canary's cluster; set it before each call. */
+	const struct hf_cluster *cluster;
+	enum hf_probe_outcome *outcomes; /* one for each service of the canary */
 	size_t count, next;
 	bool control_answered; /* as in hf_evidence_add_probe() */
 };
@@ -21,8 +22,9 @@ void hf_canary_probe(struct hf_canary_probes *probes, const char *instance,
 		     const struct hf_node *before, const struct hf_node *now,
 		     struct hf_evidence_report *report);
 
-/* Has a node probe one of its services now. Returns a text, which the caller frees, if that proves
- * that no backend serves it, and otherwise NULL. The node must have reported its backends. */
+/* Makes a node probe one of its services now. Returns a message, which the caller frees, if the
+ * probe proves that no backend serves it; otherwise NULL. The node must have reported its
+ * backends. */
 char *hf_probe_find_failure(const char *instance, const struct hf_node *node,
 			    const Holdfast__ServiceState *service);
 

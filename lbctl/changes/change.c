@@ -28,8 +28,8 @@ void hf_query_set_drain_state_request(struct hf_daemon_query *q)
 	hf_query_set_lbnode_request(q, "state", &body.base);
 }
 
-/* The node has just answered another question, so its programs run. If one of an older version does
- * not answer this question, it does not know it. */
+/* The node has just answered another query, so its programs run. If a program of an older version
+ * does not answer this query, it does not know the request. */
 static const char *explain_missing_answer(struct hf_daemon_query *q)
 {
 	const struct hf_node *n = q->node;

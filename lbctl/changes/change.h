@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* For commands that change something: ask a daemon, and print the result. */
+/* Helpers for commands that change state: they send a request to a daemon, and print the result. */
 #ifndef HF_LBCTL_CHANGE_H
 #define HF_LBCTL_CHANGE_H
 
@@ -7,14 +7,14 @@
 #include "lbctl/client/gather.h"
 #include "lib/cluster/change_id.h"
 
-/* Sends a question to one daemon. Returns NULL if the daemon has done what it says, or else an
- * error. The text belongs to the question, which the caller frees with hf_query_free_answers(). */
+/* Sends a request to one daemon. Returns NULL if the daemon has carried it out, or else an error.
+ * The text belongs to the query, which the caller frees with hf_query_free_answers(). */
 const char *hf_change_request(const struct hf_context *context, struct hf_daemon_query *query);
 
-/* Returns the same for a question that has already been sent. */
+/* Returns the error of a query that has already run, or NULL if it succeeded. */
 const char *hf_change_error(struct hf_daemon_query *query);
 
-/* Makes it the question for the progress of a node's drain: a NodeState. */
+/* Makes the query request the progress of a node's drain. The answer is a NodeState. */
 void hf_query_set_drain_state_request(struct hf_daemon_query *query);
 
 #define HF_NO_SUCH_NODE "there is no such node; `lbctl nodes` lists them"
@@ -24,34 +24,34 @@ void hf_query_set_drain_state_request(struct hf_daemon_query *query);
 __attribute__((format(printf, 4, 5))) void hf_change_report(const struct hf_context *context,
 							    bool done, const char *subject,
 							    const char *format, ...);
-/* The same for a node that is left out on purpose, which is no error. */
+/* Reports a node that is skipped on purpose, as a warning and not as an error. */
 void hf_change_report_skipped(const struct hf_context *c, const char *node, const char *reason);
 
-/* Sends `body`, in the field `name`, to a program of the node, if that can be asked. Prints `done`,
- * or the program's remark; or the error, after the program's name unless that is lbnode. Returns
- * whether it is done. */
+/* Sends `body`, in the field `name`, to a program of the node, if the node can be queried. On
+ * success, prints `success_text` or the program's remark. On failure, prints the error, after the
+ * program's name unless that is lbnode. Returns true on success. */
 bool hf_change_on_node(const struct hf_context *context, const struct hf_node *node,
 		       Holdfast__Program program, const char *name, const ProtobufCMessage *body,
 		       const char *success_text);
 
-/* Returns whether the node can be asked. If not, prints an error. */
+/* Returns whether the node can be queried. If not, prints an error. */
 bool hf_change_require_node(const struct hf_context *context, const struct hf_node *node);
 
 /* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
 bool hf_change_require_members(const struct hf_context *context, const struct hf_cluster *cluster);
 
-/* Gathers the facts and these parts of all nodes, or of that of --node or --here, and calls
- * change(). Returns the exit status. */
+/* Gathers HF_PART_FACTS and `parts` from all nodes, or from the node selected by --node or --here,
+ * and calls change(). Returns the exit status. */
 int hf_change_run(const struct hf_context *context, unsigned int parts,
 		  bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
 
 /* Returns the greatest id of a revision that any of these nodes knows (lib/cluster/change_id.h). */
 uint64_t hf_change_find_latest(const struct hf_cluster *all);
-/* These return the id of a new revision. The second returns 0 with --node or --here. */
+/* Return the ID for a new revision. hf_change_make_id() returns 0 with --node or --here. */
 uint64_t hf_change_id_after(uint64_t latest);
 uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
 
-/* Prints what a daemon of this node has added to its answer, which may be NULL. */
+/* Prints the warnings in the answer of one of the node's daemons. `answer` may be NULL. */
 void hf_change_print_warnings(const struct hf_node *node, const Holdfast__Done *answer);
 
 /* The shared sections of the file that `lbctl apply` puts on all nodes. */
@@ -59,29 +59,32 @@ struct hf_applied {
 	char *text;
 	size_t length;
 	uint8_t hash[32];
-	bool is_fetched;    /* lbnode has asked for them */
-	bool is_summarized; /* the caller prints the result, so only errors are printed before */
+	bool is_fetched;    /* lbnode itself has requested these sections */
+	bool is_summarized; /* the caller prints a summary, so only errors are printed before it */
 };
 
-/* Sends context->applied to the node, for a trial. Prints only errors. */
+/* Stages context->applied on the node, for a dry run. Prints only errors. */
 bool hf_apply_send(const struct hf_context *context, const struct hf_node *node);
-/* Whether they differ from those that the node had in force (HF_PART_CONFIG_TEXT). */
+/* Whether the applied sections differ from those that the node was running
+ * (HF_PART_CONFIG_TEXT). */
 bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *node);
 
 /* Prints the result, and returns the exit status. */
 int hf_drain_node(const struct hf_context *context, const char *name, bool drain);
-/* Such a route may be a harmless last resort, so it does not fail the drain. If routers use it,
- * the node keeps getting packets, and that does. */
+/* Warns if another BIRD protocol still announces a VIP of the drained node. Such a route may be a
+ * harmless last resort, so it does not fail the drain. If routers use it, the node keeps getting
+ * packets, and that does fail the drain. */
 void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 
-/* These print the result, and return the exit status. They are about context->hold, if that is set.
- * `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is "drain" or
- * "disable". */
+/* The functions below print the result, and return the exit status. They act on context->hold, if
+ * that is set. `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is
+ * "drain" or "disable". */
 int hf_override_set(const struct hf_context *context, const char *name, const char *action);
-/* Without a hold, this fails if there is no such override: a misspelt name must not look like
- * success. */
+/* Ends an override. Without a hold, fails if there is no such override, because a misspelt name
+ * must not look like success. */
 int hf_override_end(const struct hf_context *context, const char *name);
-/* The same for a target as in OverrideSet of control.proto, which may be a node. */
+/* Set a hold, or end an override, on a target as in OverrideSet of control.proto, which may be a
+ * node. */
 int hf_hold_set(const struct hf_context *context, const char *target);
 int hf_override_end_target(const struct hf_context *context, const char *target);
 

@@ -54,7 +54,7 @@ static bool parse_vips(const char *text, struct hf_prefix *vips)
 	return hf_prefix_parse(copy, vips) == 0;
 }
 
-/* Scripts drain a VIP on one node after the other, so this is no reason to refuse. */
+/* Only warns, and does not refuse, because scripts drain a VIP on one node after the other. */
 static void warn_of_last_node(const struct hf_context *c, const char *name,
 			      const struct hf_prefix *vips)
 {
@@ -84,8 +84,8 @@ static const struct hf_node *find_recorder(const struct hf_cluster *cluster)
 	return found;
 }
 
-/* Makes it the cluster's decision, for nodes that are away. Returns its version, or 0 if it was not
- * recorded: the VIP is unknown, or no node can. */
+/* Records the drain as a cluster-wide decision, so that absent nodes apply it later. Returns its
+ * version, or 0 if it was not recorded: the VIP is unknown, or no node can record it. */
 static uint64_t record_cluster_decision(const struct hf_context *c,
 					const struct hf_cluster *cluster,
 					const struct hf_prefix *vips, bool drain)

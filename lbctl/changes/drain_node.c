@@ -21,9 +21,10 @@
 
 #define POLL_MS 200
 
-/* A trial waits at least so long for the withdrawal, whatever --timeout says. */
+/* A test withdrawal waits at least this long for the VIPs to be withdrawn, whatever --timeout
+ * says. */
 #define MIN_WITHDRAWAL_WAIT_S 60
-/* After the withdrawal: for routers to follow, and for a round of probes. */
+/* Time after the withdrawal for routers to converge, and for a round of probes. */
 #define TAKEOVER_MS 2000
 
 #define HOLD_TARGET(node) HF_FORMAT(HF_HOLD_NODE "%s", node)
@@ -46,7 +47,7 @@ static void set_drain_request(const struct hf_context *c, struct hf_daemon_query
 		hf_query_set_lbnode_request(q, "undrain", &undrained.base);
 }
 
-/* Prints why the node's lbnode has not done it, and returns false then. */
+/* Sends the request to the node's lbnode. On failure, prints the error and returns false. */
 static bool send_to_lbnode(const struct hf_context *c, struct hf_daemon_query *q)
 {
 	const char *error = hf_change_request(c, q);
@@ -56,8 +57,8 @@ static bool send_to_lbnode(const struct hf_context *c, struct hf_daemon_query *q
 	return !error;
 }
 
-/* Begins or ends the drain, and leaves the node's state in `q`. Prints why it has failed, and
- * returns false then. */
+/* Starts or ends the drain, and leaves the node's state in `q`. On failure, prints the error and
+ * returns false. */
 static bool set_drain(const struct hf_context *c, struct hf_daemon_query *q, bool drain)
 {
 	const char *target = HOLD_TARGET(q->node->name);
@@ -72,7 +73,7 @@ static bool set_drain(const struct hf_context *c, struct hf_daemon_query *q, boo
 }
 
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
- * can be stopped. `note` ends the line then. */
+ * can be stopped. `suffix` is appended to the messages for success and for a timeout. */
 static bool report_drain_result(const struct hf_context *c, const char *name,
 				const Holdfast__NodeState *state, const char *suffix)
 {
@@ -100,7 +101,7 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
 	return false;
 }
 
-/* `q` has the answer to the drain, and is used again to ask for the state. */
+/* `q` has the answer to the drain request, and is reused to poll the state. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
 			       struct hf_daemon_query *q, const char *suffix)
 {
@@ -149,7 +150,7 @@ static void report_last_node(const struct hf_context *c, const struct hf_node *n
 		vip);
 }
 
-/* Prints why the drain would take a VIP off all nodes, and returns false then. */
+/* Returns false, and prints why, if the drain would take a VIP off all nodes. */
 static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
 		      const struct hf_node *node)
 {
@@ -166,7 +167,7 @@ static bool may_drain(const struct hf_context *c, const struct hf_cluster *clust
 	return false;
 }
 
-/* Returns the former mask. */
+/* Returns the previous signal mask. */
 static sigset_t block_signals(void)
 {
 	sigset_t blocked, old_mask;
@@ -194,7 +195,7 @@ static bool is_announcing(const struct hf_cluster *cluster, const char *name)
 	return node && node->lbbgp && hf_vips_count_exported(node->lbbgp);
 }
 
-/* Follows a drain that has just begun. Returns a VIP that no other node has taken over after its
+/* Watches a drain that has just begun. Returns a VIP that no other node has taken over after its
  * withdrawal, or by the time of an interruption; or NULL. */
 static const char *watch_takeover(const struct hf_context *c, const struct hf_cluster *before,
 				  const struct hf_node *node)
@@ -236,11 +237,12 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_d
 	return true;
 }
 
-/* Ends the drain if it turns out to lose a VIP. Prints that, and returns false then. */
+/* Undoes the drain if it turns out to lose a VIP. In that case, prints an error and returns
+ * false. */
 static bool run_test_withdrawal(const struct hf_context *c, const struct hf_cluster *before,
 				const struct hf_node *node, struct hf_daemon_query *q)
 {
-	const sigset_t old_mask = block_signals(); /* an untried drain must not stay behind */
+	const sigset_t old_mask = block_signals(); /* an untested drain must not stay behind */
 	const char *lost;
 	bool is_undone;
 

@@ -7,8 +7,8 @@
 #include "lib/base/log.h"
 #include "lib/cluster/member_id.h"
 
-/* Returns the id of a member that this node has known, and no longer hears; or 0. A node that has
- * no record of its former peers must accept the operator's word for their names. */
+/* Returns the ID of a member that this node once knew but has lost contact with, or 0. A node that
+ * has no record of its earlier peers accepts any name that the operator gives. */
 static uint64_t find_missing_member(const struct hf_cluster *cluster, const char *name)
 {
 	const struct hf_node *local = hf_cluster_local(cluster);
@@ -21,8 +21,8 @@ static uint64_t find_missing_member(const struct hf_cluster *cluster, const char
 	return hf_may_miss_unknown_nodes(cluster) ? hf_member_id(name) : 0;
 }
 
-/* lbnode remembers members through restarts, which syncd does not. Returns whether it has stored
- * that this one is gone. An older one has nothing to store. */
+/* Makes lbnode forget the member: unlike syncd, lbnode remembers members across restarts. Returns
+ * whether that has been stored on disk. An older lbnode has nothing to store. */
 static bool forget_persistently(const struct hf_context *c, const struct hf_cluster *cluster,
 				uint64_t id)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Connections of IPVS, as `ipvsadm -Lnc` lists them. No I/O. */
+/* Parses IPVS connections, as `ipvsadm -Lnc` lists them. No I/O. */
 #ifndef HF_LBCTL_CHANGES_IPVS_CONNECTIONS_H
 #define HF_LBCTL_CHANGES_IPVS_CONNECTIONS_H
 
@@ -13,6 +13,7 @@ struct hf_ipvs_connection {
 	uint8_t protocol;
 };
 
+/* The kinds of lines in the listing. */
 enum hf_ipvs_line {
 	HF_IPVS_OPEN,	/* an open connection */
 	HF_IPVS_OTHER,	/* a connection that is opening or closed, a template, a heading */

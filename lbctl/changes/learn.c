@@ -14,7 +14,7 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define BATCH_SIZE	   60	 /* connections in a message; as many of IPv6 fit */
+#define BATCH_SIZE	   60	 /* connections per message; this many fit even for IPv6 */
 #define MAX_UNCONFIRMED	   30000 /* half of syncd's queue for a member (HF_CHANNEL_QUEUE) */
 #define CONFIRM_TIMEOUT_MS 10000
 #define SUBJECT		   "connections"
@@ -27,7 +27,7 @@ struct state {
 	uint32_t count;
 	uint32_t imported, without_service, without_backend;
 	uint32_t invalid_lines; /* lines that are not ipvsadm's */
-	uint32_t confirmed;	/* those of `taken` that have reached their owners */
+	uint32_t confirmed;	/* how many of `imported` have reached their owners */
 	bool is_local_only, is_unconfirmed;
 	char error[HF_QUERY_ERROR_SIZE]; /* "": none */
 };
@@ -67,7 +67,7 @@ static const char *send_with_retry(const struct state *s, struct hf_daemon_query
 	}
 }
 
-/* Sends the connections in l->next. `total` is the sum of all, in the last message only: the node
+/* Sends the connections in s->batch. `total` is the sum of all, in the last message only: the node
  * logs it. */
 static void send_batch(struct state *s, uint32_t total)
 {
@@ -108,8 +108,8 @@ static bool is_confirmed(const struct state *s, struct hf_ms since)
 }
 
 /* Waits until the owners have all records sent so far. The first is_confirmed() only makes sure
- * that syncd has read them. At the end, each lbnode is asked for its facts: it answers after it has
- * read the records that its syncd sent before. */
+ * that syncd has read them. At the end, each lbnode is queried for its facts: it answers after it
+ * has read the records that its syncd sent before. */
 static void wait_for_owners(struct state *s)
 {
 	struct hf_ms start = hf_now(), since;

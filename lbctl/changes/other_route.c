@@ -7,7 +7,7 @@
 #include "lib/base/log.h"
 
 #define POLL_MS		   100
-#define EXPORTS_TIMEOUT_MS 2000 /* lbbgp looks at BIRD each second */
+#define EXPORTS_TIMEOUT_MS 2000 /* lbbgp polls BIRD every second */
 
 void hf_warn_of_other_route(const struct hf_context *c, const char *node)
 {

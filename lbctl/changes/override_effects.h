@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What a command that sets or ends an override tells its user, beyond its own result. `target` is
- * as in OverrideSet of control.proto. */
+/* Reports the side effects of setting or ending an override (an operator's drain, weight or other
+ * state). `target` is as in OverrideSet of control.proto. */
 #ifndef HF_LBCTL_OVERRIDE_EFFECTS_H
 #define HF_LBCTL_OVERRIDE_EFFECTS_H
 
@@ -9,8 +9,8 @@
 /* Whether the target stands for this backend. */
 bool hf_target_has_backend(const char *target, const Holdfast__BackendState *backend);
 
-/* Returns the end of the result's line: which decisions the command has replaced or ended. The
- * caller frees it. NULL: none. */
+/* Returns a suffix for the result line that lists the overrides which the command has replaced or
+ * ended, or NULL if there are none. The caller frees it. */
 char *hf_describe_displaced(const Holdfast__OverrideSet *set, const Holdfast__Result *result);
 
 /* Prints the target's overrides and holds that stay in force after the one in `context` has ended.
@@ -21,8 +21,8 @@ uint32_t hf_print_remaining_overrides(const struct hf_context *context,
 /* Warns of each pool in which the target was the last backend that is up. */
 void hf_warn_of_last_backend(const struct hf_node *before, const char *target);
 
-/* Waits a moment for the new check of a backend that is back, so that a script's next command finds
- * it in service. Warns if it has not passed. */
+/* Waits briefly for the new health check of a backend that was put back in service, so that a
+ * script's next command finds it up. Warns if the check has failed. */
 void hf_wait_for_new_check(const struct hf_context *context, const char *target);
 
 #endif

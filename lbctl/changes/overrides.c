@@ -11,7 +11,8 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-/* Tells on which nodes a decision of this one is in force. Returns whether it is on a disk. */
+/* Sends this node's decision to the others, and reports on which nodes it is in force. Returns
+ * whether any node has stored it on disk. */
 static bool propagate_and_report(const struct hf_context *c, const Holdfast__OverrideSet *set,
 				 const char *description, const Holdfast__Result *decided)
 {
@@ -42,7 +43,7 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 	return propagation.is_on_disk;
 }
 
-/* `what`: how to call it. */
+/* `description` names the override in the output. */
 static int publish_override(const struct hf_context *c, const char *target, const char *action,
 			    uint32_t weight, const char *description)
 {
@@ -79,8 +80,8 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
-/* An older lbnode would take a hold for a plain drain, and its end for that of any override. And
- * one on another node would ignore it. `only` is as for hf_gather(). */
+/* An older lbnode would mistake a hold for a plain drain, and the end of a hold for the end of any
+ * override. On another node, it would ignore the hold. `only` is as for hf_gather(). */
 static bool require_hold_support(const struct hf_context *c, const char *target, const char *only)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, only);

@@ -1,41 +1,42 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Which nodes a command has reached, and which it has not. */
+/* Propagates an operator's decision to all nodes, and determines which nodes a command misses. */
 #ifndef HF_LBCTL_CHANGES_PROPAGATION_H
 #define HF_LBCTL_CHANGES_PROPAGATION_H
 
 #include "lbctl/changes/change.h"
 
-/* Lists of names, separated by commas. NULL: none. */
+/* Comma-separated lists of node names. NULL: none. */
 struct hf_propagation {
 	char *reached, *missed;
-	bool is_on_disk; /* of at least one node */
+	bool is_on_disk; /* at least one node has stored the decision */
 };
 
-/* Hands what this node's lbnode has decided to all other nodes, and waits until it is on their
- * disks. Warns of those that can't keep it. `cluster` has HF_PART_FACTS. */
+/* Sends the decision of the local lbnode to all other nodes, and waits until it is on their disks.
+ * Warns of nodes that can't store it. `cluster` must have HF_PART_FACTS. */
 struct hf_propagation hf_propagate_decision(const struct hf_context *context,
 					    const struct hf_cluster *cluster,
 					    const Holdfast__Result *decided);
 void hf_propagation_free(struct hf_propagation *propagation);
 
-/* Whether no seed has answered this node, and it has no record of a member that is missed or
- * forgotten. Releases up to 0.3.0 stored neither, so their last node looks like one that is cut
- * off.
- */
+/* Whether no seed has answered this node, and it has no record of a missing or forgotten member.
+ * Releases up to 0.3.0 stored neither, so their last remaining node looks like one that is cut
+ * off. */
 bool hf_may_miss_unknown_nodes(const struct hf_cluster *cluster);
 
-/* Returns the members that this node has known, but that its syncd does not list since it has
- * restarted. If there are none, but no seed has answered, it says that. The caller frees the text.
- * NULL: there is nothing to say. */
+/* Returns the names of members that this node once knew, but that its syncd has not listed since it
+ * restarted. If hf_may_miss_unknown_nodes() is true, the text refers to the seeds instead. Returns
+ * NULL if no node is missing. The caller frees the text. */
 char *hf_name_unlisted_nodes(const struct hf_cluster *cluster);
 
-/* The same, after the nodes that are listed as dead or as having left. */
+/* Like hf_name_unlisted_nodes(), but first names the nodes that are listed as dead or as having
+ * left. */
 char *hf_name_unreached_nodes(const struct hf_cluster *cluster);
 
 /* Whether the lbnodes of at least two nodes have answered. */
 bool hf_has_several_lbnodes(const struct hf_cluster *cluster);
 
-/* For a change of the configuration that has missed nodes. */
+/* Warns if this node has contact with no other. For configuration changes that have missed
+ * nodes. */
 void hf_warn_if_alone(const struct hf_cluster *cluster);
 
 #endif

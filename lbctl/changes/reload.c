@@ -21,8 +21,8 @@
 
 enum reload_step { DRY_RUN, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
-/* Prepares a question for each daemon that reads the configuration, and returns their number.
- * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
+/* Prepares a query for each daemon that reads the configuration, and returns their number. lbnode
+ * comes first: if it refuses the file, the node's other daemons do not reload. */
 static uint32_t prepare_reload_queries(const struct hf_context *c, const struct hf_node *n,
 				       enum reload_step step, struct hf_daemon_query *queries)
 {
@@ -34,8 +34,8 @@ static uint32_t prepare_reload_queries(const struct hf_context *c, const struct 
 	body.confirm_s = step == CANARY_RELOAD || (step == DRY_RUN && is_canary)
 				 ? HF_CANARY_CONFIRM_S
 				 : c->confirm_s;
-	/* A trial is announced by whichever node is confirmed first. An older one would not wait.
-	 */
+	/* An unconfirmed change is announced by whichever node is confirmed first. An older node
+	 * would not wait. */
 	body.announces =
 		step == ANNOUNCED_RELOAD ||
 		(step == RELOAD && c->confirm_s && c->change_id && n->lbnode && n->lbnode->changes);
@@ -59,8 +59,8 @@ static uint32_t prepare_reload_queries(const struct hf_context *c, const struct 
 	return count;
 }
 
-/* Prints the daemon's error, or else `done` unless that is NULL. Returns whether it has no error.
- */
+/* Prints the daemon's error, or else `success_text` unless that is NULL. Returns true on
+ * success. */
 static bool report_daemon_result(const struct hf_context *c, struct hf_daemon_query *q,
 				 const char *success_text)
 {
@@ -125,7 +125,7 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 	return ok;
 }
 
-/* With --node the change has no id here, and the node takes its own. */
+/* With --node, the change has no ID here, and the node uses its own. */
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
@@ -206,7 +206,7 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 	return false;
 }
 
-/* A file is applied on all nodes or on none. Node `failed` has refused it despite its trial. */
+/* A file is applied on all nodes or on none. Node `failed` has refused it despite its dry run. */
 static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
 			 const struct hf_node *canary, const struct hf_node *failed)
 {
@@ -215,9 +215,9 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 			roll_back_node(c, n, "another node has refused it");
 }
 
-/* Returns the node that tells the cluster of an applied file, or NULL. That is the first one which
- * the file changes, so that the others catch up if this command is interrupted. But an older node
- * would not wait for this command, so with one of those it is the last. */
+/* Returns the node that announces an applied file to the cluster, or NULL. That is the first one
+ * which the file changes, so that the others catch up if this command is interrupted. But an older
+ * node would not wait for this command, so with one of those it is the last. */
 static const struct hf_node *find_announcer(const struct hf_context *c,
 					    const struct hf_cluster *all,
 					    const struct hf_node *canary)
@@ -256,7 +256,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	if (canary && !run_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
-		/* The trial has reported those that are away. */
+		/* The dry run has already reported the nodes that are away. */
 		if (n != canary && (!c->applied || hf_node_can_query(n)))
 			ok &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!ok && c->applied && !c->force) {
@@ -270,8 +270,8 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	return ok;
 }
 
-/* Nodes that this one's syncd does not list can't be tried. Returns whether the others may change.
- */
+/* Nodes that the local syncd does not list can't get a dry run. Returns whether the others may
+ * change. */
 static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_cluster *all)
 {
 	HF_SCOPED char *unlisted = c->node ? NULL : hf_name_unlisted_nodes(all);

@@ -38,7 +38,7 @@ void hf_rollback_warn_of_missed(const struct hf_cluster *all)
 	hf_warn_if_alone(all);
 }
 
-/* These return the first such node, or NULL. */
+/* Returns the first node whose lbnode is too old to have a history, or NULL. */
 static const struct hf_node *find_without_history(const struct hf_cluster *all)
 {
 	HF_EACH_NODE (n, all)
@@ -143,7 +143,7 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 	return true;
 }
 
-/* If no node that can be asked has the text, it prints an error. */
+/* Returns false, and prints an error, if no node that can be queried has the revision's text. */
 static bool require_stored_text(const struct hf_context *c, const Holdfast__History *h,
 				uint64_t target)
 {

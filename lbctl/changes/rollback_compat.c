@@ -17,7 +17,7 @@ struct last_change {
 	bool has_source; /* one of its nodes has the text to return to */
 };
 
-/* NULL: it does not answer, or is of release 0.3.0 or older. */
+/* Returns NULL if the node's lbnode does not answer, or is of release 0.3.0 or older. */
 static const Holdfast__ChangeState *changes_of(const struct hf_node *n)
 {
 	return n->lbnode ? n->lbnode->changes : NULL;
@@ -82,7 +82,7 @@ static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *a
 	return done;
 }
 
-/* If not, it prints why. */
+/* Prints the reason if it returns false. */
 static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *all,
 			  const struct last_change *last, const char *missed)
 {

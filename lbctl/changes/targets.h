@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds the targets of overrides that an operator's name for a backend stands for. */
+/* Resolves the backend name or address that an operator has typed to the targets of overrides. */
 #ifndef HF_LBCTL_TARGETS_H
 #define HF_LBCTL_TARGETS_H
 
 #include "lbctl/client/cluster.h"
 
-/* Each is "POOL/NAME", or "+/NAME" for the backend in all pools. */
+/* Each target is "POOL/NAME", or "+/NAME" for the backend in all pools. */
 struct hf_targets {
 	char (*text)[160];
 	uint32_t count;
 };
 
-/* `name` is a backend's name or address, perhaps after "POOL/". There is at least one target. An
- * address may have several, if its pools have different names for it. But if a backend is
- * called so, it stands for that name alone. */
+/* `name` is a backend's name or address, optionally after "POOL/". Returns at least one target. An
+ * address gives several if its pools have different names for it. But if a backend has that address
+ * as its name, only that name is used. */
 struct hf_targets hf_targets_resolve(const char *instance, const char *name);
 
 void hf_targets_free(struct hf_targets *targets);

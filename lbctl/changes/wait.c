@@ -32,13 +32,13 @@ struct wait_state {
 	enum goal goal;
 	enum hf_subject_kind kind; /* HF_SUBJECT_KINDS: the cluster */
 	const char *name;
-	/* The result of the last look: */
+	/* The result of the last poll: */
 	struct hf_status status;
-	char *unmet;	    /* what is still missing; NULL: nothing */
+	char *unmet;	    /* the condition that is not met yet; NULL: all are met */
 	int exit_status;    /* the exit status if it stays so */
 	bool is_final;	    /* waiting does not help */
 	bool awaits_report; /* only a backend's report is missing */
-	char *missed;	    /* nodes that can't be asked; NULL: none */
+	char *missed;	    /* nodes that can't be queried; NULL: none */
 };
 
 static void record_problem(struct wait_state *w, const struct hf_problem *p)
@@ -49,7 +49,7 @@ static void record_problem(struct wait_state *w, const struct hf_problem *p)
 	hf_append_text(&w->unmet, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
 }
 
-/* A node that does not answer may see it otherwise. Dead ones are not asked. */
+/* A node that does not answer may have a different view. Dead nodes are not queried. */
 static bool require_all_answers(struct wait_state *w, enum hf_part part)
 {
 	if (hf_cluster_all_answered(w->status.cluster, part))
@@ -132,8 +132,8 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	return is_listed ? listed : MAX(pins, listed);
 }
 
-/* Nodes that can't be asked may be dead, or only cut off. The backend itself knows the difference.
- */
+/* Nodes that can't be queried may be dead, or only cut off. The backend itself knows whether it
+ * still gets new connections. */
 static void check_new_connections(struct wait_state *w, const struct hf_subject *s)
 {
 	bool is_answered = false;
