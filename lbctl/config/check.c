@@ -44,7 +44,7 @@ static bool has_valid_certificate(const struct hf_config_check *check, char *rea
 	return is_key_acceptable(check->key_file ?: check->cert_file, err);
 }
 
-/* Whether all key files in the configuration are valid. If not, writes the reason to `why`. */
+/* Whether all key files in the configuration are valid. If not, writes the reason to `reason`. */
 static bool has_valid_keys(const struct hf_config *config, char *reason, size_t size)
 {
 	const char *path = config->cluster.key_file;
@@ -125,7 +125,7 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 	hf_cluster_free(c);
 }
 
-/* Warns of the entries that nodes would leave out. */
+/* Loads the service files, and warns of the entries that nodes would leave out. */
 static const struct hf_config *load_service_files(const struct hf_config *config)
 {
 	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
@@ -218,7 +218,7 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 	return err != -EINVAL;
 }
 
-/* Checks the files that nodes follow while they run. */
+/* Checks the files that nodes watch while they run. */
 static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
 {
 	const char *reason = hf_config_client_file_error(load_service_files(config));

@@ -9,14 +9,14 @@
 
 /* Loads the file that is the command's first argument, or else that of the running lbnode, and
  * writes its name to `path`. With `is_offline`, neither its key files nor the subnets of its next
- * hops are checked. The caller frees the result with hf_config_free(). NULL: error->text has the
- * reason. */
+ * hops are checked. The caller frees the result with hf_config_free(). Returns NULL on failure,
+ * with the reason in error->text. */
 const struct hf_config *hf_load_selected_config(const struct hf_context *context, bool is_offline,
 						char *path, size_t size,
 						struct hf_config_error *error);
 
-/* Whether no host has one of the VIPs that nodes are to hold by ARP. Those that the nodes of `all`
- * serve already (HF_PART_SERVICES) are not tried; it may be NULL. Errors are logged. */
+/* Returns true if no other host has one of the VIPs that the nodes are to announce by ARP. Skips
+ * VIPs that the nodes of `all` already serve (HF_PART_SERVICES); `all` may be NULL. Logs errors. */
 bool hf_vips_are_free(const struct hf_config *config, const struct hf_cluster *all);
 
 #endif

@@ -12,10 +12,11 @@
 
 struct hf_comparison {
 	struct hf_changes *changes;
-	const struct hf_cluster *cluster; /* flows are counted on all its nodes */
+	const struct hf_cluster *cluster; /* flows are counted on all nodes of this cluster */
 	const struct hf_node *node;
-	/* Both have learned the local service files. `former` is NULL, and `edit` is empty, if the
-	 * node does not send its configuration, or this version can't load it. */
+	/* The running and the next configuration, both with the local service files loaded. `old`
+	 * is NULL, and `edit` is empty, if the node does not send its configuration, or this
+	 * version can't load it. */
 	const struct hf_config *old, *next;
 	struct hf_config_edit edit;
 };
@@ -28,7 +29,7 @@ struct hf_running_pool {
 	uint32_t count;
 };
 
-/* comparison.c: returns false after logging an error. Destroy the comparison in both cases. */
+/* Returns false after logging an error. Call hf_comparison_destroy() in either case. */
 bool hf_comparison_init(struct hf_comparison *c, struct hf_changes *changes,
 			const struct hf_cluster *cluster, const struct hf_node *node,
 			const struct hf_config *next);
@@ -38,18 +39,20 @@ void hf_comparison_destroy(struct hf_comparison *c);
 const struct hf_config *hf_node_config(const struct hf_node *node);
 
 /* Counts the flows of a backend, or of the whole pool if `backend` is NULL. Returns
- * HF_FLOWS_UNKNOWN instead of 0 if a node was not asked, or has not answered. */
+ * HF_FLOWS_UNKNOWN instead of 0 if a node was not queried, or has not answered. */
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend);
 
-/* These return NULL if there is no such pool or service. `config` may be NULL. */
+/* Look up a pool by its name, or by a service. Return NULL if there is none. `config` may be
+ * NULL. */
 const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name);
 const struct hf_config_pool *hf_pool_of_service(const struct hf_config *config,
 						const struct hf_config_service *service);
-/* Returns what the running pool of this name is in the next configuration; NULL: it is removed. */
+/* Returns the pool of the next configuration that succeeds the running pool of this name, or NULL
+ * if that pool is removed. */
 const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const char *name);
 
-/* running_pool.c: return a pool by its present name, or by what it is in the next configuration.
- * The caller frees `list`. */
+/* Return a running pool, found by its current name or by its successor in the next configuration.
+ * The caller frees `list`. Defined in running_pool.c. */
 struct hf_running_pool hf_running_pool_by_name(const struct hf_comparison *c, const char *name);
 struct hf_running_pool hf_running_pool_for_next(const struct hf_comparison *c,
 						const struct hf_config_pool *next);
@@ -62,11 +65,11 @@ uint32_t hf_running_pool_find(const struct hf_running_pool *now, const struct hf
 const struct hf_config_backend *hf_running_pool_successor(const struct hf_running_pool *now,
 							  const struct hf_config_pool *next,
 							  const Holdfast__BackendState *member);
-/* Whether a source has reported the member, and `next` has the same source. */
+/* Whether a discovery source has reported the member, and `next` has the same source. */
 bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next,
 				 const Holdfast__BackendState *member);
-/* Whether `next` has a source whose members are not known yet. */
+/* Whether `next` has a discovery source whose members are not known yet. */
 bool hf_running_pool_gets_source(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next);
 /* Returns UP, DOWN, DRAINED or DISABLED for a backend of `next`. A new one is assumed to be up. */
@@ -81,7 +84,7 @@ char *hf_service_text(const struct hf_config_service *service, char text[HF_SERV
 /* diff_values.c: reads the node's keys as written. The caller frees the values in any case. */
 bool hf_node_written(const struct hf_node *node, struct hf_config_values *values);
 
-/* The parts, each in the file of its name. The last four need `former`. */
+/* The parts of the comparison, each in the file of its name. The last four need `old`. */
 void hf_diff_services(const struct hf_comparison *c);
 void hf_diff_pools(const struct hf_comparison *c);
 void hf_diff_values(const struct hf_comparison *c);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What an edit does to operators' decisions, for `lbctl diff` and `lbctl apply`. */
+/* Reports how an edit of the configuration affects operators' decisions (overrides, and the choice
+ * of an active server), for `lbctl diff` and `lbctl apply`. */
 #ifndef HF_LBCTL_CONFIG_DECISIONS_H
 #define HF_LBCTL_CONFIG_DECISIONS_H
 

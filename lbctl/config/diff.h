@@ -10,7 +10,7 @@
 	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_SERVICES | HF_PART_BACKENDS | \
 	 HF_PART_OVERRIDES)
 
-#define HF_FLOWS_UNKNOWN UINT64_MAX /* for hf_change_add() */
+#define HF_FLOWS_UNKNOWN UINT64_MAX /* for the `flows` argument of hf_change_add() */
 
 struct hf_change {
 	const char *category; /* "service", "pool", "backend", "key", "check", "vip", "decision" */
@@ -27,10 +27,10 @@ struct hf_changes {
 /* The following functions append to `changes`, which must be zeroed at first. */
 
 /* Adds all that `next` would change on the node: services, pools, backends, the effective values of
- * all other keys, and the consequences. The node must have been asked for HF_DIFF_PARTS. Flows are
- * counted on all nodes of the cluster. `next` need not have learned its service files. Returns
- * false, and adds nothing, if the node has not sent its services and backends, or memory is short.
- */
+ * all other keys, and the consequences. The node must have been queried for HF_DIFF_PARTS. Flows
+ * are counted on all nodes of the cluster. `next` need not have its service files loaded. Returns
+ * false, and adds nothing, if the node has not sent its services and backends, or memory is
+ * short. */
 bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *cluster,
 			  const struct hf_node *node, const struct hf_config *next);
 /* Adds keys that differ between the nodes that have answered, except for their `node` sections. */

@@ -46,7 +46,7 @@ static bool is_same_test(struct hf_config_check a, struct hf_config_check b)
 	       strcmp(a.cert_file ?: "", b.cert_file ?: "") == 0;
 }
 
-/* `former` is the pool whose flows are at stake. */
+/* `old` is the pool whose flows are at stake. */
 static void add_check_change(const struct hf_comparison *c, const struct hf_config_pool *old,
 			     const struct hf_config_pool *next, const char *change)
 {

@@ -6,7 +6,7 @@
 #include "lbctl/memory.h"
 #include "lib/config/effective.h"
 
-/* A node's values, sorted by path. Those before `at` have been compared. */
+/* A node's values, sorted by path. Those before `position` have been compared. */
 struct values_reader {
 	const char *node;
 	struct hf_config_values values;

@@ -75,7 +75,7 @@ const struct hf_config *hf_load_sections(const char *name, const char *text, siz
 		fwrite(text, 1, length, file);
 	if (!length || text[length - 1] != '\n')
 		fputc('\n', file);
-	/* Without an empty line, it would belong to the next section, or be lost. */
+	/* Without an empty line, a final comment would belong to the next section, or be lost. */
 	if (ends_with_comment(text, length))
 		fputc('\n', file);
 	if (!(kinds & HF_SECTIONS_CLUSTER))

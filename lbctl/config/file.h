@@ -7,19 +7,22 @@
 
 #define HF_DEFAULT_CONFIG "/etc/holdfast/holdfast.yaml"
 
-/* Returns the file's bytes and a 0, which the caller frees, and sets *length unless that is NULL.
- * Returns NULL, with errno set, if it can't be read or has more than HF_SECTIONS_MAX bytes. */
+/* Returns the file's bytes with a terminating NUL, which the caller frees, and sets *length unless
+ * that is NULL. Returns NULL, with errno set, if it can't be read or has more than HF_SECTIONS_MAX
+ * bytes. */
 char *hf_read_file(const char *path, size_t *length);
 
-/* Returns these sections (lib/config/sections.h) of a text. The caller frees them. */
+/* Returns the sections of `text` that `kinds` selects (lib/config/sections.h). The caller frees the
+ * result. */
 char *hf_pick_sections(const void *text, size_t length, unsigned int kinds);
 
-/* Loads a text, which errors call `name`. If it has no section `cluster`, those of the sections
- * `own` that it lacks are appended. Returns NULL after logging an error. */
+/* Loads a configuration from `text`, which error messages call `name`. If the text has no section
+ * `cluster`, the sections of `own` that it lacks are appended. Returns NULL after logging an
+ * error. */
 const struct hf_config *hf_load_sections(const char *name, const char *text, size_t length,
 					 const char *own);
 
-/* The same for a file. */
+/* Like hf_load_sections(), but reads the text from a file. */
 const struct hf_config *hf_load_file_sections(const char *path, const char *own);
 
 #endif

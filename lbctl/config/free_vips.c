@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Asks the segment for each new VIP, and connects to it. The first finds hosts with a firewall. The
- * second finds this host, and needs no capability. */
+/* Checks that new VIPs are unused, in two ways. ARP or neighbour discovery also finds hosts that
+ * have a firewall. A TCP connection also finds this host, and needs no capability. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -57,7 +57,7 @@ static bool is_own_address(const struct hf_address *vip)
 	return is_own;
 }
 
-/* Returns a socket that becomes ready if the VIP is taken, or -1 if there is nothing to ask. */
+/* Returns a socket that becomes ready if the VIP is in use, or -1 if no probe is needed. */
 static int start_connect_probe(const struct hf_address *vip)
 {
 	struct sockaddr_storage to;
@@ -80,7 +80,7 @@ static bool has_owner(const struct pollfd *probe)
 	return probe->revents && err != EHOSTUNREACH;
 }
 
-/* Asks for all of these at once. */
+/* Probes all of these VIPs in parallel. */
 static bool are_unowned(const struct hf_address *const *vips, uint32_t count)
 {
 	struct pollfd probes[HF_CONFIG_ARP_VIPS_MAX];

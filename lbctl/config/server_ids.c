@@ -70,8 +70,8 @@ static void add_server_ids(struct hf_table *t, json_t *list, const struct hf_con
 			add_server_id(t, list, pool->name, &pool->backends[b], &pool->quic[q]);
 }
 
-/* Prints the rows for the configuration that hf_load_selected_config() finds, or `nothing` if there
- * are none. Frees the table. Returns the exit status. */
+/* Prints the rows for the configuration that hf_load_selected_config() finds, or `empty_message` if
+ * there are none. Frees the table. Returns the exit status. */
 static int print_ids(const struct hf_context *context, struct hf_table *t, add_rows_f add,
 		     const char *empty_message)
 {
