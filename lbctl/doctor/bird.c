@@ -26,7 +26,8 @@ static void check_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
 		char command[HF_COMMAND_SIZE] = "lbctl bgp";
 		int length = hf_problem_split_command(b->problems[i], command);
 
-		if (hf_problem_of_lbbgp(b, i) != HOLDFAST__PROBLEM__BFD_DOWN) /* see below */
+		/* check_bfd() reports this problem. */
+		if (hf_problem_of_lbbgp(b, i) != HOLDFAST__PROBLEM__BFD_DOWN)
 			hf_finding_add(findings, HF_HEALTH_BAD, "BGP", command, "%.*s", length,
 				       b->problems[i]);
 	}
@@ -51,7 +52,7 @@ static void explain_bfd_down(struct hf_findings *findings)
 			       first, BFD_FIRST_PORT);
 }
 
-/* Asks BIRD for its BFD sessions. Without BFD, routers notice a dead node only after BGP's hold
+/* Queries BIRD for its BFD sessions. Without BFD, routers detect a dead node only after BGP's hold
  * time. */
 static void check_bfd(struct hf_findings *findings, const struct hf_config *config)
 {
@@ -117,7 +118,8 @@ static void check_session(struct hf_findings *findings, const Holdfast__SessionS
 		       s->name, route);
 }
 
-/* BIRD does not show its filters, so this reads the file. Returns false if it can't. */
+/* Whether BIRD's configuration file may keep the MED from being exported. BIRD does not show its
+ * filters, so this reads the file. Returns false if it can't. */
 static bool drops_med(const char *path)
 {
 	HF_AUTO_FCLOSE FILE *file = path[0] == '/' ? fopen(path, "re") : NULL;
@@ -169,7 +171,8 @@ static void check_router_id(struct hf_findings *findings, const struct hf_cluste
 
 struct default_routes {
 	struct hf_fib_match bird_route;
-	uint32_t hidden_ifindex; /* the ifindex of one that leads elsewhere; 0: there is none */
+	/* Interface of another default route, which BIRD's hides; 0: there is none. */
+	uint32_t hidden_ifindex;
 };
 
 static void visit_default_interface(void *context, uint32_t ifindex)

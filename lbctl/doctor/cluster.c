@@ -79,7 +79,8 @@ static void check_lost_member(struct hf_findings *findings, const struct hf_node
 			       "this node can't reach it by UDP or TCP");
 }
 
-/* The member is heard by UDP, and nothing is known against the path to it. */
+/* Checks a member whose UDP gossip arrives, and whose path has no known problem, but which does not
+ * answer by TCP. */
 static void check_silent_member(struct hf_findings *findings, const Holdfast__NodeMember *m,
 				const char *reason, const char *open_ports)
 {
@@ -150,7 +151,7 @@ static void check_path_mtus(struct hf_findings *findings, const Holdfast__Backen
 			       "packets of full size reach all backends that answer pings");
 }
 
-/* Faults of the paths and seeds that do no harm yet. */
+/* Reports faults of the paths and seeds that do no harm yet. */
 static void check_risks(struct hf_findings *findings, const struct hf_cluster *cluster,
 			const struct hf_node *local)
 {

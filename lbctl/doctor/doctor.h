@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The doctor's checks: the host (host.c), key files (keys.c), the network (network.c) and its cards
+/* The doctor's checks: the host (host.c), key files (keys.c), the network (network.c) and its NICs
  * (nics.c), pools' tables (tables.c), the cluster (cluster.c), BIRD (bird.c). */
 #ifndef HF_LBCTL_DOCTOR_H
 #define HF_LBCTL_DOCTOR_H
@@ -12,11 +12,11 @@
 enum hf_health { HF_HEALTH_GOOD, HF_HEALTH_DOUBTFUL, HF_HEALTH_BAD };
 
 struct hf_findings {
-	json_t *list; /* as --json prints it */
+	json_t *list; /* the findings, as --json prints them */
 	bool is_bad;
 };
 
-/* `remedy` is a command, a sentence (lib/base/text.h), or "". */
+/* Adds the result of one check. `remedy` is a command, a sentence (lib/base/text.h), or "". */
 void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *subject,
 		    const char *remedy, const char *format, ...)
 	__attribute__((format(printf, 5, 6)));

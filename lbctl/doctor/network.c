@@ -20,8 +20,8 @@
 #define OVERHEAD_GUE  12 /* UDP and GUE */
 #define PATHS_MAX     64 /* backends that are checked */
 
-/* Checks a card. For a bond, these are its members, because it reports LRO even without their
- * support. */
+/* Checks a physical NIC. The members of a bond are checked, because a bond reports LRO even if they
+ * don't support it. */
 static void check_lro(void *findings, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };

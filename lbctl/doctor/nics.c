@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Checks the node's network cards, even if lbnode does not run: settings with which drivers refuse
- * XDP programs or drop packets that no counter of Holdfast shows, and limits of the cloud. */
+/* Checks the node's NICs, even if lbnode does not run: settings with which drivers refuse XDP
+ * programs or drop packets that no counter of Holdfast shows, and limits of the cloud. */
 #include <stdio.h>
 #include <string.h>
 
@@ -26,7 +26,7 @@ static bool file_contains(const char *path, const char *text)
 }
 
 /* Some drivers have a transmit queue for each processor, by number. A processor without one can't
- * redirect packets to the card. */
+ * redirect packets to the NIC. */
 static void check_queues(struct hf_findings *findings, const struct hf_nic *nic)
 {
 	uint32_t dropping = hf_nic_cpus_dropping_redirects(nic);
@@ -48,10 +48,10 @@ static void check_queues(struct hf_findings *findings, const struct hf_nic *nic)
 struct check {
 	struct hf_findings *findings;
 	bool is_only_interface;
-	const char *mode; /* of the XDP program on the card, or "" */
+	const char *mode; /* mode of the XDP program on the NIC, or "" */
 };
 
-/* Where `auto` would choose tc for a new node. */
+/* Reports the drawbacks of a driver for which `xdp_mode: auto` would choose tc on a new node. */
 static void check_driver(const struct check *check, const struct hf_nic *nic)
 {
 	const char *remedy = "Set node.xdp_mode to tc, and restart lbnode.";

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds pools whose tables are far larger than they need. They push others out of the caches, but
- * they work, and the default is one of them. So the findings are good, and only give advice.
+ * Finds pools whose Maglev tables are far larger than they need. Such tables push other data out of
+ * the CPU's caches, but they work, and the default size is such a size. So the findings count as
+ * good, and only give advice.
  */
 #include <sys/param.h>
 
@@ -10,7 +11,7 @@
 #include "lib/base/format.h"
 #include "lib/cluster/maglev.h"
 
-#define OVERSIZE_FACTOR	      8 /* times */
+#define OVERSIZE_FACTOR	      8 /* a table this many times larger than needed is reported */
 #define SLOTS_PER_BACKEND_MIN 100
 #define REPORTED_MAX	      5 /* pools; further ones are only counted */
 
@@ -26,7 +27,8 @@ static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 		sum += backend->weight;
 		min_weight = backend->weight ? MIN(min_weight, backend->weight) : min_weight;
 	}
-	/* A suggestion is never larger than the default, so it is too small for very many. */
+	/* A suggestion is never larger than the default, so it is too small for very many
+	 * backends. */
 	if (!sum || sum / min_weight > HF_MAGLEV_SIZE_DEFAULT / SLOTS_PER_BACKEND_MIN)
 		return 0;
 	return hf_maglev_size_for(sum, min_weight);
