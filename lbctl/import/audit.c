@@ -5,14 +5,14 @@
 
 #include "lbctl/memory.h"
 
-#define NAMED_MAX 20 /* statements of a block that its note names */
+#define NAMED_MAX 20 /* statements of a block that its diagnostic names */
 
 #define NO_SETTING "Holdfast has no such setting, so remove it if you can do without it"
 
 #define CHANGED HF_IMPORT_CHANGED
 #define LOST	HF_IMPORT_LOST
 
-/* Keywords that make no difference to clients, or whose effect another note reports. */
+/* Keywords that make no difference to clients, or whose effect another diagnostic reports. */
 static const char daemon_keywords[] =
 	"router_id lvs_id tmp_config_directory config_save_dir process_names process_name "
 	"vrrp_process_name checker_process_name bfd_process_name startup_script_timeout "
@@ -39,8 +39,9 @@ static const char arp_keywords[] =
 	"vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat vrrp_garp_interval "
 	"vrrp_gna_interval vrrp_min_garp";
 
-/* This table chooses the verdict and the words of a note, not whether there is one. The first row
- * that fits counts. NULL fits any block or keyword. A keyword that no row names is lost. */
+/* This table chooses the verdict and the text of a diagnostic, not whether there is one. The first
+ * row that matches counts. NULL matches any block or keyword. A keyword that no row names is
+ * lost. */
 static const struct reason {
 	const char *blocks, *keywords;
 	enum hf_import_verdict verdict;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Makes sure that no statement of keepalived.conf is changed or dropped without a note.
+ * Makes sure that no statement of keepalived.conf is changed or dropped without a diagnostic.
  *
  * It is not enough that a statement was read, because later steps merge and limit values. So when
  * the pools are final, each statement is compared with them. It counts as carried over only if a
  * comparison finds its value there. All other statements are reported, also those that no code here
- * knows of. A note about a block that is left out stands for its contents.
+ * knows of. A diagnostic about a block that is left out stands for its contents.
  */
 #ifndef HF_LBCTL_IMPORT_AUDIT_H
 #define HF_LBCTL_IMPORT_AUDIT_H
@@ -13,7 +13,7 @@
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/vrrp.h"
 
-/* What a block has become. Members that do not apply are NULL. */
+/* What a block of keepalived.conf was converted to. Members that do not apply are NULL. */
 struct hf_audit_context {
 	struct hf_import *import;
 	const struct hf_virtual_server *server;
@@ -23,17 +23,19 @@ struct hf_audit_context {
 
 #define HF_ANY_VALUES UINT32_MAX
 
-/* The last row of a table has no keywords. */
+/* A row of a table that says how to compare statements with the result. The last row has no
+ * keywords. */
 struct hf_comparison {
 	const char *keywords; /* separated by blanks */
-	uint32_t values;      /* how many words after the keyword it covers */
-	/* Whether the result has the statement as it stands. It may add a note if not. */
+	uint32_t values;      /* number of words after the keyword that the comparison covers */
+	/* Whether the result has the statement's setting unchanged. If not, this may add a
+	 * diagnostic. */
 	bool (*matches)(const struct hf_audit_context *result, const struct hf_statement *s);
 };
 
 void hf_audit(struct hf_import *import);
 
-/* Its parts: audit_servers.c and audit_vrrp.c. */
+/* The two parts of hf_audit(), in audit_servers.c and audit_vrrp.c. */
 void hf_audit_servers(struct hf_import *import);
 void hf_audit_vrrp(struct hf_import *import);
 
@@ -44,11 +46,12 @@ void hf_audit_mark_carried(struct hf_import *import, const struct hf_statement *
 void hf_audit_block(const struct hf_audit_context *result, const struct hf_comparison *table,
 		    const struct hf_statement *block);
 
-/* A comparison for what Holdfast does anyway, or is copied unless a later line replaces it. */
+/* The comparison for a setting that Holdfast applies anyway, or copies: true unless a later line
+ * replaces the statement. */
 bool hf_audit_is_last(const struct hf_audit_context *result, const struct hf_statement *s);
 
-/* These compare the statement's value with a key of the pool's check, and add a note if they
- * differ. `offset` is what the key counts more than keepalived does. */
+/* These compare the statement's value with a key of the pool's check, and add a diagnostic if they
+ * differ. `offset` is by how much the key's value exceeds keepalived's for the same behaviour. */
 bool hf_audit_time(struct hf_import *import, const struct hf_statement *s, const char *key,
 		   uint32_t ms);
 bool hf_audit_count(struct hf_import *import, const struct hf_statement *s, const char *key,

@@ -121,7 +121,7 @@ static const struct hf_comparison checker_comparisons[] = {
 	{ "connect_port", 1, has_check_port },
 	{ "connect_ip", 1, has_check_address },
 	{ "path", 1, has_path },
-	{ "status_code", HF_ANY_VALUES, has_status }, /* further ranges have their own note */
+	{ "status_code", HF_ANY_VALUES, has_status }, /* further ranges have their own diagnostic */
 	{ "regex", 1, has_body },
 	{ "http_protocol", 1, has_http_version },
 	{ "enable_sni", 0, hf_audit_is_last },

@@ -94,13 +94,13 @@ static bool has_interface(const struct hf_audit_context *r, const struct hf_stat
 	return false;
 }
 
-/* The group's own note says which server is active. */
+/* The group's own diagnostic says which server is active. */
 static bool has_state(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_import_is_choice("MASTER BACKUP", hf_import_value(s)) && hf_audit_is_last(r, s);
 }
 
-/* Its entries count one by one. */
+/* Accepts a block whose entries are audited one by one. */
 static bool is_list(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)r;

@@ -102,7 +102,7 @@ static void parse_host(struct hf_import *import, void *target, const struct hf_s
 {
 	struct hf_keyword rows[sizeof(connection_keywords) / sizeof(struct hf_keyword)];
 
-	/* The same keywords, but without those of all checkers. */
+	/* A `host` block has the connection keywords, without those that all checkers share. */
 	memcpy(rows, connection_keywords, sizeof(rows));
 	rows[sizeof(rows) / sizeof(rows[0]) - 1].shared = NULL;
 	hf_import_parse_block(import, rows, target, s);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reduces virtual servers to what Holdfast supports, with a note for everything that is left out.
- * The limits are those of lib/config/validate_pools.c, so that the result is valid. */
+/* Reduces virtual servers to what Holdfast supports, with a diagnostic for everything that is left
+ * out. The limits are those of lib/config/validate_pools.c, so that the result is valid. */
 #include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@
 #define FTP_PORT      21
 
 /* Holdfast distributes connections by a hash and weights. sh and mh do the same, so they need no
- * note. */
+ * diagnostic. */
 static void convert_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
 {
 	const char *name = server->scheduler;
@@ -54,7 +54,7 @@ static bool is_vip(const struct hf_import *import, const struct hf_address *addr
 	return false;
 }
 
-/* Says whether the real server must be changed for the encapsulation that it gets. */
+/* Reports whether the real server must be changed for the encapsulation that it gets. */
 static void convert_method(struct hf_import *import, const struct hf_forwarding_method *m,
 			   const struct hf_forwarding_method *pool)
 {
@@ -192,7 +192,7 @@ static void convert_real_server(struct hf_import *import, const struct hf_virtua
 			text);
 }
 
-/* Whether its weight counts. */
+/* Whether the real server's weight counts. */
 static bool is_weighed(const struct hf_real_server *real)
 {
 	return !real->is_left_out && !real->is_sorry;

@@ -16,7 +16,7 @@
 #define INTERVAL_MIN	100
 #define INTERVAL_MAX	3600000
 #define FALL_MAX	100
-/* A note says if it takes longer to find a dead backend. */
+/* A diagnostic says if it takes longer to find a dead backend. */
 #define SLOW_DETECTION_MS 10000
 #define COMMAND_MAX	  64
 #define HOST_MAX	  253
@@ -216,7 +216,7 @@ static void report_slow_detection(struct hf_import *import, const struct hf_chec
 			c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
 }
 
-/* 0: the service has all ports, or is one of SCTP. */
+/* Returns the service's port, or 0 if the service has all ports, or uses SCTP. */
 static uint32_t port_of_service(const struct hf_virtual_server *server)
 {
 	return server->protocol == HF_VIRTUAL_SCTP ? 0 : server->addresses[0].port;
@@ -249,8 +249,8 @@ static bool convert_check_port(struct hf_import *import, const struct hf_virtual
 	return true;
 }
 
-/* Adds a note if the checker connects to another address than Holdfast: that is the VIP, on the
- * path of clients' packets, or if the check has a port of its own, the backend's address. */
+/* Adds a diagnostic if the checker connects to another address than Holdfast: that is the VIP, on
+ * the path of clients' packets, or if the check has a port of its own, the backend's address. */
 static void compare_address(struct hf_import *import, const struct hf_virtual_server *server,
 			    const struct hf_real_server *real, const struct hf_checker *c)
 {
@@ -280,8 +280,8 @@ static bool convert_checker(struct hf_import *import, const struct hf_virtual_se
 	return true;
 }
 
-/* The pool's check is as patient as the most patient checker, so that no server that works fails
- * it. */
+/* The pool's check gets the longest timeout and the most retries of all checkers, so that no server
+ * that works fails it. */
 static void merge_checker(struct hf_import *import, const struct hf_virtual_server *server,
 			  const struct hf_real_server *real, struct hf_checker *c)
 {
@@ -295,8 +295,8 @@ static void merge_checker(struct hf_import *import, const struct hf_virtual_serv
 	t->retry = MAX(t->retry, c->times.retry);
 }
 
-/* Adds notes about checkers that differ from the pool's check. `first` is that check before it was
- * converted. */
+/* Adds diagnostics about checkers that differ from the pool's check. `first` is that check before
+ * it was converted. */
 static void compare_checkers(struct hf_import *import, const struct hf_virtual_server *server,
 			     const struct hf_checker *first)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl import: writes holdfast.yaml, or the chart's values, to standard output, and notes to
+/* lbctl import: writes holdfast.yaml, or the chart's values, to standard output, and diagnostics to
  * standard error. */
 #include <string.h>
 

@@ -9,11 +9,10 @@
  *   scripts.c     whether a script works as a check; shell.c, programs.c: its commands
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
- *   convert.c         their other settings, as far as Holdfast supports them; health.c: their
- *   checkers
+ *   convert.c     their other settings, as far as Holdfast supports them; health.c: their checkers
  *   audit.c       reports each statement that the result does not have
  *   write.c       virtual servers -> holdfast.yaml
- *   model.h       virtual servers; diagnostics.h: notes for the operator
+ *   model.h       virtual servers; diagnostics.h: diagnostics for the operator
  *
  * Only files.c, this_host.c, script_host.c and import.c do I/O.
  */
@@ -27,7 +26,8 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 			  const char *id);
 void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text);
 
-/* Removes what Holdfast does not support, and adds notes. Returns how many services remain. */
+/* Removes what Holdfast does not support, and adds diagnostics. Returns how many services
+ * remain. */
 uint32_t hf_import_convert(struct hf_import *import);
 
 /* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */

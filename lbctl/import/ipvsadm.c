@@ -211,8 +211,8 @@ static const struct option_name *find_ipvs_option(char letter, const char *name,
 	return NULL;
 }
 
-/* Handles an option. `inner` is the value in the same word, or NULL if it may be in the next one.
- * Returns 1 if the next word is used, or else 0. */
+/* Handles an option. `inline_value` is the value in the same word, or NULL if it may be in the next
+ * one. Returns 1 if the next word is used, or else 0. */
 static uint32_t parse_option(struct line *l, const struct option_name *o, const char *inline_value,
 			     const char *next)
 {

@@ -2,7 +2,7 @@
 /*
  * Converts keepalived.conf to virtual servers, as keepalived would run them. What it fills in, such
  * as a missing protocol, is filled in here, too. Invalid values, which it logs and skips, are
- * skipped with a note. Errors that change the meaning of the rest are refused.
+ * skipped with a diagnostic. Errors that change the meaning of the rest are refused.
  */
 #include <string.h>
 #include <sys/param.h>

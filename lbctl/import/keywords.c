@@ -62,8 +62,7 @@ bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persi
 	return true;
 }
 
-/* Times above keepalived's maximum are capped, because they do not
- * fit. */
+/* Times above keepalived's maximum are capped, because they do not fit into 32 bits. */
 bool hf_import_time(const char *text, uint32_t min, uint32_t *ms)
 {
 	double seconds;

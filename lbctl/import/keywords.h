@@ -1,51 +1,54 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tables of keepalived's keywords: the type of each value, its field, and a note about it. */
+/* Tables of keepalived's keywords: the type of each value, the field that stores it, and a
+ * diagnostic about it. */
 #ifndef HF_LBCTL_IMPORT_KEYWORDS_H
 #define HF_LBCTL_IMPORT_KEYWORDS_H
 
 #include "lbctl/import/lexer.h"
 #include "lbctl/import/model.h"
 
-/* The value of a keyword, and the type of its field. Like keepalived, ignores further words. */
+/* The kind of value that a keyword has, and the type of its field. As in keepalived, further words
+ * are ignored. */
 enum hf_keyword_kind {
 	HF_ARG_NOTHING, /* bool */
 	HF_ARG_TEXT,	/* const char * */
 	HF_ARG_CHOICE,	/* const char *, one of `choices` */
-	HF_ARG_NUMBER,	/* uint32_t, `least` to `most` */
-	HF_ARG_TIME,	/* seconds; uint32_t, milliseconds; not 0 if `least` is not 0 */
+	HF_ARG_NUMBER,	/* uint32_t, from `min` to `max` */
+	HF_ARG_TIME,	/* seconds, stored as uint32_t milliseconds; not 0 if `min` is not 0 */
 	HF_ARG_BOOLEAN, /* the value may be missing; no field */
 	HF_ARG_ADDRESS, /* const char * */
-	HF_ARG_ANY,	/* take() parses it; with a field, that is its target */
-	HF_ARG_BLOCK,	/* take() parses the block */
+	HF_ARG_ANY,	/* parse() reads the value; its target is the field, if there is one */
+	HF_ARG_BLOCK,	/* parse() reads the block */
 };
 
-/* These begin a row. */
+/* A row of a table begins with these macros. */
 #define HF_KEYWORD(word, argument) .name = (word), .kind = HF_ARG_##argument
 #define HF_FIELD(type, member)	   .offset = offsetof(struct type, member) + 1
 
-/* The last row of a table has no name. Its `also` may have further keywords, which the block shares
- * with others. They set fields of the target, or of the part at that row's `at`. */
+/* A row of a keyword table. The last row has no name. Its `shared` may point to further keywords,
+ * which the block shares with other blocks. These set fields of the target, or of the part at that
+ * row's `offset`. */
 struct hf_keyword {
-	const char *name; /* or several, separated by blanks */
+	const char *name; /* the keyword, or several separated by blanks */
 	enum hf_keyword_kind kind;
 	size_t offset;	   /* HF_FIELD() in the target; 0: no field */
-	uint32_t min, max; /* most 0: no limit */
+	uint32_t min, max; /* max 0: no limit */
 	const char *choices;
-	const char *lost, *changed; /* a note to add; NULL: none */
+	const char *lost, *changed; /* a diagnostic to add; NULL: none */
 	void (*parse)(struct hf_import *import, void *target, const struct hf_statement *s);
 	const struct hf_keyword *shared;
 };
 
-#define HF_TIMEOUT_MAX 2678400 /* seconds, of IPVS */
+#define HF_TIMEOUT_MAX 2678400 /* IPVS's limit, in seconds */
 
-/* Notes about options that both keepalived and ipvsadm have. */
+/* Diagnostics about options that both keepalived and ipvsadm have. */
 #define HF_NO_ENGINE                                                                           \
 	"calls are distributed by the client's address, not by Call-ID, so all backends must " \
 	"know all calls"
 #define HF_NO_CHECKSUM	"Holdfast's tunnels have no option for checksums"
 #define HF_NO_THRESHOLD "Holdfast does not limit connections to backends; limit them on the server"
 
-/* Notes about keywords that several blocks have. */
+/* Diagnostics about keywords that several blocks have. */
 #define HF_NO_SCRIPTS "Holdfast runs no scripts on changes; `lbctl events --follow` reports them"
 #define HF_UNKNOWN    "lbctl knows no such keyword here; remove it if you can do without it"
 #define HF_NO_MAIL    "Holdfast sends no mail; let Prometheus alert (docs/operation/monitoring.md)"
@@ -61,23 +64,23 @@ extern const struct hf_keyword hf_import_time_keywords[];
 void hf_import_parse_block(struct hf_import *import, const struct hf_keyword *keywords,
 			   void *target, const struct hf_statement *block);
 
-/* Adds a note that refuses the statement, and says what was expected. */
+/* Adds a diagnostic that refuses the statement, and says what was expected. */
 void hf_import_refuse(struct hf_import *import, const struct hf_statement *s, const char *expected);
 
-/* Adds a note about a line with an invalid value, which keepalived logs and skips, so the default
- * applies. A line without a value is refused, because keepalived exits then. `expected` says what a
- * valid value is. */
+/* Adds a diagnostic about a line with an invalid value, which keepalived logs and skips, so the
+ * default applies. A line without a value is refused, because keepalived exits then. `expected`
+ * says what a valid value is. */
 void hf_import_skip_value(struct hf_import *import, const struct hf_statement *s,
 			  const char *expected);
 
-/* Adds a note about a line that keepalived logs and skips for this reason. */
+/* Adds a diagnostic about a line that keepalived logs and skips for this reason. */
 void hf_import_skip(struct hf_import *import, const struct hf_statement *s, const char *reason);
 
 /* Reports an unknown keyword as lost, because a later keepalived may know it. If it has a block, it
  * is refused, because keepalived would misread the rest of the file. */
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s);
 
-/* Parses a whole number within the limits. `most` 0: no limit. */
+/* Parses a whole number within the limits. A `max` of 0 means no limit. */
 bool hf_import_number(const char *text, uint32_t min, uint32_t max, uint32_t *number);
 
 /* Parses the granularity of persistence: a mask for IPv4, or a prefix length for IPv6. */
@@ -89,18 +92,18 @@ bool hf_import_is_choice(const char *choices, const char *text);
 /* Whether the statement begins with one of `keywords`, which are separated by blanks. */
 bool hf_import_is_keyword(const struct hf_statement *s, const char *keywords);
 
-/* Whether the word follows the keyword. `s` may be NULL. */
+/* Whether `word` is among the words after the statement's keyword. `s` may be NULL. */
 bool hf_import_has_word(const struct hf_statement *s, const char *word);
 
 /* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
 const char *hf_import_find_address(const char *text, const char *address);
 
-/* The place of the block's first statement with such a keyword and this value, or else the block's.
- */
+/* Returns the location of the block's first statement with one of these keywords and this value, or
+ * else the block's own. */
 struct hf_location hf_import_locate(struct hf_location block, const char *keywords,
 				    const char *value);
 
-/* Parses seconds as milliseconds. `least` is as for HF_ARG_TIME. */
+/* Parses seconds as milliseconds. `min` is as for HF_ARG_TIME. */
 bool hf_import_time(const char *text, uint32_t min, uint32_t *ms);
 
 /* Returns the statement's second word, or "". */

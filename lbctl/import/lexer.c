@@ -33,7 +33,7 @@ struct definition {
 
 struct lexer {
 	struct hf_import *import;
-	const char *id; /* of `keepalived -i`; NULL: none */
+	const char *id; /* the ID that `keepalived -i` gives; NULL: none */
 	struct definition *definitions;
 	struct definition *open_definition; /* continues on the next line; NULL: none */
 	struct hf_statement *block;
@@ -41,7 +41,7 @@ struct lexer {
 	uint32_t includes, files, uses, replaced;
 	size_t bytes;
 	struct hf_location condition; /* the first @ID; line 0: none */
-	bool has_odd_blanks;	      /* the file has such blanks, and a note about them */
+	bool has_odd_blanks;	      /* the file has such blanks, and a diagnostic about them */
 	bool has_failed;
 };
 

@@ -12,13 +12,14 @@ struct hf_statement {
 	const char **words; /* the keyword first */
 	uint32_t word_count;
 	bool has_block;
-	bool is_carried, is_reported;	   /* audit.h */
-	struct hf_statement *first, *last; /* of the block */
+	/* Whether the result has the statement, and whether a diagnostic names it (audit.h). */
+	bool is_carried, is_reported;
+	struct hf_statement *first, *last; /* first and last statement of this statement's block */
 	struct hf_statement *next, *parent;
 };
 
 /* Reads the text and all files that it includes. Returns a statement without words, whose block is
- * the file. Errors become notes of the import. */
+ * the file. Errors become diagnostics of the import. */
 const struct hf_statement *hf_import_read(struct hf_import *import, const char *name,
 					  const char *text, const char *id);
 

@@ -17,7 +17,7 @@
 #define GET(object, key) json_object_get(object, key)
 #define EACH_OF(entry, list) \
 	for (size_t i_##entry = 0; ((entry) = json_array_get(list, i_##entry)); i_##entry++)
-/* A note about the resource that is being read. */
+/* Adds a diagnostic about the resource that is being read. */
 #define REPORT(m, verdict, ...) report_resource(m, HF_IMPORT_##verdict, HF_FORMAT(__VA_ARGS__))
 
 struct metallb {

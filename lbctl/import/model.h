@@ -22,7 +22,7 @@ enum hf_forwarding {
 struct hf_forwarding_method {
 	struct hf_location place;
 	enum hf_forwarding kind;
-	uint32_t port; /* of GUE */
+	uint32_t port; /* port of GUE */
 };
 
 struct hf_check_times {
@@ -47,7 +47,7 @@ struct hf_checker {
 	enum hf_checker_type type;
 	const char *name; /* keepalived's keyword */
 	struct hf_check_times times;
-	uint32_t port; /* 0: that of the real server */
+	uint32_t port; /* 0: the real server's port */
 	const char *address;
 	const char *path, *host;
 	const char *regex, *regex_options;
@@ -57,11 +57,12 @@ struct hf_checker {
 	const char *query;		/* DNS */
 	const char *payload, *expected; /* UDP, in hex */
 	bool needs_reply;
-	const char **command; /* and its arguments */
+	const char **command; /* the program and its arguments */
 	uint32_t command_count;
 	uint32_t command_timeout; /* seconds */
-	bool is_tried;		  /* as the pool's check; if it was not taken, a note says why */
-	bool is_used;		  /* it is the pool's check, or equal to it except for its times */
+	/* Was considered for the pool's check; if it is not used, a diagnostic says why. */
+	bool is_tried;
+	bool is_used; /* is the pool's check, or equal to it except for its times */
 	const char *cert_file, *key_file;
 	struct hf_checker *next;
 };
@@ -72,16 +73,16 @@ enum hf_inhibit { HF_INHIBIT_NOT_SET, HF_INHIBIT_KEEPS, HF_INHIBIT_ENDS };
 struct hf_real_server {
 	struct hf_location place;
 	struct hf_address address;
-	uint32_t port;			    /* 0: that of the virtual server */
-	bool has_own_port;		    /* it differs from the virtual server's */
+	uint32_t port;			    /* 0: the virtual server's port */
+	bool has_own_port;		    /* `port` differs from the virtual server's */
 	uint32_t weight;		    /* UINT32_MAX: not set */
-	uint32_t written_weight;	    /* in keepalived.conf, before it is scaled */
+	uint32_t written_weight;	    /* the weight in keepalived.conf, before it is scaled */
 	struct hf_forwarding_method method; /* place.line 0: not set */
 	struct hf_check_times times;
 	const char *host; /* for HTTP checks */
 	struct hf_checker *checkers;
 	bool is_left_out;
-	bool is_drained; /* it had weight 0 */
+	bool is_drained; /* keepalived gave it weight 0 */
 	bool is_sorry;	 /* the sorry_server */
 	enum hf_inhibit inhibit;
 };
@@ -90,7 +91,7 @@ struct hf_real_server {
 struct hf_virtual_address {
 	struct hf_location place;
 	struct hf_prefix vips;
-	uint32_t port; /* 0: all */
+	uint32_t port; /* 0: all ports */
 };
 
 /* Persistence: IPVS sends all connections of a client to one real server. */
@@ -107,33 +108,34 @@ enum hf_virtual_protocol { HF_VIRTUAL_NONE, HF_VIRTUAL_TCP, HF_VIRTUAL_UDP, HF_V
 
 struct hf_virtual_server {
 	struct hf_location place;
-	char name[64]; /* of its pool */
+	char name[64]; /* name of its pool */
 	const char *group;
 	enum hf_virtual_protocol protocol;
 	const char *scheduler; /* NULL: not set */
 	struct hf_forwarding_method method;
 	bool hashes_ports; /* sh-port, mh-port: ports are hashed, too, not only addresses */
 	struct hf_persistence persistence;
-	bool has_affinity; /* by so many bits of the client's address: */
+	bool has_affinity; /* clients are identified by the prefix lengths below */
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	bool is_one_packet;
-	bool ignores_weights; /* its scheduler does, although they differ */
+	bool ignores_weights; /* the weights differ, but the scheduler ignores them */
 	bool uses_fwmark;     /* selected by a firewall mark, not by addresses */
 	uint32_t quorum;      /* sum of weights; 0: not set */
 	struct hf_location quorum_place;
 	uint32_t min_backends; /* 0: not set */
-	uint32_t weight;       /* of real servers without one */
+	uint32_t weight;       /* default for real servers without a weight */
 	struct hf_check_times times;
 	const char *host;
 	struct hf_virtual_address *addresses;
 	uint32_t address_count;
 	struct hf_real_server *reals;
 	uint32_t real_count;
-	struct hf_real_server sorry; /* while it is read; then it is the last of `reals` */
-	bool inhibits;		     /* inhibit_on_failure, for real servers that don't say */
-	bool has_this_host;	     /* among its real servers, by direct routing */
-	bool resets_on_down;	     /* the pool ends the connections of a backend that goes down */
-	struct hf_checker *check;    /* the pool's check; NULL: none */
+	/* The sorry_server during parsing; afterwards it is the last of `reals`. */
+	struct hf_real_server sorry;
+	bool inhibits;		  /* inhibit_on_failure: the default for its real servers */
+	bool has_this_host;	  /* this host is among its real servers, by direct routing */
+	bool resets_on_down;	  /* the pool ends the connections of a backend that goes down */
+	struct hf_checker *check; /* the pool's check; NULL: none */
 	bool is_left_out;
 };
 
@@ -148,7 +150,7 @@ struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *serve
 /* Removes a virtual server from the array, and moves the following ones up. */
 void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server);
 
-/* Returns the time-out that lvs_timeouts calls so, or NULL. */
+/* Returns the timeout that has this name in lvs_timeouts, or NULL. */
 uint32_t *hf_import_timeout(struct hf_import *import, const char *name);
 
 /* Returns "tcp", "udp" or "sctp", or "any" for HF_VIRTUAL_NONE. */

@@ -6,12 +6,13 @@
 #include <stdbool.h>
 
 enum hf_known_kind {
-	HF_KNOWN_READS,	  /* its arguments may name files, processes and addresses */
-	HF_KNOWN_PRINTS,  /* its arguments are only text */
-	HF_KNOWN_WRITES,  /* its operands are files that it changes */
-	HF_KNOWN_FINDS,	  /* its operands are names of processes */
-	HF_KNOWN_SIGNALS, /* the same, and it needs the right to signal them */
-	HF_KNOWN_WRAPS,	  /* it runs another command */
+	HF_KNOWN_READS,	 /* arguments may name files, processes and addresses */
+	HF_KNOWN_PRINTS, /* arguments are only text */
+	HF_KNOWN_WRITES, /* operands are files that the program changes */
+	HF_KNOWN_FINDS,	 /* operands are names of processes */
+	/* Operands are names of processes that the program must be allowed to signal. */
+	HF_KNOWN_SIGNALS,
+	HF_KNOWN_WRAPS, /* runs another command */
 	HF_KNOWN_SHELL,
 };
 
@@ -19,10 +20,10 @@ enum hf_known_kind {
 struct hf_known_program {
 	const char *names;
 	enum hf_known_kind kind;
-	bool (*is_harmless)(const char *const *words); /* NULL: with any arguments */
-	const char *problem;			       /* if it is not, with a remedy */
-	const char *output_letters, *output_names;     /* options that name a file to write */
-	const char *login_file;			       /* in the home directory */
+	bool (*is_harmless)(const char *const *words); /* NULL: harmless with any arguments */
+	const char *problem; /* what is wrong if it is not harmless, with a remedy */
+	const char *output_letters, *output_names; /* options that name a file to write */
+	const char *login_file; /* file with credentials, in the home directory */
 };
 
 /* Returns NULL if the program with this name or path is unknown. */

@@ -10,7 +10,7 @@
 #define HF_RESOURCE_LINE "\nline" /* each object gets this key, with the line where it begins */
 
 /* Returns a new array of all documents, with the items of Lists in their place. All scalars are
- * strings. Invalid text is noted as refused. */
+ * strings. Invalid text is reported as refused. */
 json_t *hf_resources_read(struct hf_import *import, const char *file, const char *text);
 
 #endif

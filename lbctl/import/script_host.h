@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Answers the questions of scripts.h from this host's files and processes. */
+/* Implements the callbacks of scripts.h with this host's files and processes. */
 #ifndef HF_LBCTL_IMPORT_SCRIPT_HOST_H
 #define HF_LBCTL_IMPORT_SCRIPT_HOST_H
 

@@ -39,7 +39,8 @@ struct review {
 
 static void review_command(struct review *r, const char *const *words);
 
-/* Notes do not quote whole commands, because those may have passwords. */
+/* Reports the script's first difference as lost. Diagnostics do not quote whole commands, because
+ * those may have passwords. */
 __attribute__((format(printf, 2, 3))) static void report_loss(struct review *r, const char *format,
 							      ...)
 {
@@ -103,7 +104,9 @@ static void review_path(struct review *r, const char *path)
 			    path);
 }
 
-/* Files in its folders remain, and a URL may have any name. A pattern may be [k]eepalived. */
+/* Whether the word names keepalived or its runtime files. Other absolute paths don't count, since
+ * files in keepalived's folders remain, and a URL may have any name. A pattern may be
+ * [k]eepalived. */
 static bool refers_to_keepalived(const char *word)
 {
 	return strcasestr(word, "eepalived") && (word[0] != '/' || is_under(word, "/run /var/run"));

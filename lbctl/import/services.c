@@ -19,7 +19,7 @@ struct services {
 	struct hf_import *import;
 	struct service list[HF_CONFIG_SERVICES_MAX];
 	uint32_t count;
-	void *tree; /* of tsearch(3): the list, sorted by compare_services() */
+	void *tree; /* a tsearch(3) tree of the list, sorted by compare_services() */
 };
 
 #define NAME(a)                                                                            \
@@ -73,9 +73,9 @@ static int compare_services(const void *left, const void *right)
 	return order;
 }
 
-/* Adds a note if a service for all ports of an address takes packets from one for a single port of
- * a prefix. Holdfast prefers the longer prefix, whatever the ports. IPVS, which has no prefixes,
- * prefers the single port. */
+/* Adds a diagnostic if a service for all ports of an address takes packets from one for a single
+ * port of a prefix. Holdfast prefers the longer prefix, whatever the ports. IPVS, which has no
+ * prefixes, prefers the single port. */
 static void compare_ports(struct hf_import *import, const struct service *narrow,
 			  const struct service *wide)
 {

@@ -25,7 +25,7 @@ struct shell {
 	struct hf_import *import;
 	const char *at;
 	const char *const *arguments;
-	const char *delimiter; /* of a here-document that begins with the next line */
+	const char *delimiter; /* ends the here-document that begins with the next line */
 	struct hf_shell_step **end;
 	struct shell_variable variables[VARIABLES_MAX];
 	uint32_t variable_count, depth;
@@ -37,10 +37,11 @@ struct simple_command {
 	const char *words[WORDS_MAX];
 	char word[WORD_MAX];
 	uint32_t count, length;
-	bool has_word;		     /* perhaps an empty one */
-	bool is_pattern;	     /* of a `case` */
-	bool is_delimiter;	     /* the next word is that of a here-document */
-	enum hf_shell_kind redirect; /* of the next word; HF_SHELL_COMMAND: none */
+	bool has_word;	   /* perhaps an empty one */
+	bool is_pattern;   /* a pattern of a `case` is being read */
+	bool is_delimiter; /* the next word is that of a here-document */
+	/* How the next word is redirected; HF_SHELL_COMMAND: not at all. */
+	enum hf_shell_kind redirect;
 };
 
 static void read_commands(struct shell *s, char closer);

@@ -8,7 +8,7 @@
 struct hf_listed_vip {
 	struct hf_location place;
 	struct hf_address address;
-	const char *interface; /* "": it is not named */
+	const char *interface; /* "" if the file names none */
 	struct hf_listed_vip *next;
 };
 
@@ -26,7 +26,8 @@ bool hf_vips_is_on_this_host(const struct hf_import *import, const struct hf_add
 /* Returns the interface of a line of virtual_ipaddress, or "". */
 const char *hf_vips_interface(const struct hf_statement *line);
 
-/* Reports the parts of such a line that are not carried over. `group` may be NULL. */
+/* Reports the parts of a line of virtual_ipaddress that are not carried over. `group` may be
+ * NULL. */
 void hf_vips_audit(struct hf_import *import, const struct hf_vrrp_group *group,
 		   const struct hf_statement *line);
 

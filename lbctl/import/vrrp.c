@@ -12,10 +12,10 @@
 #include "lib/config/config.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-/* Of instances that are read, with or without VIPs. */
+/* Limit of the instances that are read, with or without VIPs. */
 #define GROUPS_MAX     HF_CONFIG_ARP_VIPS_MAX
 #define EXAMPLE_SERVER 0xc0000215U /* 192.0.2.21 */
-#define DELAY_MAX_MS   1000000	   /* of failover_delay, in lib/config/schema.c */
+#define DELAY_MAX_MS   1000000	   /* limit of failover_delay, in lib/config/schema.c */
 
 #define NO_NOTIFY                                                                             \
 	"Holdfast runs no scripts on changes, so the service must be ready on both servers; " \
@@ -26,7 +26,7 @@ struct group_parser {
 	struct hf_import *import;
 	const struct hf_statement *root;
 	struct hf_vrrp_group *group;
-	const char *interface; /* of the current instance */
+	const char *interface; /* the current instance's interface */
 	const char *link;      /* the first interface of the group */
 	struct hf_address own; /* this server; family 0: unknown */
 	struct hf_address peers[HF_VRRP_SERVERS_MAX];

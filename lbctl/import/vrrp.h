@@ -8,9 +8,9 @@
 #include "lbctl/import/model.h"
 
 #define HF_VRRP_SERVERS_MAX 16
-#define HF_VRRP_DELAY_MS    3000 /* by default, in VRRP and in Holdfast */
+#define HF_VRRP_DELAY_MS    3000 /* the default failover delay, in VRRP and in Holdfast */
 
-/* Keywords. */
+/* Lists of keywords, separated by blanks. */
 #define HF_VRRP_VIPS "virtual_ipaddress virtual_ipaddress_excluded"
 #define HF_VRRP_NOTIFY                                                                \
 	"notify notify_master notify_backup notify_fault notify_stop notify_deleted " \
@@ -19,7 +19,7 @@
 struct hf_vrrp_vip {
 	struct hf_location place;
 	struct hf_address address;
-	const char *interface; /* NULL: it is not named, or the VIP is on its subnet */
+	const char *interface; /* NULL if the file names none, or the VIP is on its subnet */
 	struct hf_vrrp_vip *next;
 };
 
@@ -33,7 +33,7 @@ struct hf_vrrp_script {
 
 /* All scripts and processes that a group tracks, as one command of the shell. */
 struct hf_vrrp_check {
-	const char *command;		/* NULL: it tracks nothing */
+	const char *command;		/* NULL: the group tracks nothing */
 	struct hf_vrrp_script *scripts; /* in the order of the file */
 	uint32_t interval_ms, timeout_ms, fall, rise;
 	uint32_t added_fall; /* the part of `fall` that stands for the standby's wait */
@@ -44,16 +44,15 @@ struct hf_vrrp_check {
 /* Addresses that move together. */
 struct hf_vrrp_group {
 	struct hf_location place;
-	char name[64]; /* of its pool */
+	char name[64]; /* name of its pool */
 	struct hf_vrrp_vip *vips;
 	struct hf_address servers[HF_VRRP_SERVERS_MAX]; /* the preferred one first */
 	uint32_t server_count;
-	uint32_t placeholder_count; /* so many of the last servers are examples, for the operator to
-				     * replace
-				     */
-	bool is_nopreempt;	    /* nopreempt */
-	bool is_master;		    /* state MASTER */
-	uint32_t priority;	    /* of this server */
+	/* Number of servers at the end that are examples, for the operator to replace. */
+	uint32_t placeholder_count;
+	bool is_nopreempt;
+	bool is_master;	   /* state MASTER */
+	uint32_t priority; /* this server's priority */
 	uint32_t failover_delay_ms;
 	struct hf_vrrp_check check;
 	struct hf_vrrp_group *next;
@@ -69,7 +68,7 @@ bool hf_import_vrrp_address(const char *word, struct hf_address *address);
 void hf_import_add_tracked(struct hf_import *import, const struct hf_statement *root,
 			   const struct hf_statement *block, struct hf_vrrp_check *check);
 
-/* Joins those scripts to one command, when the whole group is read. */
+/* Joins the group's scripts into one command. Call it when the whole group is read. */
 void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *group);
 
 /* Returns the first statement of global_defs with this keyword, or NULL. */

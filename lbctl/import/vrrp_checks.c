@@ -103,7 +103,8 @@ static void add_command(struct hf_import *import, struct hf_vrrp_check *check, c
 	check->command = hf_import_copy(import, both, strlen(both));
 }
 
-/* The slowest of the scripts sets the pace. They run in turn, so their time-outs add up. */
+/* The slowest of the scripts sets the pace. They run one after another, so their time-outs add
+ * up. */
 static void add_times(struct hf_vrrp_check *check, const struct hf_vrrp_script *t)
 {
 	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_MIN), INTERVAL_MAX);
