@@ -78,7 +78,8 @@ static void find_last_resort(struct hf_problems *problems, const struct hf_node 
 	}
 }
 
-/* It may be meant as a last resort. If it does harm, other problems say so. */
+/* Only a doubt: the other route may be meant as a last resort. If it does harm, other problems say
+ * so. */
 static void find_other_route(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__VipState *v = hf_vips_find_other_route(n->lbbgp);
@@ -182,7 +183,7 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 		HF_EACH (v, n->lbbgp, vips) {
 			if (strcmp(v->address, address) != 0)
 				continue;
-			if (v->unsent) /* its time is that of the announcement */
+			if (v->unsent) /* `since_ms` then counts from the announcement */
 				return 0;
 			if (!min_ms || v->since_ms < min_ms)
 				min_ms = v->since_ms;
@@ -196,7 +197,7 @@ void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_clus
 	struct hf_vip_nodes *vips;
 	uint32_t count;
 
-	/* Nodes that were not asked may announce them. */
+	/* Nodes that were not queried may announce the VIPs. */
 	if (c->only_node[0])
 		return;
 	vips = hf_vip_nodes_list(c, &count);

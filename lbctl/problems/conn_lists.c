@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Backends whose connections nodes can't learn from their lists. Neither problem is a fault yet. */
+/* Finds backends whose connection lists (from lbhost) do not reach the nodes. Neither of the two
+ * problems here is a fault yet. */
 #include "lbctl/problems/find.h"
 
 #include "lib/base/format.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Finds nodes that get none of a VIP's packets, or too many. A router may reject a node's route,
- * for example by an import filter, or not distribute flows over all nodes. Nodes can't ask routers,
- * so this compares the packets that each node receives.
+ * for example by an import filter, or not distribute flows over all nodes. Nodes can't query
+ * routers, so this compares the packets that each node receives.
  */
 #include <search.h>
 #include <stdlib.h>
@@ -16,21 +16,22 @@
 #define QUIET_MS	60000
 #define GONE_MS		7000  /* a node that is silent for longer may be left out */
 #define COUNTER_POLL_MS 5000  /* nodes read their counters this often, at different times */
-#define SETTLE_MS	15000 /* for routers and clients to follow an announcement */
-/* New flows that a node must miss, so that it is not by chance. */
+#define SETTLE_MS	15000 /* time for routers and clients to react to an announcement */
+/* New flows that a node must miss to rule out coincidence. */
 #define MIN_MISSED_FLOWS  30
-#define MIN_MISSED_ROUNDS 8   /* the same for rounds of probes */
+#define MIN_MISSED_ROUNDS 8   /* rounds of probes that a node must miss */
 #define MIN_SHARE_FLOWS	  100 /* new flows of each node in 10 s, to compare shares */
 
 /* A VIP's packets at one node, for all of its services. */
 struct arrival {
-	uint32_t services;     /* that the node has for the VIP; 0: it has not reported any */
-	uint64_t announced_ms; /* for how long; 0: not, or not to a next hop that the node holds */
+	uint32_t services; /* number of the node's services for the VIP; 0: it has reported none */
+	/* How long the node has announced the VIP; 0: it does not, or holds no next hop. */
+	uint64_t announced_ms;
 	uint64_t quiet_ms;     /* since the last packet for any of its services */
 	uint64_t recent_flows; /* new flows, in 10 s */
 	uint64_t busy_ms;      /* how long packets had come without a pause, for any service */
 	uint32_t probed;       /* services whose probes reach a node */
-	uint32_t skipped;      /* those whose probes have stopped reaching this one */
+	uint32_t skipped;      /* probed services whose probes no longer reach this node */
 };
 
 /* A VIP, and its packets at each node. */
@@ -266,7 +267,7 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the
- * list, and `at` of its first entry. */
+ * list, and `per_node` of its first entry. */
 static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Holdfast__BgpState *b)
 {
 	struct vip_arrivals *vips = hf_allocate(b->n_vips, sizeof(*vips));

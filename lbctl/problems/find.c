@@ -7,7 +7,7 @@
 #include "lib/socket/program.h"
 
 /* Whether the node uses an unknown key. Others ignore its packets then, even if it is alive. The
- * syncd that noticed the key reports it. */
+ * syncd that detected the key reports it. */
 static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 {
 	if (!n->address.family)
@@ -50,7 +50,7 @@ static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 	return n->lbnode ? n->lbnode->bgp : hf_cluster_first_with(c, HF_PART_BGP) != NULL;
 }
 
-/* Questions to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
+/* Queries to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
  * `lbctl doctor` checks TCP. */
 static void report_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
 			       const struct hf_node *n)

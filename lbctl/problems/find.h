@@ -5,14 +5,18 @@
 
 #include "lbctl/problems/problems.h"
 
-/* The answers that this needs of each node. */
+/* The parts of each node's state that hf_problems_find() needs. */
 #define HF_PROBLEMS_PARTS \
 	(HF_PART_SYNCD | HF_PART_FACTS | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_BGP)
 
 /* Lists all problems, the worst first. The caller frees the list with hf_problems_free(). */
 void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *cluster);
 
-/* hf_problems_find() calls the following ones. node.c: problems that the node's daemons report. */
+/*
+ * hf_problems_find() calls the detectors below, which append to `problems`.
+ *
+ * node.c: problems that the node's daemons report.
+ */
 void hf_find_node_problems(struct hf_problems *problems, const struct hf_node *node);
 /* bgp.c: problems that the node's lbbgp, which must have answered, reports; and VIPs that too few
  * nodes announce. */
@@ -20,7 +24,7 @@ void hf_find_bgp_problems(struct hf_problems *problems, const struct hf_node *no
 void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* pools.c: pools and their backends. */
 void hf_find_pool_problems(struct hf_problems *problems, const struct hf_cluster *cluster);
-/* Writes what a node has found to mend a backend, or else how to find out. Returns it. */
+/* Writes and returns the remedy that a node has found for a backend, or else how to diagnose it. */
 #define HF_BACKEND_REMEDY_SIZE 320
 const char *hf_backend_remedy_text(const Holdfast__BackendState *backend,
 				   char out[HF_BACKEND_REMEDY_SIZE]);
@@ -41,8 +45,8 @@ void hf_find_gossip_loss(struct hf_problems *problems, const struct hf_cluster *
 /* member_paths.c: members to which the node's syncd, which must have answered, loses large
  * packets. */
 void hf_find_member_mtu_problems(struct hf_problems *problems, const struct hf_node *node);
-/* Returns what is known to be wrong with the path between this node and that one, or NULL. It may
- * use `text`. */
+/* Returns what is known to be wrong with the path between the local node and `node`, or NULL. The
+ * result may point to `text`. */
 const char *hf_describe_path_problem(const struct hf_cluster *cluster, const struct hf_node *node,
 				     char text[HF_QUERY_ERROR_SIZE]);
 /* seeds.c: nodes that would not find the others after a restart. */

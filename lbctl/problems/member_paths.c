@@ -5,7 +5,7 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define LOSS_PERCENT 15 /* of pings; a few late ones are usual */
+#define LOSS_PERCENT 15 /* share of pings; a few late ones are usual */
 #define NAMES_MAX    3
 #define IPV4_HEADERS 28 /* with that of UDP, or of ICMP, which has the same size */
 #define IPV6_HEADERS 48

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Finds virtual next hops and VIPs by ARP (docs/setup/static-routes.md) that no node holds, or
- * several hosts, and routers that still send packets to a former holder. */
+ * several hosts, and routers that still send packets to a previous holder. */
 #include <string.h>
 
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
 #define CHANGE_MS     5000  /* a next hop may be moving between nodes */
-#define LATE_REPLY_MS 1000  /* the former holder's last answer may arrive late */
+#define LATE_REPLY_MS 1000  /* the previous holder's last answer may arrive late */
 #define RIVAL_MS      15000 /* each holder looks for rivals every 10 s */
 #define ROUTER_MS     15000 /* for routers to apply an announcement */
 #define PACKETS_MS    10000 /* longer than the 5 s to which quiet_ms is exact */
@@ -24,8 +24,8 @@ static bool is_a_node(const struct hf_cluster *c, const char *address, const cha
 	return false;
 }
 
-/* Whether the node has recently heard another host that has the next hop. If the node holds the
- * next hop itself, only what it heard after the takeover counts. */
+/* Whether the node has recently seen another host that has the next hop. If the node holds the next
+ * hop itself, only what it saw after the takeover counts. */
 static bool has_rival(const Holdfast__NextHop *hop)
 {
 	if (!hop->rival[0])
@@ -153,7 +153,7 @@ void hf_find_next_hop_problems(struct hf_problems *problems, const struct hf_clu
 	HF_EACH_NODE (n, c)
 		if (n->lbnode)
 			find_stale_routers(problems, n);
-	/* Nodes that were not asked may hold them. */
+	/* Nodes that were not queried may hold the addresses. */
 	if (!first || c->only_node[0])
 		return;
 	HF_EACH (hop, first->lbnode, next_hops)

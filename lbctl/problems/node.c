@@ -10,9 +10,9 @@
 #include "lib/system/groups.h"
 #include "lib/base/text.h"
 
-#define FULL_PERCENT	   80 /* of the flow table */
-#define DROPPED_PERCENT	   1  /* of a node's packets */
-#define MIN_DROPS_PER_S	   10 /* a second */
+#define FULL_PERCENT	   80 /* share of the flow table */
+#define DROPPED_PERCENT	   1  /* share of a node's packets */
+#define MIN_DROPS_PER_S	   10
 #define MIN_MISSED_PACKETS 10 /* in 10 s */
 #define TUNNEL_OVERHEAD	   60 /* bytes, enough for any outer header */
 

@@ -6,27 +6,31 @@
 #include "lbctl/client/cluster.h"
 #include "lib/base/format.h"
 
-/* The last two are not faults: what operators have asked for, and what may or may not be wrong. */
+/* The last two are not faults. HF_MAINTENANCE is what operators have requested, and HF_DOUBT may or
+ * may not be a fault. */
 enum hf_severity { HF_OUTAGE, HF_FAULT, HF_MAINTENANCE, HF_DOUBT };
 
 struct hf_problem {
 	Holdfast__Problem code;
 	enum hf_severity severity;
-	const struct hf_node **nodes; /* nodes that have it; none: the whole cluster */
+	const struct hf_node **nodes; /* nodes that have the problem; none: the whole cluster */
 	uint32_t node_count;
-	/* The remedy: one command, after "on NODE: " if it is for another node, or a sentence
-	 * (lib/base/text.h). */
+	/* The remedy is either a sentence (lib/base/text.h) or one command, after "on NODE: " if it
+	 * is for another node. */
 	char *text, *remedy;
-	char *pools; /* separated by commas; hf_problems_sort() puts them before the text */
-	/* What it is about. NULL: none. */
+	/* Names of the affected pools, separated by commas; hf_problems_sort() prepends them to
+	 * `text`. */
+	char *pools;
+	/* The objects that the problem is about. NULL: none. */
 	const char *pool, *backend, *vip;
-	const Holdfast__ServiceState **services; /* the text names the first one */
+	const Holdfast__ServiceState **services; /* `text` names only the first service */
 	uint32_t service_count;
-	uint64_t lasted_ms; /* so far; 0: unknown */
+	uint64_t lasted_ms; /* duration so far; 0: unknown */
 };
 
-/* What helps if this node has heard one whose key is not in its key file. A node that knows no
- * other one may have the wrong key itself. A stranger must neither give nor get a key. */
+/* Returns the remedy for a node that has received packets with a key that is not in its key file. A
+ * node that knows no other node may have the wrong key itself. No key must be exchanged with a
+ * sender that is neither a member nor a seed. */
 const char *hf_remedy_for_unknown_key(const Holdfast__Status *status);
 
 /* Must be zeroed before use. Problems point into the cluster, which must outlive them. */
@@ -48,8 +52,8 @@ void hf_problem_add_service(struct hf_problem *problem, const Holdfast__ServiceS
 /* Sets the backend that the problem is about, and its pool. */
 void hf_problem_set_backend(struct hf_problem *problem, const Holdfast__BackendState *backend);
 
-/* Whether both are the same problem, even if a number in its text has changed. They may be of
- * different clusters. */
+/* Whether both are the same problem, even if a number in the text has changed. The two may come
+ * from different snapshots of the cluster. */
 bool hf_problem_is_same(const struct hf_problem *a, const struct hf_problem *b);
 /* Whether a problem shows that the node loses packets of its clients. */
 bool hf_problems_show_packet_loss(const struct hf_problems *problems, const struct hf_node *node);
@@ -71,7 +75,7 @@ const char *hf_remedy_for_query_failure(const char *program, enum hf_query_failu
 /* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the
  * command that adds it. */
 const char *hf_describe_missing_address(const char *address, bool is_vip, char command[80]);
-/* The other node that has this one of node.addresses, too; NULL: none. */
+/* Returns another node that also has `address` in its node.addresses, or NULL. */
 const struct hf_node *hf_find_node_sharing_address(const struct hf_cluster *cluster,
 						   const struct hf_node *self, const char *address);
 /* Daemons' texts may end with a command in backquotes. Copies it to `command`, which is unchanged

@@ -17,8 +17,8 @@ static bool has_seed(const struct hf_node *n, const struct hf_node *seed)
 	return false;
 }
 
-/* A syncd that starts greets its seeds, and is greeted by those that have it as one. A node that
- * has not told its seeds may be among them. */
+/* A starting syncd contacts its seeds, and is contacted by the nodes that have it as a seed. A node
+ * that has not reported its seeds may be one of those. */
 static bool can_rejoin(const struct hf_cluster *c, const struct hf_node *n)
 {
 	bool is_alone = true;

@@ -10,12 +10,13 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define CONVERGENCE_MS	    7000  /* for routers to follow an announcement, and probes to show it */
-#define QUIET_MS	    10000 /* nodes read their counters every 5 s */
-#define UNUSED_MS	    60000 /* for the first client */
+/* Time for routers to apply an announcement, and for probes to show it. */
+#define CONVERGENCE_MS	    7000
+#define QUIET_MS	    10000   /* nodes read their counters every 5 s */
+#define UNUSED_MS	    60000   /* for the first client */
 #define REPORT_MAX_MS	    3600000 /* after this, silence is not reported any more */
 #define MIN_MISSED_ROUNDS   3	    /* rounds of probes that a node may miss by chance */
-#define EXTRA_MISSED_ROUNDS 8	    /* and that all nodes together must miss beyond those */
+#define EXTRA_MISSED_ROUNDS 8	    /* further rounds that all nodes together must miss */
 #define MIN_PACKETS	    100	    /* in 10 s; with fewer, pauses are usual */
 #define BUSY_PACKETS	    100000
 
@@ -85,7 +86,7 @@ static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__Servic
 	       strcmp(a->protocol, b->protocol) == 0;
 }
 
-/* `is_whole`: all nodes have reported their packets. */
+/* `is_complete`: all nodes have reported their packets. */
 static enum silence classify_silence(const struct silent_vip *vip, bool is_complete)
 {
 	/* A VIP that no node announces, or that another host has, is reported as that. */

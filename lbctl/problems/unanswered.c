@@ -3,9 +3,10 @@
  * Finds connections that get no answer, even if checks pass. Where lbhost reports, nodes have a
  * finding with its cause (lbnode/passive/core/outlier_detection.h).
  *
- * Of other backends a node sees only the client's packets: a client that repeats its SYN, or falls
- * silent, got no answer. SYN floods look the same, but affect all backends and all nodes alike. So
- * each backend is compared with the others of its pool, and each node with the other nodes.
+ * For other backends, a node sees only the client's packets: a client that repeats its SYN, or
+ * falls silent, got no answer. SYN floods look the same, but affect all backends and all nodes
+ * alike. So each backend is compared with the others of its pool, and each node with the other
+ * nodes.
  */
 #include <string.h>
 
@@ -15,7 +16,7 @@
 #include "lib/base/format.h"
 
 #define MIN_CONNS	    10 /* fewer connections prove nothing */
-#define MIN_CONNS_IF_PROVED 3  /* enough, if probes fail too */
+#define MIN_CONNS_IF_PROVED 3  /* enough connections if probes fail, too */
 #define OUTLIER_FACTOR	    4  /* how much worse than the others a backend must be */
 
 #define PROBES_FAIL  "; the nodes' own connections to its backends fail, too"
@@ -57,10 +58,11 @@ struct pool_view {
 	const struct hf_pool_sum *sum;
 	const struct hf_backend_sum *backends;
 	uint32_t count;
-	uint32_t serving, reporting, explained; /* the latter two of those that serve */
-	const Holdfast__BackendState *example;	/* with a finding */
-	bool had_answers;      /* any of its services, since the nodes have started */
-	bool has_failed_probe; /* one of its silent services */
+	/* `reporting` and `explained` count only serving backends. */
+	uint32_t serving, reporting, explained;
+	const Holdfast__BackendState *example; /* a backend that has a finding */
+	bool had_answers;      /* one of its services has answered since the nodes started */
+	bool has_failed_probe; /* a probe of one of its silent services has failed */
 	/* Services that answer no client: those that are known to fail, if there are any. */
 	const struct hf_service_sum **silent;
 	uint32_t silent_count;
@@ -97,7 +99,7 @@ static void report_mute_pool(struct hf_problems *problems, const struct pool_vie
 						  : 0;
 }
 
-/* All backends have a finding. */
+/* Reports a pool in which all serving backends have a finding. */
 static void report_common_cause(struct hf_problems *problems, const struct pool_view *pool)
 {
 	const Holdfast__BackendState *b = pool->example;
@@ -169,7 +171,7 @@ static void report_mute_backend(struct hf_problems *problems, const struct hf_no
 }
 
 /* Returns the node if only connections through a single one get no answer. Nodes count at different
- * times, so the one that notices a fault first must have had no answer for all of its 10 s, and the
+ * times, so the one that detects a fault first must have had no answer for all of its 10 s, and the
  * others nearly all of theirs. */
 static const struct hf_node *find_cut_off_node(const struct hf_backend_sum *b)
 {
@@ -246,7 +248,7 @@ static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluste
 static void evaluate_backend(struct hf_problems *problems, const struct hf_cluster *c,
 			     const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
 {
-	/* If it is down, that is already reported. */
+	/* A backend that is down is already reported. */
 	if (hf_backend_is(b->first, HF_USABLE_DOWN))
 		return;
 	if (!b->mute_nodes && !b->best_explanation->finding[0] &&
@@ -306,7 +308,7 @@ static void add_services_to_view(struct pool_view *pool, const struct hf_service
 static void evaluate_pool(struct hf_problems *problems, const struct hf_cluster *c,
 			  const struct pool_view *pool)
 {
-	/* If its backends are down, that is already reported. */
+	/* A pool whose backends are down is already reported. */
 	if (!hf_pool_is(pool->sum->state, HF_POOL_NORMAL))
 		return;
 	if (pool->explained && pool->explained == pool->serving)
