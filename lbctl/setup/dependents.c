@@ -8,8 +8,8 @@
 #include "lbctl/import/vips.h"
 #include "lib/base/format.h"
 
-/* The kernel's own routes come from a VIP's prefix length, which import/vips.c judges. Real
- * servers for direct routing often have one to the loopback device, which never moves. */
+/* The kernel's own routes come from a VIP's prefix length, which import/vips.c checks. Real servers
+ * for direct routing often have one to the loopback device, which never moves. */
 void hf_dependents_route(struct hf_import *import, const char *line)
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, line);
@@ -130,7 +130,7 @@ static bool is_for_guests(const char *interface)
 	return false;
 }
 
-/* Many guides turn forwarding on without need, above all for directors. So it takes a second sign:
+/* Many guides turn forwarding on without need, above all for directors. So a second sign is needed:
  * another network, or forwarded packets that no guests explain. */
 static bool may_be_gateway(const struct hf_import *import, const struct hf_listed_vip *vip,
 			   bool has_forwarded)

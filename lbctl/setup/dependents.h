@@ -5,7 +5,7 @@
 
 #include "lbctl/import/diagnostics.h"
 
-/* Each takes one line of output, without its end. */
+/* Each of these checks one line of a command's output, without its newline. */
 void hf_dependents_route(struct hf_import *import, const char *line);  /* ip -o route, ip rule */
 void hf_dependents_nat(struct hf_import *import, const char *line);    /* nft, iptables-save */
 void hf_dependents_socket(struct hf_import *import, const char *line); /* ss -Htunap */

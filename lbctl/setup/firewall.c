@@ -18,7 +18,7 @@
 #include "lib/net/sockaddr.h"
 #include "lib/socket/tcp.h"
 
-#define CONNECT_TIMEOUT_MS 2000 /* for two SYNs */
+#define CONNECT_TIMEOUT_MS 2000 /* long enough for two SYNs */
 #define RULES_MAX	   16
 
 struct rule {
@@ -37,7 +37,7 @@ static uint16_t find_gossip_port(const struct hf_config *config)
 	return config ? config->cluster.port : HF_CONFIG_GOSSIP_PORT;
 }
 
-/* Only silence or an ICMP error shows that. */
+/* Only a timeout or an ICMP error shows that a firewall closes the port. */
 static bool is_closed(const struct hf_address *host, uint16_t port)
 {
 	struct sockaddr_storage to;

@@ -7,9 +7,10 @@
 
 #define HF_CLOSED_TEXT 128
 
-/* Connects to the host's port for gossip and, if it is a backend, to that for lists. Without a
- * `config`, these are the default ports. A refusal counts as open, so nothing needs to listen yet.
- * Writes those that are closed, as in "TCP port 6090 of 192.0.2.22", or "". Returns `text`. */
+/* Connects to the host's gossip port and, if it is a backend, to its port for connection lists.
+ * Without a `config`, these are the default ports. A refusal counts as open, so nothing needs to
+ * listen yet. Writes the closed ports, as in "TCP port 6090 of 192.0.2.22", or "". Returns
+ * `text`. */
 const char *hf_firewall_find_closed(const struct hf_config *config, const struct hf_address *host,
 				    char text[HF_CLOSED_TEXT]);
 

@@ -37,8 +37,8 @@ struct hf_join_key_pair {
 
 struct hf_join_request {
 	uint8_t public_key[crypto_kx_PUBLICKEYBYTES];
-	char host_name[64]; /* filled with 0 bytes, if it is shorter */
-	uint8_t proof[32];  /* covers all before it */
+	char host_name[64]; /* padded with 0 bytes */
+	uint8_t proof[32];  /* authenticates all fields before it */
 };
 
 /* Fills in the proof. */
@@ -46,7 +46,8 @@ void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *req
 
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request);
 
-/* Writes length + HF_JOIN_OVERHEAD bytes to `reply`. Returns false if the request's key is weak. */
+/* Writes length + HF_JOIN_OVERHEAD bytes to `reply`. Returns false if the request's key is not safe
+ * to use. */
 bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const struct hf_join_request *request, const char *text, size_t length,
 		  uint8_t *reply);

@@ -18,7 +18,7 @@ struct node_nics {
 	uint32_t count;
 };
 
-/* Many routes lead to the same card, which gets one warning. */
+/* Many routes lead to the same NIC, which gets one warning. */
 static void remember_nic(void *context, const char *interface)
 {
 	struct node_nics *nics = context;

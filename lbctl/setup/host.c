@@ -180,7 +180,7 @@ bool hf_file_is_private(const char *path)
 	return stat(path, &status) == 0 && S_ISREG(status.st_mode) && !(status.st_mode & S_IROTH);
 }
 
-/* The daemons read a private one through their group. */
+/* The daemons read a private configuration through their group. */
 static int create_config(const char *text, bool is_private)
 {
 	const struct group *group = is_private ? getgrnam(HF_GROUP_READERS) : NULL;

@@ -17,16 +17,18 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 /* Whether this is root, and the host has no configuration, or else just this one. */
 bool hf_host_can_become_node(const char *config);
 
-/* Follows the configuration in the reply to `lbctl join`, if its file is private. */
+/* This word follows the configuration in the reply to `lbctl join`, if the configuration's file is
+ * private. */
 #define HF_JOIN_PRIVATE "private"
 
-/* Follows that word, or an empty one, if the new node is to replace keepalived, too. */
+/* This word comes next in that reply, if the new node is to replace keepalived, too. */
 #define HF_JOIN_REPLACE "replace"
-/* Follows HF_NODE_SECTION then. Native XDP may take the link down, and VRRP would fail over. */
+/* Follows HF_NODE_SECTION while keepalived still runs. Native XDP may take the link down, and VRRP
+ * would fail over. */
 #define HF_NODE_BESIDE_KEEPALIVED "    xdp_mode: tc\n"
 
-/* Whether other users can't read it. A configuration may have secrets, so its copies follow that.
- */
+/* Whether other users can't read the file. A configuration may have secrets, so its copies get the
+ * same protection. */
 bool hf_file_is_private(const char *path);
 
 /* Writes the files that are missing, and starts the units. Without `keys` it makes new ones. If
@@ -34,7 +36,7 @@ bool hf_file_is_private(const char *path);
 bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
 		    const char *keys);
 
-/* Undoes that, and keeps the configuration as FILE.old. */
+/* Undoes hf_host_set_up(), and keeps the configuration as FILE.old. */
 bool hf_host_undo(void);
 
 /* Runs a command, and logs if it fails. */
@@ -46,7 +48,7 @@ void hf_host_write_first(FILE *out, const struct hf_config *config,
 			 const struct hf_config_cluster *cluster, const char *node);
 
 /* Ends the process that waits for a node to join, if there is one. Returns the locked file in which
- * the next one notes its process ID, or -1. */
+ * the next such process stores its process ID, or -1. */
 int hf_invitation_cancel(void);
 
 #endif

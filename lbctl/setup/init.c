@@ -23,7 +23,7 @@
 
 struct endpoint {
 	struct hf_address address;
-	char text[HF_ADDRESS_TEXT]; /* of the address */
+	char text[HF_ADDRESS_TEXT]; /* the address as text */
 	uint16_t port;		    /* 0: none was given */
 };
 

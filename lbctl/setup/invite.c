@@ -26,7 +26,7 @@
 #include "lib/net/sockaddr.h"
 
 #define REQUEST_TIMEOUT_S 10
-#define SURVEY_S	  300 /* for the other server to look at its host */
+#define SURVEY_S	  300 /* time for the other server to inspect its host */
 
 /* This node comes first: the route to the first seed determines the new node's address. */
 static void write_seeded_head(FILE *out, const struct hf_cluster *all,
@@ -81,7 +81,7 @@ static void append_offer(FILE *out, const char *instance)
 }
 
 /* Returns the parts of a reply (handshake.h); or NULL, after an error. `guest` is the new node's
- * address, or NULL for a trial. */
+ * address, or NULL for a dry run. */
 static char *build_reply(const char *instance, const char *host_name,
 			 const struct hf_address *guest, struct hf_address *own, size_t *length)
 {
@@ -129,7 +129,7 @@ static int open_listener(const struct hf_address *own)
 	const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0),
 		  wait = REQUEST_TIMEOUT_S;
 
-	/* The former invitation's socket may not be closed yet. */
+	/* The previous invitation's socket may not be closed yet. */
 	setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &wait, sizeof(wait));
 	setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &wait, sizeof(wait));
 	if (bind(fd, (struct sockaddr *)&address, length) == 0 && listen(fd, SOMAXCONN) == 0)

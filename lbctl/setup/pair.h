@@ -15,7 +15,7 @@
 /* Returns a new object. */
 json_t *hf_pair_summarise(const struct hf_import *import);
 
-/* Adds a note to the second server's import, of `file`, for each difference that matters. */
+/* Adds a diagnostic to the second server's import, of `file`, for each difference that matters. */
 void hf_pair_compare(struct hf_import *import, const char *file, json_t *first);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Judges how far a new node has come, by the answers of its cluster. No I/O. */
+/* Evaluates how far a new node has come, from the replies of its cluster. No I/O. */
 #ifndef HF_LBCTL_PROGRESS_H
 #define HF_LBCTL_PROGRESS_H
 

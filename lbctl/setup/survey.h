@@ -8,7 +8,7 @@
 #include "lbctl/import/diagnostics.h"
 
 struct hf_survey {
-	const char *path, *id; /* as for `keepalived -f` and `-i`; NULL: find them out */
+	const char *path, *id; /* as for `keepalived -f` and `-i`; NULL: detect them */
 	struct hf_import import;
 	uint32_t services;
 };

@@ -22,11 +22,11 @@
 #include "lib/system/shadow_mode.h"
 
 #define STEP_TIMEOUT_S 60
-#define STABLE_MS      3000 /* for which the result must hold, since keepalived's end may harm it */
+#define STABLE_MS      3000 /* how long the result must hold, since keepalived's end may harm it */
 #define PROBES	       4
 #define POLL_MS	       100
 #define EXPLAIN_MS     10000 /* after which a step says what it is waiting for */
-#define HANDSHAKE_MS   200   /* for those that are under way */
+#define HANDSHAKE_MS   200   /* wait for TCP handshakes that are under way */
 
 #define IPVS_CONNECTIONS "/proc/net/ip_vs_conn"
 #define NFT_TABLE	 "inet holdfast-replace"
@@ -87,7 +87,7 @@ static bool show_objections(void)
 	return true;
 }
 
-/* Waits until nothing has been missing for `steady_ms`. */
+/* Waits until nothing has been missing for `stable_ms`. */
 static bool await_step(const struct hf_context *c, char *(*find_missing)(const struct hf_cluster *),
 		       uint32_t seconds, int64_t stable_ms)
 {

@@ -3,8 +3,7 @@
  * Takes the VIPs over from a running keepalived. Both servers take these steps, and wait for each
  * other in between:
  *
- *  1. The node starts, but stands aside (lib/system/shadow_mode.h), until the checks have passed,
- *     and
+ *  1. The node starts, in shadow mode (lib/system/shadow_mode.h), until the checks have passed, and
  *     the VIPs answer through the tunnels.
  *  2. It learns the connections of IPVS, and begins to forward. From now on it does not matter
  *     which server has a VIP.
@@ -24,12 +23,12 @@
 
 #define HF_FORCE_ADVICE "if you can do without them, run `lbctl replace` again with --force"
 
-/* Like hf_host_set_up(), but the node stands aside. The file that says so
+/* Like hf_host_set_up(), but the node starts in shadow mode. The marker file of that mode
  * (lib/system/shadow_mode.h) holds the offer for invitations (handshake.h). */
 bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
 			 const char *keys, const char *offer);
 
-/* Takes the other steps, after waiting so long for the other server to join. */
+/* Runs the remaining steps, after waiting up to `seconds` for the other server to join. */
 bool hf_takeover_finish(const struct hf_context *context, uint32_t seconds);
 
 /* Undoes hf_takeover_prepare(). Returns false. */

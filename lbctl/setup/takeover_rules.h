@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* When each step of a takeover (takeover.h) is over. No I/O. */
+/* Decides when each step of a takeover (takeover.h) is complete. No I/O. */
 #ifndef HF_LBCTL_TAKEOVER_RULES_H
 #define HF_LBCTL_TAKEOVER_RULES_H
 
@@ -9,8 +9,8 @@
 
 #define HF_TAKEOVER_PARTS (HF_PART_FACTS | HF_PART_BACKENDS | HF_PART_SERVICES)
 
-/* Each returns what is still missing, which the caller frees; or NULL. Each includes the ones
- * before it. */
+/* Each function returns a text that says what is still missing, which the caller frees; or NULL.
+ * Each includes the conditions of the functions before it. */
 char *hf_takeover_lacks_node(const struct hf_cluster *cluster);
 char *hf_takeover_lacks_backend(const struct hf_cluster *cluster);
 char *hf_takeover_lacks_forwarding(const struct hf_cluster *cluster);

@@ -30,7 +30,7 @@ static const struct hf_config *load_config(void)
 	return NULL;
 }
 
-/* Gossip goes by UDP, and questions by TCP. */
+/* Gossip uses UDP, and queries use TCP. */
 enum contact { NO_CONTACT, UDP_ONLY, UDP_AND_TCP };
 
 static enum contact poll_contact(const char *instance)

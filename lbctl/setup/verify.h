@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds out whether a new node does its work. It keeps running in any case, so that opening a port
- * is all that is left to do. Both functions return false after an error. */
+/* Finds out whether a new node does its work. The node keeps running in any case, so that opening a
+ * port is all that is left to do. Both functions return false after an error. */
 #ifndef HF_LBCTL_VERIFY_H
 #define HF_LBCTL_VERIFY_H
 
 #include "lib/net/address.h"
 
-/* Waits until this node has met the others, and tries their ports. `closed_here` is what the
- * inviter has found of this host's (firewall.h). */
+/* Waits until this node has met the others, and tries their ports. `closed_here` names this host's
+ * ports that the inviter has found closed (firewall.h). */
 bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
 		       const char *closed_here);
 
