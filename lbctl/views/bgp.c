@@ -121,8 +121,8 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 	hf_table_add(t, explain_vip(v));
 }
 
-/* Names the nodes that announce the VIP or do not (`announce`), and should or should not
- * (`are_to`). */
+/* Names the nodes that do or do not announce the VIP (`is_announcing`), and that should or should
+ * not (`is_assigned`). */
 static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip_nodes *v,
 				 bool is_announcing, bool is_assigned)
 {
@@ -219,7 +219,7 @@ int hf_command_vips(const struct hf_context *context)
 	return status;
 }
 
-/* If all nodes were asked, leaves out VIPs that only others should announce. */
+/* If all nodes were queried, leaves out VIPs that only others should announce. */
 static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct hf_table *vips,
 		     const struct hf_node *n, bool is_single_node)
 {
@@ -231,7 +231,7 @@ static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct h
 			add_vip_row(vips, n, v);
 }
 
-/* lbnode knows who holds virtual next hops, and is asked only if there are any. */
+/* lbnode knows who holds virtual next hops, and is queried only if there are any. */
 static unsigned int find_parts(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *c = hf_gather(context->instance, HF_PART_BGP, context->node);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl clients: has all nodes count their clients' packets for some seconds. Nodes stop by
- * themselves when they are not asked any more. */
+ * themselves when they are not polled any more. */
 #include "lbctl/views/clients.h"
 
 #include <sodium.h>
@@ -73,7 +73,7 @@ static void set_error(struct measurement *s, const struct hf_node *node, const c
 		 error);
 }
 
-/* Keeps the questions whose nodes are counting, with their answers. */
+/* Keeps only the queries whose nodes are counting, with their answers. */
 static void drop_failed_nodes(struct measurement *s)
 {
 	uint32_t kept = 0;
@@ -205,7 +205,7 @@ static unsigned int parts_for_names(const struct hf_context *c)
 	       (c->pool || c->backend ? HF_PART_BACKENDS : 0);
 }
 
-/* Logs an error if nobody can be asked, or the names can't be looked up. */
+/* Returns false, and logs an error, if no node can be queried or the names can't be resolved. */
 static bool can_query(const struct hf_context *c, const struct hf_cluster *cluster)
 {
 	if (c->node && !cluster->count)

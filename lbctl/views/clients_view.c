@@ -39,7 +39,7 @@ static const char *accuracy_mark(const struct hf_clients_result *r,
 	return r->is_complete && !tally->missed ? "" : ">=";
 }
 
-/* One in a few seconds must not be rounded to none. */
+/* Shows decimals for small rates, so that one event in a few seconds is not rounded to 0. */
 static struct hf_cell make_rate_cell(const struct hf_clients_result *r,
 				     const struct hf_tally_sum *tally)
 {

@@ -14,7 +14,7 @@
 #define CHANGES_DEFAULT 10
 #define LABEL		"  %-17s"
 
-/* These print the value of a field. `other` is that of the field that goes with it. */
+/* The printers of a field's value. `other` is the value of its companion field, or NULL. */
 static void print_value(const json_t *value, const json_t *other)
 {
 	if (json_is_string(value))
@@ -86,7 +86,7 @@ static const struct {
 	{ "flows", "flows", "", print_value },
 };
 
-/* Leaves out the problem that the reason already tells. */
+/* Omits the problem that the reason already describes. */
 static void print_other_problems(const json_t *d)
 {
 	const char *reason = hf_json_text(d, "reason"), *heading = "also reported:\n";

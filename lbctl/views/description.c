@@ -22,7 +22,7 @@ struct description {
 	int64_t now;
 };
 
-/* These leave out what is empty, and keep a field that is already set. */
+/* The put_*() functions omit empty values, and keep a field that is already set. */
 static void put_field(struct description *d, const char *key, json_t *value)
 {
 	if (json_object_get(d->object, key) || (json_is_array(value) && !json_array_size(value)))

@@ -17,8 +17,8 @@
 #define POLL_MS	       500
 #define COUNT_DEFAULT  30
 #define REFRESH_ROUNDS 10 /* rounds after which the list of nodes is updated */
-#define WAIT_ROUNDS    3  /* for which --follow waits for other nodes to report an event, too */
-#define NAMES_MAX      4  /* of nodes on a line */
+#define WAIT_ROUNDS    3  /* rounds that --follow waits for other nodes to report the same event */
+#define NAMES_MAX      4  /* node names on one line */
 
 static void print_line(int64_t at_ms, const char *nodes, Holdfast__Program program, uint32_t level,
 		       const char *text)
@@ -80,7 +80,7 @@ static void flush_merged_events(struct hf_merged_events *merged, uint32_t nodes)
 		e->waited++;
 }
 
-/* Prints the last `most` events, and frees all of them. */
+/* Prints the last `max_count` events, and frees all of them. */
 static void show_events(const struct hf_context *c, struct hf_events *events, uint32_t max_count)
 {
 	for (uint32_t i = events->count > max_count ? events->count - max_count : 0;

@@ -115,7 +115,7 @@ const struct hf_node *hf_node_by_address_bytes(const struct hf_cluster *c,
 	return NULL;
 }
 
-/* The address does not tell, since a node may be a backend, too. */
+/* Uses the counters, because the address is ambiguous: a node may be a backend, too. */
 static bool goes_to_backend(const Holdfast__Explanation *e)
 {
 	HF_EACH (counter, e, counters)
@@ -125,7 +125,7 @@ static bool goes_to_backend(const Holdfast__Explanation *e)
 	return e->to_backend[0];
 }
 
-/* Adds a step, which takes the answer from the question. */
+/* Adds a step, and moves the query's answer into it. */
 static void add_step(struct hf_packet_path *path, const struct hf_cluster *c,
 		     struct hf_daemon_query *q)
 {
@@ -162,7 +162,7 @@ static void add_further_steps(const struct hf_context *context, const struct hf_
 	}
 }
 
-/* Asks every node, because routers may send the packet to any of them. */
+/* Queries every node, because routers may send the packet to any of them. */
 static void find_paths(struct hf_packet_paths *paths, const struct hf_context *context,
 		       struct packet *p)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The paths that a packet would take. explain.c asks the nodes, and explain_view.c prints the
- * paths. */
+/* lbctl explain: the paths that a packet would take. explain.c queries the nodes, and
+ * explain_view.c prints the paths. */
 #ifndef HF_LBCTL_EXPLAIN_H
 #define HF_LBCTL_EXPLAIN_H
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * lbctl export-status: the status in Prometheus' text format. lbnode runs it and serves its output,
- * so that alerts and `lbctl status` have one judgement.
+ * so that alerts and `lbctl status` always agree.
  */
 #include <string.h>
 #include <unistd.h>
@@ -12,8 +12,8 @@
 #include "lib/base/format.h"
 #include "lib/base/metrics.h"
 
-/* A status asks all nodes, so its cost would grow with their square if each node exported it. With
- * two, an alert goes on firing when one of them fails. */
+/* A status queries all nodes, so the cost would be quadratic if every node exported it. With two
+ * exporters, an alert keeps firing when one of them fails. */
 #define EXPORTERS  2
 #define SERIES_MAX 100
 #define OBJECT_MAX 200

@@ -11,7 +11,7 @@
 #define LINK_ETHER	 1
 #define OPTION_END	 0
 #define OPTION_TEXT	 1 /* a comment */
-#define OPTION_NAME	 2 /* of an interface */
+#define OPTION_NAME	 2 /* an interface's name */
 #define TEXT_MAX	 1000
 #define OPTION_HEAD	 4
 

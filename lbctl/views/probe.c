@@ -24,9 +24,9 @@ struct probe_run {
 	const struct hf_cluster *cluster;
 	struct hf_address vip;
 	Holdfast__ProbeAsk request;
-	struct hf_daemon_query *queries; /* for each node */
-	Holdfast__Probed **answers;	 /* they belong to the questions; NULL: there is none */
-	json_t *errors;			 /* by node: why it is not asked any more */
+	struct hf_daemon_query *queries; /* one for each node */
+	Holdfast__Probed **answers;	 /* owned by the queries; NULL: no answer */
+	json_t *errors;			 /* by node name: why the node is no longer queried */
 };
 
 static void store_answer(struct probe_run *r, uint32_t node, const struct hf_daemon_query *q)
@@ -88,7 +88,8 @@ static bool have_all_returned(const struct probe_run *r)
 	return arrived >= sent;
 }
 
-/* Probes the backends from ask.from on. Returns where to go on; 0: that was all. */
+/* Probes one page of backends, starting at request.from. Returns the start of the next page, or 0
+ * after the last. */
 static uint32_t probe_page(struct probe_run *r, json_t *report)
 {
 	bool is_filtered = false;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* lbctl probe: what has become of the probes for one service. */
+/* lbctl probe: reports what happened to the probe packets for one service. */
 #ifndef HF_LBCTL_PROBE_H
 #define HF_LBCTL_PROBE_H
 
@@ -9,8 +9,9 @@
 #include "lbctl/client/cluster.h"
 #include "lbctl/message.h"
 
-/* The report on a service is the JSON that docs/operation/outages.md describes. `answers` has one
- * for each of the cluster's nodes, or NULL. No I/O (probe_report.c). */
+/* Build the parts of a service's report, which is the JSON that docs/operation/outages.md
+ * describes. `answers` has an entry for each node of the cluster, which may be NULL. No I/O
+ * (probe_report.c). */
 json_t *hf_probe_list_routers(const struct hf_cluster *cluster, Holdfast__Probed *const *answers);
 void hf_probe_add_backends(json_t *backends, const struct hf_cluster *cluster,
 			   Holdfast__Probed *const *answers);
@@ -24,7 +25,7 @@ json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster 
 /* Prints a report (probe_view.c). */
 void hf_probe_show(const json_t *report);
 
-/* Returns the number of an object's member, or 0. */
+/* Returns the integer value of an object's member, or 0. */
 static inline int hf_probe_json_int(const json_t *object, const char *key)
 {
 	return (int)json_integer_value(json_object_get(object, key));

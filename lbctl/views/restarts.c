@@ -44,8 +44,8 @@ static bool may_all_come_from_restarts(const struct hf_status *s)
 	return may;
 }
 
-/* A program logs it when its neighbour on the node ends, even by a crash. Release 0.1.0 has the
- * other words. */
+/* A daemon logs when another daemon of its node exits, even by a crash. The last two prefixes are
+ * those of release 0.1.0. */
 static bool is_exit_message(const char *text)
 {
 	static const char *const prefixes[] = { "lost the connection to ",
@@ -64,7 +64,7 @@ static bool is_lbnode_ending(const struct hf_node *n)
 	       n->failure[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_QUERY_TIMED_OUT;
 }
 
-/* The list of members is older than the questions to them, so a syncd may have left in between. */
+/* The list of members is older than the queries to them, so a syncd may have left in between. */
 static bool may_syncd_be_ending(const struct hf_node *n)
 {
 	return !n->local && n->liveness == HF_NODE_ALIVE &&
@@ -107,7 +107,7 @@ static bool has_problem(const struct hf_status *s, const struct hf_node *n)
 	return false;
 }
 
-/* Tells restarts apart: by the node, and by its first program that is away. */
+/* Identifies a restart by the node, and by its first program that is away. */
 static uint64_t restart_id(const struct hf_node *n)
 {
 	int program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
@@ -117,8 +117,8 @@ static uint64_t restart_id(const struct hf_node *n)
 	return n->id + program;
 }
 
-/* Each restart has its own time, but only once, so that a program that keeps crashing is reported.
- */
+/* Each restart extends the deadline, but only once, so that a program that keeps crashing is
+ * reported. */
 struct awaited_restarts {
 	uint64_t restart[AWAITED_MAX];
 	uint32_t count;
@@ -137,8 +137,9 @@ static void record_restart(struct awaited_restarts *a, uint64_t restart)
 	a->deadline = HF_MS(hf_now().ms + START_MS);
 }
 
-/* While other nodes restart, a problem without such a cause gets a second look: its node may be
- * the next one, or only busy. So it does if a daemon has just gone, and its log with it. */
+/* While other nodes restart, a problem without such a cause is checked once more: its node may be
+ * the next one, or only busy. The same holds if a daemon has just exited, and its log is gone with
+ * it. */
 static bool is_worth_waiting(const struct hf_status *s, const char *instance,
 			     struct awaited_restarts *a)
 {

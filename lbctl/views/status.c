@@ -59,7 +59,7 @@ uint64_t hf_status_outage_ms(const struct hf_status *s)
 	return longest;
 }
 
-/* `rate_parts`: those that are asked for twice. */
+/* `rate_parts` are the parts that are fetched twice. */
 static void collect_status(struct hf_status *s, const struct hf_context *context,
 			   unsigned int parts, unsigned int rate_parts)
 {
@@ -280,7 +280,7 @@ int hf_command_status(const struct hf_context *context)
 	struct hf_status s;
 
 	hf_status_collect(&s, context);
-	/* The status page asks again anyway, and --here is for nodes that lack programs. */
+	/* The status page polls anyway, and --here is for nodes that lack programs. */
 	if (context->out == stdout && !context->node)
 		hf_status_await_restarts(&s, context);
 	if (context->node && !s.cluster->count)

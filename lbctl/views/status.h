@@ -11,7 +11,7 @@
 #include "lbctl/client/sums.h"
 #include "lbctl/views/subject.h"
 
-/* The exit status depends on it. In JSON it appears by name. */
+/* The overall state. It determines the exit status, and appears in JSON by name. */
 enum hf_state {
 	HF_STATE_FINE,
 	HF_STATE_DOUBTFUL,
@@ -30,24 +30,26 @@ struct hf_status {
 	uint32_t pool_count;
 };
 
-/* Asks all nodes. This takes at least 200 ms, because counters are read twice. */
+/* Queries all nodes, and finds their problems. Lasts at least 200 ms, because counters are read
+ * twice. */
 void hf_status_collect(struct hf_status *status, const struct hf_context *context);
-/* The same without the pools' rates, which in a large cluster are half of the work. */
+/* Like hf_status_collect(), but without the pools' rates, which in a large cluster are half of the
+ * work. */
 void hf_status_collect_problems(struct hf_status *status, const struct hf_context *context);
 void hf_status_free(struct hf_status *status);
-/* Whether the cluster is degraded so that clients fail, and for how long; 0: that is unknown. */
+/* Return whether the cluster is degraded so that clients fail, and for how long (0: unknown). */
 bool hf_status_is_outage(const struct hf_status *status);
 uint64_t hf_status_outage_ms(const struct hf_status *status);
 /* Prints tables (status_view.c). */
 void hf_status_show(FILE *out, const struct hf_status *status);
 
-/* Opens the status again while its only problems may come from a program that went away within the
- * last seconds. Returns at once if a program has been stopped for longer, or hangs. */
+/* Collects the status again while its only problems may come from a program that went away within
+ * the last seconds. Returns at once if a program has been stopped for longer, or hangs. */
 void hf_status_await_restarts(struct hf_status *status, const struct hf_context *context);
 
-/* Returns an object without the fields that are empty or unknown (docs/reference/commands.md). It
- * has the last `changes` lines of the logs that are about the subject. `now` is in ms since 1970.
- */
+/* Describes a subject as a JSON object, without the fields that are empty or unknown
+ * (docs/reference/commands.md). It has the last `changes` lines of the logs that are about the
+ * subject. `now` is in ms since 1970. */
 json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *status,
 		    const struct hf_events *logs, uint32_t changes, int64_t now);
 

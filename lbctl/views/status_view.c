@@ -184,7 +184,7 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	json_decref(versions);
 }
 
-/* Names the first one. */
+/* Names only the first pool that is too large. */
 static void show_large_pools(FILE *out, const struct hf_status *s)
 {
 	const struct hf_pool_sum *first = NULL;

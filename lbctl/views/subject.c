@@ -91,7 +91,8 @@ static void add_backend(struct hf_subject **list, uint32_t *count, const char *n
 	add_subject(list, count, &s);
 }
 
-/* Takes those of the first node that has any; removed ones only if no node lists one. */
+/* Returns the matches of the first node that has any. Removed backends count only if no node lists
+ * a match. */
 static struct hf_subject *find_backends(const struct hf_cluster *c, const char *name,
 					uint32_t *count)
 {

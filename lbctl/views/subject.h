@@ -12,20 +12,21 @@ enum hf_subject_kind { HF_SUBJECT_BACKEND, HF_SUBJECT_SERVICE, HF_SUBJECT_NODE, 
 struct hf_subject {
 	enum hf_subject_kind kind;
 	char name[HF_SUBJECT_NAME_SIZE]; /* in full: web/web1, 203.0.113.10:80/tcp, lb1 */
-	/* By its kind. Backends and services are those of the first node that has answered. */
+	/* One of these is set, depending on `kind`. Backends and services are those of the first
+	 * node that has answered. */
 	const Holdfast__BackendState *backend;
 	const Holdfast__ServiceState *service;
 	const struct hf_node *node;
 };
 
 const char *hf_subject_kind_name(enum hf_subject_kind kind);
-/* Returns HF_SUBJECT_KINDS if the word is none of them. */
+/* Returns HF_SUBJECT_KINDS if the text is not "backend", "service" or "node". */
 enum hf_subject_kind hf_subject_kind_parse(const char *text);
 
 /*
- * Returns all that the name stands for; the caller frees the list, which points into the cluster.
- * A backend is [POOL/]NAME or an address. A service is VIP[:PORT][/PROTOCOL], or the name of its
- * pool.
+ * Returns all subjects that match the name; the caller frees the list, which points into the
+ * cluster. A backend is [POOL/]NAME or an address. A service is VIP[:PORT][/PROTOCOL], or the name
+ * of its pool.
  */
 struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_subject_kind kind,
 				    const char *name, uint32_t *count);
@@ -37,10 +38,10 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster,
 bool hf_service_is_announced_by(const struct hf_node *node, const Holdfast__ServiceState *service);
 
 bool hf_subject_has_problem(const struct hf_subject *subject, const struct hf_problem *problem);
-/* Returns the worst of its problems that is not only a doubt, or NULL. */
+/* Returns the subject's worst problem that is more than a doubt, or NULL. */
 const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *subject,
 						  const struct hf_problems *problems);
-/* Whether a line of the log of the node with this name is about the subject. */
+/* Whether a log line, from the node called `node`, is about the subject. */
 bool hf_subject_is_in_log(const struct hf_subject *subject, const char *node, const char *text);
 
 /* Writes a service's name, as in struct hf_subject. Returns `name`. */

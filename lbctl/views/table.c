@@ -12,9 +12,10 @@
 #include "lbctl/memory.h"
 #include "lib/base/text.h"
 
-#define COLUMNS_MAX    16
-#define GAP	       2
-#define MIN_LAST_WIDTH 20 /* if the last column had less room, it goes on a line of its own */
+#define COLUMNS_MAX 16
+#define GAP	    2
+/* With less width than this, the last column goes on a line of its own. */
+#define MIN_LAST_WIDTH 20
 
 static bool use_colours;
 

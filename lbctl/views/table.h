@@ -27,10 +27,10 @@ const char *hf_colour(enum hf_colour colour);
 
 /* Returns the width of the terminal. 0: standard output is no terminal, so lines have no limit. */
 uint32_t hf_screen_width(void);
-/* Returns how many bytes of the text fit `room` columns, up to a space if possible. */
+/* Returns how many bytes of the text fit into `max_width` columns, up to a space if possible. */
 size_t hf_line_length(const char *text, size_t max_width);
 
-/* A cell of a table, which frees the text. NULL: unknown, which is printed as "?". */
+/* A cell of a table. The table frees the text. A NULL text means unknown, and is printed as "?". */
 struct hf_cell {
 	char *text;
 	enum hf_colour colour;
@@ -50,7 +50,7 @@ enum {
 
 struct hf_column {
 	const char *heading;
-	unsigned int flags; /* of the flags above */
+	unsigned int flags; /* the column flags above */
 };
 
 struct hf_table;
@@ -61,7 +61,7 @@ struct hf_table *hf_table_new(const struct hf_column *columns, uint32_t count);
 
 /* Adds the next cell. After the last column, a new row begins. */
 void hf_table_add(struct hf_table *table, struct hf_cell cell);
-/* Ends the row with unknown cells, and the reason in the last one. */
+/* Fills the rest of the row with unknown cells, and puts `error` in the last one. */
 void hf_table_end_row_with_error(struct hf_table *table, const char *error);
 /* Prints and frees the table. The last column is broken into several lines if it does not fit. */
 void hf_table_print(struct hf_table *table, FILE *out);

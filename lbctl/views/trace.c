@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl trace: shows packets on all nodes. Nodes stop tracing when they are not asked any more. */
+/* lbctl trace: shows packets on all nodes. Nodes stop tracing when they are not polled any more. */
 #include "lbctl/views/trace.h"
 
 #include <errno.h>
@@ -155,7 +155,7 @@ static void show_packet(struct trace_session *w, const struct seen_packet *s)
 	w->shown++;
 }
 
-/* Asks all nodes once, and prints their packets, sorted by time. Returns whether any has more. */
+/* Polls all nodes once, and prints their packets, sorted by time. Returns whether any has more. */
 static bool poll_nodes(struct trace_session *w, enum step step, uint32_t *answers)
 {
 	HF_SCOPED struct seen_packet *list = NULL;
@@ -264,7 +264,7 @@ void *hf_trace_feed_open(const struct hf_context *context)
 	return w;
 }
 
-/* The nodes stop by themselves when they are not asked any more. */
+/* The nodes stop by themselves when they are not polled any more. */
 void hf_trace_feed_close(void *feed)
 {
 	struct trace_session *w = feed;

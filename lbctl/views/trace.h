@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Traced packets. trace.c asks the nodes, and trace_view.c prints the packets. */
+/* lbctl trace. trace.c queries the nodes, and trace_view.c prints the packets. */
 #ifndef HF_LBCTL_TRACE_H
 #define HF_LBCTL_TRACE_H
 
@@ -16,7 +16,8 @@ char *hf_trace_line(const struct hf_cluster *cluster, const struct hf_node *node
 json_t *hf_json_of_traced(const struct hf_cluster *cluster, const struct hf_node *node,
 			  const Holdfast__TracedPacket *packet);
 
-/* Prepares a trace on all nodes for a stream (web/event_stream.c). The context must outlive it. */
+/* Prepares a trace on all nodes, for an HTTP event stream (web/event_stream.c). The context must
+ * outlive the returned feed. */
 void *hf_trace_feed_open(const struct hf_context *context);
 /* Prints the packets since the last call, each as an object on a line. If a node can't trace,
  * prints the reason once. */
@@ -26,11 +27,11 @@ void hf_trace_feed_close(void *feed);
 /* Prints the packets that are dropped within a second. Returns an exit status, like commands. */
 int hf_drops_print(const struct hf_context *context);
 
-/* A file for Wireshark (pcapng.c). This writes its header. */
+/* Writes the header of a pcapng file for Wireshark (pcapng.c). */
 void hf_pcapng_write_header(FILE *out);
 /* Adds an interface. The first one is number 0. */
 void hf_pcapng_add_interface(FILE *out, const char *name);
-/* Adds the packet's Ethernet frame, as far as the node has kept it. */
+/* Adds the packet's Ethernet frame, as far as the node has captured it. */
 void hf_pcapng_add_packet(FILE *out, uint32_t interface, const Holdfast__TracedPacket *packet,
 			  const char *comment);
 

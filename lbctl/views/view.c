@@ -148,7 +148,7 @@ bool hf_view_check_node(const struct hf_node *n)
 	return hf_node_can_query(n);
 }
 
-/* Returns whether the node has answered all questions. If not, logs the reason. */
+/* Returns whether the node has answered all queries. If not, logs the reason. */
 static bool check_node_answers(const struct hf_node *n, unsigned int parts)
 {
 	bool good = hf_view_check_node(n);
