@@ -39,11 +39,11 @@ static const struct hf_command page_commands[] = {
 };
 #define PAGE_COMMAND_COUNT (sizeof(page_commands) / sizeof(page_commands[0]))
 
-/* The last answer of each command. Further requests for a command wait while it runs, but not those
- * for other commands, so a slow `explain` does not delay `status`. */
+/* The last response of each command. Further requests for a command wait while it runs, but not
+ * those for other commands, so a slow `explain` does not delay `status`. */
 static struct cache_entry {
 	pthread_mutex_t lock;
-	char *key; /* its parameters; NULL: not asked yet */
+	char *key; /* the parameters of the cached response; NULL: not run yet */
 	struct hf_api_response response;
 	struct hf_ms stored_at;
 } cache[COMMANDS_MAX] = { [0 ... COMMANDS_MAX - 1] = { .lock = PTHREAD_MUTEX_INITIALIZER } };
@@ -74,7 +74,7 @@ bool hf_api_accepts_option(const struct hf_option *option)
 	       strcmp(option->name, "here") != 0;
 }
 
-/* Returns the index of the word with this name in the API, or -1. */
+/* Returns the index of the positional argument with this name in the API, or -1. */
 static int find_argument(const struct hf_command *command, const char *name)
 {
 	const char *at = command->api_parameters;
@@ -141,7 +141,7 @@ void hf_api_fail(struct hf_api_response *response, unsigned int status, const ch
 	response->size = response->text ? strlen(response->text) : 0;
 }
 
-/* Runs the command, and stores its output in the answer. */
+/* Runs the command, and stores its output in the response. */
 static void run_command(struct hf_context *c, const struct hf_command *command,
 			struct hf_api_response *response)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The API: read-only commands by HTTP. A command's options are parameters, and its --json output is
- * the answer. These functions are thread-safe.
+ * the response. These functions are thread-safe.
  */
 #ifndef HF_LBCTL_API_H
 #define HF_LBCTL_API_H
@@ -24,16 +24,17 @@ struct hf_api_response {
 
 /* Returns the command with this name in the API, or NULL. */
 const struct hf_command *hf_api_find(const char *name);
-/* Returns a command of the API by its number, which begins at 0. NULL: there are no more. */
+/* Returns the API's command at this index, counted from 0, or NULL past the end. */
 const struct hf_command *hf_api_command(size_t number);
 /* Whether a command's option is a parameter in the API. */
 bool hf_api_accepts_option(const struct hf_option *option);
 
-/* Runs the command, or repeats its last answer if that is less than a second old. */
+/* Runs the command, or repeats its last response if that has the same parameters and is less than a
+ * second old. */
 void hf_api_run(const char *instance, const struct hf_command *command,
 		const struct hf_parameter *parameters, size_t count,
 		struct hf_api_response *response);
-/* Sets the answer to an object with this error. */
+/* Sets the response to a JSON object with this error. */
 void hf_api_fail(struct hf_api_response *response, unsigned int status, const char *error);
 
 /* Returns the API's OpenAPI description as JSON (openapi.c). The caller frees it. */

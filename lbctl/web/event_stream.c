@@ -11,7 +11,7 @@
 #include "lbctl/memory.h"
 #include "lbctl/views/trace.h"
 
-#define INITIAL_EVENTS	100 /* events */
+#define INITIAL_EVENTS	100
 #define POLL_S		1
 #define READ_BLOCK_SIZE 16384 /* bytes that libmicrohttpd reads at once */
 #define STREAMS_MAX	32    /* the server's other connections are for short requests */
@@ -27,7 +27,7 @@ struct stream {
 	bool is_open; /* the first events have been read */
 };
 
-/* Makes each line an event. Without any, sends a comment, to notice clients that are gone. */
+/* Makes each line an event. Without any, sends a comment, to detect clients that are gone. */
 static void write_events(struct stream *s, char *lines)
 {
 	FILE *out = open_memstream(&s->text, &s->size);

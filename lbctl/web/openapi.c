@@ -106,7 +106,7 @@ static json_t *describe_option(const struct hf_option *option)
 			 hf_option_help(option), "schema", "type", types[s->kind]);
 }
 
-/* Describes the command's words, which are parameters in the API. */
+/* Describes the command's positional arguments, which are parameters in the API. */
 static void describe_arguments(json_t *list, const struct hf_command *command)
 {
 	const char *at = command->api_parameters;

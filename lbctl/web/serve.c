@@ -71,7 +71,7 @@ static struct sockaddr_un make_unix_address(const char *path)
 	return name;
 }
 
-/* Removes the socket that a former server has left. If a process still listens there, returns its
+/* Removes the socket that an earlier server has left. If a process still listens there, returns its
  * ID, and otherwise 0. Other files at the path stay, so that bind(2) fails. */
 static pid_t remove_old_socket(const char *path)
 {

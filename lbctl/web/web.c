@@ -181,7 +181,7 @@ static void remove_idle(int i)
 	memmove(&idle[i], &idle[i + 1], (size_t)(idle_count - i) * sizeof(idle[0]));
 }
 
-/* Notes whether the connection waits for a request from now on. */
+/* Records whether the connection is now waiting for a request. */
 static void set_idle(struct MHD_Connection *connection, bool is_idle)
 {
 	const int fd =
@@ -192,7 +192,7 @@ static void set_idle(struct MHD_Connection *connection, bool is_idle)
 		if (idle[i] == fd)
 			remove_idle(i);
 	if (is_idle && idle_count == IDLE_MAX) {
-		shutdown(idle[0], SHUT_RDWR); /* its thread notices, and closes it */
+		shutdown(idle[0], SHUT_RDWR); /* its thread detects that, and closes it */
 		remove_idle(0);
 	}
 	if (is_idle)

@@ -26,22 +26,21 @@ struct hf_web_file {
 const struct hf_web_file *hf_web_file_find(const char *path);
 
 /* The request handler for libmicrohttpd. `context` is a struct hf_web. Each connection has a
- * thread, because an answer may take seconds. */
+ * thread, because a response may take seconds. */
 enum MHD_Result hf_web_handle_request(void *context, struct MHD_Connection *connection,
 				      const char *url, const char *method, const char *version,
 				      const char *body, size_t *body_size, void **state);
 
-/* libmicrohttpd calls the first one when a connection begins or ends, and the second one after each
- * request. */
+/* Callbacks for libmicrohttpd: when a connection opens or closes, and after each request. */
 void hf_web_on_connection_event(void *context, struct MHD_Connection *connection, void **state,
 				enum MHD_ConnectionNotificationCode event);
 void hf_web_on_request_done(void *context, struct MHD_Connection *connection, void **state,
 			    enum MHD_RequestTerminationCode reason);
 
-/* Whether the command's answer can be a stream. */
+/* Whether the command's response can be an event stream. */
 bool hf_event_stream_supports(const struct hf_command *command);
-/* Returns an endless response, which asks the daemons each second for new entries. Keeps a pointer
- * to `instance`. NULL: there are already too many streams. */
+/* Returns an endless response, which polls the daemons every second for new entries. Keeps a
+ * pointer to `instance`. Returns NULL if there are already too many streams. */
 struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_command *command);
 
 /* Embeds a file, whose path begins at the top folder, as name_begin to name_end. The assembler
