@@ -39,8 +39,8 @@
 struct agent {
 	struct hf_host host;
 	int netlink;	  /* a netlink socket: changes of addresses, routes, and tc's filters */
-	bool has_changed; /* any of them, since the last second began */
-	bool has_hiding_routes; /* routes that may hide the VIPs' local ones */
+	bool has_changed; /* the socket has reported a change since the last tick */
+	bool has_hiding_routes; /* there are new routes that may hide the VIPs' local ones */
 	uv_loop_t loop;
 	struct hf_signals signals;
 	uv_poll_t netlink_poll, claims_poll;
@@ -50,7 +50,7 @@ struct agent {
 };
 
 #define TICK_MS	  1000 /* how often to check what the kernel does not report */
-#define SYSCTL_MS 2000 /* and how often to check sysctls */
+#define SYSCTL_MS 2000 /* how often to check sysctls */
 
 static int open_netlink_monitor(void)
 {
@@ -141,7 +141,7 @@ static void on_settings(uv_timer_t *handle)
 	maintain_settings(((struct agent *)handle->data)->host.settings, false);
 }
 
-/* The data plane limits how many there are (bpf/claim.h). */
+/* The data plane limits the rate of claims (bpf/claim.h). */
 static void on_claims(uv_poll_t *handle, int status, int events)
 {
 	struct agent *a = handle->data;
@@ -221,7 +221,7 @@ static int try_start(struct hf_host *host, const struct hf_host_settings *settin
 	return err ? err : hf_host_attach(host);
 }
 
-/* Drivers are asked last. If one refuses, the programs are loaded again, for tc. */
+/* Drivers are probed last. If one refuses XDP, the programs are loaded again, for tc. */
 static int start_host(struct hf_host *host, const struct hf_host_settings *settings)
 {
 	struct hf_xdp_attempt attempt = { .count = 0 };
@@ -250,7 +250,8 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 		return err;
 	a->netlink = network;
 	err = start_host(&a->host, settings);
-	/* It may have to open namespaces or sockets of other processes. */
+	/* The agent keeps more rights if it has to open namespaces, or sockets of other
+	 * processes. */
 	if (!err)
 		err = settings->namespace_count || hf_service_sockets_are_needed(a->host.bpf)
 			      ? hf_preflight_drop_admin()

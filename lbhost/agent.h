@@ -4,7 +4,7 @@
  * setup/ prepares the host. lists/, claims/ and report/ answer the nodes, and doctor/ the operator.
  * Start here.
  *
- * The backend's agent: attaches the BPF programs, and follows changes of the host's addresses. The
+ * The backend's agent: attaches the BPF programs, and tracks changes of the host's addresses. The
  * programs stay attached when it stops.
  */
 #ifndef HF_LBHOST_AGENT_H
@@ -19,7 +19,7 @@ int hf_host_run(const struct hf_host_settings *settings);
  * errno, logged. */
 int hf_host_clean(const char *instance);
 
-/* Returns the path of the file in which the instance's lbhost notes what other programs keep
+/* Returns the path of the file in which the instance's lbhost logs what other programs keep
  * removing (lib/kernel/repairs.h). The next call overwrites it. */
 const char *hf_host_repairs_path(const char *instance);
 

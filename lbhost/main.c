@@ -17,7 +17,7 @@
 #include "lib/net/address.h"
 #include "lib/packet/base.h"
 
-#define METRICS_PORT 9163 /* after those of a node's programs */
+#define METRICS_PORT 9163 /* follows the ports of a node's programs */
 
 struct settings {
 	struct hf_host_settings host;
@@ -250,7 +250,7 @@ static int show_statistics(void *context, const struct hf_daemon_options *option
 	return hf_host_show_statistics(stdout, options->instance, s->json);
 }
 
-/* The one that is named, or else the one of the service. */
+/* Returns the instance that the command line names, or else the one that runs as a service. */
 static const char *find_instance(const struct hf_daemon_options *options)
 {
 	return strcmp(options->instance, HF_HOST_INSTANCE) != 0 ? options->instance

@@ -10,13 +10,13 @@
 #include "lbhost/bpf/types.h"
 #include "lib/net/address.h"
 
-/* What to say of a prefix of VIPs that is local as a whole. */
+/* The warning for a prefix of VIPs that is local as a whole, and its remedy. */
 #define HF_VIPS_LOCAL_WARNING                                                                   \
 	"is local as a whole: this host answers itself for all of these VIPs, and can't reach " \
 	"those of other pools"
 #define HF_VIPS_REMEDY "If it must, name only the VIPs that it serves, by a --vip each."
 
-/* An address as the BPF programs have it. */
+/* Converts an address from the form that the BPF maps use. */
 static inline struct hf_address hf_address_of_key(const struct hf_host_address *key)
 {
 	return (struct hf_address){ { key->word[0], key->word[1], key->word[2], key->word[3] },
@@ -52,7 +52,7 @@ const struct hf_address *hf_vips_default_client(uint32_t family);
 /* Whether an interface of this host has the address. True if that can't be found out. */
 bool hf_address_is_on_interface(const struct hf_address *address);
 
-/* The first usable address of a prefix. */
+/* Returns the first usable address of a prefix. */
 struct hf_address hf_vips_sample(const struct hf_prefix *vips);
 
 /* A line of /proc/net/tcp, tcp6, udp or udp6. */
@@ -60,16 +60,19 @@ struct hf_proc_socket {
 	struct hf_address local, peer;
 	uint16_t port;
 	unsigned int state; /* TCP_LISTEN and so on; a UDP socket without a peer has TCP_CLOSE */
-	unsigned int queued, retransmits; /* its receive queue, and its retransmissions */
+	/* Length of the receive queue; number of retransmissions. */
+	unsigned int queued, retransmits;
 };
 
-/* Reads the next socket of such a file, which may be NULL. Returns false at its end. */
+/* Reads the next socket from /proc/net/tcp or a similar file, which may be NULL. Returns false at
+ * its end. */
 bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *socket);
 /* Whether this is the wildcard address, 0.0.0.0 or ::. */
 bool hf_address_is_wildcard(const struct hf_address *address);
 
 /* Finds the client of an open TCP connection between these VIPs and another host, in this network
- * namespace. `vips` NULL: any VIP; then it also returns true if that can't be found out. */
+ * namespace. If `vips` is NULL, any VIP counts, and the function also returns true if that can't be
+ * found out. */
 bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client);
 
 #endif

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Claims. If a node did not know a packet's flow, it asks the backend whether it has the connection
+ * Queues claims. A claim is a backend's message to a node that it has a connection. A node that
+ * does not know a packet's flow requests a claim in the packet's tunnel header
  * (lib/packet/envelope.h). An XDP program can't send a second packet, and the packet itself goes to
- * the host. So the agent sends the claim.
+ * the host. So the agent (lbhost's daemon) sends the claim.
  *
  * One claim for each packet would be too many, because more packets arrive before the node has
- * received the first claim. So each cell of `claimed` allows one claim per 268 ms, which also
- * limits how many this host sends. If flows share a cell, one is claimed now, the others when their
- * next packets arrive.
+ * received the first claim. So each cell of the map `claimed` allows one claim per 268 ms, which
+ * also limits how many this host sends. If flows share a cell, one is claimed now, and the others
+ * when their next packets arrive.
  */
 #ifndef HF_LBHOST_BPF_CLAIM_H
 #define HF_LBHOST_BPF_CLAIM_H
@@ -17,12 +18,13 @@
 
 #define HF_CLAIM_INTERVAL_NS (1ULL << 28)
 
+/* Applies the rate limit of the cell that the node's token selects. */
 HF_INLINE bool hf_may_claim(const __u32 token[2])
 {
 	__u32 key = token[0] & (HF_HOST_CLAIM_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&claimed, &key), now = bpf_ktime_get_ns();
 
-	/* Two CPUs may let one pass each, which does no harm. */
+	/* Two CPUs may race here and allow one claim each, which does no harm. */
 	if (!last ||
 	    (*(volatile __u64 *)last && now - *(volatile __u64 *)last < HF_CLAIM_INTERVAL_NS))
 		return false;
@@ -30,6 +32,7 @@ HF_INLINE bool hf_may_claim(const __u32 token[2])
 	return true;
 }
 
+/* Returns this CPU's scratch space for the claim that the current packet may need. */
 HF_INLINE struct hf_host_claim *hf_current_claim(void)
 {
 	__u32 zero = 0;

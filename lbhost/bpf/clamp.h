@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Lowers the MSS that a VIP's SYN-ACK announces to MTU - tunnel - IP - TCP (RFC 9293 section
- * 3.7.1). Then the client's packets fit the path with the tunnel's header in front. "Packet too
- * big" alone would not do: it may never reach the client, or the client may ignore it.
+ * 3.7.1). Then the client's packets fit the path with the tunnel's header in front. An ICMP "packet
+ * too big" alone would not be enough: it may never reach the client, or the client may ignore it.
  */
 #ifndef HF_LBHOST_BPF_CLAMP_H
 #define HF_LBHOST_BPF_CLAMP_H
@@ -11,8 +11,8 @@
 #include "lbhost/bpf/returns.h"
 #include "lib/packet/tcp_options.h"
 
-#define HF_MSS_BYTES 4	 /* the option */
-#define HF_MSS_MIN   536 /* RFC 9293's default for IPv4: lower helps nobody */
+#define HF_MSS_BYTES 4	 /* size of the MSS option */
+#define HF_MSS_MIN   536 /* RFC 9293's default for IPv4; a lower MSS helps nobody */
 
 HF_INLINE __u32 hf_path_mtu(struct __sk_buff *skb)
 {
@@ -42,6 +42,8 @@ HF_INLINE void hf_set_mss(struct __sk_buff *skb, __u32 offset, __u32 checksum_of
 	hf_count(HF_HOST_MSS_CLAMPED);
 }
 
+/* Lowers the MSS option of a SYN-ACK if it is too large. `l4` is the offset of the TCP header, and
+ * `overhead` the number of bytes that the tunnel adds. */
 HF_INLINE void hf_clamp_mss(struct __sk_buff *skb, const struct hf_packet *p, __u32 l4,
 			    __u32 tcp_header_length, __u32 overhead)
 {
@@ -66,14 +68,16 @@ HF_INLINE void hf_clamp_mss(struct __sk_buff *skb, const struct hf_packet *p, __
 			   mtu - all_headers);
 }
 
-/* Not static, so that the verifier checks what follows once, and not for each form of headers. */
+/* Parses an outgoing packet. Not static, so that the verifier checks the caller's remaining code
+ * once, and not for each form of headers. */
 __attribute__((noinline)) int hf_parse_outgoing(struct __sk_buff *skb, struct hf_packet *p)
 {
 	return p ? hf_parse((void *)(long)skb->data, (void *)(long)skb->data_end, p)
 		 : HF_PARSED_NOT_IP;
 }
 
-/* Handles the answers to SYNs. Returns tc's verdict. */
+/* Handles an outgoing SYN-ACK or reset of a VIP: drops it if it replies to the doctor's self-test,
+ * and else clamps the MSS of a SYN-ACK. Returns tc's verdict. */
 HF_INLINE int hf_handle_syn_reply(struct __sk_buff *skb)
 {
 	struct hf_host_address vip;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Reports the ends of connections to the agent, on hosts with NAT. An entry of connection tracking
- * may vanish soon after its connection has ended, or while that lives, and only these packets show
- * which (lbhost/lists/nat_connections.h).
+ * Reports closed connections to the agent (lbhost's daemon), on hosts with NAT. A conntrack entry
+ * may vanish soon after its connection has closed, but also while the connection is still alive.
+ * Only the FINs and resets show which is the case (lbhost/lists/nat_connections.h).
  */
 #ifndef HF_LBHOST_BPF_CLOSE_EVENTS_H
 #define HF_LBHOST_BPF_CLOSE_EVENTS_H
@@ -11,15 +11,17 @@
 #include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/icmp.h"
 
-#define HF_CLOSE_RING_BYTES (1 << 20) /* some 20,000 of them */
+#define HF_CLOSE_RING_BYTES (1 << 20) /* about 20,000 events */
 
 HF_RING(HF_CLOSE_RING_BYTES) close_events SEC(".maps");
 
-/* NAT has led a connection elsewhere. With an initialiser it has the same place in both objects. */
+/* True once NAT has forwarded a connection elsewhere. The initialiser gives this variable the same
+ * offset in the XDP and the tc object file. */
 bool has_nat_connections = false;
 
-/* `p`: a packet from the client. The agent reads the ring before each list, and is woken only when
- * a quarter of it is full. */
+/* Queues a close event for the flow of `p`, whose source must be the client. The agent reads the
+ * ring before it makes each connection list, and is woken only when a quarter of the ring is
+ * full. */
 HF_INLINE void hf_report_close(const struct hf_packet *p)
 {
 	struct hf_host_close_event *event =
@@ -38,7 +40,8 @@ HF_INLINE void hf_report_close(const struct hf_packet *p)
 					  : BPF_RB_NO_WAKEUP);
 }
 
-/* For a FIN or reset that leaves the host. Not static, so that the verifier checks it once. */
+/* Queues a close event for an outgoing FIN or reset. Not static, so that the verifier checks it
+ * once. */
 __attribute__((noinline)) int hf_report_local_close(struct __sk_buff *skb)
 {
 	struct hf_packet p = {};

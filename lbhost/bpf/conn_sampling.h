@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Watches a sample of new connections in both directions, until their first answer or, with TLS,
- * a little longer. A SYN takes
- * the cell that its hash selects, if that is free; the agent reads the cells, and frees them
+ * Observes a sample of new connections in both directions, until the server's first answer or, with
+ * TLS, a little longer. A SYN occupies the cell that its hash selects, if that cell is free. The
+ * agent (lbhost's daemon) reads the cells to learn whether services answer, and frees them
  * (lbhost/report/results.h). Any other packet costs a hash and one comparison.
  */
 #ifndef HF_LBHOST_BPF_CONN_SAMPLING_H
@@ -14,7 +14,7 @@
 
 struct hf_sample_table samples;
 
-/* Never 0. */
+/* Returns the hash that identifies a connection in the table. It is never 0. */
 HF_INLINE __u32 hf_sample_tag(const __u32 client[4], __be16 client_port, __be16 port)
 {
 	const __u64 sum = ((__u64)client_port << 48 | (__u64)port << 32 | (client[0] ^ client[3])) +
@@ -27,11 +27,11 @@ HF_INLINE __u64 hf_sample_index(__u32 tag)
 {
 	__u64 index = tag >> 20;
 
-	HF_OPAQUE(index); /* or the compiler omits the bound */
+	HF_OPAQUE(index); /* else the compiler omits the bound that the verifier needs */
 	return index % HF_SAMPLE_CELLS;
 }
 
-/* In ms, and never 0. */
+/* Returns the current time in ms, which is never 0. */
 HF_INLINE __u32 hf_sample_time(void)
 {
 	return bpf_ktime_get_coarse_ns() / 1000000 | 1;
@@ -44,7 +44,8 @@ HF_INLINE bool hf_has_payload(const struct hf_packet *p, void *data, void *end)
 	return tcp && p->length != p->l4_offset + tcp->doff * 4;
 }
 
-/* Not static, so that the verifier checks it once. */
+/* Starts to sample the connection of the SYN `p`, if its cell is free. Not static, so that the
+ * verifier checks it once. */
 __attribute__((noinline)) int hf_start_sample(hf_context *ctx, const struct hf_packet *p, __u32 tag)
 {
 	const __u64 i = hf_sample_index(tag);
@@ -64,11 +65,13 @@ __attribute__((noinline)) int hf_start_sample(hf_context *ctx, const struct hf_p
 	sample->is_health_check =
 		(p->family == 4 ? ip[offsetof(struct iphdr, ttl)]
 				: ip[offsetof(struct ipv6hdr, hop_limit)]) == HF_CHECK_TTL;
-	__sync_lock_test_and_set(&samples.tag[i], tag); /* after the cell, on any processor */
+	/* A barrier: all CPUs see the cell's contents before its tag. */
+	__sync_lock_test_and_set(&samples.tag[i], tag);
 	return 0;
 }
 
-/* The same. */
+/* Updates a sampled connection with a packet from its client. Not static, so that the verifier
+ * checks it once. */
 __attribute__((noinline)) int hf_sample_client_packet(hf_context *ctx, const struct hf_packet *p,
 						      __u32 tag)
 {
@@ -94,7 +97,8 @@ __attribute__((noinline)) int hf_sample_client_packet(hf_context *ctx, const str
 }
 
 /* Whether hf_sample_client_packet() may learn anything from a packet without SYN, FIN or RST.
- * `follows`: the flow's last packet came in the same jiffy, so the time has not changed. */
+ * `is_same_jiffy` is true if the flow's last packet came in the same jiffy, so that the time has
+ * not changed. */
 HF_INLINE bool hf_sample_needs_update(__u32 tag, bool is_same_jiffy)
 {
 	const __u64 i = hf_sample_index(tag);
@@ -107,7 +111,7 @@ HF_INLINE bool hf_sample_needs_update(__u32 tag, bool is_same_jiffy)
 				    : !sample->request_at || !is_same_jiffy);
 }
 
-/* `p`: a client's TCP packet, still in its tunnel. */
+/* Starts or updates the sample for `p`, a client's TCP packet that is still in its tunnel. */
 HF_INLINE void hf_sample_incoming(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u32 tag = hf_sample_tag(p->source, p->source_port, p->destination_port);
@@ -118,7 +122,7 @@ HF_INLINE void hf_sample_incoming(hf_context *ctx, const struct hf_packet *p)
 		hf_start_sample(ctx, p, tag);
 }
 
-/* `offset`: where the packet's data begin. */
+/* Updates a sample with the payload of an outgoing segment, which begins at `offset`. */
 HF_INLINE void hf_sample_server_data(struct __sk_buff *skb, struct hf_conn_sample *sample,
 				     __u32 offset)
 {
@@ -132,7 +136,8 @@ HF_INLINE void hf_sample_server_data(struct __sk_buff *skb, struct hf_conn_sampl
 	}
 }
 
-/* `tcp` is at `offset` in a packet to `client`. Returns its flags. */
+/* Updates the sample, if any, with an outgoing segment to `client`, whose header `tcp` is at
+ * `offset`. Returns the TCP flags. */
 HF_INLINE __u8 hf_sample_server_segment(struct __sk_buff *skb, const __u32 client[4],
 					const struct tcphdr *tcp, __u32 offset)
 {
@@ -152,7 +157,7 @@ HF_INLINE __u8 hf_sample_server_segment(struct __sk_buff *skb, const __u32 clien
 	return flags;
 }
 
-/* Not static, as above. */
+/* The general case of hf_sample_outgoing(). Not static, so that the verifier checks it once. */
 __attribute__((noinline)) int hf_sample_outgoing_generic(struct __sk_buff *skb)
 {
 	const struct tcphdr *tcp;
@@ -166,7 +171,8 @@ __attribute__((noinline)) int hf_sample_outgoing_generic(struct __sk_buff *skb)
 		   : 0;
 }
 
-/* Takes any packet that leaves the host. Returns its flags if it is TCP, or else 0. */
+/* Updates the samples with any packet that leaves the host. Returns its flags if it is TCP, or else
+ * 0. */
 HF_INLINE int hf_sample_outgoing(struct __sk_buff *skb)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;

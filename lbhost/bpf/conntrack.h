@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Finds connections that the host's NAT leads elsewhere, as to a container. No socket here has
- * their addresses, but connection tracking knows them. */
+/* Finds connections that the host's NAT forwards elsewhere, such as to a container. No local socket
+ * has their addresses, but conntrack knows them. */
 #ifndef HF_LBHOST_BPF_CONNTRACK_H
 #define HF_LBHOST_BPF_CONNTRACK_H
 
@@ -14,7 +14,7 @@ struct ip_ct_tcp_state {
 	__u8 flags;
 } __attribute__((preserve_access_index));
 struct ip_ct_tcp {
-	struct ip_ct_tcp_state seen[2]; /* of the client, and of the server */
+	struct ip_ct_tcp_state seen[2]; /* 0: the client's side; 1: the server's */
 	__u8 state;
 } __attribute__((preserve_access_index));
 union nf_conntrack_proto {
@@ -33,7 +33,7 @@ struct nf_conntrack_tuple_hash {
 	struct nf_conntrack_tuple tuple;
 } __attribute__((preserve_access_index));
 struct nf_conn {
-	struct nf_conntrack_tuple_hash tuplehash[2]; /* of requests, and of answers */
+	struct nf_conntrack_tuple_hash tuplehash[2]; /* 0: original direction; 1: reply direction */
 	unsigned long status;
 	union nf_conntrack_proto proto;
 } __attribute__((preserve_access_index));
@@ -51,14 +51,16 @@ extern struct nf_conn *bpf_skb_ct_lookup(struct __sk_buff *ctx, struct bpf_sock_
 					 __u32 options_size) __ksym __weak;
 extern void bpf_ct_release(struct nf_conn *ct) __ksym __weak;
 
-/* IPVS sets no status bit, but has answers come from another address. */
+/* Whether the entry translates the packet's destination. IPVS sets no status bit, so the source
+ * address of replies is compared, too. */
 HF_INLINE bool hf_is_translated(const struct nf_conn *ct, const struct hf_packet *p)
 {
 	return ct->status & IPS_DST_NAT ||
 	       !hf_is_same_address(ct->tuplehash[1].tuple.src.u3.all, p->destination);
 }
 
-/* Returns the entry for a client's packet, which the caller releases. `is_tc` is constant. */
+/* Returns the conntrack entry of a client's packet if NAT translates it, or else NULL. The caller
+ * releases the entry. `is_tc` must be a compile-time constant. */
 HF_INLINE struct nf_conn *hf_lookup_nat_entry(void *ctx, bool is_tc, const struct hf_packet *p)
 {
 	struct bpf_ct_opts options = { .netns_id = BPF_F_CURRENT_NETNS, .l4proto = IPPROTO_TCP };
@@ -73,7 +75,8 @@ HF_INLINE struct nf_conn *hf_lookup_nat_entry(void *ctx, bool is_tc, const struc
 		tuple.ipv4.sport = p->source_port;
 		tuple.ipv4.dport = p->destination_port;
 	} else {
-		__builtin_memcpy(&tuple, p, sizeof(tuple)); /* which begins like one */
+		/* struct hf_packet begins like an IPv6 tuple. */
+		__builtin_memcpy(&tuple, p, sizeof(tuple));
 	}
 	ct = is_tc ? bpf_skb_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options))
 		   : bpf_xdp_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options));
@@ -83,9 +86,10 @@ HF_INLINE struct nf_conn *hf_lookup_nat_entry(void *ctx, bool is_tc, const struc
 	return NULL;
 }
 
-#define HF_CT_TCP_BYTES 48 /* of the kernel's struct ip_ct_tcp, which hold these fields */
+#define HF_CT_TCP_BYTES 48 /* leading bytes of the kernel's struct ip_ct_tcp that are read */
 
-/* The verifier of Linux 6.1 knows only the first member of a union, so TCP's is copied out. */
+/* Reads the TCP state of a conntrack entry. The verifier of Linux 6.1 knows only the first member
+ * of a union, so the TCP member is copied out first. */
 HF_INLINE struct hf_ct_state hf_read_ct_state(const struct nf_conn *ct)
 {
 	__u64 copy[HF_CT_TCP_BYTES / sizeof(__u64)];

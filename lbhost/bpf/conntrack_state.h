@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * What an entry of connection tracking says about the socket behind the NAT (seq_check.h). No maps
- * and no I/O: the BPF programs, the lists and the simulator all use it.
+ * Derives the TCP state of a socket behind NAT from its conntrack entry, for the sequence number
+ * check in seq_check.h. No maps and no I/O: the BPF programs, the connection lists and the
+ * simulator all use this file.
  *
- * NAT does not translate a packet that contradicts the entry. The host's own stack then gets it,
- * and answers with a reset. So such a packet must not fit.
+ * NAT does not translate a packet that contradicts the entry. The host's own stack then gets the
+ * packet, and replies with a reset. So such a packet must fail the check.
  */
 #ifndef HF_LBHOST_BPF_CONNTRACK_STATE_H
 #define HF_LBHOST_BPF_CONNTRACK_STATE_H
@@ -14,8 +15,8 @@
 #include "lbhost/bpf/seq_check.h"
 
 struct hf_ct_side {
-	__u32 next_sequence; /* sequence number */
-	__u32 window;	     /* the largest that this side has offered; 0: not known */
+	__u32 next_sequence; /* next sequence number that this side will send */
+	__u32 window;	     /* the largest window that this side has offered; 0: not known */
 	__u8 flags;	     /* IP_CT_TCP_FLAG_* */
 };
 
@@ -25,15 +26,16 @@ struct hf_ct_state {
 	__u8 state;   /* TCP_CONNTRACK_* */
 };
 
-/* The kernel follows no windows while a flow table forwards the connection, and does not know them
- * for a while afterwards. */
+/* Whether the entry's windows are valid. The kernel tracks no windows while a netfilter flow table
+ * forwards the connection, and does not know them for a while afterwards. */
 HF_INLINE bool hf_ct_has_windows(const struct hf_ct_state *ct)
 {
 	return !(ct->status & IPS_OFFLOAD) && ct->client.window && ct->server.window;
 }
 
-/* An entry that has missed the handshake lacks the windows' scale. Its numbers stop at the first
- * segment that seems to be too far ahead. */
+/* Whether conntrack has picked up the connection in midstream. Such an entry lacks the window
+ * scale, so its sequence numbers stop advancing at the first segment that seems to be too far
+ * ahead. */
 HF_INLINE bool hf_ct_missed_handshake(const struct hf_ct_state *ct)
 {
 	return (ct->client.flags | ct->server.flags) & IP_CT_TCP_FLAG_BE_LIBERAL;
@@ -45,13 +47,13 @@ HF_INLINE bool hf_ct_has_unacked_data(const struct hf_ct_state *ct)
 	       !hf_ct_missed_handshake(ct);
 }
 
-/* It needs no numbers. */
+/* Returns the connection's phase, which does not depend on the entry's sequence numbers. */
 HF_INLINE enum hf_tcp_phase hf_ct_tcp_phase(const struct hf_ct_state *ct)
 {
 	switch (ct->state) {
 	case TCP_CONNTRACK_SYN_SENT:
-		/* The SYN was dropped, or has met an old socket. Until the client has reset that
-		 * one, each of its SYNs meets it again (RFC 9293 section 3.5.1). */
+		/* The SYN was dropped, or has hit an old socket. Until the client has reset that
+		 * socket, each of its SYNs hits it again (RFC 9293 section 3.5.1). */
 		return HF_TCP_UNCERTAIN;
 	case TCP_CONNTRACK_SYN_RECV:
 		return HF_TCP_HALF_OPEN;
@@ -61,7 +63,8 @@ HF_INLINE enum hf_tcp_phase hf_ct_tcp_phase(const struct hf_ct_state *ct)
 	case TCP_CONNTRACK_LAST_ACK:
 		return HF_TCP_OPEN;
 	case TCP_CONNTRACK_TIME_WAIT:
-		/* Any ACK after two FINs leads here, even if data are still missing. */
+		/* Conntrack enters TIME_WAIT on any ACK after two FINs, even if data are still
+		 * missing. */
 		return hf_ct_has_unacked_data(ct) ? HF_TCP_OPEN : HF_TCP_CLOSED;
 	case TCP_CONNTRACK_CLOSE:
 		/* Sockets ignore some resets that close an entry (RFC 5961 section 3.2). */
@@ -83,7 +86,7 @@ HF_INLINE struct hf_tcp_state hf_ct_to_tcp_state(const struct hf_ct_state *ct)
 		.send_next = ct->server.next_sequence,
 		.max_unacked = HF_WINDOW_UNSCALED_MAX +
 			       (phase == HF_TCP_HALF_OPEN ? 0 : ct->client.window),
-		/* A SYN proxy shifts the server's numbers. */
+		/* A SYN proxy shifts the server's sequence numbers (IPS_SEQ_ADJUST). */
 		.is_strict = has_windows && !hf_ct_missed_handshake(ct) &&
 			     !(ct->status & IPS_SEQ_ADJUST),
 		.may_be_stale = hf_ct_missed_handshake(ct),

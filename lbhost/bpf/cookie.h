@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The backend's half of cookies (lib/packet/cookie.h): adds a constant to outgoing timestamps, and
+ * Timestamp cookies put the backend's ID into TCP timestamps, which clients echo to the nodes
+ * (lib/packet/cookie.h). This is the backend's half: it adds a constant to outgoing timestamps, and
  * subtracts it from their echoes. No state is needed, because the constant can be computed from the
  * connection's addresses and ports.
  *
- * Only connections with the kernel's plain clock in their timestamps have cookies. With
- * tcp_timestamps=2 these are all connections; otherwise the kernel adds a random offset to each
- * connection's timestamps. So nothing changes for connections that began before the sysctl was set,
- * nor in network namespaces with another value. A timestamp with an offset may look like the plain
- * clock by chance, so the socket's offset is checked as well.
+ * Only connections whose timestamps are the kernel's plain clock, without an offset, have cookies.
+ * With tcp_timestamps=2 these are all connections; otherwise the kernel adds a random offset to
+ * each connection's timestamps. So nothing changes for connections that began before the sysctl was
+ * set, nor in network namespaces with another value. A timestamp with an offset may look like the
+ * plain clock by chance, so the socket's offset is checked as well.
  */
 #ifndef HF_LBHOST_BPF_COOKIE_H
 #define HF_LBHOST_BPF_COOKIE_H
@@ -20,8 +21,8 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/load_options.h"
 
-/* Pacing dates timestamps ahead, by less than HF_CLOCK_AHEAD_MS. Echoes older than HF_CLOCK_PAST_MS
- * are left alone: the kernel does not compare them with anything. */
+/* Pacing can put a timestamp into the future, by less than HF_CLOCK_AHEAD_MS. Echoes older than
+ * HF_CLOCK_PAST_MS are left alone: the kernel does not compare them with anything. */
 #define HF_CLOCK_AHEAD_MS (1U << 14)
 #define HF_CLOCK_PAST_MS  (1U << 17)
 
@@ -35,15 +36,15 @@ HF_INLINE bool hf_is_plain_clock(void *ctx, const struct hf_packet *p, __u32 tim
 	       hf_find_ts_offset_anywhere(ctx, p) <= 0;
 }
 
-/* What is added to the timestamps of a connection. `p` is one of its client's packets. */
+/* Returns the value that is added to a connection's timestamps. `p` is a packet from its client. */
 HF_INLINE __u32 hf_cookie_of(const struct hf_packet *p)
 {
 	return cookie.constant +
 	       hf_cookie_hash(p, (struct hf_sip_key){ cookie.key[0], cookie.key[1] });
 }
 
-/* Returns zeroed memory for the packet's options. It is never NULL, but the verifier wants a
- * check. */
+/* Returns zeroed per-CPU memory for the packet's TCP options. The result is never NULL, but the
+ * verifier wants a check. */
 HF_INLINE struct hf_tcp_options *hf_zeroed_options(void)
 {
 	__u32 zero = 0;
@@ -74,7 +75,8 @@ __attribute__((noinline)) int hf_subtract_cookie(hf_context *ctx,
 	hf_use_service_port(&inner);
 	if (!ts_offset || !hf_is_plain_clock(ctx, &inner, plain))
 		return 0;
-	/* Not earlier: clang 19 would lose the pointer's bounds check. */
+	/* The TCP header is located only here, because clang 19 would lose the bounds check of an
+	 * earlier pointer. */
 	tcp = hf_bytes_at(hf_l4_header(&inner, (void *)(long)ctx->data), sizeof(*tcp),
 			  (void *)(long)ctx->data_end);
 	if (!tcp)
@@ -87,7 +89,7 @@ __attribute__((noinline)) int hf_subtract_cookie(hf_context *ctx,
 	return 1;
 }
 
-/* Copies the segment's options. */
+/* Copies the TCP options of an outgoing segment. Returns false if it has none. */
 HF_INLINE bool hf_load_segment_options(struct __sk_buff *skb, const struct hf_packet *p,
 				       const struct tcphdr *tcp, struct hf_tcp_options *options)
 {
@@ -101,7 +103,8 @@ HF_INLINE bool hf_load_segment_options(struct __sk_buff *skb, const struct hf_pa
 						 options, length) == 0;
 }
 
-/* Writes a timestamp `place` bytes into the options of the segment whose header is at `l4`. */
+/* Writes a timestamp `ts_offset` bytes into the options of the TCP header at `l4`, and updates the
+ * checksum. */
 HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 ts_offset, __u32 old,
 				__u32 new)
 {
@@ -113,12 +116,13 @@ HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 ts_offset
 		old = __builtin_bswap32(old);
 		new = __builtin_bswap32(new);
 	}
-	/* Leaves the checksum alone if the device is yet to compute it. */
+	/* This helper leaves the checksum alone if the device has yet to compute it. */
 	bpf_l4_csum_replace(skb, l4 + offsetof(struct tcphdr, check), old, new, sizeof(new));
 	hf_count(HF_HOST_COOKIES);
 }
 
-/* Adds the cookie to an outgoing segment's timestamp. Not static, as above. */
+/* Adds the cookie to an outgoing segment's timestamp. Not static, so that the verifier checks it
+ * separately. */
 __attribute__((noinline)) int hf_add_cookie(struct __sk_buff *skb)
 {
 	struct hf_tcp_options *options = hf_zeroed_options();

@@ -2,8 +2,8 @@
 /*
  * Removes the outer header: IPIP (RFC 2003, RFC 2473, RFC 4213) or GUE (variant 0), IPv4 and IPv6
  * in each other. Only tunnels to this host that carry a packet for a VIP are touched. They are
- * unwrapped only if their source is allowed, because a host that may send tunnel packets can forge
- * any client's address.
+ * decapsulated only if their source is allowed, because a host that may send tunnel packets can
+ * forge any client's address.
  */
 #ifndef HF_LBHOST_BPF_DECAPSULATE_H
 #define HF_LBHOST_BPF_DECAPSULATE_H
@@ -18,7 +18,7 @@
 #define HF_GUE_CONTROL(byte)	  ((byte) >> 5 & 1)
 #define HF_GUE_OPTION_WORDS(byte) ((byte)&0x1f)
 
-/* Far more than any outer headers need. */
+/* Bound on the offset of the inner packet; far more than any outer headers need. */
 #define HF_INNER_OFFSET_MAX HF_L4_OFFSET_MAX
 
 #define HF_ECN_MASK 3
@@ -28,8 +28,9 @@
 
 struct hf_tunnel {
 	struct hf_packet outer;
-	__u32 outer_length;  /* of all headers before the inner one */
-	__u8 inner_protocol; /* IPPROTO_IPIP or IPPROTO_IPV6: what the inner packet is */
+	/* Total length of the headers from the outer IP header to the inner one. */
+	__u32 outer_length;
+	__u8 inner_protocol; /* IPPROTO_IPIP or IPPROTO_IPV6 */
 	bool is_gue;
 	__u8 option_words;
 };
@@ -37,9 +38,9 @@ struct hf_tunnel {
 /* Offsets of the tunnel's parts, from the start of the frame. */
 struct hf_tunnel_offsets {
 	__u32 outer, inner;
-	__u32 end; /* of the packet, by the outer header's length */
+	__u32 end; /* end of the packet, according to the outer header's length */
 	__u8 inner_protocol;
-	__u8 tos; /* the outer header's */
+	__u8 tos; /* TOS byte of the outer header */
 	__u16 reserved;
 };
 
@@ -58,7 +59,7 @@ enum hf_tunnel_match {
 	HF_MATCH_TUNNEL,
 	HF_MATCH_NO_TUNNEL,
 	HF_MATCH_MALFORMED,
-	HF_MATCH_FRAGMENT, /* the first one */
+	HF_MATCH_FRAGMENT, /* the first fragment of a tunnel packet */
 };
 
 HF_INLINE enum hf_tunnel_match hf_match_ipip(struct hf_tunnel *t, enum hf_parsed parsed)
@@ -87,7 +88,8 @@ HF_INLINE enum hf_tunnel_match hf_match_gue(struct hf_tunnel *t, void *data, voi
 		       : HF_MATCH_MALFORMED;
 }
 
-/* Where the inner packet is, if the outer headers are a tunnel's. */
+/* Checks whether the outer headers are those of a tunnel. If so, stores in `t` where the inner
+ * packet is, and its protocol. */
 HF_INLINE enum hf_tunnel_match hf_match_tunnel(struct hf_tunnel *t, enum hf_parsed parsed,
 					       void *data, void *end)
 {
@@ -110,6 +112,8 @@ HF_INLINE bool hf_has_local_destination(const struct hf_packet *p)
 	return bpf_map_lookup_elem(&local_addresses, &key) != NULL;
 }
 
+/* Whether the address is in a prefix that lbhost's options name for this role: node, VIP or
+ * backend. */
 HF_INLINE bool hf_is_allowed(enum hf_host_role role, const __u32 *address, __u8 family)
 {
 	struct hf_host_prefix key = {
@@ -153,7 +157,8 @@ HF_INLINE bool hf_combine_ecn(const struct hf_tunnel_offsets *at, const struct h
 	return true;
 }
 
-/* Remembers which VIP a SYN came for, so that its SYN-ACK can be clamped (clamp.h). */
+/* Stores the VIP of a SYN with the bytes that its tunnel adds, so that the MSS of the SYN-ACK can
+ * be clamped (clamp.h). */
 HF_INLINE void hf_store_tunnel_overhead(const struct hf_tunnel_offsets *at,
 					const struct hf_packet *inner)
 {
@@ -165,8 +170,8 @@ HF_INLINE void hf_store_tunnel_overhead(const struct hf_tunnel_offsets *at,
 		bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
 }
 
-/* Whether there is a tunnel in the tunnel. Nodes don't forward such packets of clients, so it is
- * forged. */
+/* Whether the inner packet is itself a tunnel packet. Nodes don't forward such packets of clients,
+ * so it must be forged. */
 HF_INLINE bool hf_is_nested(const struct hf_packet *inner, enum hf_parsed parsed)
 {
 	if (parsed == HF_PARSED_FLOW)
@@ -175,8 +180,8 @@ HF_INLINE bool hf_is_nested(const struct hf_packet *inner, enum hf_parsed parsed
 	return inner->protocol == IPPROTO_IPIP || inner->protocol == IPPROTO_IPV6;
 }
 
-/* Whether a client can have this source. It can't be an address of this host, such as the VIP, nor
- * one that no host can have. */
+/* Whether the inner source address can be a client's. A client can't have an address of this host,
+ * such as the VIP, nor one that is invalid for any host. */
 HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 {
 	struct hf_host_address key = hf_host_address(inner->source, inner->family);
@@ -185,9 +190,10 @@ HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 	       !bpf_map_lookup_elem(&local_addresses, &key);
 }
 
-/* Whether the packet is for a VIP. Packets from a forged node's address must not reach what clients
- * can't reach: the loopback addresses, or hosts behind this one. Without --vip, any other address
- * of this host may be a VIP, on any device. `certain`: only those on the loopback device count. */
+/* Whether the packet is for a VIP. A sender that forges a node's address must not reach what
+ * clients can't reach: the loopback addresses, or hosts behind this one. Without --vip, any other
+ * address of this host may be a VIP, on any device; with `strict`, only addresses on the loopback
+ * device count. */
 HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 {
 	struct hf_host_address key = hf_host_address(inner->destination, inner->family);
@@ -201,7 +207,8 @@ HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 	return device && (!strict || *device == HF_HOST_ON_LOOPBACK);
 }
 
-/* The address that tunnels go to is not a VIP either. */
+/* Whether the tunnel's inner packet is for a VIP. The tunnel's own destination never counts as a
+ * VIP. */
 HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_packet *inner,
 			      bool strict)
 {
@@ -211,8 +218,9 @@ HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_pac
 
 enum hf_inner_target { HF_TARGET_UNREADABLE, HF_TARGET_VIP, HF_TARGET_OTHER };
 
-/* Reads only the inner destination, since the packet may be none of lbhost's business. Returns an
- * enum hf_inner_target. Not static, so that the verifier checks it once. */
+/* Returns whether the inner packet is for a VIP, as an enum hf_inner_target. Reads only the inner
+ * addresses, since the tunnel may belong to other software. Not static, so that the verifier checks
+ * it once. */
 __attribute__((noinline)) int hf_classify_target(hf_context *ctx, const struct hf_tunnel *t,
 						 __u32 strict)
 {
@@ -257,7 +265,8 @@ __attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tu
 	return parsed;
 }
 
-/* Reads the ports of a first fragment. Returns an enum hf_parsed. Not static, as above. */
+/* Reads the ports of a first fragment. Returns an enum hf_parsed. Not static, so that the verifier
+ * checks it once. */
 __attribute__((noinline)) int hf_parse_inner_ports(hf_context *ctx, struct hf_packet *inner)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -266,7 +275,7 @@ __attribute__((noinline)) int hf_parse_inner_ports(hf_context *ctx, struct hf_pa
 		     : HF_PARSED_MALFORMED;
 }
 
-/* As hf_parse_inner(), but the first fragment of a TCP segment counts as a whole one. */
+/* Like hf_parse_inner(), but treats the first fragment of a TCP segment as a whole segment. */
 HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf_tunnel_offsets *at,
 						struct hf_packet *inner)
 {
@@ -281,9 +290,9 @@ HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf
 #define HF_HOST_NO_DROP HF_HOST_COUNTER_END
 
 /*
- * Checks the inner packet, and prepares it for the host. Returns HF_HOST_NO_DROP, or the counter of
- * the drop. Not static, so that the verifier checks it once, and not once for each form that the
- * outer headers can have.
+ * Checks the inner packet, and prepares it for the host. Returns HF_HOST_NO_DROP, or the enum
+ * hf_host_counter that is the reason to drop it. Not static, so that the verifier checks it once,
+ * and not once for each form that the outer headers can have.
  */
 __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
@@ -328,7 +337,8 @@ HF_INLINE int hf_drop(enum hf_host_counter reason)
 #define HF_DECAP_IPXIP4	 (1 << 11)
 #define HF_DECAP_IPXIP6	 (1 << 12)
 
-/* Tells the kernel which kind of tunnel is removed, and what is left. */
+/* Returns the flags for bpf_skb_adjust_room() that name the kind of tunnel being removed, and the
+ * family of the inner packet. */
 HF_INLINE __u64 hf_decap_flags(const struct hf_tunnel *t)
 {
 	const __u64 inner = t->inner_protocol == IPPROTO_IPIP ? HF_DECAP_L3_IPV4 : HF_DECAP_L3_IPV6;
@@ -352,7 +362,7 @@ HF_INLINE bool hf_remove_outer(hf_context *ctx, const struct hf_tunnel *t)
 
 bool has_seen_gue;
 
-/* Returns XDP's verdict. */
+/* Removes the outer headers, and counts the packet. Returns XDP's verdict. */
 HF_INLINE int hf_strip_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 {
 	if (t->is_gue && !has_seen_gue)

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The hot path unwraps plain packets from the middle of this host's flows, and passes those without
- * a tunnel. It leaves all others, unchanged and not counted, to receive.h.
+ * The fast path. It decapsulates packets with plain headers from the middle of this host's flows,
+ * and passes packets that have no tunnel. It leaves all other packets, unchanged and not counted,
+ * to the slow path in receive.h.
  *
- * Packets of a flow arrive in trains, and all look-ups have the same result for them. So each CPU
- * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
- * same connection only if it begins exactly where the last one ended, since its client may have
- * opened another one from the same port. If this host has just ended it, its reset is right.
+ * The packets of a flow arrive in bursts, and all map lookups have the same result for them. So
+ * each CPU caches the flows that it has decapsulated, until the next jiffy. If the node wants
+ * packets of unknown connections returned, a TCP packet hits the cache only if it begins exactly
+ * where the last one ended, since its client may have opened another connection from the same port.
+ * If this host has just closed the connection, it is right that it replies with a reset.
  */
 #ifndef HF_LBHOST_BPF_FAST_PATH_H
 #define HF_LBHOST_BPF_FAST_PATH_H
@@ -17,28 +19,31 @@
 
 #define HF_FLOW_CACHE_ENTRIES	512
 #define HF_TUNNEL_CACHE_ENTRIES 64
-#define HF_USE_SLOW_PATH	XDP_ABORTED /* in place of a verdict */
+#define HF_USE_SLOW_PATH	XDP_ABORTED /* returned in place of a verdict */
 
+/* An entry of the per-CPU flow cache: a flow that has passed all lookups. */
 struct hf_cached_flow {
-	__u64 outer[4], inner[4]; /* addresses */
-	__u64 other_fields;	  /* ports, protocol, families, and whether the node asks */
-	__u64 jiffy;		  /* of the look-ups; 0: they have failed */
-	__u32 next_sequence;	  /* sequence number */
+	__u64 outer[4], inner[4]; /* source and destination address of each header */
+	/* The ports, protocol and families, and whether the node wants unknown packets returned. */
+	__u64 other_fields;
+	__u64 jiffy;	     /* time of the lookups; 0: they have failed */
+	__u32 next_sequence; /* TCP sequence number at which the last packet ended */
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_cached_flow, HF_FLOW_CACHE_ENTRIES) flow_cache SEC(".maps");
 
-/* The same for what many flows share: a node may use this tunnel for this VIP. */
+/* An entry of a second per-CPU cache, for a result that many flows share: this node may use this
+ * tunnel for this VIP. */
 struct hf_cached_tunnel {
 	__u64 outer[4], vip[2];
 	__u64 families;
-	__u64 jiffy; /* as above */
+	__u64 jiffy; /* time of the lookups; 0: they have failed */
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_cached_tunnel, HF_TUNNEL_CACHE_ENTRIES) tunnel_cache SEC(".maps");
 
-/* Global functions get these copies, so that the originals can stay in registers. The stack has no
- * room for them. */
+/* Copies of the parsed headers. Global BPF functions get pointers to these, so that the originals
+ * can stay in registers. The copies live in a map because the stack is too small for them. */
 struct hf_header_copies {
 	struct hf_packet outer __attribute__((aligned(8))), inner __attribute__((aligned(8)));
 };
@@ -62,7 +67,7 @@ HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));
 }
 
-/* Stores the value, and returns the bits that this has changed. */
+/* Stores `value` in *word, and returns the bits that have changed. */
 HF_INLINE __u64 hf_store_and_diff(__u64 *word, __u64 value)
 {
 	const __u64 changed = *word ^ value;
@@ -81,7 +86,8 @@ HF_INLINE __u64 hf_store_and_diff_addresses(__u64 word[4], const struct hf_packe
 	       hf_store_and_diff(&word[3], hf_get_word_pair(p->destination + 2));
 }
 
-/* Gives the entry to the packet's flow. Returns whether the packet continues its train. */
+/* Overwrites the cache entry with the packet's flow. Returns true on a hit: the entry had this flow
+ * already in this jiffy and, if `wants_return`, the segment begins where the last one ended. */
 HF_INLINE bool hf_update_flow_cache(hf_context *ctx, struct hf_cached_flow *cached,
 				    const struct hf_packet *outer, const struct hf_packet *inner,
 				    bool wants_return)
@@ -148,12 +154,14 @@ HF_INLINE bool hf_has_local_connection(hf_context *ctx, struct hf_packet *inner)
 	return presence != HF_CONN_ABSENT;
 }
 
-/* What a packet needs beyond its train's entry. */
+/* The work that a packet still needs after the flow cache was consulted. */
 struct hf_pending_work {
 	bool check_addresses, check_socket;
-	__u32 sample_tag; /* its tag, or 0 */
+	/* The connection's tag if its sample must be updated (conn_sampling.h), or 0. */
+	__u32 sample_tag;
 };
 
+/* Returns false if a check fails, so that the packet must take the slow path. */
 HF_INLINE bool hf_do_pending_work(hf_context *ctx, const struct hf_packet *outer,
 				  struct hf_packet *inner, struct hf_pending_work work)
 {
@@ -179,8 +187,8 @@ HF_INLINE bool hf_do_pending_work_on_copies(hf_context *ctx, const struct hf_pac
 	return hf_do_pending_work(ctx, &c->outer, &c->inner, work);
 }
 
-/* Whether the tunnel only has to be removed from this packet. `is_ipv4`, a constant: both headers
- * are, so they fit into registers. */
+/* Whether the packet needs nothing but decapsulation. `is_ipv4` is a compile-time constant, and
+ * true if both headers are IPv4, so that they fit into registers. */
 HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t, bool is_ipv4)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
@@ -211,8 +219,8 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 	return false;
 }
 
-/* Returns XDP's verdict, in tc too, or HF_USE_SLOW_PATH. Not static, so that it has a stack frame
- * of its own. */
+/* The fast path for any kind of tunnel. Returns XDP's verdict, even in tc, or HF_USE_SLOW_PATH. Not
+ * static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_fast_path_generic(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -231,8 +239,8 @@ __attribute__((noinline)) int hf_fast_path_generic(hf_context *ctx)
 	return hf_strip_tunnel(ctx, &t);
 }
 
-/* The same for untagged IPv4 in IPv4, the commonest tunnel. It is faster, since all offsets are
- * constants. */
+/* The fast path for IPv4 in IPv4 without a VLAN tag, the commonest tunnel. It is faster than
+ * hf_fast_path_generic(), since all offsets are constants. */
 __attribute__((noinline)) int hf_fast_path_ipip(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Only the first fragment of a TCP segment shows whether this host has its connection. If that one
- * is returned, its datagram is noted, and the other fragments are returned, too. Nodes send them in
- * order. One that comes too early, or whose note is overwritten, stays here, and its client repeats
- * the segment.
+ * Returns all fragments of a TCP segment to the node if this host lacks the segment's connection.
+ * Only the first fragment has the ports that show this. If it is returned, a hash of its datagram
+ * is stored, and the other fragments are returned, too. Nodes send fragments in order. A fragment
+ * that overtakes the first, or whose stored hash is overwritten, stays on this host, and the client
+ * retransmits the segment.
  */
 #ifndef HF_LBHOST_BPF_FRAGMENTS_H
 #define HF_LBHOST_BPF_FRAGMENTS_H
@@ -12,7 +13,8 @@
 
 #define HF_GOLDEN_RATIO 0x9e3779b97f4a7c15ULL
 
-/* By a part of hf_datagram_tag(): that tag. */
+/* The hf_datagram_tag() of datagrams whose first fragment was returned, indexed by some bits of the
+ * tag. */
 HF_MAP(ARRAY, __u64, HF_HOST_DATAGRAM_CELLS) returned_datagrams SEC(".maps");
 
 /* A hash of the fields that identify a datagram (RFC 791 section 3.2). It is never 0. */
@@ -27,7 +29,7 @@ HF_INLINE __u64 hf_datagram_tag(const struct hf_packet *p)
 	return hash * HF_GOLDEN_RATIO | 1;
 }
 
-/* Saves whole TCP packets a second parse. */
+/* A quick test of the inner header, which saves unfragmented TCP packets a second parse. */
 HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	const struct iphdr *ip = hf_bytes_at(hf_bounded_offset((void *)(long)ctx->data, at->inner),
@@ -40,8 +42,9 @@ HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_offset
 		       : ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP;
 }
 
-/* Returns whether the inner packet goes back. `is_unknown`: its ports show a connection that this
- * host lacks. Not static, so that it has a stack frame of its own. */
+/* Whether the inner packet must be returned to the node. `is_unknown` is true if its ports show a
+ * connection that this host lacks; a later fragment shares the fate of the first. Not static, so
+ * that it has a stack frame of its own. */
 __attribute__((noinline)) int
 hf_should_return_datagram(hf_context *ctx, const struct hf_tunnel_offsets *at, __u32 is_unknown)
 {

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The kernel marks segments that GRO has joined in a tunnel. If that mark outlives the tunnel,
- * VXLAN and some cards drop the packet. Sockets, bridges and veth pairs don't mind it.
+ * Splits GRO packets that would otherwise be dropped after decapsulation. When GRO merges segments
+ * that came in a tunnel, the kernel marks the result as a tunnel packet. If that mark remains after
+ * decapsulation, VXLAN and some NICs drop the packet. Sockets, bridges and veth pairs don't mind
+ * it.
  *
- * Recent kernels remove the mark with the tunnel (decapsulate.h). On the others, joined packets
+ * Recent kernels remove the mark with the tunnel (decapsulate.h). On older kernels, GRO packets
  * that NAT will send to another host take a detour first. The loopback device has no offloads for
  * tunnels, so the kernel splits them there, and they arrive again as the wire has carried them:
  *
@@ -16,20 +18,24 @@
 #include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/receive.h"
 
-#define HF_LOOPBACK_IFINDEX 1 /* its ifindex in every namespace */
+#define HF_LOOPBACK_IFINDEX 1 /* the loopback device's ifindex in every namespace */
 #define HF_AF_INET	    2
 #define HF_AF_INET6	    10
 
-/* Values of skb->tc_index, which survives the detour. They differ from those of a node. */
+/* Values of skb->tc_index, which survives the detour through the loopback device. They differ from
+ * the values that a node uses. */
 enum hf_split_stage {
-	HF_SPLIT_STARTED = 0x4811, /* skb->mark is the interface on which it has arrived */
+	HF_SPLIT_STARTED = 0x4811, /* skb->mark holds the ifindex on which the packet arrived */
 	HF_SPLIT_DONE,
 };
 
-/* Few hosts need the detour, so the agent attaches holdfast_split only when it is wanted. With
- * initialisers these have the same places in both objects (programs.c). */
+/* Few hosts need the detour, so the agent attaches holdfast_split only after `wants_split` is set,
+ * and then sets `can_split`. The initialisers give these variables the same offsets in the XDP and
+ * the tc object file (programs.c). */
 bool wants_split = false, can_split = false;
 
+/* Runs on the loopback device, and sends a split segment back to the interface on which it
+ * arrived. */
 HF_INLINE int hf_finish_gro_split(struct __sk_buff *skb)
 {
 	const __u32 ifindex = skb->mark;
@@ -50,7 +56,7 @@ HF_INLINE bool hf_is_on_other_host(struct __sk_buff *skb, const struct hf_packet
 	long result;
 
 	route.family = p->family == 4 ? HF_AF_INET : HF_AF_INET6;
-	route.tot_len = sizeof(struct ipv6hdr); /* which fits any MTU */
+	route.tot_len = sizeof(struct ipv6hdr); /* a length that fits any MTU */
 	route.ifindex = skb->ifindex;
 	__builtin_memcpy(route.ipv6_src, p->source, sizeof(route.ipv6_src));
 	__builtin_memcpy(route.ipv6_dst, server, sizeof(route.ipv6_dst));
@@ -60,7 +66,8 @@ HF_INLINE bool hf_is_on_other_host(struct __sk_buff *skb, const struct hf_packet
 	return route.ifindex == skb->ifindex || !hf_is_same_address(route.ipv6_dst, server);
 }
 
-/* Whether NAT leads the packet to another host. Not static, so that the verifier checks it once. */
+/* Whether NAT forwards the packet to another host. Not static, so that the verifier checks it
+ * once. */
 __attribute__((noinline)) int hf_is_nat_to_other_host(struct __sk_buff *skb,
 						      const struct hf_packet *p)
 {
@@ -79,7 +86,8 @@ __attribute__((noinline)) int hf_is_nat_to_other_host(struct __sk_buff *skb,
 	return hf_is_on_other_host(skb, p, server);
 }
 
-/* Not static, so that it has a stack frame of its own. */
+/* Whether this is a client's TCP packet in a node's tunnel that NAT forwards to another host. Not
+ * static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 {
 	struct hf_tunnel t = { .is_gue = false };
@@ -97,12 +105,14 @@ __attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 	return hf_is_nat_to_other_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
 }
 
-/* Redirects the packet if it needs the detour, and returns whether it did. None takes it twice. */
+/* Redirects the packet to the loopback device if it must be split there, and returns whether it
+ * did. No packet takes this detour twice. */
 HF_INLINE bool hf_start_gro_split(struct __sk_buff *skb)
 {
 	if (kernel_clears_tunnel_mark || (!has_conntrack && !vips_are_translated))
 		return false;
-	/* A bridge also accepts the MAC addresses of its ports, but not after a redirect. */
+	/* A bridge also accepts frames for the MAC addresses of its ports, but not after a
+	 * redirect. So the packet is marked as being for this host. */
 	if (skb->tc_index == HF_SPLIT_DONE) {
 		bpf_skb_change_type(skb, PACKET_HOST);
 		return false;

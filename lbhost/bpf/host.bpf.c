@@ -3,9 +3,9 @@
  * This folder has what runs in a backend's kernel. Start here, and then read decapsulate.h and
  * fast_path.h.
  *
- * The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
- * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
- * (sk_lookup.h, udp_reply.h), or on the loopback device (gro.h).
+ * The backend's programs. holdfast_in (XDP) decapsulates the nodes' tunnel packets, holdfast_ports
+ * (tc) steers them to their services, and holdfast_out (tc) handles outgoing packets. The other
+ * programs run at sockets (sk_lookup.h, udp_reply.h), or on the loopback device (gro.h).
  */
 #include <linux/if_packet.h>
 #include "lbhost/bpf/sk_lookup.h"
@@ -32,7 +32,9 @@ HF_INLINE bool hf_needs_delivery_setup(__u8 protocol)
 	return protocol != IPPROTO_TCP || has_seen_gue || has_steered_services;
 }
 
-/* Not static, so that the verifier checks it separately. */
+/* Prepares a decapsulated packet for the host's stack: has its checksum verified again, steers it
+ * to its socket, and remembers a UDP client. Not static, so that the verifier checks it
+ * separately. */
 __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 {
 	const struct hf_host_listener *listener;
@@ -42,7 +44,8 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 	if (!hf_parse_skb(skb, &p) || !hf_needs_delivery_setup(p.protocol))
 		return 0;
 	is_for_vip = hf_is_for_vip(&p, true);
-	/* If the card has found a checksum good, it may have been that of GUE's UDP header. */
+	/* If the NIC has verified a checksum, it may have been that of GUE's outer UDP header. So
+	 * the kernel must verify the inner one. */
 	if (has_seen_gue && is_for_vip)
 		bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
 	if (!hf_read_skb_ports(skb, &p))
@@ -53,14 +56,15 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 	return 0;
 }
 
-/* The ifindex of HF_HOST_LINK; 0: this host is not a node. With an initialiser it has the same
- * place in both objects, although only one uses it (programs.c). */
+/* The ifindex of HF_HOST_LINK, the veth to a node on this same host; 0 if this host is not a node.
+ * The initialiser gives this variable the same offset in the XDP and the tc object file, although
+ * only one uses it (programs.c). */
 __u32 host_link_ifindex = 0;
 
-/* bytes: enough for an ICMP error with the headers that it quotes. */
+/* Enough bytes for an ICMP error with the headers that it quotes. */
 #define HF_HEADERS_PULL_MAX 256
 
-/* Some drivers leave headers outside the skb's linear part. */
+/* Pulls the headers into the skb's linear part, since some drivers leave them outside it. */
 HF_INLINE void hf_pull_all_headers(struct __sk_buff *skb)
 {
 	if (!hf_bytes_at((void *)(long)skb->data, HF_HEADERS_PULL_MAX, (void *)(long)skb->data_end))
@@ -69,12 +73,13 @@ HF_INLINE void hf_pull_all_headers(struct __sk_buff *skb)
 }
 
 #ifdef HF_IN_TC
-/* Does what holdfast_in does, and returns XDP's verdict. */
+/* Does the work of the XDP program holdfast_in from tc, and returns XDP's verdict. */
 HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 {
 	int verdict;
 
-	/* The node's frame has the MAC address of the interface with the backend's address. */
+	/* A frame from this host's own node is addressed to the MAC of the interface that has the
+	 * backend's address, so it must be marked as being for this host. */
 	if (host_link_ifindex &&
 	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
 		bpf_skb_change_type(skb, PACKET_HOST);
@@ -92,7 +97,7 @@ HF_INLINE int hf_redirect_to_sender(struct __sk_buff *skb)
 {
 	__u32 ifindex = skb->ifindex;
 
-	HF_OPAQUE(ifindex); /* or clang keeps the field's address, which the verifier refuses */
+	HF_OPAQUE(ifindex); /* else clang keeps the field's address, which the verifier refuses */
 	if (!host_link_ifindex ||
 	    !hf_has_node_link_mac((void *)(long)skb->data, 0, (void *)(long)skb->data_end))
 		return bpf_redirect(ifindex, 0);
@@ -123,7 +128,7 @@ int holdfast_ports(struct __sk_buff *skb)
 	if (hf_needs_delivery_setup(
 		    hf_peek_at_protocol((void *)(long)skb->data, (void *)(long)skb->data_end)))
 		hf_prepare_delivery(skb);
-	return TC_ACT_UNSPEC; /* other programs run, too */
+	return TC_ACT_UNSPEC; /* lets other tc programs run, too */
 }
 
 SEC("tc")
@@ -162,8 +167,8 @@ int holdfast_socket(struct bpf_sk_lookup *ctx)
 	return hf_select_socket(ctx, bpf_map_lookup_elem(&sockets, &key));
 }
 
-/* The agent's socket for lists. It listens elsewhere, and leaves the port to the host's services.
- */
+/* The agent's listening socket, from which nodes fetch connection lists. holdfast_list steers their
+ * connections to it, so it need not bind `list_port`, which stays free for the host's services. */
 HF_MAP(SOCKMAP, __u64, 1) list_socket SEC(".maps");
 
 SEC("sk_lookup")
@@ -179,7 +184,8 @@ int holdfast_list(struct bpf_sk_lookup *ctx)
 	own = HF_LOOKUP_ADDRESS(ctx, local);
 	p.family = own.family;
 	__builtin_memcpy(p.destination, own.word, sizeof(own.word));
-	/* Tunnels may go to an address on the loopback device, so only --vip tells for certain. */
+	/* Only a node's connection to an address that is no VIP is steered. Tunnels may end at an
+	 * address on the loopback device, so only --vip shows for certain what a VIP is. */
 	if (!hf_is_allowed(HF_HOST_NODE, node.word, node.family) ||
 	    (has_vip_list && hf_is_for_vip(&p, true)))
 		return SK_PASS;

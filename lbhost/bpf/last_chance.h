@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The last chance for a packet whose flow no node knew. The node has sent it here because this
- * backend is its slot's choice. The envelope names the slot's previous backend
- * (lib/packet/envelope.h). If this host has no socket for the packet, it forwards the packet to
- * that backend, in a new tunnel. The previous backend passes every such packet to its own kernel.
- * So the connection survives if it is there, and else that host answers with a reset. (Beamer, NSDI
- * 2018, and GLB do the same with each packet.)
+ * Finds out whether this host has a packet's connection, and gives a packet whose flow no node knew
+ * its last chance (daisy chaining). The node has sent the packet here because its Maglev table
+ * chooses this backend for the packet's slot (bucket). The envelope, an option in the GUE header,
+ * names the slot's previous backend (lib/packet/envelope.h). If this host has no socket for the
+ * packet, it forwards the packet to that backend, in a new tunnel. The previous backend passes
+ * every such packet to its own kernel. So the connection survives if it is there, and else that
+ * host replies with a reset. (Beamer, NSDI 2018, and GLB do the same with each packet.)
  *
- * If the envelope asks for it, the backend that has the connection also sends a claim to the node
- * (claim.h).
+ * If the envelope requests it, the backend that has the connection also reports this to the node,
+ * by a claim (claim.h).
  */
 #ifndef HF_LBHOST_BPF_LAST_CHANCE_H
 #define HF_LBHOST_BPF_LAST_CHANCE_H
@@ -20,8 +21,8 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
-/* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. It opens a
- * connection, which has no socket of its own yet. */
+/* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. Such an ACK
+ * opens a connection that has no socket of its own yet. */
 HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -32,7 +33,8 @@ HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 	if (!has_syn_cookies || !header)
 		return false;
 	copy = *header;
-	copy.dest = p->destination_port; /* the service's, which the cookie was made with */
+	/* The service's port, from which the cookie was computed. */
+	copy.dest = p->destination_port;
 	if (p->family == 4) {
 		ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct iphdr), end);
 		return ip && bpf_tcp_raw_check_syncookie_ipv4(ip, tcp) == 0;
@@ -44,17 +46,20 @@ HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 /* What this host knows of a packet's connection. */
 enum hf_conn_presence {
 	HF_CONN_ABSENT,
-	HF_CONN_UNCLAIMABLE, /* being opened, or closed already; or not TCP */
+	/* The packet stays here without a claim: its connection is opening or closed, or it is not
+	 * TCP. */
+	HF_CONN_UNCLAIMABLE,
 	HF_CONN_ESTABLISHED, /* established on this host */
 	HF_CONN_NOT_A_FLOW,  /* not a packet of a flow, but perhaps an ICMP error about one */
 };
 
-/* After the handshake, and before TIME_WAIT. */
+/* The socket states after the handshake and before TIME_WAIT, as a bit mask. */
 #define HF_ESTABLISHED_STATES                                                            \
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
-/* NULL: `p` has no l4_offset, because only its ports are known. */
+/* Returns the packet's TCP header, or NULL if `p` has no l4_offset because only its ports are
+ * known. */
 HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -62,7 +67,8 @@ HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct 
 	return p->l4_offset ? hf_bytes_at(hf_l4_header(p, data), sizeof(struct tcphdr), end) : NULL;
 }
 
-/* Returns an enum hf_conn_presence. Not static, so that its stack frame does not add to that of
+/* Looks for the packet's connection among the sockets of one network namespace. Returns an enum
+ * hf_conn_presence. Not static, so that its stack frame does not add to that of
  * hf_check_conntrack(). */
 __attribute__((noinline)) int hf_check_socket(hf_context *ctx, const struct hf_packet *p,
 					      __u64 netns)
@@ -81,7 +87,8 @@ __attribute__((noinline)) int hf_check_socket(hf_context *ctx, const struct hf_p
 	return presence;
 }
 
-/* The same behind NAT. Not static, so that it has a stack frame of its own. */
+/* Looks for the packet's connection among the conntrack entries with NAT. Returns an enum
+ * hf_conn_presence. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_check_conntrack(hf_context *ctx, const struct hf_packet *p)
 {
 	struct nf_conn *ct = p ? hf_lookup_nat_entry(ctx, HF_HOOK_IS_TC, p) : NULL;
@@ -101,7 +108,7 @@ __attribute__((noinline)) int hf_check_conntrack(hf_context *ctx, const struct h
 	return state.phase == HF_TCP_OPEN ? HF_CONN_ESTABLISHED : HF_CONN_UNCLAIMABLE;
 }
 
-/* The flow that a claim is about: the connection's ports and addresses. */
+/* Copies the addresses and ports of the packet's connection into the claim. */
 HF_INLINE void hf_set_claim_flow(struct hf_host_claim *claim, const struct hf_packet *inner)
 {
 	claim->family = inner->family;
@@ -111,8 +118,9 @@ HF_INLINE void hf_set_claim_flow(struct hf_host_claim *claim, const struct hf_pa
 	__builtin_memcpy(claim->destination, inner->destination, sizeof(claim->destination));
 }
 
-/* Looks in all namespaces that services live in, and behind NAT. Returns an enum hf_conn_presence.
- * Not static, so that the verifier checks it once, and not for each form that headers can have. */
+/* Looks for the packet's connection in all namespaces that services live in, and behind NAT.
+ * Returns an enum hf_conn_presence. Not static, so that the verifier checks it once, and not for
+ * each form that headers can have. */
 __attribute__((noinline)) int hf_check_connection(hf_context *ctx, const struct hf_packet *p)
 {
 	enum hf_conn_presence presence = HF_CONN_ABSENT;
@@ -135,7 +143,8 @@ __attribute__((noinline)) int hf_check_quoted_connection(hf_context *ctx,
 	struct hf_packet inner = { .l4_offset = 0 }, quoted = { .l4_offset = 0 };
 	const struct hf_icmp *icmp;
 
-	/* Two more walks of extension headers follow, and offsets must stay within 64 KB. */
+	/* The limit is lower here because two more walks of extension headers follow, and packet
+	 * offsets must stay within 64 KB. */
 	if (!at || at->inner > HF_INNER_OFFSET_MAX / 16 ||
 	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
 		return HF_CONN_UNCLAIMABLE;
@@ -151,8 +160,8 @@ __attribute__((noinline)) int hf_check_quoted_connection(hf_context *ctx,
 								   : HF_CONN_UNCLAIMABLE;
 }
 
-/* Looks for the connection of the inner packet, and notes its flow in the current claim. Returns an
- * enum hf_conn_presence. Not static, so that the verifier checks it separately. */
+/* Looks for the connection of the inner packet, and stores its flow in the current claim. Returns
+ * an enum hf_conn_presence. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
 							const struct hf_tunnel_offsets *at)
 {
@@ -174,22 +183,22 @@ __attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
 	presence = hf_check_connection(ctx, &inner);
 	if (presence == HF_CONN_ABSENT && hf_is_syn_cookie_ack(ctx, &inner))
 		return HF_CONN_UNCLAIMABLE;
-	/* A reset ends the connection. */
+	/* A reset ends the connection, so there is nothing to claim. */
 	return presence == HF_CONN_ESTABLISHED && inner.tcp_flags & HF_TCP_RST ? HF_CONN_UNCLAIMABLE
 									       : presence;
 }
 
-/* How a packet is forwarded: the headers of the new tunnel. Its source is the node's address in the
- * family of the other backend's. */
+/* The headers of the new tunnel in which a packet is forwarded to another backend. The tunnel's
+ * source is the node's address, in the family of that backend's address. */
 struct hf_new_tunnel {
-	struct hf_last_chance6 to; /* IPv4 addresses: in the first words */
-	struct hf_token token;	   /* if the node asks */
+	struct hf_last_chance6 to; /* IPv4 addresses use only the first word */
+	struct hf_token token;	   /* valid if the node requests a claim */
 	bool is_ipv4;
-	__u8 request_kind; /* enum hf_envelope_kind of the question; 0: the node does not ask */
+	__u8 request_kind; /* enum hf_envelope_kind of the claim request; 0: no request */
 	__be16 source_port;
 };
 
-/* Of the current packet. It is too large for the stack. */
+/* Scratch space for the current packet's new tunnel, which is too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_new_tunnel, 1) tunnel_scratch SEC(".maps");
 
 HF_INLINE struct hf_new_tunnel *hf_zeroed_new_tunnel(void)
@@ -202,15 +211,16 @@ HF_INLINE struct hf_new_tunnel *hf_zeroed_new_tunnel(void)
 	return tunnel;
 }
 
-/* What the option after a GUE header says. */
+/* What the option after a GUE header asks of this host. */
 enum hf_option_kind {
-	HF_OPTION_NONE,		 /* or nothing that this version understands */
-	HF_OPTION_CLAIM_REQUEST, /* asks whether the connection is here */
-	HF_OPTION_LAST_CHANCE,	 /* names another backend, and may ask, too */
-	HF_OPTION_COOKIE,	 /* says that the packet's cookie names this backend, and asks */
+	HF_OPTION_NONE,		 /* no option, or none that this version understands */
+	HF_OPTION_CLAIM_REQUEST, /* send a claim if the connection is here */
+	HF_OPTION_LAST_CHANCE,	 /* names another backend to forward to, and may request a claim */
+	/* The packet's timestamp cookie names this backend; also requests a claim. */
+	HF_OPTION_COOKIE,
 };
 
-/* Reads the token, which follows the other backend's address. */
+/* Reads the token of a claim request, which follows the other backend's address in the option. */
 HF_INLINE bool hf_read_token(struct hf_new_tunnel *tunnel, const void *at, void *end)
 {
 	const struct hf_token *token = hf_bytes_at(at, sizeof(*token), end);
@@ -259,7 +269,7 @@ HF_INLINE enum hf_option_kind hf_parse_gue_option(hf_context *ctx, const struct 
 {
 	void *option = hf_l4_header(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
 	void *end = (void *)(long)ctx->data_end;
-	/* The shortest option that is understood. */
+	/* A claim request is the shortest option that this version understands. */
 	const struct hf_query_option *request = hf_bytes_at(option, sizeof(*request), end);
 
 	if (!t->is_gue || !request || request->version != HF_ENVELOPE_VERSION ||
@@ -283,8 +293,8 @@ HF_INLINE enum hf_option_kind hf_parse_gue_option(hf_context *ctx, const struct 
 	}
 }
 
-/* Writes the question after the GUE header. The other backend answers it to the node or, if the
- * packet is returned, the node gets its own question back. */
+/* Writes the node's claim request after the GUE header. The other backend sends its claim straight
+ * to the node. If the packet is returned instead, the node gets its own request back. */
 HF_INLINE bool hf_write_claim_request(void *start, void *end, const struct hf_new_tunnel *tunnel)
 {
 	struct hf_query_option *request = hf_bytes_at(start, sizeof(*request), end);
@@ -298,8 +308,8 @@ HF_INLINE bool hf_write_claim_request(void *start, void *end, const struct hf_ne
 	return true;
 }
 
-/* Writes the new tunnel's headers at `start`, in front of the inner packet. Returns false if there
- * is no room for them. That never happens, but the verifier wants the check. */
+/* Writes the new tunnel's headers at `start`, in front of the inner packet. Returns false if the
+ * packet is too short for them. That never happens, but the verifier wants the check. */
 HF_INLINE bool hf_write_new_tunnel(void *start, void *end, const struct hf_tunnel_offsets *at,
 				   const struct hf_new_tunnel *tunnel)
 {
@@ -336,7 +346,7 @@ HF_INLINE bool hf_write_new_tunnel(void *start, void *end, const struct hf_tunne
 }
 
 /* Replaces the tunnel's headers with those of a new one, which are never longer, and sends the
- * frame back the way it came. */
+ * frame back to the neighbour that it came from. */
 HF_INLINE bool hf_reencapsulate(hf_context *ctx, const struct hf_tunnel_offsets *at,
 				const struct hf_new_tunnel *tunnel)
 {
@@ -375,8 +385,9 @@ __attribute__((noinline)) int hf_forward_last_chance(hf_context *ctx,
 	return XDP_TX;
 }
 
-/* Sends a packet back to the node, because its cookie names this host, but there is no socket for
- * it. Not static, as above. */
+/* Returns a packet to the node, because its timestamp cookie names this host, but there is no
+ * socket for it. Not static, so that the verifier checks it separately, and it has a stack frame of
+ * its own. */
 __attribute__((noinline)) int hf_return_cookie_packet(hf_context *ctx,
 						      const struct hf_tunnel_offsets *at,
 						      struct hf_new_tunnel *tunnel)

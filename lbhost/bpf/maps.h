@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/* The settings and maps that the backend's BPF programs share. The agent (lbhost's daemon) writes
+ * the `const volatile` settings before it loads the programs. */
 #ifndef HF_LBHOST_BPF_MAPS_H
 #define HF_LBHOST_BPF_MAPS_H
 
@@ -7,17 +9,18 @@
 #include "lib/packet/parse.h"
 #include "lib/packet/tcp_options.h"
 
-const volatile __u16 gue_port = HF_GUE_PORT; /* host order */
-const volatile __u16 tunnel_mtu;	     /* 0: the interface's */
+const volatile __u16 gue_port = HF_GUE_PORT; /* in host byte order */
+const volatile __u16 tunnel_mtu;	     /* 0: use the interface's MTU */
 
-const volatile bool has_vip_list;     /* else any address of this host may be one */
-const volatile bool has_backend_list; /* else last chances go to any host */
-const volatile bool has_syn_cookies;  /* else the kernel lacks the helpers that check them */
+const volatile bool has_vip_list; /* --vip is given; else any address of this host may be a VIP */
+/* --backend is given; else last chances are forwarded to any host. */
+const volatile bool has_backend_list;
+const volatile bool has_syn_cookies; /* the kernel has the helpers that check SYN cookies */
 
-/* The compiler places variables by their first use, which differs between the two objects
- * (programs.c), unless they have initialisers. */
-const volatile bool has_conntrack = false;	       /* else the kernel lacks its functions */
-const volatile bool kernel_clears_tunnel_mark = false; /* the kernel can do that (gro.h) */
+/* These variables need initialisers. Otherwise the compiler orders them by their first use, which
+ * differs between the XDP and the tc object file (programs.c). */
+const volatile bool has_conntrack = false;	       /* the kernel has the conntrack kfuncs */
+const volatile bool kernel_clears_tunnel_mark = false; /* see gro.h */
 const volatile bool vips_are_translated = false;
 
 const volatile struct hf_host_cookie cookie;
@@ -31,8 +34,8 @@ struct {
 	__type(value, __u8);
 } allowed SEC(".maps");
 
-/* The host's own addresses, each with an enum hf_host_device. Tunnel packets to other addresses
- * pass through. */
+/* The host's own addresses, each with an enum hf_host_device. Tunnel packets to other addresses are
+ * passed to the kernel unchanged. */
 HF_KEYED_MAP(HASH, struct hf_host_address, __u8, HF_HOST_ADDRESSES_MAX)
 local_addresses SEC(".maps");
 
@@ -45,13 +48,15 @@ HF_KEYED_MAP(LRU_HASH, struct hf_host_address, __u32, HF_HOST_VIPS_MAX) vips SEC
 /* Claims for the agent to send. */
 HF_RING(1 << 17) claims SEC(".maps");
 
-/* The claim that the current packet may need. It is too large for the stack. */
+/* Scratch space for the claim that the current packet may need, which is too large for the
+ * stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) scratch SEC(".maps");
 
-/* The TCP options of the current packet, which are too large as well. */
+/* Scratch space for the TCP options of the current packet, which are too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_scratch SEC(".maps");
 
-/* The time of the last claim, by a part of the token (claim.h). */
+/* The rate limit of claims: the time of the last claim, indexed by some bits of the node's token
+ * (claim.h). */
 HF_MAP(ARRAY, __u64, HF_HOST_CLAIM_CELLS) claimed SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_HOST_COUNTER_END) counters SEC(".maps");

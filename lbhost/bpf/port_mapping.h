@@ -4,7 +4,7 @@
  * the host's network stack, and restores it on the way out. The address remains the VIP, so no
  * state is needed.
  *
- * The tc programs do this: the first one runs after holdfast_in, the other before the packet
+ * Two tc programs do this: holdfast_ports after decapsulation, and holdfast_out before a packet
  * leaves. So code that reads packets sees the VIP's port, and code that looks for sockets calls
  * hf_use_service_port() first.
  */
@@ -19,7 +19,7 @@ const volatile bool ports_are_mapped;
 
 HF_KEYED_MAP(HASH, struct hf_host_port, __be16, 4 * HF_HOST_PORTS_MAX) ports SEC(".maps");
 
-/* Returns the port that replaces this one, or NULL if it stays. */
+/* Returns the port that replaces `port`, or NULL if it is not mapped. */
 HF_INLINE const __be16 *hf_lookup_mapped_port(const __u32 *vip, const struct hf_packet *p,
 					      __be16 port, bool outward)
 {
@@ -33,8 +33,8 @@ HF_INLINE const __be16 *hf_lookup_mapped_port(const __u32 *vip, const struct hf_
 	return bpf_map_lookup_elem(&ports, &key);
 }
 
-/* Replaces the destination port of a client's packet with the one that the service listens on, so
- * that its socket can be found. */
+/* Replaces the destination port in `p`, a client's parsed packet, with the port that the service
+ * listens on, so that its socket can be found. The packet's bytes don't change. */
 HF_INLINE void hf_use_service_port(struct hf_packet *p)
 {
 	const __be16 *port;
@@ -49,11 +49,12 @@ HF_INLINE void hf_use_service_port(struct hf_packet *p)
 /* Where a packet has the VIP's port, and the checksum that covers it. */
 struct hf_port_location {
 	const __u32 *vip;
-	__u32 port, checksum; /* offsets */
-	__u64 flags;	      /* of bpf_l4_csum_replace() */
+	__u32 port, checksum; /* offsets from the start of the frame */
+	__u64 flags;	      /* flags for bpf_l4_csum_replace() */
 };
 
-/* The VIP's port that a datagram answers, if its service has several; else NULL. */
+/* Returns the VIP's port that a UDP reply must come from, if several ports lead to its service;
+ * else NULL. */
 HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 {
 	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),
@@ -66,7 +67,8 @@ HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 		       : NULL;
 }
 
-/* `other`: the new port; NULL: that of the map. */
+/* Rewrites the port at `at`, and updates the checksum. If `new_port` is NULL, the map `ports`
+ * supplies it. */
 HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_location *at,
 			       const struct hf_packet *p, bool outward, const __be16 *new_port)
 {
@@ -83,8 +85,8 @@ HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_locat
 		bpf_l4_csum_replace(skb, at->checksum, old, new, at->flags | sizeof(new));
 }
 
-/* An ICMP error quotes a packet that went the other way. The error's checksum covers the quoted
- * packet. */
+/* Rewrites the port in the packet that an ICMP error quotes, which went in the opposite direction.
+ * The error's checksum covers the quoted packet. */
 HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p, bool outward)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
@@ -104,7 +106,8 @@ HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p
 	hf_replace_port(skb, &at, &quoted, outward, NULL);
 }
 
-/* `outward`: the packet leaves this host. Not static: the verifier looks at it by itself. */
+/* Applies the port mapping to a TCP, UDP or ICMP packet. `outward` is true if the packet leaves
+ * this host. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_map_port(struct __sk_buff *skb, __u32 outward)
 {
 	struct hf_packet p = {};

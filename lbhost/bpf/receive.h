@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Handles a packet on the backend: parses and checks it, and decapsulates or forwards it. */
+/* The backend's slow path for incoming packets: parses and checks a tunnel packet, and then
+ * decapsulates it, returns it to the node, or forwards it to another backend. */
 #ifndef HF_LBHOST_BPF_RECEIVE_H
 #define HF_LBHOST_BPF_RECEIVE_H
 
@@ -8,8 +9,9 @@
 #include "lbhost/bpf/last_chance.h"
 #include "lbhost/bpf/returns.h"
 
-/* Does what the envelope's option asks for. Returns the packet's enum hf_conn_presence, or
- * HF_CONN_UNCLAIMABLE if there is no option. */
+/* Handles a node's GUE option: looks for the packet's connection, and queues a claim (claim.h) if
+ * one is due. Returns an enum hf_conn_presence, which is HF_CONN_UNCLAIMABLE if there is no
+ * option. */
 HF_INLINE int hf_handle_gue_option(hf_context *ctx, const struct hf_tunnel *t,
 				   const struct hf_tunnel_offsets *at, enum hf_option_kind option,
 				   const struct hf_new_tunnel *new_tunnel)
@@ -24,7 +26,8 @@ HF_INLINE int hf_handle_gue_option(hf_context *ctx, const struct hf_tunnel *t,
 	claim->token[0] = new_tunnel->token.word[0];
 	claim->token[1] = new_tunnel->token.word[1];
 	claim->port = t->outer.destination_port;
-	/* The node did not ask. This claim tells it that it may. */
+	/* The node has not requested a claim. Sending one anyway shows the node that this host
+	 * understands such requests. */
 	if (!new_tunnel->request_kind)
 		hf_enqueue_claim(claim);
 	presence = hf_check_inner_connection(ctx, at);
@@ -73,7 +76,8 @@ HF_INLINE bool hf_is_node_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 	return ip && !ip->id && ip->frag_off == bpf_htons(HF_IPV4_DF);
 }
 
-/* A node's IPIP may belong to an overlay network, but GUE on this port is Holdfast's. */
+/* Handles a node's tunnel packet that is not for a VIP. IPIP passes, since it may belong to an
+ * overlay network. GUE on this port can only be Holdfast's, and is dropped. */
 HF_INLINE int hf_handle_non_vip(const struct hf_tunnel *t, enum hf_inner_target target)
 {
 	if (target == HF_TARGET_UNREADABLE)
@@ -84,8 +88,8 @@ HF_INLINE int hf_handle_non_vip(const struct hf_tunnel *t, enum hf_inner_target 
 	return XDP_PASS;
 }
 
-/* Others' tunnels pass unless they are for a VIP. So that the kernel's own IPIP can't be used to
- * reach one, that must be certain. */
+/* Handles a tunnel packet whose sender is not a node. It passes only if it is certainly not for a
+ * VIP, so that the kernel's own IPIP can't be used to reach a VIP. */
 HF_INLINE int hf_handle_foreign_tunnel(hf_context *ctx, const struct hf_tunnel *t,
 				       enum hf_tunnel_match match)
 {
@@ -109,7 +113,8 @@ HF_INLINE int hf_handle_inner(hf_context *ctx, const struct hf_tunnel *t)
 	if (return_mode == HF_RETURN_PROBE)
 		return hf_return_probe_reply(ctx, &t->outer);
 	result = hf_classify_target(ctx, t, false);
-	/* Nodes also search a host that has left their pool, and may have other VIPs by now. */
+	/* A node that searches for a connection also tries hosts that have left the pool, and may
+	 * have other VIPs by now. Such a host must return the packet, too. */
 	if (result == HF_TARGET_OTHER && return_mode == HF_RETURN_IF_UNKNOWN &&
 	    hf_is_node_tunnel(ctx, t) && hf_lacks_connection(ctx, &at))
 		return hf_return_unknown_packet(ctx, t);
@@ -134,8 +139,8 @@ HF_INLINE int hf_handle_inner(hf_context *ctx, const struct hf_tunnel *t)
 	return hf_strip_tunnel(ctx, t);
 }
 
-/* Handles a packet without a tunnel. If it is for a VIP, its connection has cookies all the
- * same. */
+/* Handles a packet without a tunnel. A connection to a VIP has timestamp cookies (cookie.h) even if
+ * its packets arrive without a tunnel. */
 HF_INLINE int hf_handle_untunnelled(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_tunnel_offsets at = {
@@ -149,14 +154,14 @@ HF_INLINE int hf_handle_untunnelled(hf_context *ctx, const struct hf_packet *p)
 	return XDP_PASS;
 }
 
-/* Returns an enum hf_parsed. Not static, so that the verifier checks what follows once, and not for
- * each form that the headers can have. */
+/* Parses the outer headers, and returns an enum hf_parsed. Not static, so that the verifier checks
+ * the caller's remaining code once, and not for each form that the headers can have. */
 __attribute__((noinline)) int hf_parse_outer(hf_context *ctx, struct hf_packet *outer)
 {
 	return outer ? hf_parse_frame(ctx, outer) : HF_PARSED_NOT_IP;
 }
 
-/* Returns XDP's verdict, in tc too. */
+/* Handles any incoming packet that the fast path has left. Returns XDP's verdict, even in tc. */
 HF_INLINE int hf_run_slow_path(hf_context *ctx)
 {
 	struct hf_tunnel t = { .is_gue = false };

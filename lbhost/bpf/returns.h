@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* The backend's part of returns and their probes (lib/packet/returns.h). */
+/* Returns packets to the node. By the outer TTL, a node asks this backend to send a packet back if
+ * it lacks the packet's connection. Nodes also send probes, whose replies say what this backend
+ * supports (lib/packet/returns.h). */
 #ifndef HF_LBHOST_BPF_RETURNS_H
 #define HF_LBHOST_BPF_RETURNS_H
 
@@ -9,22 +11,25 @@
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 
-/* Written by the agent: where it lists connections, for which ticket, and until when it counts as
- * running, in ns of CLOCK_MONOTONIC. */
+/* The agent (lbhost's daemon) writes these for the replies to probes: the time until which it
+ * counts as running, in ns of CLOCK_MONOTONIC; the random ticket that a node must show to get a
+ * connection list; and the TCP port that serves these lists. */
 __u64 agent_alive_until;
 __u32 ticket;
 __be16 list_port;
 __u8 report_bits; /* enum hf_report_bits */
 
-/* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_socket_visibility. */
+/* For each VIP and port: whether the service's SYN-ACKs came from sockets that these programs can
+ * find (visible) or not (hidden), as bits of enum hf_socket_visibility. */
 HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
-__u32 overall_visibility; /* the same bits for all services together */
+__u32 overall_visibility; /* the union of those bits over all services */
 __u8 service_changes;
-bool all_sockets_hidden; /* with --netns, or if the map has no room for a hidden one */
+bool all_sockets_hidden; /* set with --netns, or if the map is too full to add a hidden service */
 
-/* Whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if its
- * socket is bound to a device, or is elsewhere without the host's NAT leading there. A SYN cookie
+/* Returns whether later packets will find the connection that `syn_ack` opens, as an enum
+ * hf_socket_visibility. The connection is hidden if its socket is bound to a device, or is
+ * elsewhere without the host's NAT forwarding to it. The result is unknown for a SYN cookie, which
  * has no socket yet. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
 						     const struct hf_packet *syn_ack)
@@ -57,6 +62,7 @@ __attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
 		       : HF_SOCKETS_VISIBLE;
 }
 
+/* Adds what the SYN-ACK `p` shows to its service's entry in the map `services`. */
 HF_INLINE void hf_update_visibility(struct __sk_buff *skb, const struct hf_packet *p)
 {
 	const struct hf_host_port key = { .vip = hf_host_address(p->source, p->family),
@@ -76,7 +82,7 @@ HF_INLINE void hf_update_visibility(struct __sk_buff *skb, const struct hf_packe
 	service_changes++;
 }
 
-/* Fills in the answer if the inner packet is a probe, and returns whether it is. */
+/* If the inner packet is a probe, writes the reply into it and returns true. */
 HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	struct hf_return_probe *probe =
@@ -87,7 +93,8 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 
 	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
-	/* A node of version 1 knows no tickets. It is offered no list, so it keeps pins. */
+	/* A node of version 1 does not support tickets. It is offered no connection list, so it
+	 * keeps a pin (flow table entry) for each connection. */
 	probe->list_port =
 		probe->node_version && bpf_ktime_get_ns() < agent_alive_until ? list_port : 0;
 	probe->sockets = all_sockets_hidden || overall_visibility & HF_SOCKETS_HIDDEN
@@ -104,8 +111,8 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 
 enum hf_return_mode { HF_RETURN_NEVER, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 
-/* Returns what the node wants, as an enum hf_return_mode. Not static, so that the verifier checks
- * it separately. */
+/* Returns what the node requests by the outer TTL, as an enum hf_return_mode, and fills in the
+ * reply to a probe. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_read_return_mode(hf_context *ctx,
 						  const struct hf_tunnel_offsets *at, __u32 family)
 {
@@ -134,7 +141,8 @@ HF_INLINE void hf_reverse_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer
 	}
 }
 
-/* Not static, as above. */
+/* Sends a tunnel packet back to its sender, and returns XDP's verdict. Not static, so that the
+ * verifier checks it separately. */
 __attribute__((noinline)) int hf_return_to_node(hf_context *ctx, const struct hf_packet *outer)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
@@ -153,10 +161,10 @@ __attribute__((noinline)) int hf_return_to_node(hf_context *ctx, const struct hf
 }
 
 /*
- * Any user can send a probe by GUE from an unprivileged port, but so do nodes of former releases.
- * So the answer's UDP length then ends before the ticket, which is the packet's last field. A
- * node's data plane still reads the ticket, while the kernel cuts it off before a UDP socket gets
- * the rest.
+ * Sends the reply to a probe, and hides the ticket from unprivileged users. Any user can send a
+ * probe by GUE from an unprivileged port, but so do nodes of older releases. For such a port, the
+ * reply's UDP length ends before the ticket, which is the packet's last field. A node's data plane
+ * still reads the ticket, while the kernel cuts it off before a UDP socket gets the rest.
  */
 HF_INLINE int hf_return_probe_reply(hf_context *ctx, const struct hf_packet *outer)
 {

@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* For the doctor: which ports clients ask for, and how its own connections are answered
- * (lbhost/doctor/selftest.h). */
+/* Supports `lbhost --doctor`: records which ports clients connect to, and how the host replies to
+ * the doctor's own test connections (lbhost/doctor/selftest.h). */
 #ifndef HF_LBHOST_BPF_SELFTEST_H
 #define HF_LBHOST_BPF_SELFTEST_H
 
 #include "lbhost/bpf/maps.h"
 
-/* The doctor's connections, with the TCP flags of their answers. */
+/* The doctor's test connections, each with the TCP flags of the host's reply. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_client_key, __u32, HF_HOST_SELFTESTS_MAX) trials SEC(".maps");
 
-/* By VIP and port: when a client's last SYN came, in ns of CLOCK_MONOTONIC. */
+/* For each VIP and port: the time of a client's last SYN, in ns of CLOCK_MONOTONIC. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_port, __u64, HF_HOST_SERVICES_MAX) last_syns SEC(".maps");
 
-#define HF_LAST_SYN_STEP_NS 1000000000 /* so that CPUs seldom write to the same line */
+/* Minimum time between updates, so that CPUs seldom write to the same cache line. */
+#define HF_LAST_SYN_STEP_NS 1000000000
 
 HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 {
@@ -29,7 +30,8 @@ HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 		bpf_map_update_elem(&last_syns, &key, &now, BPF_ANY);
 }
 
-/* Notes an outgoing SYN-ACK or reset if it answers the doctor. Then it must not leave the host. */
+/* If the outgoing SYN-ACK or reset replies to a test connection, stores its flags and returns true.
+ * The packet must then not leave the host. */
 HF_INLINE bool hf_capture_selftest_reply(const struct hf_packet *p)
 {
 	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),

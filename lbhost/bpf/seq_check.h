@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Judges whether a TCP segment belongs to the connection that this host has for its ports. The
- * client may have given that one up, and opened another one from the same port. Or it has repeated
- * its SYN, which then reached two backends, and has taken the other one's answer.
+ * Decides by its sequence and acknowledgement numbers whether a TCP segment belongs to the
+ * connection that this host has with the same addresses and ports. The client may have abandoned
+ * that connection, and opened another one from the same port. Or its retransmitted SYN may have
+ * reached two backends, and it has accepted the other backend's SYN-ACK.
  *
- * This is the table in docs/internals/hosts.md, "Which packets a host keeps". No maps and no I/O:
- * sockets (socket.h), connection tracking (conntrack_state.h) and the simulator all supply the same
- * facts.
+ * This implements the table in docs/internals/hosts.md, "Which packets a host keeps". No maps and
+ * no I/O: sockets (socket.h), conntrack entries (conntrack_state.h) and the simulator all supply
+ * the same struct hf_tcp_state.
  */
 #ifndef HF_LBHOST_BPF_SEQ_CHECK_H
 #define HF_LBHOST_BPF_SEQ_CHECK_H
@@ -14,24 +15,27 @@
 #include "lib/packet/base.h"
 
 #define HF_WINDOW_UNSCALED_MAX 65535
-#define HF_WINDOW_UNKNOWN      (1U << 31) /* any sequence number fits */
+#define HF_WINDOW_UNKNOWN      (1U << 31) /* a window that contains every sequence number */
 
 enum hf_tcp_phase {
 	HF_TCP_ABSENT,	  /* there is no socket */
 	HF_TCP_HALF_OPEN, /* the client has not acknowledged the SYN-ACK */
 	HF_TCP_OPEN,
-	HF_TCP_CLOSED,	  /* it only waits for the client's FIN, or for its retransmission */
-	HF_TCP_UNCERTAIN, /* behind NAT: the entry shows no connection, but a socket may remain */
+	HF_TCP_CLOSED, /* the host only waits for the client's FIN, or for its retransmission */
+	/* Behind NAT: the conntrack entry shows no connection, but a socket may remain. */
+	HF_TCP_UNCERTAIN,
 };
 
-/* This host's end of a connection. Numbers are in host order. */
+/* The state of this host's side of a connection. Numbers are in host byte order. */
 struct hf_tcp_state {
 	enum hf_tcp_phase phase;
 	__u32 receive_next, receive_window;
 	__u32 send_next;
-	__u32 max_unacked; /* bytes at most; while half open, those of Fast Open (RFC 7413) */
+	/* Upper bound on sent bytes that are not acknowledged; while half open, those of Fast Open
+	 * (RFC 7413). */
+	__u32 max_unacked;
 	bool is_strict;	   /* both windows are known, and a segment outside them causes a reset */
-	bool may_be_stale; /* the numbers are those of some earlier time */
+	bool may_be_stale; /* the numbers may date from an earlier time */
 };
 
 struct hf_tcp_numbers {
@@ -39,19 +43,20 @@ struct hf_tcp_numbers {
 	bool has_ack, is_reset;
 };
 
-/* Whether lists name the connection. */
+/* Whether a connection in this phase appears in the connection lists that nodes fetch. */
 HF_INLINE bool hf_is_listed_phase(enum hf_tcp_phase phase)
 {
 	return phase == HF_TCP_HALF_OPEN || phase == HF_TCP_OPEN;
 }
 
-/* Whether an ICMP error about the connection is kept. */
+/* Whether this host accepts an ICMP error about a connection in this phase. */
 HF_INLINE bool hf_accepts_icmp_errors(enum hf_tcp_phase phase)
 {
 	return hf_is_listed_phase(phase) || phase == HF_TCP_CLOSED;
 }
 
-/* Retransmissions lie up to a window behind the next byte. */
+/* Whether `sequence` is within a window of the next expected byte, on either side: retransmissions
+ * lie up to a window before that byte. */
 HF_INLINE bool hf_is_in_window(const struct hf_tcp_state *tcp, __u32 sequence)
 {
 	const __u32 window = tcp->receive_window + HF_WINDOW_UNSCALED_MAX;
@@ -60,9 +65,10 @@ HF_INLINE bool hf_is_in_window(const struct hf_tcp_state *tcp, __u32 sequence)
 }
 
 /*
- * A segment that was delayed on its way may lie many windows behind, but its two numbers together
- * still identify the connection. Each backend chooses its own first sequence number at random (RFC
- * 6528), so another connection's segment passes with a probability of about 1 in 20,000.
+ * Whether the segment is a delayed one of this connection. It may lie many windows behind, but its
+ * sequence and acknowledgement numbers together still identify the connection. Each backend chooses
+ * its own initial sequence number at random (RFC 6528), so another connection's segment passes with
+ * a probability of about 1 in 20,000.
  */
 HF_INLINE bool hf_is_late_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
 {
@@ -78,7 +84,8 @@ HF_INLINE __u64 hf_sequence_distance(__u32 a, __u32 b)
 	return a - b < 1U << 31 ? a - b : b - a;
 }
 
-/* As hf_is_late_segment(), for numbers that may have moved either way. */
+/* Like hf_is_late_segment(), but for a stale state: the segment's numbers may be ahead of it or
+ * behind it. */
 HF_INLINE bool hf_is_near_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
 {
 	const __u64 received = hf_sequence_distance(tcp->receive_next, segment.sequence);
@@ -103,6 +110,7 @@ HF_INLINE bool hf_matches_open_connection(const struct hf_tcp_state *tcp,
 	       (tcp->may_be_stale && hf_is_near_segment(tcp, segment));
 }
 
+/* Whether the segment belongs to the connection. */
 HF_INLINE bool hf_segment_matches(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
 {
 	switch (tcp->phase) {

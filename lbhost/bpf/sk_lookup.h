@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Leads packets to a socket that the kernel would not find: that of a service which listens on one
- * address only, such as 127.0.0.1, or which has several ports of one VIP. Clients are meant to
- * reach it only as --port says, so lbhost never looks for such services on its own.
+ * Steers packets to a listening socket that the kernel's own lookup would miss: that of a service
+ * which listens on one address only, such as 127.0.0.1, or to which several ports of one VIP lead.
+ * Clients are meant to reach such a service only as --port says, so lbhost never looks for these
+ * services on its own.
  *
- * holdfast_ports finds the socket, and keeps it in a map. When the kernel looks for a listening
- * socket, it runs holdfast_socket first, which selects that one.
+ * The tc program holdfast_ports finds the socket, and stores it in the map `sockets`. When the
+ * kernel looks for a listening socket, it first runs the sk_lookup program holdfast_socket, which
+ * selects the stored socket.
  *
- * Later kernels than Linux 6.18 don't let tc programs write that map, so the agent does
- * (lbhost/dataplane/service_sockets.h). While the socket is not there, holdfast_ports assigns it to
- * each packet. Linux 6.1 refuses that for sockets with SO_REUSEPORT, and reassembly and NAT undo
- * it.
+ * Kernels after Linux 6.18 don't let tc programs write that map, so the agent (lbhost's daemon)
+ * writes it (lbhost/dataplane/service_sockets.h). While the socket is not in the map,
+ * holdfast_ports assigns it to each packet. Linux 6.1 refuses the assignment for sockets with
+ * SO_REUSEPORT, and reassembly and NAT undo it.
  */
 #ifndef HF_LBHOST_BPF_SK_LOOKUP_H
 #define HF_LBHOST_BPF_SK_LOOKUP_H
@@ -26,7 +28,7 @@ const volatile bool tc_can_store_sockets;
 HF_KEYED_MAP(HASH, struct hf_host_steering_key, struct hf_host_listener, 2 * HF_HOST_PORTS_MAX)
 bound SEC(".maps");
 
-/* Each one's socket, until it is closed. */
+/* The listening socket for each key of the map `bound`, until that socket is closed. */
 HF_KEYED_MAP(SOCKHASH, struct hf_host_steering_key, __u64, 2 * HF_HOST_PORTS_MAX)
 sockets SEC(".maps");
 
@@ -62,6 +64,8 @@ HF_INLINE bool hf_has_connection(struct __sk_buff *skb, const struct hf_packet *
 	return is_connected;
 }
 
+/* Makes sure that the packet reaches the socket that listens at `listener`: stores the socket in
+ * the map or, failing that, assigns it to the packet. */
 HF_INLINE void hf_steer_to_listener(struct __sk_buff *skb, const struct hf_packet *p,
 				    const struct hf_host_steering_key *key,
 				    const struct hf_host_listener *listener)
@@ -82,7 +86,9 @@ HF_INLINE void hf_steer_to_listener(struct __sk_buff *skb, const struct hf_packe
 	bpf_sk_release(sk);
 }
 
-/* `p` has the service's port already. Returns where its service listens; NULL: as usual. */
+/* Steers the packet to its service's socket, if the map `bound` has an entry for it. The
+ * destination port of `p` must already be the service's. Returns where the service listens, or NULL
+ * if the kernel's own lookup applies. */
 HF_INLINE const struct hf_host_listener *hf_steer_packet(struct __sk_buff *skb,
 							 const struct hf_packet *p)
 {
@@ -96,7 +102,8 @@ HF_INLINE const struct hf_host_listener *hf_steer_packet(struct __sk_buff *skb,
 	return listener;
 }
 
-/* Reads the addresses of a look-up. The verifier needs each word to be read by itself. */
+/* Reads the `local` or `remote` address of a struct bpf_sk_lookup. The verifier needs each word to
+ * be read by itself. */
 #define HF_LOOKUP_ADDRESS(ctx, end)                                                    \
 	((ctx)->family == HF_AF_INET                                                   \
 		 ? (struct hf_host_address){ 4, { hf_opaque_word((ctx)->end##_ip4) } } \

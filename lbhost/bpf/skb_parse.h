@@ -6,8 +6,8 @@
 #include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
 
-/* The protocol of an untagged IPv4 packet without options that is no fragment; 0: it is another
- * one. Nothing else is checked. */
+/* Returns the protocol of an IPv4 packet that has no VLAN tag, has no options and is no fragment.
+ * Returns 0 for any other packet. Nothing else is checked. */
 HF_INLINE __u8 hf_peek_at_protocol(void *data, void *end)
 {
 	const __be16 *frame = hf_bytes_at(data, ETH_HLEN + sizeof(struct iphdr), end);
@@ -19,9 +19,10 @@ HF_INLINE __u8 hf_peek_at_protocol(void *data, void *end)
 	return ip->ihl == 5 && !(ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT)) ? ip->protocol : 0;
 }
 
-/* Reads the addresses of a packet, and where its transport header is. Returns false if it has none,
- * as all fragments but the first. hf_parse() can't be used here, because packets that GRO has
- * joined, or that GSO will split, may be longer than an IP header can say. */
+/* Reads the addresses of a packet, and the offset of its transport header. Returns false if it has
+ * no such header, like all fragments but the first. hf_parse() can't be used here, because packets
+ * that GRO has merged, or that GSO will split, may be too long for the length field of an IP
+ * header. */
 HF_INLINE bool hf_parse_skb(struct __sk_buff *skb, struct hf_packet *p)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end, *l3;
@@ -54,7 +55,8 @@ HF_INLINE bool hf_parse_skb(struct __sk_buff *skb, struct hf_packet *p)
 	return parsed == HF_PARSED_FLOW;
 }
 
-/* Reads the ports, too, if the packet is TCP or UDP. */
+/* Reads the ports of a packet that hf_parse_skb() has parsed. Returns false unless it is TCP or
+ * UDP. */
 HF_INLINE bool hf_read_skb_ports(struct __sk_buff *skb, struct hf_packet *p)
 {
 	return (p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP) &&

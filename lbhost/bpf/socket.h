@@ -21,8 +21,9 @@ struct sock_common {
 	__u32 skc_tw_rcv_nxt, skc_tw_snd_nxt;
 } __attribute__((preserve_access_index));
 
-/* Gives the namespaces in which connections are looked for, by number: 0 is the host's own,
- * HF_HOST_NAMESPACES_MAX the last. Returns false if there is none with this number. */
+/* Iterates over the namespaces in which connections are looked up: writes the ID of namespace
+ * `number` to *netns. 0 is the host's own, and HF_HOST_NAMESPACES_MAX the last. Returns false if
+ * there is none with this number. */
 HF_INLINE bool hf_get_namespace(__u32 number, __u64 *netns)
 {
 	__u32 key = number - 1;
@@ -42,7 +43,8 @@ HF_INLINE bool hf_get_namespace(__u32 number, __u64 *netns)
  * the XDP or tc program, `netns` comes from hf_get_namespace(). */
 HF_INLINE struct bpf_sock *hf_find_socket(void *ctx, const struct hf_packet *p, __u64 netns)
 {
-	struct bpf_sock_tuple *ipv6 = (struct bpf_sock_tuple *)p; /* which begins like one */
+	/* struct hf_packet begins like an IPv6 tuple. */
+	struct bpf_sock_tuple *ipv6 = (struct bpf_sock_tuple *)p;
 	struct {
 		__u32 source, destination;
 		__be16 source_port, destination_port;
@@ -71,7 +73,8 @@ HF_INLINE struct hf_tcp_numbers hf_read_tcp_numbers(const struct tcphdr *segment
 					segment->ack, segment->rst };
 }
 
-/* With Fast Open, a half-open connection has a full socket. */
+/* Reads the state of a full socket. With Fast Open, a half-open connection has a full socket,
+ * too. */
 HF_INLINE struct hf_tcp_state hf_read_full_socket(const struct tcp_sock *tcp)
 {
 	return (struct hf_tcp_state){
@@ -97,8 +100,9 @@ HF_INLINE bool hf_segment_matches_socket(struct bpf_sock *sk, const struct tcphd
 	else if ((request = bpf_skc_to_tcp_request_sock(sk)))
 		state = (struct hf_tcp_state){ HF_TCP_HALF_OPEN, .receive_next = request->rcv_nxt,
 					       .send_next = request->snt_isn + 1 };
+	/* An MPTCP subflow in its handshake, whose numbers the kernel does not expose. */
 	else if (sk->state != BPF_TCP_TIME_WAIT)
-		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
+		return true;
 	else if ((timewait = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))
 		state = (struct hf_tcp_state){ HF_TCP_CLOSED,
 					       .receive_next = timewait->skc_tw_rcv_nxt,
@@ -111,8 +115,8 @@ HF_INLINE bool hf_segment_matches_socket(struct bpf_sock *sk, const struct tcphd
 #define HF_TS_OFFSET_UNKNOWN (-1)
 
 /* Returns the offset that the kernel adds to its clock in a connection's timestamps, or
- * HF_TS_OFFSET_UNKNOWN if the connection is not in this namespace. `p` is a client's packet of
- * it. */
+ * HF_TS_OFFSET_UNKNOWN if the connection is not in this namespace. `p` is a packet from the
+ * connection's client. */
 HF_INLINE __s64 hf_find_ts_offset(void *ctx, const struct hf_packet *p, __u64 netns)
 {
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
@@ -133,7 +137,7 @@ HF_INLINE __s64 hf_find_ts_offset(void *ctx, const struct hf_packet *p, __u64 ne
 	return offset;
 }
 
-/* The same, in all namespaces that services live in. */
+/* Like hf_find_ts_offset(), but searches all namespaces that services live in. */
 HF_INLINE __s64 hf_find_ts_offset_anywhere(void *ctx, const struct hf_packet *p)
 {
 	__s64 offset = HF_TS_OFFSET_UNKNOWN;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* What the backend's BPF programs and their agent share. */
+/* The types and limits that the backend's BPF programs share with the agent, lbhost's daemon. */
 #ifndef HF_LBHOST_BPF_TYPES_H
 #define HF_LBHOST_BPF_TYPES_H
 
@@ -30,30 +30,32 @@
 
 enum hf_host_counter { HF_HOST_COUNTERS(HF_HOST_COUNTER_ENUM) HF_HOST_COUNTER_END };
 
-/* The family is part of the key, so that an IPv6 address never matches an IPv4 one, mapped or
- * not. */
+/* An address as a map key. The family is part of the key, so that an IPv6 address never matches an
+ * IPv4 one, mapped or not. */
 struct hf_host_address {
 	__u32 family;  /* 4 or 6 */
 	__u32 word[4]; /* an IPv4 address in word 0, the others 0 */
 };
 
-/* What the addresses of a prefix may be. */
+/* The role in which the addresses of a prefix are allowed. */
 enum hf_host_role {
-	HF_HOST_NODE, /* tunnels come from there */
+	HF_HOST_NODE, /* may send tunnel packets to this host */
 	HF_HOST_VIP,
-	HF_HOST_BACKEND, /* last chances may be forwarded there */
+	HF_HOST_BACKEND, /* may get the packets that this host forwards (last_chance.h) */
 	HF_HOST_ROLES,
 };
 
-/* Where an address of this host's is: VIPs are on its loopback device, unless they are named. */
+/* The kind of device that has a local address. Without --vip, the addresses on the loopback device
+ * are the VIPs. */
 enum hf_host_device { HF_HOST_ON_OTHER = 1, HF_HOST_ON_LOOPBACK };
 
 struct hf_host_prefix {
 	__u32 length;			/* in bits, including the 32 of the family */
-	struct hf_host_address address; /* with the family of hf_host_role_family() */
+	struct hf_host_address address; /* with the `family` that hf_host_role_family() returns */
 };
 
-/* The family in a prefix includes the role, so that each role has its own prefixes. */
+/* Returns the `family` of a prefix key. It includes the role, so that each role has its own
+ * prefixes. */
 static inline __attribute__((always_inline)) __u32 hf_host_role_family(__u32 family,
 								       enum hf_host_role role)
 {
@@ -63,58 +65,59 @@ static inline __attribute__((always_inline)) __u32 hf_host_role_family(__u32 fam
 /* A network namespace that services live in, besides the host's own. */
 struct hf_host_namespace {
 	__u32 is_set;
-	__u32 id; /* its id in the host's namespace */
+	__u32 id; /* the namespace's ID (nsid) in the host's namespace */
 };
 
-/* A port that is replaced: in incoming packets the VIP's, by the service's; in outgoing ones
- * (`outward`) the service's, by the VIP's. */
+/* The key of a port mapping. In incoming packets the VIP's port is replaced by the service's. In
+ * outgoing packets (`outward`) the service's port is replaced by the VIP's. */
 struct hf_host_port {
 	struct hf_host_address vip;
 	__be16 port;
 	__u8 outward, protocol;
 };
 
-/* Packets that the kernel would find no socket for: their VIP, their port after it was replaced,
- * and their protocol. */
+/* The key for packets that must be steered to a socket which the kernel would not find
+ * (sk_lookup.h): their VIP, their port after port mapping, and their protocol. */
 struct hf_host_steering_key {
 	struct hf_host_address vip;
 	__be16 port;
 	__u16 protocol;
 };
 
-/* Where their service listens. */
+/* Where the service of steered packets listens. */
 struct hf_host_listener {
 	struct hf_host_address address;
 	__be16 port;
 	__u16 is_bound_elsewhere; /* the address is not the VIP */
 };
 
-/* A client of a service. */
+/* A client's address and port, and the port of the service that it uses. */
 struct hf_host_client_key {
 	struct hf_host_address client;
 	__be16 client_port, service_port;
 };
 
-/* The cookie in the timestamps of this host's connections (lib/packet/cookie.h). It is pinned,
- * because it must not change while such connections live: their clients would drop the packets. */
+/* The cookie in the timestamps of this host's connections (lib/packet/cookie.h). It is pinned in
+ * bpffs, because it must not change while such connections live: their clients would drop the
+ * packets. */
 struct hf_host_cookie {
 	__u64 key[2];
-	__u32 constant; /* without the hash */
-	__u32 mark;	/* the id's part of it */
-	__u32 bits;	/* of the id; 0: there are no cookies */
+	__u32 constant; /* added to each timestamp, besides the connection's hash */
+	__u32 mark;	/* the part of `constant` that encodes the backend's ID */
+	__u32 bits;	/* width of the backend's ID; 0: there are no cookies */
 	__u32 reserved;
 };
 
-/* A connection of this host. The agent reports it to the node that asked (lbhost/claims/claim.h).
- */
+/* A claim: this host has a connection, and the agent reports it to the node that asked
+ * (lbhost/claims/claim.h). */
 struct hf_host_claim {
-	struct hf_host_address node, own; /* the tunnel's ends */
-	__u32 token[2];			  /* copied from the question */
+	struct hf_host_address node, own; /* the tunnel's source and destination */
+	__u32 token[2];			  /* copied from the node's request */
 	__be16 port;			  /* the tunnel's destination port */
-	__be16 source_port;		  /* of the connection: the client's */
-	__be16 destination_port;	  /* the VIP's */
+	__be16 source_port;		  /* the client's port */
+	__be16 destination_port;	  /* the VIP's port */
 	__u16 reserved;
-	__u32 family; /* of the connection */
+	__u32 family; /* address family of the connection */
 	__u32 source[4];
 	__u32 destination[4];
 };
@@ -128,36 +131,38 @@ struct hf_host_close_event {
 	__u32 family;
 };
 
-/* A new connection that is watched (conn_sampling.h). Times are ms of CLOCK_MONOTONIC; 0: not yet.
- * Each field has one writer, so that both directions can run at once. */
+/* A sampled new connection (conn_sampling.h). Times are in ms of CLOCK_MONOTONIC, and 0 until the
+ * event happens. Each field has one writer, so that both directions can run at once. */
 struct hf_conn_sample {
 	struct hf_host_address client, vip;
 	__u32 syn_at;
-	__u32 request_at;	/* the client's last data before the answer */
-	__u32 answered_at;	/* the host's first data */
-	__u32 client_closed_at; /* its FIN or reset, if that came before the host's */
-	__be16 port;		/* the VIP's */
+	__u32 request_at;  /* time of the client's last data before the answer */
+	__u32 answered_at; /* time of the host's first data, the answer */
+	/* Time of the client's FIN or reset, if that came before the host's. */
+	__u32 client_closed_at;
+	__be16 port; /* the VIP's port */
 	__u8 is_health_check, is_syn_repeated,
-		is_confirmed;	     /* the client has sent more than SYNs and resets */
-	__u8 is_accepted, is_closed; /* the host has sent a SYN; a FIN or reset */
-	__u8 first_byte;	     /* of the answer */
-	__u32 second_request_at;     /* the client's first data after the answer */
-	__u32 reply_bytes;	     /* bytes that the host has sent since */
+		is_confirmed; /* is_confirmed: the client has sent more than SYNs and resets */
+	/* The host has sent a SYN-ACK; the host has sent a FIN or reset. */
+	__u8 is_accepted, is_closed;
+	__u8 first_byte;	 /* first byte of the host's answer */
+	__u32 second_request_at; /* time of the client's first data after the answer */
+	__u32 reply_bytes;	 /* bytes that the host has sent since `second_request_at` */
 };
 
 #define HF_SAMPLE_CELLS 4096
 
 struct hf_sample_table {
-	__u32 tag[HF_SAMPLE_CELLS]; /* a hash of the cell's connection; 0: it is free */
+	__u32 tag[HF_SAMPLE_CELLS]; /* hash of the connection in each cell; 0: the cell is free */
 	struct hf_conn_sample cell[HF_SAMPLE_CELLS];
 };
 
 /* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
-#define HF_HOST_SELFTEST_MARK 0x48545249 /* not among lbnode's marks, 0x4846xxxx */
+#define HF_HOST_SELFTEST_MARK 0x48545249 /* differs from lbnode's marks, 0x4846xxxx */
 
 #define HF_HOST_FAMILY_BITS 32
 
-#define HF_HOST_PREFIXES_MAX	256 /* of each role */
+#define HF_HOST_PREFIXES_MAX	256 /* per role */
 #define HF_HOST_ADDRESSES_MAX	4096
 #define HF_HOST_VIPS_MAX	4096
 #define HF_HOST_NAMESPACES_MAX	8

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A UDP service that is not bound to a VIP answers from another address, which its client does not
- * know. So each client's last datagram to a VIP is noted, and holdfast_answer4 and holdfast_answer6
- * make that VIP the answer's source.
+ * Makes UDP replies come from the VIP. A UDP service that is not bound to a VIP replies from
+ * another address, which its client does not know. So the map `askers` stores the destination of
+ * each client's last datagram to a VIP. The sendmsg programs holdfast_answer4 and holdfast_answer6
+ * make that VIP the source of the reply.
  */
 #ifndef HF_LBHOST_BPF_UDP_REPLY_H
 #define HF_LBHOST_BPF_UDP_REPLY_H
@@ -10,17 +11,20 @@
 #include "lbhost/bpf/maps.h"
 #include "lib/packet/growing.h"
 
-const volatile __u64 own_netns_cookie; /* the cookie of lbhost's network namespace */
+const volatile __u64 own_netns_cookie; /* the kernel's cookie (ID) of lbhost's network namespace */
 
+/* Where a client has sent its last datagram. */
 struct hf_udp_destination {
 	struct hf_host_address vip;
-	__be16 port;		  /* the VIP's, if the service has several; else 0 */
-	__u16 is_bound_elsewhere; /* the service listens on another address only */
+	__be16 port;		  /* the VIP's port, if several lead to the service; else 0 */
+	__u16 is_bound_elsewhere; /* the service listens only on an address other than the VIP */
 };
 
 HF_GROWING_MAP(askers, LRU_HASH, 0, struct hf_host_client_key, struct hf_udp_destination, 4096);
 
-/* `place`: where the service listens, or NULL. Most datagrams change nothing, and take no lock. */
+/* Stores the destination of the client's datagram `p`. `listener` is the address to which the
+ * datagram is steered (sk_lookup.h), or NULL. Most datagrams change nothing, and so take no
+ * lock. */
 HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip,
 				      const struct hf_host_listener *listener)
 {
@@ -34,15 +38,16 @@ HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip
 		listener ? listener->is_bound_elsewhere : 0,
 	};
 
-	if (!is_for_vip && stored) /* now it asks the host's own address */
+	if (!is_for_vip && stored) /* the client now sends to the host's own address */
 		hf_growing_delete(askers, &key);
 	else if (is_for_vip && (!stored || stored->port != current.port ||
 				!hf_is_same_address(stored->vip.word, current.vip.word)))
 		hf_growing_update(askers, &key, &current);
 }
 
-/* Returns the VIP that an answer must come from, or NULL. `asker` has the client's address.
- * `has_source`: the service has chosen one. */
+/* Returns the VIP that a UDP reply must come from, or NULL to leave the source alone. The caller
+ * fills in the client's address in `key`. `has_source` is true if the service has chosen a source
+ * address itself. */
 HF_INLINE const struct hf_host_address *
 hf_lookup_reply_source(struct bpf_sock_addr *ctx, struct hf_host_client_key *key, bool has_source)
 {

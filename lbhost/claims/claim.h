@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder answers nodes that ask by a last chance whether this host has a connection. Start
- * here.
+ * This folder sends claims. A claim is this backend's message to a node that it has a connection.
+ * Nodes request one in the header of a last-chance packet (lbhost/bpf/last_chance.h). Start here.
  *
- * Writes a claim: the answer to a node that asked which backend has a connection. It is the payload
- * of a UDP datagram.
+ * This file encodes a claim as the payload of a UDP datagram.
  */
 #ifndef HF_LBHOST_CLAIM_H
 #define HF_LBHOST_CLAIM_H
@@ -13,7 +12,7 @@
 
 #include "lbhost/bpf/types.h"
 
-#define HF_CLAIM_BYTES 56 /* a GUE header, and struct hf_claim */
+#define HF_CLAIM_BYTES 56 /* a GUE header, and the claim (lib/packet/envelope.h) */
 
 void hf_claim_write(const struct hf_host_claim *claim, uint8_t bytes[HF_CLAIM_BYTES]);
 

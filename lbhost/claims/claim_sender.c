@@ -29,7 +29,8 @@ void hf_claim_sender_close(struct hf_claim_sender *s)
 		close(s->ipv6);
 }
 
-/* The message's control buffer must have room for it. */
+/* Adds the control message that sets the source address. The message's control buffer must be large
+ * enough. */
 static void set_source_cmsg(struct msghdr *message, int level, int type, const void *info,
 			    size_t length)
 {

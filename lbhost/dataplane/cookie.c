@@ -95,7 +95,8 @@ static int check_first_use(void)
 	hf_error("connections are open that began with tcp_timestamps=2, and would stall: `sysctl "
 		 "-w net.ipv4.tcp_timestamps=1`, start again when they have ended, and then set it "
 		 "to 2");
-	return -EINVAL; /* systemd does not start it again: an operator has to look */
+	/* With this error systemd does not restart lbhost: an operator has to act. */
+	return -EINVAL;
 }
 
 int hf_cookie_open(const char *instance, const struct hf_cookie_settings *settings,

@@ -16,8 +16,8 @@
 #define HF_COOKIE_BPFFS_PIN "cookie"
 
 struct hf_cookie_settings {
-	uint32_t id, bits;    /* bits 0: no cookies */
-	const char *key_file; /* 16 bytes, as hex digits */
+	uint32_t id, bits;    /* the backend's ID and its width; 0 bits: no cookies */
+	const char *key_file; /* path of the key, which is 16 bytes as hex digits */
 };
 
 /* Reads "ID/BITS", as `lbctl cookie` prints it. Returns false if the text is invalid. */
@@ -39,7 +39,7 @@ bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie);
  * connections have cookies only if it is 2. */
 int hf_read_tcp_timestamps(void);
 
-/* How far the time of day in cookies is behind the host's clock, in milliseconds. */
+/* Returns how far the time of day in cookies is behind the host's clock, in milliseconds. */
 int32_t hf_cookie_lag(const struct hf_host_cookie *cookie);
 
 #endif

@@ -29,8 +29,8 @@
 #include "lib/packet/returns.h"
 #include "lib/kernel/subnet.h"
 
-#define RETRY_MS       60000 /* until the next attempt after a failure, which is logged each time */
-#define AGENT_ALIVE_MS 3000  /* how long the agent counts as running after it has said so */
+#define RETRY_MS       60000 /* delay after a failed attempt to attach; each failure is logged */
+#define AGENT_ALIVE_MS 3000  /* how long the agent counts as running after its last update */
 
 static int store_allowed_prefixes(struct hf_host *host)
 {
@@ -65,7 +65,7 @@ static int store_port_mapping(struct hf_host *host, const struct hf_host_mapping
 				    BPF_ANY);
 }
 
-/* Notes where the service of packets for `port` listens. */
+/* Stores where the service listens to which packets for `port` are steered. */
 static int store_listener(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
 			  uint16_t port)
 {
@@ -139,7 +139,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->kernel_clears_tunnel_mark = is_in_tc && hf_kernel_can_clear_tunnel_flags();
 	bpf->rodata->vips_are_translated = s->vips_are_translated;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
-	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
+	/* Listing the connections of other namespaces would need CAP_SYS_ADMIN. */
 	bpf->bss->all_sockets_hidden = s->namespace_count;
 	bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
@@ -378,7 +378,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	const struct hf_host_settings *s = host->settings;
 	int err;
 
-	refresh_namespaces(host); /* a container may have a new one */
+	refresh_namespaces(host); /* a container may have a new namespace */
 	host->bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);

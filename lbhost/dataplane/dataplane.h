@@ -26,11 +26,11 @@
 
 #define HF_HOST_INTERFACES_MAX 16
 
-/* Where the service of a VIP's port listens. Ports in host order. */
+/* One --port option: where the service of a VIP's port listens. Ports are in host byte order. */
 struct hf_host_mapping {
 	struct hf_address vip;
 	uint16_t vip_port, service_port;
-	/* The one address that it listens on; family 0: on the VIP. */
+	/* The only address that the service listens on; family 0: the VIP. */
 	struct hf_address listen_address;
 	uint8_t protocol; /* 0: TCP and UDP */
 };
@@ -41,15 +41,17 @@ struct hf_host_settings {
 	uint32_t interface_count;
 	struct hf_prefix allowed[HF_HOST_ROLES][HF_HOST_PREFIXES_MAX];
 	uint32_t allowed_count[HF_HOST_ROLES];
-	const char *namespace[HF_HOST_NAMESPACES_MAX]; /* besides lbhost's own */
+	/* Network namespaces with services, besides lbhost's own. */
+	const char *namespace[HF_HOST_NAMESPACES_MAX];
 	uint32_t namespace_count;
 	struct hf_host_mapping mapping[HF_HOST_PORTS_MAX];
 	uint32_t mapping_count;
 	uint16_t gue_port;
-	uint16_t mtu; /* of the path from the nodes; 0: the interface's */
+	uint16_t mtu; /* MTU of the path from the nodes; 0: the interface's */
 	bool uses_generic_xdp, avoids_xdp;
-	bool sets_up;		  /* --set-up (lbhost/setup/setup.h) */
-	bool vips_are_translated; /* the host's NAT leads clients on, so VIPs are not local */
+	bool sets_up; /* --set-up (lbhost/setup/setup.h) */
+	/* --translated: the host's NAT forwards clients' packets, so VIPs are not local. */
+	bool vips_are_translated;
 	struct hf_cookie_settings cookie;
 	struct hf_config_metrics metrics; /* where metrics are served */
 };
@@ -69,7 +71,8 @@ static inline bool hf_mapping_has_protocol(const struct hf_host_mapping *m, uint
 	return !m->protocol || m->protocol == protocol;
 }
 
-/* The VIP's port that leads to this port of a TCP service. */
+/* Returns the VIP's port that is mapped to `port` of a TCP service, or `port` itself if there is
+ * none. */
 static inline uint16_t hf_host_vip_port(const struct hf_host_settings *s,
 					const struct hf_address *vip, uint16_t port)
 {
@@ -81,8 +84,8 @@ static inline uint16_t hf_host_vip_port(const struct hf_host_settings *s,
 	return port;
 }
 
-/* Whether an earlier --port leads to the same service. Then answers would not tell which port to
- * restore, so packets keep theirs, and are led to the service's socket instead. */
+/* Whether an earlier --port leads to the same service. Replies would then not show which port to
+ * restore, so packets keep their port, and are steered to the service's socket instead. */
 static inline bool hf_mapping_shares_service(const struct hf_host_settings *s,
 					     const struct hf_host_mapping *m, uint8_t protocol)
 {
@@ -94,21 +97,23 @@ static inline bool hf_mapping_shares_service(const struct hf_host_settings *s,
 	return false;
 }
 
-/* Others may use `settings`, the maps and variables of `bpf` (programs.h), and `claims`. */
+/* The loaded data plane. Other modules may use `settings`, the maps and variables of `bpf`
+ * (programs.h), and `claims`. */
 struct hf_host {
 	const struct hf_host_settings *settings;
 	struct host_bpf *bpf;
 	struct hf_growing_map askers;
-	struct ring_buffer *claims; /* consuming it sends them to the nodes that have asked */
+	/* Consuming this ring sends the claims to the nodes that requested them. */
+	struct ring_buffer *claims;
 	struct hf_claim_sender sender;
 	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];
 	struct hf_ms retry_at;	  /* nothing is attached again before this time */
-	bool has_socket_programs; /* they could be attached */
-	int list_link;		  /* negative: none */
+	bool has_socket_programs; /* the programs of socket_programs.h could be attached */
+	int list_link;		  /* BPF link of holdfast_list; negative: none */
 };
 
-/* Begins the trial, loads the programs and fills their maps. Attaches nothing yet. The host must be
- * closed even if this fails. */
+/* Starts the attempt to attach native XDP, loads the programs and fills their maps. Attaches
+ * nothing yet. The host must be closed even if this fails. */
 int hf_host_open(struct hf_host *host, const struct hf_host_settings *settings,
 		 struct hf_xdp_attempt *attempt);
 void hf_host_close(struct hf_host *host);
@@ -117,23 +122,23 @@ void hf_host_close(struct hf_host *host);
 int hf_host_refresh_addresses(struct hf_host *host);
 
 int hf_host_attach(struct hf_host *host);
-/* Attaches programs again if they were detached, their pins deleted, or their interface recreated.
- * Follows the services' namespaces, too. Call it about once a second. `filters_changed`: tc's
- * filters may have changed, which the kernel reports. */
+/* Attaches programs again if they were detached, their bpffs pins deleted, or their interface
+ * recreated. Also updates the services' namespaces. Call it about once a second. `filters_changed`
+ * is true if the kernel has reported a possible change of tc's filters. */
 void hf_host_restore(struct hf_host *host, bool filters_changed);
 
-/* Tells the nodes' probes that this agent runs, and lists connections on `port`; 0: it does not.
- * Call it about once a second. */
+/* Makes the replies to nodes' probes say that this agent runs, and serves connection lists on
+ * `port`; 0 means that it serves none. Call it about once a second. */
 void hf_host_advertise_list_port(struct hf_host *host, uint16_t port);
 
-/* Whether the request has the ticket that answers to probes carry. */
+/* Whether the request has the ticket, the random number that the replies to probes carry. */
 bool hf_host_is_ticket_valid(const struct hf_host *host,
 			     const struct hf_conn_list_request *request);
-/* Writes a list's entries for the services that have opened connections since this agent started.
- */
+/* Writes a connection list's entries for the services that have opened connections since this agent
+ * started. */
 void hf_host_list_services(const struct hf_host *host, FILE *out);
 
-/* Leads nodes that connect to the port of hf_host_advertise_list_port() to this listening socket,
+/* Steers nodes that connect to the port of hf_host_advertise_list_port() to this listening socket,
  * as long as the agent runs. */
 int hf_host_set_list_socket(struct hf_host *host, int socket);
 

@@ -52,7 +52,8 @@ bool hf_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE]
 	return hf_xdp_link_interface(bpffs_pin + (*is_in_tc ? strlen(TC_PREFIX) : 0), interface);
 }
 
-/* A link lives as long as its pin, so deleting the pin detaches the program. */
+/* Whether the program is attached. A link lives as long as its bpffs pin, so deleting that file
+ * detaches the program. */
 static bool is_attached(const char *instance, const char *interface, bool is_in_tc)
 {
 	char bpffs_pin[BPFFS_PIN_SIZE];
@@ -151,7 +152,8 @@ static int attach_programs(const struct hf_host_settings *s, const struct host_b
 	return err;
 }
 
-/* Tries what can fail besides XDP. Where a former agent runs, that has worked before. */
+/* Tests the hooks other than XDP, which can fail, too. Where a previous agent runs, they have
+ * worked before. */
 static int try_other_hooks(const struct hf_host_settings *s, const struct host_bpf *bpf)
 {
 	int err =

@@ -11,10 +11,10 @@
 
 #include "lbhost/bpf/types.h"
 
-/* A name of `ip netns`, or a path; ownership stays with the caller. */
+/* One --netns option. `name` is a name of `ip netns`, or a path, and stays owned by the caller. */
 struct hf_namespace {
 	const char *name;
-	struct hf_host_namespace stored; /* what the map has */
+	struct hf_host_namespace stored; /* the value in the BPF map */
 	bool is_initialized;
 };
 

@@ -8,7 +8,8 @@
 #include "lbhost/bpf/types.h"
 #include "host.skel.h"
 
-/* Either way progs.holdfast_in is the one that takes tunnels. Returns NULL if it fails. */
+/* Opens the XDP or the tc object file. In both, progs.holdfast_in is the program that decapsulates.
+ * Returns NULL on failure. */
 struct host_bpf *hf_programs_open(bool is_in_tc);
 
 #endif

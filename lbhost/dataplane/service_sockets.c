@@ -17,7 +17,8 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define DESCRIPTORS_MAX 1024 /* of each process; servers open their listening sockets first */
+/* Searched in each process; servers open their listening sockets first. */
+#define DESCRIPTORS_MAX 1024
 #define FAILURES_MAX	64
 
 struct listener_search {

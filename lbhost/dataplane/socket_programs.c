@@ -33,7 +33,8 @@ static uint64_t read_netns_cookie(void)
 	return value;
 }
 
-/* Asks the verifier, since distributions may add the restriction to kernels of any version. */
+/* Whether tc programs may store sockets in a map. This loads the program to find out, since
+ * distributions may add the restriction to kernels of any version. */
 static bool probe_tc_sockmap_update(void)
 {
 	libbpf_print_fn_t print = libbpf_set_print(NULL);
@@ -60,7 +61,8 @@ void hf_socket_programs_prepare(struct host_bpf *bpf, bool has_steered_services)
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, has_steered_services);
 }
 
-/* `opened`: a network namespace or a cgroup, which is closed; or -1, with errno set. */
+/* Attaches or replaces a program by a pinned link. `target_fd` is a network namespace or a cgroup,
+ * and is closed here; or it is -1, with errno set. */
 static int attach_to(const char *instance, const char *bpffs_pin, const struct bpf_program *program,
 		     int target_fd)
 {

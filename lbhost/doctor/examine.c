@@ -35,8 +35,8 @@
 #include "lib/backend/options_file.h"
 #include "lib/base/text.h"
 
-#define BACKLOG_MIN	 3 /* connections */
-#define COOKIE_LAG_MAX_S 5 /* nodes understand more, if cookies have few bits */
+#define BACKLOG_MIN	 3 /* fewer waiting connections are not reported */
+#define COOKIE_LAG_MAX_S 5 /* nodes tolerate more lag if cookies have few bits */
 
 void add_finding(struct examination *e, enum severity severity, const char *subject,
 		 const char *remedy, const char *format, ...)
@@ -118,7 +118,7 @@ static void check_vip(struct examination *e, const struct hf_prefix *vips, const
 
 static void check_vips(struct examination *e)
 {
-	uint32_t others[2] = { 0 }; /* of IPv4 and IPv6 */
+	uint32_t others[2] = { 0 }; /* number of other IPv4 and IPv6 addresses */
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 	struct hf_address address;
 
@@ -143,7 +143,7 @@ static void check_vips(struct examination *e)
 			    "this host has none: clients get no answer");
 }
 
-/* Whether another route hides the local one, as it may without --set-up. */
+/* Checks whether another route hides the VIPs' local route, as it may without --set-up. */
 static void check_routes(struct examination *e, const struct hf_prefix *vips)
 {
 	char text[HF_ADDRESS_TEXT];
@@ -291,8 +291,9 @@ static void check_mptcp(struct examination *e)
 			by_vip ? "the VIP" : "other addresses of this host");
 }
 
-/* Only doubtful, because the rules may well be meant to drop these packets. A firewall such as ufw
- * has many such chains, so they get one line. `next`: as hf_ruleset_find() returns it. */
+/* Reports chains that drop packets. They are only doubtful, because the rules may well be meant to
+ * drop these packets. A firewall such as ufw has many such chains, so they get one line.
+ * `next_command` is the result of hf_ruleset_find(). */
 static void check_firewall(struct examination *e, const char *next_command)
 {
 	const uint32_t count = e->rules.dropping_count;
@@ -318,7 +319,8 @@ static void check_firewall(struct examination *e, const char *next_command)
 		add_finding(e, GOOD, "filters", "", "no rule of this host drops packets");
 }
 
-/* For a server that names itself in its connection IDs: docs/setup/named-connections.md. */
+/* Prints the server ID for a QUIC server that puts it into its connection IDs:
+ * docs/setup/named-connections.md. */
 static void report_server_id(struct examination *e)
 {
 	char name[HF_CONFIG_NAME_MAX + 1] = "", text[2 * HF_CONFIG_SERVER_ID_MAX + 1];
@@ -331,7 +333,8 @@ static void report_server_id(struct examination *e)
 		    name, sodium_bin2hex(text, sizeof(text), id, sizeof(id)));
 }
 
-/* Whether connections name this backend: docs/setup/named-connections.md. */
+/* Checks that the timestamp cookies of connections identify this backend:
+ * docs/setup/named-connections.md. */
 static void check_cookie(struct examination *e)
 {
 	struct hf_host_cookie cookie;
@@ -354,7 +357,7 @@ static void check_cookie(struct examination *e)
 			    cookie.mark >> (32 - cookie.bits), cookie.bits);
 }
 
-/* Whatever was dropped since lbhost started, with the reason. */
+/* Reports the packets dropped since lbhost started, by reason. */
 static void check_drops(struct examination *e)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
@@ -389,7 +392,7 @@ static void check_repairs(struct examination *e)
 		if (hf_repair_recurs(repair, hf_now()))
 			add_finding(e, BAD, "other programs", HF_REPAIR_REMEDY, HF_REPAIR_RECURS,
 				    repair->name, "lbhost");
-	/* It leaves lbhost's routes alone unless it manages the loopback device. */
+	/* systemd-networkd leaves lbhost's routes alone unless it manages the loopback device. */
 	if (hf_repair_get(0) && hf_networkd_removes_routes())
 		add_finding(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY,
 			    HF_NETWORKD_PROBLEM);

@@ -12,12 +12,12 @@
 #include "lib/backend/host_fault.h"
 #include "lib/net/address.h"
 
-/* Prints the result of each check, with a remedy for each fault. What to check follows from what
- * the instance has attached. `client`: as which it connects; with family 0 it chooses one. Returns
- * 0 if nothing is bad, else -EIO. */
+/* Prints the result of each check, with a remedy for each fault. What the instance has attached
+ * determines the checks. `client` is the source address of test connections; with family 0 one is
+ * chosen automatically. Returns 0 if nothing is bad, else -EIO. */
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client);
 
-/* Makes only the checks of the interfaces, which send nothing. Returns the first fault. */
+/* Runs only the checks of the interfaces, which send no packets. Returns the first fault. */
 struct hf_host_fault hf_host_find_fault(const char *instance);
 
 #endif

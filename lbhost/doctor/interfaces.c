@@ -29,7 +29,7 @@ static void report_fault(struct examination *e, enum severity severity,
 		    hf_host_fault_text(&fault));
 }
 
-/* Checks a card. A bond reports LRO even if none of its members has it. */
+/* Checks a physical NIC, since a bond reports LRO even if none of its members has it. */
 static void check_lro(void *context, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
@@ -38,7 +38,7 @@ static void check_lro(void *context, const char *nic)
 		report_fault(context, BAD, HF_HOST_HAS_LRO, nic);
 }
 
-/* Checks the interface's MTU only: nodes measure that of the path themselves. */
+/* Checks the interface's MTU only: nodes measure the path's MTU themselves. */
 static void check_mtu(struct examination *e, const char *interface)
 {
 	const uint32_t mtu = hf_interface_mtu(interface);
@@ -62,7 +62,7 @@ static void check_tc(struct examination *e, const char *interface)
 			"another tc program runs before lbhost's, and may keep packets from them");
 }
 
-/* What matters only to a native XDP program. */
+/* Checks the NIC settings that matter only to a native XDP program. */
 static void check_nic(void *context, const char *name)
 {
 	char command[HF_NIC_TEXT_SIZE];
@@ -128,7 +128,7 @@ static void check_interface(void *context, const char *bpffs_pin)
 		hf_nic_for_each(name, check_nic, e);
 	check_bridge(e, name);
 	check_tc(e, name);
-	if (!is_in_tc) /* tc takes joined segments */
+	if (!is_in_tc) /* tc can handle merged segments */
 		hf_nic_for_each(name, check_lro, e);
 	check_sysctls(e, name);
 	check_mtu(e, name);

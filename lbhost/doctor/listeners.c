@@ -11,7 +11,7 @@
 
 static const struct protocol {
 	const char *name, *files[2];
-	unsigned int state; /* of sockets without a peer */
+	unsigned int state; /* state of sockets without a peer */
 	/* Ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN. */
 	uint16_t host_ports[8];
 } protocols[] = {
@@ -45,7 +45,7 @@ static void add_port(void *context, const struct hf_address *address, uint16_t p
 		ports->port[ports->count++] = port;
 }
 
-/* A socket on :: may take IPv4, but one on 0.0.0.0 takes no IPv6. */
+/* A socket on :: may accept IPv4, but one on 0.0.0.0 accepts no IPv6. */
 static void read_listeners(const struct protocol *p, const struct hf_prefix *vips,
 			   hf_listener_visitor visit, void *context)
 {

@@ -12,11 +12,11 @@
 #include "lib/net/address.h"
 
 /* Writes the ports as "TCP 80, 443; UDP 443", as many as fit, or "" if there are none. Ports of the
- * host itself, such as SSH's, are left out. Returns whether UDP port 443 is among them, which is
- * QUIC's. */
+ * host itself, such as SSH's, are left out. Returns whether QUIC's port, UDP 443, is among them. */
 bool hf_listeners_format(const struct hf_prefix *vips, char *text, size_t size);
 
-/* Calls take() for each of these sockets. Its address may be the wildcard. */
+/* hf_listeners_each() calls visit() for each socket that listens for the VIPs. The socket's address
+ * may be the wildcard. */
 typedef void (*hf_listener_visitor)(void *context, const struct hf_address *address, uint16_t port,
 				    bool is_udp);
 void hf_listeners_each(const struct hf_prefix *vips, hf_listener_visitor visit, void *context);
@@ -29,9 +29,10 @@ bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *addres
 
 /* TCP connections to a VIP that wait for the service to accept them, or for the client's ACK. */
 struct hf_backlog {
-	uint32_t unaccepted;  /* established, but not accepted yet: the most at one port */
-	uint16_t port;	      /* that port */
-	uint32_t unconfirmed; /* half-open, and the SYN-ACK has been retransmitted */
+	/* Connections that are established but not accepted yet, at the port that has the most. */
+	uint32_t unaccepted;
+	uint16_t port;	      /* the port with the most unaccepted connections */
+	uint32_t unconfirmed; /* half-open connections whose SYN-ACK has been retransmitted */
 };
 
 /* Counts the connections of this network namespace to addresses in the prefix. */

@@ -83,7 +83,7 @@ static void check_port(struct examination *e, const struct port_maps *maps,
 	if (key.protocol == IPPROTO_UDP &&
 	    find_listener(maps, (struct hf_host_steering_key){ key.vip, key.port, IPPROTO_TCP },
 			  &other))
-		return; /* one line is enough for both */
+		return; /* one line of output is enough for TCP and UDP */
 	address = hf_address_of_key(&listener.address);
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
@@ -112,7 +112,8 @@ void hf_examine_ports(struct examination *e)
 			check_port(
 				e, &maps,
 				(struct hf_host_steering_key){ key.vip, key.port, key.protocol });
-	/* Further ports of one service are not replaced. */
+	/* Further ports that lead to the same service are steered and not replaced, so only the map
+	 * `bound` has them. */
 	for (int err = bpf_map_get_next_key(maps.bound, NULL, &steered); !err;
 	     err = bpf_map_get_next_key(maps.bound, &steered, &steered))
 		if (bpf_map_lookup_elem(maps.bound, &steered, &listener) == 0 &&

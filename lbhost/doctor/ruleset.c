@@ -9,7 +9,7 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/text.h"
 
-#define NOT_FOUND 127 /* as the shell says of a command that is not installed */
+#define NOT_FOUND 127 /* the shell's exit status for a command that is not installed */
 
 static const char *text_at(const json_t *object, const char *key)
 {

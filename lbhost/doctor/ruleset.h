@@ -25,7 +25,7 @@ struct hf_ruleset {
 	uint32_t dropping_count;
 };
 
-/* Reads the output of `nft -j list ruleset`. Returns false if it is not that. */
+/* Reads the output of `nft -j list ruleset`. Returns false if the input is something else. */
 bool hf_ruleset_read(struct hf_ruleset *ruleset, FILE *json);
 
 /* Runs nft. Returns NULL or, if there may be rules that could not be read, the command that the

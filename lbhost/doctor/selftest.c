@@ -25,7 +25,7 @@
 #define REPLY_TIMEOUT_MS 1500
 #define POLL_US		 10000
 
-/* Clients don't use ports this low, so none of a real one's connections is taken for a trial. */
+/* Clients don't use ports this low, so no real connection is mistaken for a test. */
 #define PORT_FIRST 2
 #define PORTS	   250
 
@@ -36,7 +36,7 @@ struct sender {
 	int program, test_map, socket;
 	uint8_t ethernet[HF_L2_LENGTH_MAX];
 	uint32_t l2_length, sequence;
-	uint16_t port; /* the client's */
+	uint16_t port; /* source port of the test connection */
 };
 
 /* Writes the Ethernet header for the device, with its tag if it is a VLAN. */
@@ -94,7 +94,8 @@ static void write_segment(const struct sender *s, const struct hf_selftest *t, u
 	memcpy(&tcp[4], &(uint16_t){ hf_checksum_fold(sum) }, sizeof(uint16_t));
 }
 
-/* Runs lbhost's XDP program on the frame, and sends what comes out. holdfast_out turns it round. */
+/* Runs lbhost's XDP program on the frame, and sends the result. holdfast_out redirects it to the
+ * interface's ingress. */
 static int inject_frame(const struct sender *s, const void *frame, uint32_t length)
 {
 	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
@@ -164,7 +165,7 @@ static void finish_test(struct sender *s, const struct hf_selftest *t, uint32_t 
 	bpf_map_delete_elem(s->test_map, &key);
 }
 
-/* Returns whether all have one. */
+/* Returns whether all tests have had a reply. */
 static bool read_results(const struct sender *s, struct hf_selftest *tests, uint32_t count)
 {
 	bool has_all = true;

@@ -25,7 +25,7 @@ struct candidates {
 	const struct examination *e;
 	const struct hf_prefix *vips;
 	struct hf_selftest test[SELFTESTS_MAX];
-	bool is_needed[SELFTESTS_MAX]; /* clients ask for it, or --port names it */
+	bool is_needed[SELFTESTS_MAX]; /* clients connect to the port, or --port names it */
 	uint32_t count;
 	bool has_udp;
 };
@@ -44,7 +44,7 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 	c->is_needed[i] |= is_needed;
 }
 
-/* Adds the ports that clients have asked for: lately, or else earlier. */
+/* Adds the ports that clients have sent SYNs to: within RECENT_MS if `recent`, or else earlier. */
 static void add_requested_ports(const struct examination *e, struct candidates *c, bool recent)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
@@ -63,7 +63,8 @@ static void add_requested_ports(const struct examination *e, struct candidates *
 	}
 }
 
-/* The VIP's port that --port leads to can't be used by clients. */
+/* Whether a --port maps another port to this one. Clients can't use such a port of the VIP
+ * directly. */
 static bool is_mapping_target(const struct candidates *c, uint16_t port)
 {
 	for (const struct hf_examined_port *p = c->e->port; p < c->e->port + c->e->port_count; p++)
@@ -102,7 +103,7 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 	add_requested_ports(e, c, false);
 }
 
-/* The interface of lbhost's that the device gets its packets from; NULL: none. */
+/* Returns the interface with lbhost's programs from which the device gets its packets, or NULL. */
 static const char *find_interface_below(const struct examination *e, const char *device)
 {
 	struct hf_upper_devices uppers;
@@ -152,7 +153,7 @@ static int find_path(const struct examination *e, const struct hf_prefix *vips,
 	return path->own.family ? 0 : -EADDRNOTAVAIL;
 }
 
-/* Returns false if answers can't be seen, so that trials would say nothing. */
+/* Returns false if lbhost can't see the VIPs' replies, so that self-tests would show nothing. */
 static bool check_return_route(struct examination *e, const struct hf_prefix *vips,
 			       const char *name, const struct hf_address *client)
 {

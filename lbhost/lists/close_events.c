@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* A flood of resets must neither use up memory, nor keep the agent reading. An end that is lost
+/* A flood of resets must neither use up memory, nor keep the agent reading. An event that is lost
  * only lets its connection stay in the list. */
 #define PENDING_MAX (1 << 20)
 
@@ -29,7 +29,7 @@ static int on_close_event(void *context, void *data, size_t size)
 	struct hf_close_events *e = context;
 
 	if (e->count == e->capacity && !grow_queue(e))
-		return -ENOMEM; /* only ends the call */
+		return -ENOMEM; /* only stops this read of the ring */
 	memcpy(&e->pending[e->count++], data, size);
 	return 0;
 }

@@ -41,7 +41,7 @@ static const struct nlattr *find_nested(const struct nlattr *nest, uint16_t type
 	return first ? find_attribute(first, first + mnl_attr_get_payload_len(nest), type) : NULL;
 }
 
-/* In network order, of any size. 0 if `attribute` is NULL. */
+/* Reads a big-endian attribute of any size. Returns 0 if `attribute` is NULL. */
 static uint32_t read_big_endian(const struct nlattr *attribute)
 {
 	uint32_t value = 0;
@@ -91,7 +91,8 @@ static uint8_t read_side_flags(const struct nlattr *tcp, uint16_t type)
 	return read_big_endian(find_nested(tcp, type)) >> 8;
 }
 
-/* Lacks the numbers. A connection in a flow table is reported without its state and timeout. */
+/* Reads an entry's state, without its sequence numbers. The kernel reports a connection in a
+ * netfilter flow table without its state and timeout. */
 static struct hf_ct_state read_ct_state(const struct nlmsghdr *message, const struct nlattr *tcp)
 {
 	return (struct hf_ct_state){
@@ -139,7 +140,7 @@ static int parse_conntrack_entry(const struct nlmsghdr *message, void *context)
 	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP || !dump->visit)
 		return MNL_CB_OK;
 	read_addresses(message, &c);
-	/* As hf_is_translated() in bpf/conntrack.h. */
+	/* Skips entries without NAT, by the same test as hf_is_translated() in bpf/conntrack.h. */
 	if (!(ct.status & IPS_DST_NAT) && hf_address_equal(&c.nat.server, &c.local))
 		return MNL_CB_OK;
 	return dump->visit(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;

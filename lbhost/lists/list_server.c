@@ -14,7 +14,7 @@
 #include "lib/net/sockaddr.h"
 
 #define REQUESTS_MAX	      256 /* 64 nodes, each by two kinds of tunnel over two families */
-#define REQUESTS_PER_PEER_MAX 16  /* of one address */
+#define REQUESTS_PER_PEER_MAX 16  /* from one address */
 #define REQUEST_TIMEOUT_MS    30000
 
 struct shared_list {
@@ -32,9 +32,10 @@ struct list_request {
 	uint8_t bytes[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
 	struct hf_conn_list_request parsed;
-	struct hf_ms accepted_at, min_started_at; /* its list must have been begun after `oldest` */
-	struct shared_list *list;		  /* that is being sent */
-	uv_buf_t head;				  /* its age, and the services; or a report */
+	/* The request needs a list that was started at `min_started_at` or later. */
+	struct hf_ms accepted_at, min_started_at;
+	struct shared_list *list; /* the list that is being sent */
+	uv_buf_t head;		  /* the list's age and the services; or a report */
 	LIST_ENTRY(list_request) link;
 };
 
@@ -154,7 +155,7 @@ static void on_list_made(uv_work_t *work, int status)
 			"tcp_diag`",
 			strerror(-list->err));
 	s->last_error = list->err;
-	if (s->nat.known.count) /* they may be older than the BPF programs */
+	if (s->nat.known.count) /* connections behind NAT may be older than the BPF programs */
 		s->host->bpf->bss->has_nat_connections = true;
 	release_list(s->latest);
 	s->latest = list;
@@ -279,7 +280,7 @@ static bool is_from_node(struct list_request *r)
 	return hf_host_allows(r->server->host->settings, HF_HOST_NODE, &r->peer);
 }
 
-/* If `peer`, or all peers if that is NULL, have more than `most` connections, ends the oldest one
+/* If `peer`, or all peers if that is NULL, have more than `max` connections, ends the oldest one
  * whose request is incomplete. That may be the newest. A node sends its request at once, so idle
  * connections never keep it out, not even those from its own address. */
 static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t max)
@@ -318,8 +319,8 @@ static void on_connection(uv_stream_t *listener, int status)
 	limit_requests(s, NULL, REQUESTS_MAX);
 }
 
-/* Binds a socket that takes both families, or IPv4 on a host without IPv6, and sets *port. Returns
- * it, or a negative errno. */
+/* Binds a socket that accepts both families, or IPv4 on a host without IPv6, and sets *port.
+ * Returns it, or a negative errno. */
 static int bind_listener(bool is_loopback, uint16_t *port)
 {
 	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1, no = 0, err;

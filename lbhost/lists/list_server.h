@@ -3,9 +3,9 @@
  * This folder tells nodes which TCP connections this host has. Start here; sockets.h and
  * conntrack.h find them.
  *
- * Gives nodes the list of this host's connections (lib/backend/connection_list.h). Nodes that ask
- * at about the same time share one list. However often they ask, listing takes at most half of a
- * processor. They fetch reports on the services in the same way.
+ * Serves this host's connection list to nodes (lib/backend/connection_list.h). Nodes that ask at
+ * about the same time share one list. However often they ask, listing takes at most half of a
+ * processor. Nodes also fetch the reports on the services from this server.
  */
 #ifndef HF_LBHOST_LIST_SERVER_H
 #define HF_LBHOST_LIST_SERVER_H
@@ -20,24 +20,25 @@
 #include "lib/base/time.h"
 
 struct hf_list_server {
-	uint16_t port;		      /* 0: it does not listen */
+	uint16_t port; /* port that nodes connect to; 0: the server does not listen */
 	struct hf_reporter *reporter; /* set by the caller; NULL: there are no reports */
 
-	/* The rest is list_server.c's own. */
+	/* The remaining fields are private to list_server.c. */
 	const struct hf_host *host;
 	uv_tcp_t listener;
 	uv_timer_t pause_timer;
 	uv_work_t work;
-	struct shared_list *latest, *next; /* `next` is being made */
-	struct hf_nat_table nat;	   /* used by the thread that makes it */
+	struct shared_list *latest, *next; /* the last finished list, and the one being made */
+	struct hf_nat_table nat;	   /* used by the thread that makes `next` */
 	struct hf_close_events close_events;
 	uv_poll_t close_poll;
 	LIST_HEAD(, list_request) requests; /* the newest first */
 	int last_error;
 };
 
-/* The rest of `server` must be zero. Listens on the loopback address, to which nodes are led from
- * HF_CONN_LIST_PORT or, if a service has that, from another port. Failures are logged. */
+/* Starts the server, whose fields other than `reporter` must be zero. It listens on the loopback
+ * address. Nodes are steered there from HF_CONN_LIST_PORT or, if a service uses that, from another
+ * port. Failures are logged. */
 void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host);
 /* Ends all requests. The caller then closes the loop's other handles, and runs it once more. */
 void hf_list_server_stop(struct hf_list_server *server);

@@ -19,8 +19,8 @@ enum { TO_VIP, TO_SERVER, FLOW_FORMS };
 
 struct hf_nat_connection {
 	struct nat_flow flow[FLOW_FORMS];
-	struct hf_ms tracked_at; /* for the last time */
-	uint32_t idle_ms;	 /* then */
+	struct hf_ms tracked_at; /* when a dump last had the connection */
+	uint32_t idle_ms;	 /* the connection's idle time at `tracked_at` */
 	bool is_in_dump, is_closed;
 };
 

@@ -122,7 +122,7 @@ static void put_filter(struct nlmsghdr *request, const struct hf_prefix *prefixe
 	mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*steps), steps);
 }
 
-/* With a `count` of 0, it takes the sockets of all addresses. */
+/* With a `count` of 0, dumps the sockets of all addresses. */
 static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
 			const struct hf_prefix *prefixes, uint32_t count,
 			struct socket_visitor visitor)

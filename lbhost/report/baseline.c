@@ -3,12 +3,13 @@
 
 #include <sys/param.h>
 
-#define LEARNING_RUNS	4  /* before them, nothing is usual */
+#define LEARNING_RUNS	4  /* runs that must end before there is a baseline */
 #define AVERAGE_SAMPLES 16 /* samples in a moving average */
-#define UNUSUAL_FACTOR	10 /* one run in 20,000 is so much longer than usual by chance */
+/* Only one run in 20,000 randomly exceeds the usual length by this factor. */
+#define UNUSUAL_FACTOR	10
 #define UNUSUAL_RUN_MIN 5
-#define USUAL_S		300  /* after which slower answers have become usual */
-#define RELEARN_S	3600 /* the same for shorter replies */
+#define USUAL_S		300  /* time after which slower answers have become usual */
+#define RELEARN_S	3600 /* time after which shorter TLS replies have become usual */
 #define RECENT_S	15
 #define CLIENTS_MS	600000 /* a small site may have no visitor for minutes */
 #define SLOWER_MS	500
@@ -85,7 +86,8 @@ void hf_baseline_add_tls_reply(struct hf_baseline *b, uint32_t bytes, bool is_wa
 	}
 }
 
-/* The first long polls may end soon by chance. */
+/* Whether the service usually answers quickly. The limit is stricter while learning, since the
+ * first long polls may happen to end soon. */
 static bool is_prompt(const struct hf_baseline *b)
 {
 	return b->unanswered.ended_count > 1 &&

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Learns what is usual for a service: how soon it answers, and how many requests go unanswered
- * between two answers. That tells an outage from bots and long polls, and overload from a service
- * that is slow by nature. No I/O.
+ * between two answers. This baseline distinguishes an outage from bots and long polls, and overload
+ * from a service that is slow by nature. No I/O.
  */
 #ifndef HF_LBHOST_REPORT_BASELINE_H
 #define HF_LBHOST_REPORT_BASELINE_H
@@ -10,38 +10,43 @@
 #include "lib/backend/service_report.h"
 #include "lib/base/time.h"
 
-/* Failures since the last success. Each second with a success ends a run. */
+/* A run of failures since the last success, and the usual length of such runs. Each second with a
+ * success ends a run. */
 struct hf_failure_run {
 	uint32_t length, ended_count;
 	float usual_length;
 	int64_t last_success_s;
 };
 
-/* All zero at first. */
+/* The usual behaviour of one service. Initialise this with zeros. */
 struct hf_baseline {
 	struct hf_failure_run unanswered, stalled;
-	uint64_t served_clients, lost_clients; /* sets of clients: ever; since the last answer */
+	/* Bit sets of the clients ever answered, and of those unanswered since the last answer. */
+	uint64_t served_clients, lost_clients;
 	uint64_t answers;
 	uint64_t last_client;
-	struct hf_ms client_changed_at; /* when it last answered another one than before */
+	/* When the service last answered a different client than before. */
+	struct hf_ms client_changed_at;
 	float usual_ms, recent_ms;
-	float usual_reply_bytes; /* bytes after a TLS handshake */
+	float usual_reply_bytes; /* average bytes sent after a TLS handshake */
 };
 
 #define HF_BASELINE_FACTS                                                                      \
 	(HF_ANSWERS_QUICKLY | HF_IS_SLOW | HF_LOSES_CLIENTS | HF_TLS_STALLS | HF_TLS_REPLIES | \
 	 HF_HAS_MANY_CLIENTS)
 
-/* `client`: by hf_client_bit(). */
+/* Adds an answered request. `client` comes from hf_client_bit(). */
 void hf_baseline_add_answer(struct hf_baseline *baseline, uint64_t client, int64_t latency_ms,
 			    struct hf_ms now);
-/* `client`: 0 if the service may have turned it away on purpose. */
+/* Adds an unanswered request. `client` is 0 if the service may have rejected the client on
+ * purpose. */
 void hf_baseline_add_failure(struct hf_baseline *baseline, uint64_t client);
-/* Takes how much the service has sent after a TLS handshake, and whether the client still waits. */
+/* Adds how many bytes the service has sent after a TLS handshake, and whether the client still
+ * waits. */
 void hf_baseline_add_tls_reply(struct hf_baseline *baseline, uint32_t bytes, bool is_waiting,
 			       struct hf_ms now);
 
-/* Returns those of HF_BASELINE_FACTS that hold. */
+/* Returns the flags among HF_BASELINE_FACTS that are true now. */
 uint16_t hf_baseline_facts(const struct hf_baseline *baseline, struct hf_ms now);
 
 #endif

@@ -9,8 +9,9 @@
 #include "lbhost/lists/sockets.h"
 #include "lbhost/vips.h"
 
-#define UNREAD_MS    3000
-#define HALF_OPEN_MS 15000 /* those of checks come and go */
+#define UNREAD_MS 3000
+/* How long a count is kept, since the half-open connections of health checks come and go. */
+#define HALF_OPEN_MS 15000
 #define SENT_MS	     2500
 
 /* Instances of a template are in a slice of their own. */

@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Asks the kernel who listens for each service, and what waits in its sockets (sock_diag(7)). */
+/* Queries the kernel for the listener of each service, and for what waits in its sockets
+ * (sock_diag(7)). */
 #ifndef HF_LBHOST_REPORT_QUEUES_H
 #define HF_LBHOST_REPORT_QUEUES_H
 
 #include "lbhost/dataplane/dataplane.h"
 #include "lbhost/report/results.h"
 
-/* Notes the listener of each service, its accept queue, and its unit. */
+/* Stores in `results` whether each service has a listener, its accept queue, and its systemd
+ * unit. */
 void hf_listeners_update(struct hf_results *results, const struct hf_host_settings *settings,
 			 struct hf_ms now);
 
 struct hf_queues {
-	const struct hf_host_settings *settings;       /* set by the caller, */
-	struct hf_report_key key[HF_RESULTS_SERVICES]; /* and so are these */
+	const struct hf_host_settings *settings; /* set by the caller */
+	/* The services to count for; set by the caller. */
+	struct hf_report_key key[HF_RESULTS_SERVICES];
 	struct {
 		uint32_t unread, half_open;
 		uint64_t served[HF_SENT_SECONDS];

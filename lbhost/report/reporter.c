@@ -15,7 +15,7 @@
 #include "lib/packet/returns.h"
 #include "lib/base/step.h"
 
-/* packaging/container/watch-kube-proxy keeps it. */
+/* packaging/container/watch-kube-proxy maintains this file. */
 #define PROXY_DOWN_FILE HF_RUN_DIRECTORY "/kube-proxy.down"
 
 #define TICK_MS	       500
@@ -30,8 +30,8 @@ struct hf_reporter {
 	uv_timer_t tick_timer;
 	uv_work_t work;
 	struct hf_results results;
-	struct hf_queues queues; /* the worker's, while it runs */
-	struct hf_ms queues_due; /* HF_NEVER: it runs */
+	struct hf_queues queues; /* owned by the worker thread while it runs */
+	struct hf_ms queues_due; /* HF_NEVER while the worker runs */
 	struct hf_ms queues_started_at, examined_at, other_vips_until;
 	uint64_t other_vips;
 	struct hf_host_report report; /* last, since its services follow */
@@ -128,7 +128,8 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 	r->report.service[r->report.count++] = s->report;
 }
 
-/* Those that have had clients first, since a scan troubles any number of ports. */
+/* Adds the services with problems. Those that have had clients are added first, since a port scan
+ * makes any number of ports look faulty. */
 static void add_troubled(struct hf_reporter *r, bool has_opened)
 {
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {

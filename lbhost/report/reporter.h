@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * This folder finds out whether this host's services answer their clients. Start with results.h,
- * which judges single connections.
+ * which classifies single connections.
  *
- * Collects what nodes are told about this host's services (lib/backend/service_report.h).
+ * Collects the reports on this host's services that nodes fetch (lib/backend/service_report.h).
  */
 #ifndef HF_LBHOST_REPORT_REPORTER_H
 #define HF_LBHOST_REPORT_REPORTER_H
@@ -19,7 +19,7 @@ struct hf_reporter;
 /* Returns NULL without memory. The caller frees it when all handles of the loop are closed. */
 struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host);
 
-/* Writes a report on these services, and on those in trouble. Returns its length. */
+/* Writes a report on the requested services, and on all that have problems. Returns its length. */
 size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *requested,
 			 const struct hf_conn_list_request *request,
 			 uint8_t out[HF_REPORT_SIZE_MAX]);

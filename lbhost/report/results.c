@@ -8,19 +8,19 @@
 #include "lbhost/vips.h"
 
 #define OPENING_MS 1500	  /* the client's second SYN comes after a second */
-#define FLOOD_MS   2500	  /* by then a real client has repeated it */
+#define FLOOD_MS   2500	  /* by then a real client has retransmitted its SYN */
 #define WAITED_MS  200	  /* a client that leaves sooner has not waited for an answer */
 #define WAITING_MS 11000  /* any service may be this slow, or twice as slow as it has been */
-#define SLOWEST_MS 600000 /* for which a slow answer is remembered */
+#define SLOWEST_MS 600000 /* how long a slow answer is remembered */
 #define SAMPLE_MS  20000  /* a later answer is not seen */
-#define CHECK_MS   60000  /* for which a check's result is reported */
+#define CHECK_MS   60000  /* how long a health check's result is reported */
 #define QUEUED_MS  3000
 #define STALLED_MS 900 /* after a TLS handshake; many clients give up after a second */
 
-#define TLS_HANDSHAKE 22   /* the type of a record (RFC 8446 section 5.1) */
+#define TLS_HANDSHAKE 22   /* the TLS record type (RFC 8446 section 5.1) */
 #define TLS_REPLY     2000 /* bytes: more than session tickets need */
 
-#define SET_SIZE 8 /* places that a service can have */
+#define SET_SIZE 8 /* a service can be in any of this many consecutive entries */
 
 static uint32_t first_index(const struct hf_report_key *key)
 {

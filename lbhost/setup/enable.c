@@ -183,7 +183,7 @@ static int stop_service(const char *instance)
 	return err ? err : hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, "");
 }
 
-/* Has the service run with these options. If it does not, the former ones are in force again. */
+/* Starts the service with these options. If that fails, the old options are restored. */
 static int start_service(const char *options, const char *old_options, const char *instance)
 {
 	int err = hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, options);
@@ -218,7 +218,8 @@ static void warn_of_prefixes(const struct hf_host_settings *s)
 				   hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
 }
 
-/* The service's own warning would come too late for an operator who is logged in by that card. */
+/* Warns of NICs that attaching XDP will reset. The service's own warning would come too late for an
+ * operator who is logged in through such a NIC. */
 static void warn_of_resets(const struct hf_host_settings *s)
 {
 	char drawback[HF_NIC_TEXT_SIZE];

@@ -6,15 +6,15 @@
 
 #include "lbhost/dataplane/dataplane.h"
 
-#define HF_HOST_INSTANCE "lbhost" /* unless the options name another one */
+#define HF_HOST_INSTANCE "lbhost" /* the default name of the instance */
 
-/* `arguments`: the options as they were typed; "enable" may be among them. Returns 0 or a negative
- * errno, logged. If the service does not start, all is as it was before. */
+/* `arguments` are the options as they were typed; "enable" may be among them. Returns 0 or a
+ * negative errno, logged. If the service does not start, all changes are undone. */
 int hf_host_enable(struct hf_host_settings *settings, char *const *arguments);
 
 int hf_host_disable(void);
 
-/* The instance that runs as a service, by its options in /etc/default/lbhost. */
+/* Returns the name of the instance that runs as a service, according to /etc/default/lbhost. */
 const char *hf_host_enabled_instance(void);
 
 #endif

@@ -13,15 +13,16 @@
 #include "lib/net/address.h"
 
 /*
- * Until the first rule is added, Linux keeps local routes with the others (fib_unmerge()). Then an
- * IPv4 route with a longer prefix counts more than the VIPs' local one, and packets for them leave
- * this host. Hosts that speak BGP learn such routes from their routers.
+ * Until the first policy rule is added, Linux keeps local routes in one table with the others
+ * (fib_unmerge()). An IPv4 route with a longer prefix then hides the VIPs' local route, and packets
+ * for the VIPs leave this host. Hosts that speak BGP learn such routes from their routers.
  */
 
-/* Whether the kernel's message has a route that may do so. If so, its prefix goes to *route. */
+/* Whether the netlink message adds a route that may hide the VIPs' local route. If so, its prefix
+ * is written to *route. */
 bool hf_local_route_may_hide(const struct hf_prefix *vips, const struct nlmsghdr *message,
 			     struct hf_prefix *route);
-/* Whether there is a route that does so, which goes to *route. */
+/* Whether a route hides the VIPs' local route. If so, its prefix is written to *route. */
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route);
 
 /* Whether a prefix of IPv4 has a local route, hidden or not. */

@@ -22,7 +22,7 @@ bool hf_arp_is_quiet(const char *interface)
 	       hf_ipv4_sysctl_read(interface, "arp_announce") >= ARP_ANNOUNCE;
 }
 
-/* Whether to log it: it is missing, and was not before. */
+/* Whether the setting has gone missing since the last check, and so must be logged. */
 static bool is_newly_missing(const char *name, bool is_missing)
 {
 	return hf_repair_record(name, is_missing ? HF_REPAIR_MISSING : HF_REPAIR_INTACT, hf_now());

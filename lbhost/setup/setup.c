@@ -30,12 +30,13 @@
  * conf/all, so a single interface can only be given a larger value. */
 static const struct sysctl_rule {
 	const char *name;
-	uint32_t bad_values; /* bit n: the value n */
+	uint32_t bad_values; /* bit n is set if the value n must be replaced */
 	int good_value;
 } rules[] = {
-	{ "arp_ignore", 1 << 0, 1 },		/* answers for the interface's own addresses only */
-	{ "arp_announce", 1 << 0 | 1 << 1, 2 }, /* and sends requests from them only */
-	{ "rp_filter", 1 << 1, 2 },		/* loose, if it was strict */
+	{ "arp_ignore", 1 << 0, 1 }, /* answers for the interface's own addresses only */
+	/* Sends ARP requests from the interface's own addresses only. */
+	{ "arp_announce", 1 << 0 | 1 << 1, 2 },
+	{ "rp_filter", 1 << 1, 2 }, /* loose, if it was strict */
 };
 
 #define RULES		  (sizeof(rules) / sizeof(rules[0]))
@@ -110,7 +111,7 @@ static struct change *find_change(struct undo *r, const char *name)
 	return NULL;
 }
 
-/* Returns the former value, or a negative errno. */
+/* Returns the previous value, or a negative errno. */
 static int set_sysctl(const char *name, int value)
 {
 	HF_AUTO_CLOSE int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
@@ -269,7 +270,7 @@ static int override_hiding_routes(struct undo *r, const struct hf_prefix *vips, 
 	return err;
 }
 
-/* Restores the former value, and checks that the kernel has taken it. */
+/* Restores the previous value, and checks that the kernel has accepted it. */
 static int undo_change(const struct change *c)
 {
 	int result = set_value(c->name, c->old_value);
