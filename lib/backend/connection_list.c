@@ -69,7 +69,7 @@ static bool is_metadata_entry(uint8_t first)
 	return first == HF_CONN_ENTRY_AGE || first == HF_CONN_ENTRY_COST;
 }
 
-/* The length of the entry that begins with this byte; 0: none does. */
+/* Returns the length of the entry that begins with this byte, or 0 if the byte is invalid. */
 static size_t entry_length(uint8_t first)
 {
 	const uint8_t family = first & FAMILY_MASK, kind = first & ~FAMILY_MASK;

@@ -6,7 +6,7 @@
  * The list of a backend's TCP connections, which a node fetches from lbhost over TCP. All numbers
  * are in network order, and times in milliseconds. No I/O.
  *
- *	request		| 2 | flags | the list's greatest age (2) | ticket (4) |
+ *	request		| 2 | flags | the list's maximum age (2) | ticket (4) |
  *	first entry	| 2 | the list's age (4) |
  *	its cost	| 3 | the processor time that it took (4) |, only if a flag asks for it
  *	a service	| 0x20 + family | 0 (2) | port (2) | zeros | VIP | enum hf_socket_visibility (4) |
@@ -16,7 +16,7 @@
  * The family is 4 or 6. A connection is idle since its client's last packet. A list without its end
  * is incomplete. Version 1 has only connections and the end:
  *
- *	request		| 1 | 0 (3) | the list's greatest age (4) |
+ *	request		| 1 | 0 (3) | the list's maximum age (4) |
  *	a connection	| family | client's port (2) | port (2) | client | VIP |
  */
 #ifndef HF_CONNECTION_LIST_H
@@ -31,22 +31,24 @@
 #define HF_CONN_LIST_REQUEST_SIZE 8
 #define HF_CONN_LIST_ENTRY_SIZE	  41
 #define HF_CONN_LIST_END	  0
-#define HF_CONN_LIST_MAX_ENTRIES  (1 << 24) /* entries */
+#define HF_CONN_LIST_MAX_ENTRIES  (1 << 24)
 
 struct hf_conn_list_request {
 	uint8_t version;
 	bool only_services;
-	bool wants_cost;	/* an older lbhost ignores this */
-	bool wants_report;	/* instead of a list (lib/backend/service_report.h) */
-	bool wants_clients;	/* in the report, which then has format 2 */
-	uint16_t service_count; /* in the age's place; their keys follow the request */
+	bool wants_cost;    /* an older lbhost ignores this flag */
+	bool wants_report;  /* asks for a report (lib/backend/service_report.h) instead of a list */
+	bool wants_clients; /* asks for sets of clients in the report, which then has format 2 */
+	/* Number of service keys after the request; sent in place of max_age. */
+	uint16_t service_count;
 	struct hf_ms max_age;
-	uint32_t ticket; /* as a probe has it (packet/returns.h) */
+	uint32_t ticket; /* the same ticket as in a probe (packet/returns.h) */
 };
 
 void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 				const struct hf_conn_list_request *r);
-/* False: it is not of version 2. Version 1 has no ticket, so it is no longer served. */
+/* Returns false if the request is not of version 2. Version 1 has no ticket, so it is no longer
+ * served. */
 bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 			       struct hf_conn_list_request *r);
 
@@ -60,7 +62,7 @@ enum hf_conn_entry_kind {
 
 struct hf_conn_list_entry {
 	enum hf_conn_entry_kind kind;
-	struct hf_packet flow; /* a packet from the client */
+	struct hf_packet flow; /* addresses and ports, as in a packet from the client */
 	uint32_t value;
 };
 
@@ -68,11 +70,11 @@ struct hf_conn_list_entry {
 size_t hf_conn_list_write_entry(uint8_t out[HF_CONN_LIST_ENTRY_SIZE],
 				const struct hf_conn_list_entry *entry);
 
-/* All zero at first. */
+/* State of the incremental parser. Must be zeroed before use. */
 struct hf_conn_list_reader {
 	uint8_t entry[HF_CONN_LIST_ENTRY_SIZE];
 	uint8_t used;
-	uint32_t count; /* of entries so far */
+	uint32_t count; /* number of entries read so far */
 };
 
 enum hf_conn_list_state {
@@ -82,8 +84,8 @@ enum hf_conn_list_state {
 	HF_CONN_LIST_TOO_LONG
 };
 
-/* Reads the next bytes of a list, and calls take() for each entry, which returns false if it has no
- * room for more. */
+/* Parses the next bytes of a list, and calls on_entry() for each entry. on_entry() returns false if
+ * it can't store more entries. */
 enum hf_conn_list_state
 hf_conn_list_read(struct hf_conn_list_reader *reader, const uint8_t *bytes, size_t length,
 		  bool (*on_entry)(void *context, const struct hf_conn_list_entry *entry),

@@ -11,7 +11,7 @@ static bool is_one_of(char c, const char *set)
 	return c && strchr(set, c);
 }
 
-/* These append to *out, and return where the text goes on. */
+/* read_quoted() and read_unquoted() append to *out, and return where the text continues. */
 static const char *read_quoted(const char *at, char **out)
 {
 	const char quote = *at++;

@@ -7,10 +7,10 @@
 #include <stddef.h>
 
 struct hf_env_assignment {
-	const char *begin, *end; /* of its lines, the last newline included */
+	const char *begin, *end; /* the assignment's lines, including the last newline */
 	const char *name;
 	size_t name_length;
-	char *value; /* the caller sets it to room for as many bytes as the text has, and a 0 */
+	char *value; /* the caller's buffer: as many bytes as the text has, and one for the 0 */
 };
 
 /* Finds the next assignment in `text`. Returns false if there is none. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Faults of a backend's interfaces. lbhost finds them, and its report has their codes. Whoever
- * prints one takes the words from here, so a backend can't choose what an operator is told to type.
+ * Faults of a backend's interfaces. lbhost finds them, and its report has only their codes. The
+ * program that prints a fault gets the text from here, so a backend can't choose what an operator
+ * is told to type.
  */
 #ifndef HF_HOST_FAULT_H
 #define HF_HOST_FAULT_H
@@ -12,7 +13,7 @@
 
 #define HF_HOST_FAULT_TEXT 200
 
-/* The numbers are in reports, so new ones are added at the end. */
+/* These codes are sent in reports, so new ones are added at the end. */
 enum hf_host_fault_code {
 	HF_HOST_HAS_NO_FAULT,
 	HF_HOST_INTERFACE_GONE,
@@ -41,11 +42,13 @@ struct hf_host_fault {
 	"(Proxmox VE: `nf_conntrack_allow_invalid: 1`). If not, let routers accept the VIP as a " \
 	"source (uRPF)."
 
-/* Whether this release knows the code, and a shell would take the interface as one plain word. */
+/* Whether this release knows the code, and a shell would parse the interface name as one plain
+ * word. */
 bool hf_host_fault_is_known(const struct hf_host_fault *fault);
 
-/* These need a code that is known. The text does not name the interface. The remedy is a command or
- * a sentence; it is written to `out`, which is returned. */
+/* Both functions need a fault for which hf_host_fault_is_known() is true. The text does not name
+ * the interface. The remedy is a command or a sentence; it is written to `out`, which is
+ * returned. */
 const char *hf_host_fault_text(const struct hf_host_fault *fault);
 const char *hf_host_fault_remedy(const struct hf_host_fault *fault, char out[HF_HOST_FAULT_TEXT]);
 

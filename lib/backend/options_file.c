@@ -17,7 +17,7 @@
 
 struct options_text {
 	char text[FILE_MAX + 1];
-	const char *options; /* that are to replace those in it */
+	const char *options; /* the new options, which replace those in `text` */
 };
 
 /* A missing file is empty. Returns 0 or a negative errno. */
@@ -117,8 +117,8 @@ void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const c
 	}
 }
 
-/* The new line takes the place of the former ones. Otherwise it comes last, after an empty line if
- * the text ends in a line that is continued. */
+/* The new line replaces the old LBHOST_OPTIONS lines. If there are none it comes last, after an
+ * empty line if the text ends in a continued line. */
 static void print_with_options(FILE *out, const void *context)
 {
 	const struct options_text *file = context;

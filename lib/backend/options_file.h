@@ -13,15 +13,15 @@
 /* Reads the options; "" if there are none, or no file. */
 void hf_lbhost_options_read(const char *path, char options[HF_LBHOST_OPTIONS_SIZE]);
 
-/* Returns the instance that the options name, a word in `options`, which is split for this; NULL:
- * they name none. */
+/* Returns the instance name that the options give, or NULL if they give none. Splits `options` in
+ * place, and the result points into it. */
 const char *hf_lbhost_options_instance(char options[HF_LBHOST_OPTIONS_SIZE]);
 
 /* Replaces the options, and nothing else in the file. Creates the file if there is none.
  * Returns 0 or a negative errno, logged. */
 int hf_lbhost_options_write(const char *path, const char *options);
 
-/* Writes a line for each of the former options that the new ones lack. */
+/* Prints a line for each of the old options that the new options lack. */
 void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const char *options);
 
 #endif

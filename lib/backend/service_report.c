@@ -10,12 +10,13 @@
 #include "lib/base/mix.h"
 #include "lib/base/text.h"
 
-#define STUCK_MIN_CONNECTIONS 3 /* connections */
+#define STUCK_MIN_CONNECTIONS 3
 #define STUCK_AFTER_S	      5
 #define FAILURE_WINDOW_S      16
 
 static const struct {
-	enum hf_conn_result first, last; /* that fail; later ones have passed */
+	/* The results that fail the step; later results have passed it. */
+	enum hf_conn_result first, last;
 	enum hf_conn_result pending;
 } steps[HF_CONN_STEPS] = {
 	[HF_CONN_STEP_ACCEPT] = { HF_RESULT_REFUSED, HF_RESULT_DROPPED, HF_RESULT_OPENING },
@@ -103,7 +104,7 @@ const struct hf_service_report *hf_report_find(const struct hf_host_report *repo
 /* The same functions write and read, so the format stands in one place. Numbers are in network
  * order, and texts are padded with zeros. */
 struct report_coder {
-	const uint8_t *in; /* NULL: it writes, and changes no field */
+	const uint8_t *in; /* NULL: the coder writes, and changes no field */
 	uint8_t *out;
 	size_t at;
 	bool has_clients;
@@ -203,7 +204,7 @@ static void code_service(struct report_coder *c, struct hf_service_report *s)
 		code_clients(c, &second->served);
 	}
 	if (c->in && !c->has_clients && s->facts & HF_HAS_ANSWERED)
-		s->facts |= HF_ANSWERS_QUICKLY; /* an older lbhost does not tell */
+		s->facts |= HF_ANSWERS_QUICKLY; /* an older lbhost does not report this fact */
 	c->is_invalid |= s->check >= HF_RESULTS;
 }
 

@@ -2,8 +2,8 @@
 /*
  * A backend's report on its services: what became of clients' new connections, and what its kernel
  * knows that explains a failure (docs/setup/passive-health.md). A node fetches it like a list of
- * connections (lib/backend/connection_list.h), and names the services that it wants to know about.
- * The report also has others that are in trouble. No I/O.
+ * connections (lib/backend/connection_list.h), and names the services that it is interested in. The
+ * report also has other services that seem to be failing. No I/O.
  */
 #ifndef HF_SERVICE_REPORT_H
 #define HF_SERVICE_REPORT_H
@@ -19,32 +19,33 @@
 #define HF_REPORT_KEY_SIZE	20
 #define HF_REPORT_UNIT_SIZE	64
 #define HF_REPORT_SIZE_MAX	131072
-#define HF_REPORT_FORMAT	2 /* 1 lacks the sets of clients, and has words for a fault */
+#define HF_REPORT_FORMAT	2 /* format 1 lacks the sets of clients, and has a fault as text */
 
 /* What has become of a connection so far. */
 enum hf_conn_result {
 	HF_RESULT_NONE,
-	HF_RESULT_OPENING,     /* too young to tell */
+	HF_RESULT_OPENING,     /* the connection is too young to classify */
 	HF_RESULT_REFUSED,     /* the host has answered the SYN with a reset */
 	HF_RESULT_DROPPED,     /* no answer to the SYN has left the host */
 	HF_RESULT_UNCONFIRMED, /* an answer has left, but the handshake is not complete */
-	HF_RESULT_PENDING,     /* from here on it is complete; an answer may still come */
-	HF_RESULT_OPENED,      /* the client waited for no answer, or answers can't be seen */
-	HF_RESULT_IDLE,	       /* neither side has sent anything */
-	HF_RESULT_CUT,	       /* the service has closed it instead of answering a request */
-	HF_RESULT_ABANDONED,   /* the client has given up waiting for an answer */
-	HF_RESULT_WAITING,     /* it has waited for a long time, and still does */
-	HF_RESULT_ANSWERED,    /* the service has sent data */
+	HF_RESULT_PENDING, /* the handshake is complete, here and below; an answer may still come */
+	HF_RESULT_OPENED,  /* the client waited for no answer, or answers can't be seen */
+	HF_RESULT_IDLE,	   /* neither side has sent anything */
+	HF_RESULT_CUT, /* the service has closed the connection instead of answering a request */
+	HF_RESULT_ABANDONED, /* the client has given up waiting for an answer */
+	HF_RESULT_WAITING,   /* the client has waited for a long time, and still does */
+	HF_RESULT_ANSWERED,  /* the service has sent data */
 	HF_RESULTS,
 };
 
-/* Connections that began in the same second. Abandoned ones count when their client left: time-outs
- * keep coming, while clients that are stopped leave all at once. */
+/* Statistics of the connections that began in one second. An abandoned connection counts in the
+ * second in which its client left: time-outs keep coming, while clients that are stopped leave all
+ * at once. */
 struct hf_second_stats {
 	uint16_t count[HF_RESULTS];
 	uint16_t syn_retries; /* failed handshakes whose SYN came again, unlike that of a flood */
-	/* Sets of clients, by hf_client_bit(). Served ones got data in this second, on any
-	 * connection. */
+	/* Sets of clients, as bitmaps of hf_client_bit(). `served` has the clients that got data in
+	 * this second, on any connection. */
 	uint64_t unconnected, connected, unanswered, served;
 };
 
@@ -56,49 +57,56 @@ struct hf_report_key {
 
 enum hf_service_fact {
 	HF_VIP_NOT_LOCAL = 1 << 0,
-	HF_VIP_NOT_IN_OPTIONS = 1 << 1, /* by --vip */
-	HF_NO_LISTENER = 1 << 2,	/* in the host's own namespace; NAT may lead elsewhere */
-	HF_NO_ROUTE = 1 << 3,		/* to `client` */
+	HF_VIP_NOT_IN_OPTIONS = 1 << 1, /* no --vip option covers the VIP */
+	/* No listener in the host's own namespace; NAT may lead elsewhere. */
+	HF_NO_LISTENER = 1 << 2,
+	HF_NO_ROUTE = 1 << 3, /* the host has no route to `client` */
 	HF_QUEUE_FULL = 1 << 4,
-	HF_HAS_OPENED = 1 << 5,	   /* a client's connection, at any time since lbhost started */
-	HF_HAS_ANSWERED = 1 << 6,  /* the same for an answer */
-	HF_HAD_LISTENER = 1 << 7,  /* and no connection was accepted without one since */
-	HF_IS_SLOW = 1 << 8,	   /* its answers take much longer than usual */
+	HF_HAS_OPENED = 1 << 5,	  /* a client has opened a connection since lbhost started */
+	HF_HAS_ANSWERED = 1 << 6, /* the service has answered a client since lbhost started */
+	/* A listener existed, and no connection was accepted without one since. */
+	HF_HAD_LISTENER = 1 << 7,
+	HF_IS_SLOW = 1 << 8,	   /* the service's answers take much longer than usual */
 	HF_LOSES_CLIENTS = 1 << 9, /* far more requests in a row than usual have got no answer */
-	HF_TLS_STALLS = 1 << 10,   /* the same for the usual amount of data after a TLS handshake */
-	HF_TLS_REPLIES = 1 << 11,  /* the last such client has got it */
-	HF_ANSWERS_QUICKLY = 1 << 12,  /* it usually answers within a second */
-	HF_HAS_MANY_CLIENTS = 1 << 13, /* it has answered more than one in the last minutes */
+	/* Far more TLS handshakes in a row than usual were not followed by the usual amount of
+	 * data. */
+	HF_TLS_STALLS = 1 << 10,
+	HF_TLS_REPLIES = 1 << 11,     /* the last TLS client has got the usual amount of data */
+	HF_ANSWERS_QUICKLY = 1 << 12, /* the service usually answers within a second */
+	/* The service has answered more than one client in the last minutes. */
+	HF_HAS_MANY_CLIENTS = 1 << 13,
 };
 
 struct hf_service_report {
 	struct hf_report_key key;
 	uint16_t facts;
 	uint16_t check;	     /* the result of the nodes' last check through the tunnel */
-	uint16_t own_port;   /* where the service must listen */
+	uint16_t own_port;   /* the port on which the service must listen */
 	uint16_t unaccepted; /* connections in a queue that has not shrunk for seconds */
 	uint16_t unread;     /* connections with a request that has not been read for seconds */
 	uint16_t half_open;
-	uint16_t failing_s; /* for how long hf_service_seems_failing() has held */
-	uint16_t silent_s;  /* since the service has last sent data to a client */
+	uint16_t failing_s; /* for how long hf_service_seems_failing() has been true */
+	uint16_t silent_s;  /* time since the service last sent data to a client */
 	/* HF_NO_LISTENER: the port is open on this address only. */
 	struct hf_address other_listen_address;
-	struct hf_address client;	/* whose SYN was last dropped */
-	char unit[HF_REPORT_UNIT_SIZE]; /* of systemd, that listens or last did; may be empty */
-	struct hf_second_stats second[HF_REPORT_SECONDS]; /* the present one first */
+	struct hf_address client; /* the last client whose SYN was dropped */
+	/* The systemd unit that listens, or last did; may be empty. */
+	char unit[HF_REPORT_UNIT_SIZE];
+	struct hf_second_stats second[HF_REPORT_SECONDS]; /* the current second comes first */
 };
 
 struct hf_host_report {
 	uint16_t format;
 	uint16_t count;
-	uint16_t gets_other_vips;   /* lately, nodes have sent packets for VIPs that it lacks */
-	struct hf_host_fault fault; /* the first that its doctor finds */
-	/* The fault as an older lbhost has put it; may be empty. Show it only as a quotation. */
+	/* Nodes have recently sent packets for VIPs that the host lacks. */
+	uint16_t gets_other_vips;
+	struct hf_host_fault fault; /* the first fault that lbhost's doctor finds */
+	/* The fault as text from an older lbhost; may be empty. Show it only as a quotation. */
 	char legacy_fault_text[HF_HOST_FAULT_TEXT];
 	struct hf_service_report service[];
 };
 
-/* The steps by which a connection comes to its answer. */
+/* The steps that a connection passes until the client has its answer. */
 enum hf_conn_step {
 	HF_CONN_STEP_ACCEPT,
 	HF_CONN_STEP_HANDSHAKE,
@@ -106,7 +114,7 @@ enum hf_conn_step {
 	HF_CONN_STEPS
 };
 
-/* Of the connections that came as far as a step. */
+/* Outcomes of the connections that reached a given step. */
 struct hf_step_counts {
 	uint32_t passed, failed, pending;
 };
@@ -115,22 +123,23 @@ void hf_step_counts_add(struct hf_step_counts *counts, const struct hf_second_st
 			enum hf_conn_step step);
 bool hf_result_fails_step(enum hf_conn_result result, enum hf_conn_step step);
 
-/* A client is an address. In a set, one of 64 bits stands for it. */
+/* A client is identified by its address. In a set of clients, one of 64 bits represents it. */
 uint64_t hf_client_hash(const struct hf_address *client);
 uint64_t hf_client_bit(const struct hf_address *client);
-/* One failing client is not evidence, unless the service has no other, as behind a proxy. */
+/* Whether the failing clients are evidence against the service. One failing client is not, unless
+ * the service has no other, as behind a proxy. */
 bool hf_clients_are_evidence(uint64_t failing, uint64_t all);
 
-/* Whether a request that waits in vain is a failure. A long poll is not. */
+/* Whether an unanswered request counts as a failure of this service. A long poll does not. */
 bool hf_service_wait_is_failure(const struct hf_service_report *service);
 /* Whether connections wait for a service that has stopped sending. */
 bool hf_service_is_stuck(const struct hf_service_report *service);
-/* Whether nodes should look at the report. They need not act on it. */
+/* Whether nodes should examine the report. They need not act on it. */
 bool hf_service_seems_failing(const struct hf_service_report *service);
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b);
 void hf_report_key_write(uint8_t out[HF_REPORT_KEY_SIZE], const struct hf_report_key *key);
-/* False: it is invalid. */
+/* Returns false if the key is invalid. */
 bool hf_report_key_read(const uint8_t in[HF_REPORT_KEY_SIZE], struct hf_report_key *key);
 
 /* Returns NULL if there is no such service. `report` may be NULL. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Texts for messages that need no buffer of the caller's. Each is in a compound literal, which ends
- * with the enclosing block: pass it on, but do not store or return it. */
+/* Macros that format text for messages without a buffer from the caller. Each result is in a
+ * compound literal, which lives until the end of the enclosing block: pass it on, but do not store
+ * or return it. */
 #ifndef HF_FORMAT_H
 #define HF_FORMAT_H
 
@@ -9,7 +10,7 @@
 #include "lib/base/text.h"
 #include "lib/net/address.h"
 
-#define HF_FORMAT_SIZE 1024 /* longer texts are cut */
+#define HF_FORMAT_SIZE 1024 /* longer texts are truncated */
 
 #define HF_FORMAT(...) hf_format((char[HF_FORMAT_SIZE]){ "" }, __VA_ARGS__)
 #define HF_DURATION_STR(seconds) \

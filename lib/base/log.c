@@ -13,7 +13,7 @@
 #include "lib/base/text.h"
 #include "lib/base/time.h"
 
-#define HISTORY_LINES 512 /* lines */
+#define HISTORY_LINES 512
 
 static struct {
 	const char *program;
@@ -22,7 +22,7 @@ static struct {
 	bool times;
 } log_config = { "holdfast", HF_LOG_NOTICE, false, false };
 
-/* For the lines that are kept: threads of libraries log, too. */
+/* Protects the history, since threads of libraries log, too. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct hf_log_line history[HISTORY_LINES];
 static uint64_t last, started;
@@ -95,7 +95,7 @@ char *hf_log_thread_error(void)
 	return thread_error;
 }
 
-/* The present time in UTC, as the journal would have noted it: "2026-12-01T12:00:01.250Z ". */
+/* The present time in UTC, as the journal would have recorded it: "2026-12-01T12:00:01.250Z ". */
 static const char *time_text(char text[32])
 {
 	uint64_t now = hf_wall_clock();
@@ -124,8 +124,8 @@ void hf_log(enum hf_log_level level, const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(line, sizeof(line), format, arguments);
 	va_end(arguments);
-	/* It may contain untrusted text, which must not add lines or send control characters to a
-	 * terminal. */
+	/* The line may contain untrusted text, which must not add lines or send control characters
+	 * to a terminal. */
 	hf_text_sanitize(line);
 	if (level < HF_LOG_DEBUG)
 		add_to_history(level, line);

@@ -14,7 +14,7 @@
 
 enum hf_log_level { HF_LOG_ERROR = 3, HF_LOG_WARNING = 4, HF_LOG_NOTICE = 5, HF_LOG_DEBUG = 7 };
 
-/* `program` stands before every message and must outlive the log. Messages above `level` are
+/* `program` is printed before every message and must outlive the log. Messages above `level` are
  * dropped. */
 void hf_log_open(const char *program, enum hf_log_level level);
 
@@ -25,10 +25,10 @@ void hf_log(enum hf_log_level level, const char *format, ...) __attribute__((for
 #define hf_notice(...)	hf_log(HF_LOG_NOTICE, __VA_ARGS__)
 #define hf_debug(...)	hf_log(HF_LOG_DEBUG, __VA_ARGS__)
 
-/* The last messages are kept, so that other programs can ask for them. */
+/* The most recent messages are stored, so that other programs can request them. */
 #define HF_LOG_TEXT 512
 struct hf_log_line {
-	uint64_t number; /* of the first: 1 */
+	uint64_t number; /* sequence number, from 1 */
 	uint64_t at_ms;	 /* since 1970 */
 	enum hf_log_level level;
 	char text[HF_LOG_TEXT];
@@ -38,12 +38,13 @@ struct hf_log_line {
 uint64_t hf_log_start_time(void);
 /* The number of the last line; 0: nothing was logged yet. */
 uint64_t hf_log_last_number(void);
-/* The oldest line after this one that is still kept; NULL: there is none. Valid until the log has
- * wrapped around. */
+/* Returns the oldest stored line with a number above `after`, or NULL. The line is valid until the
+ * log has wrapped around. */
 const struct hf_log_line *hf_log_next_line(uint64_t after);
-/* The first error after this line, or "". */
+/* Returns the first error after line number `after`, or "". */
 const char *hf_log_error_since(uint64_t after);
-/* The last error of the calling thread, which may empty it; "": there was none. */
+/* Returns the calling thread's last error, or "" if there was none. The caller may clear the
+ * buffer. */
 char *hf_log_thread_error(void);
 
 #endif

@@ -10,7 +10,7 @@
 
 enum hf_metric_type { HF_METRIC_COUNTER, HF_METRIC_GAUGE };
 
-/* Writes the head of a metric: once, before its values. `help` is one line. */
+/* Writes a metric's HELP and TYPE lines: once, before its values. `help` is one line. */
 void hf_metric_write_header(FILE *out, const char *name, enum hf_metric_type type,
 			    const char *help);
 
@@ -20,7 +20,7 @@ void hf_metric_write_value(FILE *out, const char *name, uint64_t value, ...)
 void hf_metric_write_seconds(FILE *out, const char *name, double seconds, ...)
 	__attribute__((sentinel));
 
-/* Writes head and value of a metric without labels. */
+/* Writes the header and the value of a metric without labels. */
 void hf_metric_write(FILE *out, const char *name, enum hf_metric_type type, const char *help,
 		     uint64_t value);
 

@@ -13,8 +13,8 @@
 
 #include "lib/base/cleanup.h"
 
-/* Few processes may give a file away. Without its owner it is still usable, and so it is without a
- * group that has no more rights than others. */
+/* Few processes may change a file's owner. The file is still usable without its owner, and also
+ * without its group if that has no more rights than others. */
 static int set_access(int fd, const char *path, const struct hf_new_file *file)
 {
 	struct stat wanted, actual;
@@ -53,7 +53,7 @@ int hf_write_temp_file(const char *path, const char *temp_path, const struct hf_
 {
 	int fd, err;
 
-	unlink(temp_path); /* one that a crash has left */
+	unlink(temp_path); /* a crash may have left one */
 	fd = open(temp_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
@@ -67,7 +67,7 @@ int hf_write_temp_file(const char *path, const char *temp_path, const struct hf_
 	return err;
 }
 
-/* A rename is on disk when its directory is. Not every file system can be asked for that. */
+/* A rename is on disk once its directory is synced. Not every file system supports that. */
 void hf_sync_directory_of(const char *path)
 {
 	char copy[PATH_MAX];
@@ -89,7 +89,7 @@ int hf_replace_file(const char *path, const struct hf_new_file *file)
 		path = target;
 	slash = strrchr(path, '/');
 	name = slash ? slash + 1 : path;
-	/* The draft is hidden from programs that include all files of a directory. */
+	/* The temporary file is hidden from programs that include all files of a directory. */
 	if (snprintf(temp_path, sizeof(temp_path), "%.*s.%s.new", (int)(name - path), path, name) >=
 	    (int)sizeof(temp_path))
 		return -ENAMETOOLONG;
@@ -116,7 +116,7 @@ int hf_replace_file_printed(const char *path, struct hf_new_file file,
 	if (fclose(out) == 0) {
 		file.bytes = text;
 		err = hf_replace_file(path, &file);
-		explicit_bzero(text, file.length); /* it may have keys */
+		explicit_bzero(text, file.length); /* the text may contain keys */
 	}
 	free(text);
 	return err;

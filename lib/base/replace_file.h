@@ -11,23 +11,26 @@
 struct hf_new_file {
 	const void *bytes;
 	size_t length;
-	/* These apply only if there is no file yet. Otherwise its owner, group and mode stay. */
+	/* `mode` and `group` apply only if there is no file yet. Otherwise its owner, group and
+	 * mode stay. */
 	mode_t mode;
-	gid_t group;	   /* 0: that of this process */
-	bool is_generated; /* no user edits it: they always apply, and a link is not followed */
-	bool is_volatile;  /* it need not survive a power cut, so the disk is not waited for */
+	gid_t group; /* 0: the group of this process */
+	/* No user edits the file: `mode` and `group` always apply, and a link is not followed. */
+	bool is_generated;
+	bool is_volatile; /* the file need not survive a power cut, so it is not synced */
 };
 
 /* If `path` is a symbolic link, its target is replaced. */
 int hf_replace_file(const char *path, const struct hf_new_file *file);
 
-/* The first half of that: writes `draft`, which the caller moves to `path`. */
+/* The first half of hf_replace_file(): writes `temp_path`, which the caller renames to `path`. */
 int hf_write_temp_file(const char *path, const char *temp_path, const struct hf_new_file *file);
 
 /* Waits until a rename to `path`, or its removal, is on disk. */
 void hf_sync_directory_of(const char *path);
 
-/* Replaces the file with what print() writes. `file` has no contents of its own. */
+/* Replaces the file with what print() writes. `file` gives only the attributes, not the
+ * contents. */
 int hf_replace_file_printed(const char *path, struct hf_new_file file,
 			    void (*print)(FILE *out, const void *context), const void *context);
 

@@ -12,7 +12,8 @@
 static uint32_t count_edits(const char *a, const char *b)
 {
 	const size_t a_length = strlen(a), b_length = strlen(b);
-	uint32_t edits[LENGTH_MAX + 1][LENGTH_MAX + 1]; /* between the first letters of both */
+	/* Edit distances between the prefixes of a and b. */
+	uint32_t edits[LENGTH_MAX + 1][LENGTH_MAX + 1];
 
 	if (a_length > LENGTH_MAX || b_length > LENGTH_MAX)
 		return UINT32_MAX;

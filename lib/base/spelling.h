@@ -12,7 +12,7 @@ struct hf_spelling {
 	uint32_t edits;
 };
 
-/* Keeps a pointer to the candidate if it is the most similar so far. */
+/* Stores a pointer to the candidate in `nearest` if it is the most similar so far. */
 void hf_spelling_consider(struct hf_spelling *spelling, const char *candidate);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Names what a thread is doing, so that a daemon can say why its event loop stood still
+ * Names what a thread is doing, so that a daemon can log why its event loop stalled
  * (daemon/stalls.h). A step lasts from its declaration to the end of the block, and may contain
  * other steps:
  *
@@ -32,8 +32,8 @@ void hf_timed_step_end(const struct hf_timed_step *step);
 /* The innermost step that this thread is in; NULL: none. Signal handlers may call it. */
 const char *hf_timed_step_current(void);
 
-/* This thread's slowest step since the last call. An inner step is preferred to the one around it
- * if it took at least half of that one's time. */
+/* Returns this thread's slowest step since the last call. An inner step is preferred to its
+ * enclosing step if it used at least half of that step's time. */
 struct hf_slow_step hf_timed_step_pop_slowest(void);
 
 #endif

@@ -17,8 +17,7 @@ const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT])
 	return text;
 }
 
-/* Returns the length of the UTF-8 character at `text` (RFC 3629), and its number; 0: it is
- * invalid. */
+/* Decodes the UTF-8 character at `text` (RFC 3629). Returns its length, or 0 if it is invalid. */
 static size_t read_character(const unsigned char *text, uint32_t *code_point)
 {
 	static const uint32_t min_code_point[] = { 0, 0, 0x80, 0x800, 0x10000 };

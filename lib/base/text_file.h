@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-/* Returns 0 and a text that the caller frees, or a negative errno: -EFBIG beyond `most` bytes,
+/* Returns 0 and a text that the caller frees, or a negative errno: -EFBIG beyond `max_size` bytes,
  * -EINVAL if it is not a regular file. It never waits for a pipe. */
 int hf_text_file_read(const char *path, size_t max_size, char **text);
 

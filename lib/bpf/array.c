@@ -29,7 +29,7 @@ static void *read_batch(int map, uint32_t count, uint32_t value_size)
 				 : -ENOMEM;
 
 	free(keys);
-	/* -ENOENT: that was the whole map. */
+	/* -ENOENT means that the end of the map was reached. */
 	if ((!err || err == -ENOENT) && read == count)
 		return values;
 	free(values);

@@ -176,7 +176,8 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 		if (entry->d_name[0] == '.' || !remove(context, entry->d_name))
 			continue;
 		hf_bpffs_path(instance, entry->d_name, path);
-		if (unlink(path) < 0 && errno != ENOENT) { /* remove() may take other pins along */
+		/* remove() may have removed other bpffs pins. */
+		if (unlink(path) < 0 && errno != ENOENT) {
 			err = -errno;
 			hf_error("can't remove %s: %s", path, strerror(errno));
 		}

@@ -24,8 +24,8 @@
 /* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
 #define COMMON_HANDLE 1
 
-/* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
- * goes by the handle, which nobody else uses. */
+/* A daemon that has dropped its privileges can't inspect programs, which needs CAP_SYS_ADMIN. It
+ * then trusts the handle, which nobody else uses. */
 static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id)
 {
 	struct bpf_prog_info info = { 0 };
@@ -50,7 +50,7 @@ static enum position query_priority(const struct hf_tc_filter *filter,
 	return is_our_program(filter, found.prog_id) ? PRIORITY_OURS : PRIORITY_FOREIGN;
 }
 
-/* Removes our filters, except the one at priority `kept`. */
+/* Removes our filters, except the one at `except_priority`. */
 static void remove_own_filters(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
 			       uint32_t except_priority)
 {
@@ -93,11 +93,11 @@ static int attach_at_first_priority(const struct hf_tc_filter *filter,
 /* What a dump of an interface's filters or qdiscs shows. */
 struct tc_dump {
 	uint32_t ifindex;
-	uint32_t handle; /* of the filter that is looked for */
+	uint32_t handle; /* handle of the filter to find */
 	bool has_any, has_any_of_holdfast, has_ingress;
 	bool has_ours, has_other_first;
-	const char *program; /* whose filters are looked for */
-	uint32_t priorities; /* a bit for each of these filters */
+	const char *program; /* name of the program whose filters to find */
+	uint32_t priorities; /* bitmap of the priorities of that program's filters */
 };
 
 static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t on_message, struct tc_dump *dump)
@@ -201,12 +201,12 @@ static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 static void remove_legacy_filters(const struct hf_tc_hook *h)
 {
 	remove_by_name(h, COMMON_HANDLE);
-	/* Which checks shared up to 0.2.0+20261229. */
+	/* The checks' filter shared this handle up to 0.2.0+20261229. */
 	if (h->filter->handle == HF_TC_HANDLE_CHECKS)
 		remove_by_name(h, HF_TC_HANDLE_LBHOST);
 }
 
-/* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the note that
+/* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the record that
  * Holdfast has added it belongs to the network namespace, and not to an instance. */
 static const char *netns_name(void)
 {
@@ -223,7 +223,7 @@ void hf_clsact_forget(uint32_t ifindex)
 	hf_interface_change_forget(netns_name(), "clsact", ifindex);
 }
 
-/* If the filters can't be listed, the qdisc counts as used. The note is written first, so that a
+/* If the filters can't be listed, the qdisc counts as used. The record is written first, so that a
  * program that leaves at the same time either finds it, or has already removed its filters. */
 static int remove_clsact_if_unused(int interface)
 {
@@ -252,7 +252,7 @@ int hf_clsact_set(const char *interface, bool wanted)
 	return err ? err : !wanted;
 }
 
-/* The qdisc `ingress` takes filters for outgoing packets, too, and runs them on incoming ones. */
+/* The qdisc `ingress` accepts filters for outgoing packets, too, and runs them on incoming ones. */
 static bool is_egress_on_ingress_qdisc(const struct hf_tc_hook *h)
 {
 	struct tc_dump dump = { .ifindex = h->ifindex };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Attaches tc programs as filters of the qdisc clsact, on kernels without tcx. Ours are identified
- * by their programs' names. Programs use tc_filter.h. */
+/* Attaches tc programs as filters of the clsact qdisc, on kernels without tcx. Our filters are
+ * identified by their programs' names. Daemons don't call this directly, but use tc_filter.h. */
 #ifndef HF_CLS_BPF_H
 #define HF_CLS_BPF_H
 
@@ -8,15 +8,17 @@
 
 #define HF_CLS_BPF_PRIORITIES 8
 
-/* Attaches the program as early as possible, in place of a former one of ours. Returns 0 or a
- * negative errno. -EEXIST: no priority is free. -EXDEV: the qdisc is `ingress`, which sees no
- * outgoing packets. */
+/* Attaches the program as early as possible, in place of our previous one. Returns 0 or a negative
+ * errno. -EEXIST: no priority is free. -EXDEV: the qdisc is `ingress`, which sees no outgoing
+ * packets. */
 int hf_cls_bpf_attach(const struct hf_tc_hook *hook, int program);
 
-/* Filters of other kinds than bpf don't count, since nothing can get in front of them. */
+/* Returns our filter's position in the chain. Filters of other kinds than bpf don't count, since
+ * nothing can get in front of them. */
 enum hf_tc_position hf_cls_bpf_position(const struct hf_tc_hook *hook);
 
-/* The qdisc stays, because others may use it by now. It does nothing by itself. */
+/* Removes our filter. The qdisc stays, because others may use it by now, and it does nothing by
+ * itself. */
 void hf_cls_bpf_detach(const struct hf_tc_hook *hook);
 
 /* Adds clsact to the interface, or removes it if it has no filters. Returns whether there was one
@@ -26,7 +28,8 @@ int hf_clsact_set(const char *interface, bool wanted);
 /* Removes the qdiscs that any of Holdfast's programs has added, unless they have filters. */
 void hf_clsact_remove_added(void);
 
-/* For an interface that is gone: the kernel has removed its qdisc. */
+/* Deletes the record that Holdfast added clsact, for an interface that is gone: the kernel has
+ * removed its qdisc. */
 void hf_clsact_forget(uint32_t ifindex);
 
 /* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */

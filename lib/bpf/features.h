@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Asks the kernel what BPF programs may use. Its version does not tell, since distributions add
- * features to old kernels. */
+/* Probes which BPF features the kernel has. The kernel's version is no guide, since distributions
+ * add features to old kernels. */
 #ifndef HF_BPF_FEATURES_H
 #define HF_BPF_FEATURES_H
 
@@ -8,7 +8,7 @@
 
 #define HF_KERNEL_BTF "/sys/kernel/btf/vmlinux"
 
-/* `feature`: the name of a program in features.bpf.c. */
+/* Whether the kernel has a feature. `feature` is the name of a program in features.bpf.c. */
 bool hf_kernel_has_feature(const char *feature);
 /* Whether bpf_skb_adjust_room() can remove the marks that a tunnel leaves on a packet. */
 bool hf_kernel_can_clear_tunnel_flags(void);

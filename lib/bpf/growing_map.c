@@ -10,7 +10,7 @@
 #include "lib/base/step.h"
 
 #define FREE_ENTRIES_PER_CPU 128 /* LOCAL_FREE_TARGET in Linux's kernel/bpf/bpf_lru_list.c */
-#define KEY_BYTES_MAX	     512 /* a program's stack */
+#define KEY_BYTES_MAX	     512 /* the size of a BPF program's stack */
 
 void hf_growing_map_prepare_lru(struct bpf_map *base)
 {

@@ -13,8 +13,9 @@
 struct hf_growing_map {
 	const struct bpf_map *base, *outer;
 	uint32_t full_size;
-	int extension;	 /* a descriptor; 0, which libbpf never returns: it has not grown */
-	bool has_failed; /* to grow, which is logged once */
+	/* Descriptor of the extension map; 0, which libbpf never returns: the map has not grown. */
+	int extension;
+	bool has_failed; /* growing has failed, which is logged once */
 };
 
 #define HF_GROWING_MAP_OF(skeleton, name, size)                               \
@@ -22,22 +23,23 @@ struct hf_growing_map {
 				  .outer = (skeleton)->maps.name##_extension, \
 				  .full_size = (size) })
 
-/* Before an LRU map is loaded: adds the free entries that each CPU keeps to itself. */
+/* Call before an LRU map is loaded. Enlarges it by the free entries that each CPU reserves for
+ * itself. */
 void hf_growing_map_prepare_lru(struct bpf_map *base);
 
-/* Does nothing if it has grown already. */
+/* Adds the extension map. Does nothing if the map has grown already. */
 int hf_growing_map_grow(struct hf_growing_map *map);
 
 /* For maps that packets fill, which may happen fast: grows as soon as there is any entry. */
 void hf_growing_map_grow_if_used(struct hf_growing_map *map);
 
-/* For maps that only the daemon fills: grows if there is no room. */
+/* For maps that only the daemon fills: stores the entry, and grows the map if it is full. */
 int hf_growing_map_put(struct hf_growing_map *map, const void *key, const void *value);
 
 int hf_growing_map_get(const struct hf_growing_map *map, const void *key, void *value);
 void hf_growing_map_remove(const struct hf_growing_map *map, const void *key);
 
-/* The program keeps its extension. */
+/* Closes the extension's descriptor. The BPF program still has the extension. */
 void hf_growing_map_close(struct hf_growing_map *map);
 
 #endif

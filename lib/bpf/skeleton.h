@@ -9,7 +9,7 @@
 /* Leaves out a map that the object lacks. */
 void hf_skeleton_omit_map(struct bpf_object_skeleton *skeleton, struct bpf_map **map);
 
-/* Lets a program that the object lacks stand for the one called `name`. */
+/* Makes `program`, which the object lacks, an alias of the program called `name`. */
 void hf_skeleton_alias_program(struct bpf_object_skeleton *skeleton, struct bpf_program **program,
 			       const char *name);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Attaches BPF programs to tc's hooks, where they outlive their daemon. Programs of others are not
+ * Attaches BPF programs to tc's hooks, where they outlive their daemon. Foreign programs are not
  * touched. Ours run first, because others may end the chain, and ours do not.
  */
 #ifndef HF_TC_FILTER_H
@@ -12,7 +12,7 @@
 /* Before Linux 6.6, a daemon knows its filters by their handles alone. lbnode and lbhost may share
  * an interface, so each purpose has its own. */
 enum hf_tc_handle {
-	HF_TC_HANDLE_BASE = 0x4840, /* Holdfast has this one and the next 15 */
+	HF_TC_HANDLE_BASE = 0x4840, /* Holdfast uses this handle and the next 15 */
 	HF_TC_HANDLE_LBHOST = 0x4846,
 	HF_TC_HANDLE_SENDER = 0x4847,
 	HF_TC_HANDLE_CHECKS = 0x4848,
@@ -21,26 +21,26 @@ enum hf_tc_handle {
 };
 
 struct hf_tc_filter {
-	const char *program; /* its name, of 15 letters at most */
+	const char *program; /* the program's name, of at most 15 characters */
 	const char *purpose; /* for messages: "the MSS clamp" */
 	enum hf_tc_handle handle;
 	bool is_egress;
 };
 
-/* One of them on an interface. */
+/* A filter on one interface. */
 struct hf_tc_hook {
 	const struct hf_tc_filter *filter;
 	const char *instance;
 	uint32_t ifindex;
 };
 
-enum hf_tc_position { HF_TC_MISSING, HF_TC_NOT_FIRST /* another's program */, HF_TC_FIRST };
+enum hf_tc_position { HF_TC_MISSING, HF_TC_NOT_FIRST /* behind a foreign program */, HF_TC_FIRST };
 
 /* Whether the kernel has tcx. Then no qdisc is needed, and changes are not reported by netlink. */
 bool hf_tc_has_tcx(void);
 
-/* Attaches the program, and replaces a former one of ours. Returns 0 or a negative errno, logged
- * with its remedy. */
+/* Attaches the program, and replaces our previous one. Returns 0 or a negative errno, logged with
+ * its remedy. */
 int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
 			const char *interface, int program);
 
@@ -48,18 +48,20 @@ enum hf_tc_position hf_tc_filter_position(const struct hf_tc_filter *filter, con
 					  const char *interface);
 
 /* Attaches the program again if another program has removed it or got in front of it, which is
- * logged and noted (lib/kernel/repairs.h). Call this when tc's filters or qdiscs have changed, and
- * with tcx once a second. */
+ * logged and recorded (lib/kernel/repairs.h). Call this when tc's filters or qdiscs have changed,
+ * and with tcx once a second. */
 void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instance,
 			  const char *interface, int program);
 
 void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
 			 const char *interface);
 
-/* The same for an interface that was deleted, or has moved to another network namespace. */
+/* Like hf_tc_filter_detach(), for an interface that was deleted, or has moved to another network
+ * namespace. */
 void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance, uint32_t ifindex);
 
-/* The id of the program by which a node, of any instance, works from tc here; 0: none does. */
+/* Returns the id of the data plane program that a node, of any instance, runs in tc on the
+ * interface, or 0 if there is none. */
 uint32_t hf_tc_node_program_id(const char *interface);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A node's data plane in tc must run before Holdfast's other programs, as it does in XDP. Otherwise
- * lbhost would deliver what backends return to the node. So it is pinned for each interface, where
- * other daemons can find it without CAP_SYS_ADMIN.
+ * lbhost would deliver what backends return to the node. So the program is pinned in bpffs for each
+ * interface, where other daemons can find it without CAP_SYS_ADMIN.
  */
 #ifndef HF_TC_NODE_H
 #define HF_TC_NODE_H
@@ -11,7 +11,7 @@
 #include "lib/bpf/tc_filter.h"
 #include "lib/bpf/xdp_link.h"
 
-/* Followed by the name that an XDP link's pin would have. */
+/* Followed by the name that an XDP link's bpffs pin would have. */
 #define HF_TC_NODE_BPFFS_PREFIX "node-tc-"
 #define HF_TC_NODE_BPFFS_PIN(interface)         \
 	HF_FORMAT(HF_TC_NODE_BPFFS_PREFIX "%s", \

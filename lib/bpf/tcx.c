@@ -45,7 +45,8 @@ static uint32_t read_program_id_and_close(int link)
 	struct bpf_link_info info = { 0 };
 
 	hf_bpf_get_info_and_close(link, &info, sizeof(info));
-	return info.xdp.ifindex ? info.prog_id : 0; /* a tcx link has it in the same place */
+	/* A tcx link has its ifindex at the same offset. */
+	return info.xdp.ifindex ? info.prog_id : 0;
 }
 
 /* Programs of all instances count, since none of them ends the chain for another's packets. */
@@ -113,7 +114,7 @@ static int create_link(const struct hf_tc_hook *hook, int program)
 	return bpf_link_create(program, (int)hook->ifindex, attach_type(hook), &options);
 }
 
-/* A link can't move, and a program can't be attached twice. So the former link goes first. */
+/* A link can't move, and a program can't be attached twice. So the old link is detached first. */
 static int replace_link(const struct hf_tc_hook *hook, const char *bpffs_pin, int old_link,
 			int program)
 {

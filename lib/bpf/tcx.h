@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Attaches tc programs by tcx (Linux 6.6), which runs before all filters and needs no qdisc. Pinned
- * links hold them. Programs use tc_filter.h. */
+/* Attaches tc programs by tcx (Linux 6.6), which runs before all filters and needs no qdisc. Links
+ * that are pinned in bpffs hold the programs. Daemons don't call this directly, but use
+ * tc_filter.h. */
 #ifndef HF_TCX_H
 #define HF_TCX_H
 
 #include "lib/bpf/tc_filter.h"
 
-/* Attaches the program in front of those of others, in place of a former one of ours. Returns 0 or
- * a negative errno. */
+/* Attaches the program in front of foreign programs, in place of our previous one. Returns 0 or a
+ * negative errno. */
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program);
 
 enum hf_tc_position hf_tcx_position(const struct hf_tc_hook *hook);

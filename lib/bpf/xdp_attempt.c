@@ -11,7 +11,8 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/kernel/interface_changes.h"
 
-#define REFUSED_RECORD "refused-xdp" /* a note: at the next start this interface is asked first */
+#define REFUSED_RECORD "refused-xdp" /* marks an interface that is tried first at the next start \
+				      */
 
 static int load_passing_program(void)
 {
@@ -50,7 +51,7 @@ static void try_attach(struct hf_xdp_attempt *attempt, const char *interface)
 	int link;
 
 	if (program < 0)
-		return; /* the real program will fail, too, and say why */
+		return; /* the real program will fail, too, and log why */
 	link = hf_xdp_link_create(ifindex, program, false);
 	if (link < 0) {
 		set_obstacle(attempt, interface,

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Finds out whether a daemon should use native XDP on its interfaces, in two steps.
+ * Finds out, in two steps, whether a daemon should use native XDP on its interfaces. An obstacle
+ * rules native XDP out; a drawback can be tolerated.
  *
- * The first goes by the table of drivers, and disturbs no card. But only a driver knows whether it
- * takes a program, so the second step gives it one that passes everything. Many drivers restart the
- * card for a first program, and again when the last one goes. So a daemon takes that step when all
- * else has worked, and the program stays until the real one replaces it.
+ * The first step consults the table of drivers, and disturbs no NIC. But only a driver knows
+ * whether it accepts a program, so the second step attaches one that passes all packets. Many
+ * drivers restart the NIC for a first program, and again when the last one is removed. So a daemon
+ * runs the second step when all else has worked, and the program stays until the real one replaces
+ * it.
  */
 #ifndef HF_BPF_XDP_ATTEMPT_H
 #define HF_BPF_XDP_ATTEMPT_H
@@ -18,34 +20,37 @@
 
 #define HF_XDP_INTERFACES_MAX 64
 
-/* An interface that does not exist is no obstacle. */
+/* The interfaces on which a daemon wants native XDP. An interface that does not exist is no
+ * obstacle. */
 struct hf_xdp_request {
 	const char *instance;
 	const char *const *interfaces;
 	uint32_t count;
-	bool redirects;	  /* the program sends packets from one of them to another */
-	bool is_addition; /* to a program that runs natively: a drawback is no obstacle */
+	bool redirects; /* the program sends packets from one of the interfaces to another */
+	/* The interfaces are added to a program that runs natively, so a drawback is no
+	 * obstacle. */
+	bool is_addition;
 	/* Whether an interface that has no program yet gets one despite a drawback; NULL: no. */
 	bool (*tolerates)(const char *instance, const char *interface);
 };
 
-/* All zero at first. After an obstacle, all interfaces are as they were. */
+/* Must be zeroed before use. After an obstacle, all interfaces are left as they were. */
 struct hf_xdp_attempt {
 	struct {
 		char interface[IF_NAMESIZE];
 		int link;
 	} attached[HF_XDP_INTERFACES_MAX];
 	uint32_t count;
-	char obstacle[HF_NIC_TEXT_SIZE]; /* why native XDP is not used; "": it is */
-	char drawback[HF_NIC_TEXT_SIZE]; /* despite which it is used; "": none */
+	char obstacle[HF_NIC_TEXT_SIZE]; /* why native XDP is not used; "": it is used */
+	char drawback[HF_NIC_TEXT_SIZE]; /* a drawback despite which native XDP is used; "": none */
 };
 
 /* The first step. A drawback is no obstacle where the instance runs in native XDP already,
  * unless it fails to send there. */
 void hf_xdp_attempt_precheck(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request);
 
-/* Ends the trial for the caller's own reason, which continues a sentence that begins with the
- * interface. */
+/* Ends the attempt for a reason of the caller's. `obstacle` continues a sentence that begins with
+ * the interface. */
 void hf_xdp_attempt_abort(struct hf_xdp_attempt *attempt, const char *interface,
 			  const char *obstacle);
 
@@ -57,13 +62,13 @@ bool hf_xdp_attempt_finish(struct hf_xdp_attempt *attempt, const struct hf_xdp_r
 void hf_xdp_attempt_close(struct hf_xdp_attempt *attempt);
 
 /* Writes the indexes of the interfaces, in the order in which they should get a native program.
- * Cards that restart for it come last, since another interface may make that unnecessary. */
+ * NICs that restart for it come last, since another interface may make that unnecessary. */
 void hf_xdp_attempt_order(const struct hf_xdp_request *request,
 			  uint32_t order[HF_XDP_INTERFACES_MAX]);
 
-/* Notes whether an interface has refused a native program. If so, it comes first next time. */
+/* Records whether an interface has refused a native program. If so, it is tried first next time. */
 void hf_xdp_attempt_record_refusal(const char *instance, const char *interface, bool has_refused);
-/* Removes those notes. */
+/* Removes what hf_xdp_attempt_record_refusal() has recorded. */
 void hf_xdp_attempt_forget_refusals(const char *instance);
 
 #endif

@@ -18,7 +18,8 @@
 
 #define PATH_OF(instance) HF_FORMAT(HF_RUN_DIRECTORY "/%s.failed-starts", instance)
 
-/* By the number of failures. One may be bad luck, and a link needs some seconds to come back. */
+/* Pauses, indexed by the number of failures. One failure may be bad luck, and a link needs some
+ * seconds to come back. */
 static const uint32_t pause_s[] = { 0, 0, 30, 60, 120, 300 };
 
 #define FAILURES_MAX (sizeof(pause_s) / sizeof(pause_s[0]) - 1)
@@ -81,7 +82,7 @@ int hf_xdp_backoff_check(const struct hf_xdp_request *request)
 	return -EAGAIN;
 }
 
-/* What the file gets if this start disturbs a card. A process makes only one start. */
+/* What is written to the file if this start disturbs a NIC. A process makes only one start. */
 static struct failed_starts pending;
 static const char *pending_instance; /* NULL: nothing is pending */
 

@@ -56,9 +56,10 @@ bool hf_xdp_is_generic(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_SKB;
 }
 
-/* Replaces the program of a former daemon's link with ours. Returns 0; or -ENOENT if there is no
- * link that can run it. A link of the other mode is detached, and *former is then its program,
- * which the caller closes. It comes from its pin, since finding it by id takes CAP_SYS_ADMIN. */
+/* Replaces the program of a previous daemon's link with ours. Returns 0; or -ENOENT if there is no
+ * link that can run it. A link of the other mode is detached, and *old_program is then its program,
+ * which the caller closes. That descriptor comes from bpffs, since finding a program by id needs
+ * CAP_SYS_ADMIN. */
 static int take_over_link(const char *instance, const char *bpffs_pin, uint32_t ifindex,
 			  int program, bool generic, int *old_program)
 {
@@ -173,11 +174,11 @@ static void log_attach_failure(const char *interface, uint32_t ifindex, int prog
 		hf_error("can't attach to interface %s: %s", interface, strerror(-err));
 }
 
-/* A visit to those of an instance's links that are attached to an interface. */
+/* State of an iteration over the instance's links that are attached to an interface. */
 struct link_visit {
 	const char *instance;
-	uint32_t id;	    /* of a program to look for */
-	const int *program; /* that they are to run from now on; NULL: none */
+	uint32_t id;	    /* id of the program to find */
+	const int *program; /* the program that the links are to run from now on; NULL: no change */
 	bool is_found, has_failed;
 };
 
@@ -269,7 +270,7 @@ int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 	if (!generic && if_indextoname(ifindex, interface))
 		hf_nic_warn_of_reset(interface);
 	link = bpf_link_create(program, (int)ifindex, BPF_XDP, &options);
-	/* Before a bond refuses, some of its cards may have taken the program. */
+	/* Before a bond refuses, some of its NICs may have accepted the program. */
 	if (!generic && (link >= 0 || hf_nic_any_of(interface, hf_nic_is_in_bond)))
 		hf_xdp_backoff_record_attach();
 	return link;
@@ -301,7 +302,7 @@ int hf_xdp_attach(const char *instance, const char *interface, int program, bool
 		hf_xdp_backoff_record_attach();
 	if (err == -ENOENT)
 		err = make_link(instance, bpffs_pin, ifindex, program, generic);
-	/* Restores the program in the former mode if the new mode has failed. */
+	/* Restores the program in the previous mode if the new mode has failed. */
 	if (err && old_program >= 0)
 		make_link(instance, bpffs_pin, ifindex, old_program, !generic);
 	if (err)

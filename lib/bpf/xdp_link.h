@@ -9,23 +9,24 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define HF_PROGRAM_BPFFS_PIN "program" /* the pin of the program that the links run */
-#define HF_XDP_LINK_PREFIX   "link-"   /* followed by the interface's name: the pin of its link */
-/* The pins of tcx links begin alike. So a former release, which can't take them over, removes them
- * as links of interfaces that it does not use. */
+#define HF_PROGRAM_BPFFS_PIN "program" /* the bpffs pin of the program that the links run */
+/* Followed by the interface's name: the bpffs pin of its link. */
+#define HF_XDP_LINK_PREFIX "link-"
+/* The bpffs pins of tcx links have the same prefix. So an older release, which can't take them
+ * over, removes them as links of interfaces that it does not use. */
 #define HF_TCX_LINK_PREFIX    HF_XDP_LINK_PREFIX "+"
 #define HF_XDP_LINK_NAME_SIZE (sizeof(HF_XDP_LINK_PREFIX) + 16)
 
-/* Convert an interface's name to that of its pin, and back. bpffs does not allow dots, nor
- * interfaces colons, so colons replace dots. hf_xdp_link_interface() returns false if the pin is
- * not that of a link. */
+/* Convert an interface's name to the name of its link's bpffs pin, and back. bpffs does not allow
+ * dots, and interface names can't have colons, so colons replace dots. hf_xdp_link_interface()
+ * returns false if the bpffs pin is not a link's. */
 const char *hf_xdp_link_bpffs_pin(const char *interface, char bpffs_pin[HF_XDP_LINK_NAME_SIZE]);
 bool hf_xdp_link_interface(const char *bpffs_pin, char interface[16]);
 
 /*
- * Attaches the program to the interface, or replaces the one that a former daemon of this instance
- * has attached. The mode is native or, if asked for, generic, without a fallback to the other one.
- * Returns 0 or a negative errno, logged with its remedy.
+ * Attaches the program to the interface, or replaces the one that a previous daemon of this
+ * instance has attached. The mode is native or, if asked for, generic, without a fallback to the
+ * other one. Returns 0 or a negative errno, logged with its remedy.
  */
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic);
 
@@ -38,7 +39,7 @@ void hf_xdp_detach(const char *instance, const char *interface);
 /* Returns the descriptor of a link that is not pinned, or a negative errno. */
 int hf_xdp_link_create(uint32_t ifindex, int program, bool generic);
 
-/* Whether the interface's XDP program is that of the instance, or that of another instance. */
+/* Whether the interface's XDP program belongs to this instance, or to another instance. */
 bool hf_xdp_is_owned_by(const char *instance, const char *interface);
 bool hf_xdp_is_owned_by_other(const char *instance, const char *interface);
 
@@ -59,9 +60,9 @@ bool hf_xdp_update_all(const char *instance, int program);
 
 #define HF_XDP_REASON_SIZE 160
 
-/* xdp_reason.c. Attaches the program once more, by netlink, for the driver to refuse it. Returns
- * `reason`: the driver's message, or else what `err` means. The interface stays without a program.
- */
+/* Finds out why the driver refuses the program, by attaching it once more through netlink
+ * (xdp_reason.c). Returns `reason`: the driver's message, or else what `err` means. The interface
+ * stays without a program. */
 const char *hf_xdp_refusal_reason(uint32_t ifindex, int program, int err,
 				  char reason[HF_XDP_REASON_SIZE]);
 

@@ -19,7 +19,8 @@ static inline uint32_t hf_change_id_serial(uint64_t change)
 	return change >> 16;
 }
 
-/* With a time of 0, the id directly follows `latest`. */
+/* Returns a new id that is later than `latest`. If `now` is 0, its serial number directly follows
+ * that of `latest`. */
 static inline uint64_t hf_change_id_next(uint64_t latest, struct hf_stamp now, uint16_t random)
 {
 	const uint32_t next = hf_change_id_serial(latest) + 1 ?: 1;

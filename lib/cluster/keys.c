@@ -22,7 +22,8 @@ _Static_assert(HF_CLUSTER_KEY_BYTES == crypto_kdf_KEYBYTES, "the cluster key is 
 /* Enough for a full ring of keys, and as much again for comments. */
 #define FILE_MAX 4096
 
-/* `make_one` is the advice if the file is missing, `let_it` if its permissions are wrong. */
+/* `create_hint` is the advice if the file is missing, `permissions_hint` if its permissions are
+ * wrong. */
 static int open_private(const char *path, const char *create_hint, const char *permissions_hint,
 			char *error, size_t size)
 {

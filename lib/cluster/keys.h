@@ -29,7 +29,7 @@ struct hf_cluster_key {
 };
 
 struct hf_key_ring {
-	struct hf_cluster_key key[HF_KEY_RING_MAX]; /* the first is in force */
+	struct hf_cluster_key key[HF_KEY_RING_MAX]; /* the first key is the one that encrypts */
 	uint32_t count;
 	struct hf_cluster_key flow;
 };
@@ -38,17 +38,18 @@ struct hf_key_ring {
 enum hf_key_use {
 	HF_KEY_FLOW = 1,   /* 16 bytes: SipHash of 5-tuples, from the ring's flow key */
 	HF_KEY_GOSSIP = 2, /* 32 bytes: XChaCha20-Poly1305 of datagrams and streams */
-	HF_KEY_ID = 3,	   /* 16 bytes, of which the first tells a ring's keys apart on the wire */
+	HF_KEY_ID = 3,	   /* 16 bytes, of which the first identifies a ring's key on the wire */
 	HF_KEY_HOP = 4,	   /* 16 bytes: SipHash of what nodes pass to each other */
 	HF_KEY_MARK =
 		5, /* 16 bytes, of which 10 mark frames that the data plane gives the kernel */
 };
 
-/* Reads a key file. Returns 0, or a negative errno and in why[0..size-1] a line that says what is
+/* Reads a key file. Returns 0, or a negative errno and in error[0..size-1] a line that says what is
  * wrong, and what to do. */
 int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *error, size_t size);
 
-/* Reads a key file that has only one key, of `bytes` bytes. Returns the same as above. */
+/* Reads a key file that has only one key, of `bytes` bytes. Returns the same as
+ * hf_key_ring_read(). */
 int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *error, size_t size);
 
 /* Returns whether the file has this group, which can read it. */

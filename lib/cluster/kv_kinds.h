@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * All kinds of notices (kv_store.h), and the rule that they follow. tests/sim/state checks it.
+ * All kinds of KV entries (kv_store.h), and the rule that they follow. tests/sim/state checks it.
  *
  * A **decision** holds until a later decision replaces it. It is later if its author knew the other
  * one; a clock decides only between authors who did not know of each other. It is on disk before
  * its command succeeds, its end leaves a tombstone, and no node refuses it because of its date.
  *
- * An **observation** holds while its observer renews it. It never replaces a decision. A stored one
- * is only a first guess after a start, and any living one outranks it.
+ * An **observation** holds while its observer renews it. It never replaces a decision. One that was
+ * read from disk is only a first guess after a start, and any live one outranks it.
  *
- *    kind                 class        author            ends                   stored
+ *    kind                 class        author            ends                   on disk
  *  w override             decision     an operator       by a tombstone         yes
  *    its automatic drain  observation  a node            by its node, or 60 s   yes
  *  h hold                 decision     an operator       by a tombstone         yes
@@ -22,8 +22,8 @@
  *  m member               decision     that node, or     by a tombstone         yes
  *                                      an operator
  *  v verdict              observation  any checker       after 7 days           as a private guess
- *  o opinion              observation  a checker         after 30 s             no
- *  t trial of a backend   observation  release c0cc5437  with its verdict       no
+ *  o vote                 observation  a checker         after 30 s             no
+ *  t half-open backend    observation  release c0cc5437  with its verdict       no
  *  s self-checker         observation  that backend      never                  outranked
  *  r reported weight      observation  a checker         after a day            outranked
  *  j slow start           observation  any node          10 minutes after it    outranked
@@ -47,37 +47,37 @@
 
 #include "lib/cluster/stamp.h"
 
-/* The first byte of a notice's key. The header that is named has the rest of its format. */
+/* The first byte of a KV entry's key. The file that is named has the rest of the entry's format. */
 enum hf_kv_kind {
 	HF_KV_OVERRIDE = 'w',	       /* lbnode/health/core/override.h */
-	HF_KV_HOLD = 'h',	       /* the same */
+	HF_KV_HOLD = 'h',	       /* lbnode/health/core/override.h */
 	HF_KV_PREFERRED_BACKEND = 'a', /* lbnode/health/core/active.h */
 	HF_KV_VIP_DRAIN = 'V',	       /* lbnode/announce/core/vip_drain.h */
 	HF_KV_REVISION = 'R',	       /* lbnode/config/core/revisions.h */
 	HF_KV_APPLIED = 'c',	       /* lbnode/config/core/compat.c */
-	HF_KV_RULING = 'e',	       /* the same */
+	HF_KV_RULING = 'e',	       /* lbnode/config/core/compat.c */
 	HF_KV_MEMBER = 'm',	       /* lbnode/config/core/node_membership.h */
 	HF_KV_VERDICT = 'v',	       /* lbnode/health/core/verdict.h */
-	HF_KV_VOTE = 'o',	       /* the same */
-	HF_KV_HALF_OPEN = 't',	       /* the same */
-	HF_KV_SELF_CHECKER = 's',      /* the same */
+	HF_KV_VOTE = 'o',	       /* lbnode/health/core/verdict.h */
+	HF_KV_HALF_OPEN = 't',	       /* lbnode/health/core/verdict.h */
+	HF_KV_SELF_CHECKER = 's',      /* lbnode/health/core/verdict.h */
 	HF_KV_WEIGHT = 'r',	       /* lbnode/health/core/reported_weight.h */
 	HF_KV_SLOW_START = 'j',	       /* lbnode/health/core/slow_start.c */
 	HF_KV_REMOVED_BACKEND = 'x',   /* lbnode/health/core/removed_kv.h */
 	HF_KV_CHECKER_REQUEST = 'q',   /* lbnode/health/core/checkers.c */
-	HF_KV_LACKS_BACKEND = 'l',     /* the same */
+	HF_KV_LACKS_BACKEND = 'l',     /* lbnode/health/core/checkers.c */
 	HF_KV_DRAIN = 'd',	       /* lbnode/plan/core/drain_kv.h */
 	HF_KV_UDP_SLOTS = 'u',	       /* lbnode/forwarding/pools_udp.c */
 	HF_KV_POOL_DIGESTS = 'T',      /* lbnode/forwarding/table_digests.c */
 	HF_KV_ADDRESSES = 'n',	       /* lbnode/plan/core/address_kv.h */
 	HF_KV_PROBES_ARRIVED = 'P',    /* lbnode/reach/core/blackhole_detection.h */
-	HF_KV_PROBES_FILTERED = 'F',   /* the same */
+	HF_KV_PROBES_FILTERED = 'F',   /* lbnode/reach/core/blackhole_detection.h */
 };
 
 enum hf_kv_class {
 	HF_KV_DECISION,
-	HF_KV_OBSERVATION,	     /* a stored one returns to the board, but outranked */
-	HF_KV_TRANSIENT_OBSERVATION, /* a stored one does not return to the board */
+	HF_KV_OBSERVATION,	     /* restored from disk into the KV store, but outranked */
+	HF_KV_TRANSIENT_OBSERVATION, /* not restored from disk into the KV store */
 };
 
 static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
@@ -107,21 +107,22 @@ static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 
 /*
  * Except for verdicts and revisions, a version is a time in ms since 1970, raised above that of the
- * notice which it replaces. A decision raises it by a whole step. What nodes do to a decision by
+ * entry which it replaces. A decision raises it by a whole step. What nodes do to a decision by
  * themselves, such as correcting its dates or ending it when its time is up, stays within that
  * step. So it never outranks the next decision.
  */
 #define HF_KV_VERSION_STEP 16
 
-/* A stored notice is outranked by moving its version before the cluster's clock began. Stored ones
- * keep their order among each other. */
+/* Returns the version for an entry that is restored from disk. The version is moved to before the
+ * cluster's clock began, so any live entry outranks it. Restored entries keep their order among
+ * each other. */
 static inline uint64_t hf_kv_version_outranked(uint64_t version)
 {
 	return version >= HF_STAMP_EPOCH_MS ? version - HF_STAMP_EPOCH_MS : version;
 }
 
-/* Returns the version of a notice that is made at `now_ms`. `former` is that of the notice which it
- * replaces, or 0. */
+/* Returns the version of an entry that is made at `now_ms`. `previous` is the version of the entry
+ * that it replaces, or 0. */
 static inline uint64_t hf_kv_version_after(uint64_t previous, uint64_t now_ms)
 {
 	if (previous < HF_STAMP_EPOCH_MS)

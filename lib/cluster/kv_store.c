@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHAINS	64 /* of each group */
+#define CHAINS	64 /* hash chains per group */
 #define AUTHORS 8192
 
 #define DAY	 (86400 * HF_STAMPS_PER_SECOND)
@@ -44,7 +44,7 @@ struct hf_kv_store {
 	uint64_t digest[HF_KV_GROUPS];
 	uint64_t kind_digest[UINT8_MAX + 1];
 	uint32_t count;
-	/* The number of notices of each author, by open addressing. A cell whose count is 0 is
+	/* The number of entries of each author, by open addressing. A cell whose count is 0 is
 	 * free. */
 	struct {
 		uint64_t id;
@@ -54,7 +54,7 @@ struct hf_kv_store {
 
 #define AUTHOR_PROBES 64
 
-/* Returns the count of the author's notices, or NULL if there are too many authors. */
+/* Returns the count of the author's entries, or NULL if there are too many authors. */
 static uint32_t *author_count(struct hf_kv_store *store, uint64_t author)
 {
 	uint32_t *vacant = NULL;
@@ -72,7 +72,7 @@ static uint32_t *author_count(struct hf_kv_store *store, uint64_t author)
 	return vacant;
 }
 
-/* An author may fill half of the board, so that none fills all of it. */
+/* An author may fill half of the store, so that none fills all of it. */
 static bool has_capacity_for(struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
 	const uint32_t *count = author_count(store, entry->author);
@@ -233,7 +233,7 @@ const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint
 	return *at ? &(*at)->entry : NULL;
 }
 
-/* A cursor is the chain's number, and how many of its notices have been given out. */
+/* A cursor is the chain's number, and how many of its entries have been returned. */
 static const struct hf_kv_entry *next_in(const struct hf_kv_store *store, uint32_t end,
 					 uint64_t *cursor)
 {

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder has what the nodes of a cluster share, or must compute alike: notices, records, keys,
- * the clock and the Maglev hash. Start here, and with record.h.
+ * This folder has what the nodes of a cluster share, or must compute alike: KV entries, records,
+ * keys, the clock and the Maglev hash. Start here, and with record.h.
  *
- * The notice board: facts that all nodes must know, other than flows (kv_kinds.h). It maps keys
- * to notices, and every node has a copy.
+ * The key-value store (KV store) holds the facts that all nodes must know, other than flows
+ * (kv_kinds.h). Every node has a copy.
  *
- * **Newest wins**, as with records. Of two notices with the same key the board keeps the greater,
- * by version, then author, then expiry, then body. That is a total order, so merging - keeping the
- * greater - is commutative, associative and idempotent. Boards that have received the same notices
- * are equal, whatever the order (tests/unit/board_test.c).
+ * **Newest wins**, as with records. Of two entries with the same key the store retains the greater,
+ * by version, then author, then expiry, then body. That is a total order, so merging - retaining
+ * the greater - is commutative, associative and idempotent. Stores that have received the same
+ * entries are equal, whatever the order (tests/unit/board_test.c).
  *
  * **Versions have a limit that rises with time**, or the greatest one would win for ever. A version
- * is the time in milliseconds since 1970. That of a verdict has a counter in its upper half, which
- * grows at most twice a second. So a node that sends false versions wins only while it keeps
+ * is the time in milliseconds since 1970. A verdict's version has a counter in its upper half,
+ * which grows at most twice a second. So a node that sends false versions wins only while it keeps
  * sending them.
  *
- * All nodes forget a notice when it expires, by the cluster's clock (stamp.h). No author may fill
- * more than half of the board.
+ * All nodes delete an entry when it expires, by the cluster's clock (stamp.h). No author may fill
+ * more than half of the store.
  */
 #ifndef HF_CLUSTER_KV_STORE_H
 #define HF_CLUSTER_KV_STORE_H
@@ -31,10 +31,11 @@
 
 #define HF_KV_KEY_MAX	  160
 #define HF_KV_BODY_MAX	  512
-#define HF_KV_ENTRIES_MAX 65536 /* notices */
-#define HF_KV_GROUPS	  64	/* groups, which are compared as a whole */
+#define HF_KV_ENTRIES_MAX 65536
+#define HF_KV_GROUPS	  64 /* entries are divided into groups, each compared as a whole */
 
-/* The author of a node's notices until its syncd has told it its id. No node has so small an id. */
+/* The author of a node's entries until the node has received its id from its syncd. No node has so
+ * small an id. */
 #define HF_KV_UNKNOWN_AUTHOR 1
 
 struct hf_kv_entry {
@@ -45,40 +46,41 @@ struct hf_kv_entry {
 };
 
 enum hf_kv_put_result {
-	HF_KV_PUT_STORED,    /* it is the newest of its key */
-	HF_KV_PUT_NOT_NEWER, /* the board has the same notice, or a newer one */
-	HF_KV_PUT_FULL, /* not kept: no room for it or its author, no memory, too long, or no key */
+	HF_KV_PUT_STORED,    /* the entry is the newest for its key */
+	HF_KV_PUT_NOT_NEWER, /* the store has the same entry, or a newer one */
+	/* Not stored: the store or the author's share is full, no memory, too long, or no key. */
+	HF_KV_PUT_FULL,
 };
 
-/* Whether the notice's version is within its limit. An observation may be a day ahead of the clock.
+/* Whether the entry's version is within its limit. An observation may be a day ahead of the clock.
  * A decision may be as far ahead as any clock can be. */
 bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_stamp now);
 
 struct hf_kv_store;
 
-/* `chance`: a random number that must stay secret, so that nobody can choose keys that all end up
+/* `seed` is a random number that must stay secret, so that nobody can choose keys that all end up
  * in the same hash chain. Returns NULL if there is no memory. */
 struct hf_kv_store *hf_kv_store_new(uint64_t seed);
 void hf_kv_store_free(struct hf_kv_store *store);
 
-/* Puts a copy of the notice on the board, if it is the newest of its key. */
+/* Puts a copy of the entry into the store, if it is the newest for its key. */
 enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_entry *entry);
 
-/* The notice with this key, valid until the board changes. NULL: there is none. */
+/* Returns the entry with this key, or NULL. The entry is valid until the store changes. */
 const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint8_t *key,
 				     size_t length);
 
-/* Returns each notice once, and then NULL. *cursor is 0 for the first call. The board must not
- * change before the last one, or notices may be left out. */
+/* Returns each entry once, and then NULL. *cursor is 0 for the first call. The store must not
+ * change before the last call, or entries may be left out. */
 const struct hf_kv_entry *hf_kv_next(const struct hf_kv_store *store, uint64_t *cursor);
-/* The same for one group. */
+/* Like hf_kv_next(), for one group. */
 const struct hf_kv_entry *hf_kv_next_in_group(const struct hf_kv_store *store, uint32_t group,
 					      uint64_t *cursor);
 
-/* Whether the notice has neither expired, nor a version beyond its limit. */
+/* Whether the entry has neither expired, nor a version beyond its limit. */
 bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now);
 
-/* Forgets the notices that are not current; returns how many. After the clock was set back, an
+/* Deletes the entries that are not current, and returns how many. After the clock was set back, an
  * observation from before would otherwise outrank all new ones. */
 uint32_t hf_kv_expire(struct hf_kv_store *store, struct hf_stamp now);
 
@@ -86,7 +88,8 @@ uint32_t hf_kv_expire(struct hf_kv_store *store, struct hf_stamp now);
 uint32_t hf_kv_group_of_key(const uint8_t *key, size_t length);
 
 uint32_t hf_kv_count(const struct hf_kv_store *store);
-/* Digests of the board, of a group and of a kind: the same for equal ones, 0 for empty ones. */
+/* Digests of the whole store, of a group and of a kind. Equal sets of entries have equal digests,
+ * and an empty set has 0. */
 uint64_t hf_kv_digest(const struct hf_kv_store *store);
 uint64_t hf_kv_group_digest(const struct hf_kv_store *store, uint32_t group);
 uint64_t hf_kv_kind_digest(const struct hf_kv_store *store, enum hf_kv_kind kind);

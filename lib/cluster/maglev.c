@@ -53,7 +53,7 @@ static int compare_member_names(const void *a, const void *b)
 /* Each member has its own order of the slots: next, next + skip, next + 2 skip, ... modulo size. */
 struct permutation {
 	uint32_t next, skip;
-	uint32_t credit; /* less than a turn */
+	uint32_t credit; /* less than the cost of a slot */
 };
 
 static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t count)
@@ -69,15 +69,16 @@ static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t
 	return max_weight;
 }
 
-/* Both are less than size, so no division is needed, which would cost more than all else here. */
+/* `slot` and `skip` are less than `size`, so no division is needed, which would cost more than all
+ * else here. */
 static uint32_t next_slot(uint32_t slot, uint32_t skip, uint32_t size)
 {
 	slot += skip;
 	return slot < size ? slot : slot - size;
 }
 
-/* `taken` has one bit per slot, so that it fits in the CPU's nearest cache: filling a table takes
- * about size * ln(size) lookups. */
+/* `occupied` has one bit per slot, so that it fits in the CPU's nearest cache: filling a table
+ * takes about size * ln(size) lookups. */
 static uint32_t claim_next_slot(struct permutation *permutation, uint64_t *occupied, uint32_t size)
 {
 	uint32_t slot = permutation->next;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A node's id follows from its name. */
+/* A node's id is a hash of its name. */
 #ifndef HF_CLUSTER_MEMBER_ID_H
 #define HF_CLUSTER_MEMBER_ID_H
 

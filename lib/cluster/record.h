@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A record says which backend a flow belongs to. It is a pin of a node's flow table on its way
- * between nodes.
+ * A record says which backend a flow belongs to. It is the copy of a pin (flow table entry) that
+ * nodes exchange.
  *
- * **Newest wins.** Of two records with the same digest the greater one is kept, by stamp, then
+ * **Newest wins.** Of two records with the same flow hash the greater one is kept, by stamp, then
  * state, then backend, compared as numbers. That is a total order, and so merging - keeping the
  * greater - is commutative, associative and idempotent. Nodes that have received the same records
  * hold the same, whatever the path, the order and the number of copies (tests/unit/record_test.c
@@ -17,11 +17,12 @@
  * A packed record has 13 bytes, little-endian:
  *
  *      0                           7               11              13
- *      | digest >> 8 (7 bytes)     | backend       | age:12 state:4|
+ *      | flow hash >> 8 (7 bytes)  | backend       | age:12 state:4|
  *
- * They follow a header of 5 bytes: version 1, and the batch's stamp, from which a record's age is
- * counted in tenths of a second. 12 bits are 409 s, more than twice a record's life. Of the
- * digest's 64 bits a record carries the 56 that a pin can keep (lbnode/bpf/maps/pin.h).
+ * Packed records follow a header of 5 bytes: version 1, and the batch's stamp, from which a
+ * record's age is counted in tenths of a second. 12 bits are 409 s, more than twice a record's
+ * lifetime. Of the flow hash's 64 bits a record carries the 56 that a pin can store
+ * (lbnode/bpf/maps/pin.h).
  */
 #ifndef HF_RECORD_H
 #define HF_RECORD_H
@@ -44,17 +45,19 @@
 #define HF_PACKED_FLOW_HASH 7
 
 /* The lowest byte of a record's key. */
-#define HF_RECORD_STATE_MASK 0x07 /* of the pin (enum hf_pin_state) */
+#define HF_RECORD_STATE_MASK 0x07 /* the pin's state (enum hf_pin_state) */
 #define HF_RECORD_EXCEPTION  0x08 /* the backend differs from the slot's choice */
-#define HF_RECORD_LOCAL_BITS 0xf0 /* its holder's own notes: neither sent nor compared */
+/* Flags of the node that stores the record: neither sent nor compared. */
+#define HF_RECORD_LOCAL_BITS 0xf0
 
 struct hf_record {
-	uint64_t key;	  /* bits 8 to 63: the digest's; 0 to 3: state and exception */
+	uint64_t key;	  /* bits 8 to 63: the flow hash; 0 to 3: state and exception */
 	uint32_t backend; /* hash of the backend's identity, the same on every node; never 0 */
 	struct hf_stamp stamp;
 };
 
-/* The same from a sender that does not know the cluster's clock: lbnode, to its syncd. */
+/* A record with an age instead of a stamp, from a sender that does not know the cluster's clock:
+ * lbnode, to its syncd. */
 struct hf_aged_record {
 	uint64_t key;
 	uint32_t backend;
@@ -68,7 +71,7 @@ static inline uint64_t hf_record_flow_hash(const struct hf_record *record)
 	return record->key & HF_FLOW_HASH_MASK;
 }
 
-/* A bit for each state which says that the client has closed or reset its connection. */
+/* A bitmap of the pin states in which the client has closed or reset its connection. */
 #define HF_RECORD_CLOSED_STATES 0x90
 
 static inline bool hf_record_is_closed(const struct hf_record *record)
@@ -76,17 +79,17 @@ static inline bool hf_record_is_closed(const struct hf_record *record)
 	return HF_RECORD_CLOSED_STATES >> (record->key & HF_RECORD_STATE_MASK) & 1;
 }
 
-/* Whether the sender of `sent` has an outdated pin, and must be told of `held`. */
+/* Whether the sender of `received` has an outdated pin, and must be sent `stored`. */
 bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received);
 
-/* Whether a record of this age only keeps a silent flow alive (lbnode/flows/core/sharing.h). It
- * replaces no pin that another node has made. */
+/* Whether a record of this age only keeps a silent flow alive (lbnode/flows/core/sharing.h). Such a
+ * record replaces no pin that another node has made. */
 static inline bool hf_record_is_silent(const struct hf_record *record, struct hf_age age)
 {
 	return !hf_record_is_closed(record) && age.tenths >= 90 * HF_STAMPS_PER_SECOND;
 }
 
-/* Whether `a` replaces `b`, which has the same digest. False if they are equal. */
+/* Whether `a` replaces `b`, which has the same flow hash. False if they are equal. */
 bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b);
 
 /* Writes header and records to `out`, of HF_PACKED_SIZE(count) bytes. `now`: the batch's stamp.
@@ -94,21 +97,23 @@ bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b);
 size_t hf_records_pack(const struct hf_record *records, uint32_t count, struct hf_stamp now,
 		       uint8_t *out);
 
-/* The same for syncd on this machine, which reads it by hf_records_unpack_at(). */
+/* Like hf_records_pack(), for the syncd on this machine, which reads the batch by
+ * hf_records_unpack_at(). */
 size_t hf_aged_records_pack(const struct hf_aged_record *records, uint32_t count, uint8_t *out);
 
-/* Reads at most `most` records. Returns their number, or -EBADMSG if the bytes are not a valid
- * batch: they have another version, a length that does not fit, or a record without digest or
+/* Reads at most `capacity` records. Returns their number, or -EBADMSG if the bytes are not a valid
+ * batch: they have another version, a length that does not fit, or a record without flow hash or
  * backend. */
 int hf_records_unpack(const uint8_t *bytes, size_t length, struct hf_record *records,
 		      uint32_t capacity);
 
-/* The same for a batch of this machine's, whose sender does not know the cluster's clock: ages
- * count from `now`, not from the batch's stamp. */
+/* Like hf_records_unpack(), for a batch from this machine, whose sender does not know the cluster's
+ * clock: ages count from `now`, not from the batch's stamp. */
 int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp now,
 			 struct hf_record *records, uint32_t capacity);
 
-/* The same for digests alone, 7 bytes each, without a header. `out` has room for them. */
+/* Pack and unpack flow hashes alone, 7 bytes each, without a header. `out` must be large enough for
+ * them. */
 size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out);
 int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t capacity);
 

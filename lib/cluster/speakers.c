@@ -59,7 +59,7 @@ uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key)
 	return hf_hash_mix64(speaker->id ^ hf_hash_mix64(key));
 }
 
-/* Divides the range of scores into `count` equal parts, with one thing in each. */
+/* Divides the range of scores into `count` equal parts, with one item in each. */
 uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t item, uint32_t count)
 {
 	const uint64_t score = hf_speaker_score(speaker, item);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The cluster's clock, on which all nodes agree to within seconds (docs/internals/syncd.md). A
- * stamp is a point in time by this clock, an age is a duration. It counts tenths of a second since
- * the beginning of 2026, and lasts until 2039.
+ * stamp is a point in time by this clock, an age is a duration. The clock counts tenths of a second
+ * since the beginning of 2026, and lasts until 2039.
  */
 #ifndef HF_STAMP_H
 #define HF_STAMP_H
@@ -44,7 +44,7 @@ static inline uint64_t hf_stamp_to_ms(struct hf_stamp stamp)
 }
 
 /* Returns the wall clock's time, at least 1. The cluster's clock starts with it, until this node
- * has heard from others. */
+ * has received the time of other nodes. */
 struct hf_stamp hf_stamp_from_wall_clock(void);
 
 #endif

@@ -8,11 +8,11 @@
 
 #include "lib/cluster/maglev.h"
 
-/* The default has room for a few of the largest tables, and for 500 of the usual size. */
+/* The default is enough for a few of the largest tables, and for 500 of the usual size. */
 #define SPARE_SLOTS (4ULL * HF_MAGLEV_SIZE_MAX)
 #define SLOTS_MAX   33000000
 
-/* So that holdfast.yaml can still get new pools. */
+/* Tables in reserve, so that holdfast.yaml can still get new pools. */
 #define SPARE_TABLES 128
 
 static int compare_held_tables(const void *left, const void *right)

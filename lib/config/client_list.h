@@ -5,8 +5,8 @@
 
 #include "lib/net/address.h"
 
-#define HF_CLIENT_LIST_MAX   100000 /* prefixes */
-#define HF_CLIENT_INLINE_MAX 400000 /* in all lists together that are not files */
+#define HF_CLIENT_LIST_MAX   100000 /* maximum number of prefixes in a list */
+#define HF_CLIENT_INLINE_MAX 400000 /* maximum number of prefixes in all inline lists together */
 #define HF_CLIENT_FILES_MAX  16
 
 struct hf_client_entry {
@@ -16,12 +16,12 @@ struct hf_client_entry {
 
 /* Entries are sorted, IPv4 first, and none contains another. */
 struct hf_client_list {
-	const char *file; /* NULL: it stands in the service itself */
+	const char *file; /* NULL: the list is inline, in the service itself */
 	struct hf_client_entry *entry;
 	uint32_t count, ipv4_count;
-	bool is_loaded; /* false: its file has not been learned, and it has no entries */
+	bool is_loaded; /* false: the list's file has not been read, and it has no entries */
 	bool allows;	/* a service uses it to allow clients, so it must not be empty */
-	uint64_t hash;	/* of its prefixes */
+	uint64_t hash;	/* hash of the list's prefixes */
 };
 
 /* A service's keys `allow` and `allow_file`, or `deny` and `deny_file`. */
@@ -29,7 +29,8 @@ struct hf_client_rule {
 	char *const *texts;
 	uint32_t text_count;
 	const char *file;
-	const struct hf_client_list *list[2]; /* of the texts, and of the file; NULL: not set */
+	/* The inline list, and the file's list; NULL: not set. */
+	const struct hf_client_list *list[2];
 };
 
 static inline bool hf_client_rule_is_set(const struct hf_client_rule *rule)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder reads and checks the configuration. Start here, and then read schema.h, by which
- * read.c fills it. Each check_*.c checks one subject.
+ * This folder reads and validates the configuration. Start here, and then read schema.h, by which
+ * read.c fills it. Each validate_*.c validates one subject.
  *
- * The configuration file after loading: read, completed with defaults, and checked as a whole.
+ * The configuration file after loading: read, completed with defaults, and validated as a whole.
  * docs/reference/keys.md explains every key for operators.
  *
  * A loaded configuration never changes. Its texts and lists belong to it, and last as long as it
@@ -24,7 +24,7 @@
 #include "lib/net/address_range.h"
 #include "lib/net/protocol.h"
 
-/* A pool may have more backends than this, but is then outside the promise. */
+/* A pool may have more backends than this, but Holdfast's guarantee then does not cover it. */
 #define HF_CONFIG_GUARANTEED_BACKENDS 256
 
 #define HF_CONFIG_SERVICES_MAX	    4096
@@ -38,7 +38,7 @@
 #define HF_CONFIG_FLOWS_MAX	    64000000
 #define HF_CONFIG_PINS_MIN	    (1ULL << 19)
 #define HF_CONFIG_PINS_PER_PAGE	    512
-#define HF_CONFIG_PIN_BYTES	    12 /* with its mark */
+#define HF_CONFIG_PIN_BYTES	    12 /* bytes per pin, including its mark */
 #define HF_CONFIG_CLUSTER_DEFAULT   "holdfast"
 #define HF_CONFIG_GOSSIP_PORT	    6090
 #define HF_CONFIG_OWNERS	    2
@@ -64,7 +64,7 @@ enum hf_config_encapsulation {
 	HF_CONFIG_AS_POOL,
 };
 enum hf_config_xdp_mode {
-	HF_CONFIG_XDP_AUTO, /* native if all interfaces take it, otherwise tc */
+	HF_CONFIG_XDP_AUTO, /* native if all interfaces accept it, otherwise tc */
 	HF_CONFIG_XDP_NATIVE,
 	HF_CONFIG_XDP_GENERIC,
 	HF_CONFIG_XDP_TC,
@@ -79,7 +79,7 @@ enum hf_config_dns_type { HF_CONFIG_DNS_ADDRESS, HF_CONFIG_DNS_SRV };
 enum hf_config_no_backend { HF_CONFIG_REJECT, HF_CONFIG_DROP };
 /* What happens if a backend does not answer clients, although its checks succeed. */
 enum hf_config_passive {
-	HF_CONFIG_PASSIVE_HALF, /* it is down, unless half of the pool is down already */
+	HF_CONFIG_PASSIVE_HALF, /* the backend is down, unless half of the pool is down already */
 	HF_CONFIG_PASSIVE_REPORT,
 	HF_CONFIG_PASSIVE_OFF,
 	HF_CONFIG_PASSIVE_DOWN,
@@ -101,7 +101,7 @@ enum hf_config_check_type {
 	HF_CONFIG_CHECK_LBHOST, /* only `needs_lbhost` counts; no file names this type */
 };
 
-#define HF_CONFIG_ARGUMENTS_MAX 64 /* of a check's command, with the program */
+#define HF_CONFIG_ARGUMENTS_MAX 64 /* maximum for a check's command, including the program */
 
 /* How a pool's backends are checked. */
 struct hf_config_check {
@@ -118,10 +118,11 @@ struct hf_config_check {
 	uint32_t interval_ms, timeout_ms;
 	uint32_t fall, rise;
 	uint16_t port;	   /* 0: a command's check of a pool whose services have none */
-	bool has_own_port; /* `port` is the check's own, not the services' */
+	bool has_own_port; /* `port` is set for the check, and not copied from a service */
 	uint16_t status_min, status_max;
-	bool reads_weight;     /* HTTP: the answer may report the backend's weight */
-	bool needs_lbhost;     /* it fails unless the backend's lbhost returns this node's probes */
+	bool reads_weight; /* HTTP: the answer may report the backend's weight */
+	/* The check fails unless the backend's lbhost returns this node's probes. */
+	bool needs_lbhost;
 	struct hf_address vip; /* THROUGH_TUNNEL: the destination of probes */
 	uint16_t node_port;    /* THROUGH_LOCAL: a TCP port that nodes can reach on each other */
 };
@@ -131,7 +132,7 @@ struct hf_config_discover {
 	const char *file; /* NULL: no file */
 	const char *dns;  /* NULL: no DNS name */
 	enum hf_config_dns_type type;
-	const char *server; /* NULL: the one of resolv.conf */
+	const char *server; /* NULL: the server in resolv.conf */
 	bool allows_empty;  /* a source without members is no failure */
 };
 
@@ -140,12 +141,12 @@ static inline bool hf_config_has_discovery(const struct hf_config_discover *disc
 	return discover->file || discover->dns;
 }
 
-/* How a pool's servers make QUIC connection IDs that name them (lib/packet/quic_lb.h). Lengths are
- * bytes. */
+/* How a pool's servers make QUIC connection IDs that carry their server ID (lib/packet/quic_lb.h).
+ * Lengths are bytes. */
 #define HF_CONFIG_QUIC_MAX	7
 #define HF_CONFIG_SERVER_ID_MAX 15
 #define HF_CONFIG_SERVER_IDS_MAX \
-	131072 /* in all: each backend has one for each of its pool's ways */
+	131072 /* total; a backend has one for each ID format of its pool */
 struct hf_config_quic {
 	uint32_t rotation;
 	uint32_t server_id_length, nonce_length;
@@ -155,46 +156,50 @@ struct hf_config_quic {
 struct hf_config_backend {
 	const char *name;
 	struct hf_address address;
-	uint32_t port;	 /* that its service listens on; 0: the VIP's */
+	uint32_t port;	 /* the port on which its service listens; 0: the VIP's port */
 	uint32_t weight; /* 1 or more */
 	enum hf_config_encapsulation encapsulation;
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
-	uint32_t cookie_id; /* its name in cookies */
-	bool is_backup;	    /* it serves only while fewer than min_backends others do */
-	bool is_unchecked;  /* it counts as up, whatever check its pool has */
-	bool is_drained;    /* it keeps its flows, and gets no new ones */
+	uint32_t cookie_id; /* the backend's ID in cookies */
+	bool is_backup;	    /* the backend serves only while fewer than min_backends others do */
+	bool is_unchecked;  /* the backend counts as up, whatever check its pool has */
+	bool is_drained;    /* the backend keeps its flows, and gets no new ones */
 };
 
 struct hf_config_pool {
 	const char *name;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port; /* host order */
-	bool last_chance;  /* its backends run lbhost, which understands last chances */
-	bool settles;	   /* its TCP flows need no pins if lbhost lists them
-			      (docs/internals/connections.md) */
+	bool last_chance;  /* the pool's backends run lbhost, which understands last chances */
+	/* The pool's TCP flows need no pins if lbhost lists them
+	 * (docs/internals/connections.md). */
+	bool settles;
 	enum hf_config_no_backend no_backend;
-	uint32_t table_size; /* slots */
+	uint32_t table_size; /* number of slots (Maglev buckets) */
 	/* Affinity: how many bits of a client's address select its backend. Both 0: flows do. */
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	uint32_t slow_start_ms;	  /* 0: none */
 	uint32_t panic_threshold; /* percent of the backends; 100: none */
 	bool fails_closed;	  /* backends that are down never serve, even if none is up */
-	bool has_one_active;	  /* only one backend takes new flows; the others stand by */
-	bool preempts;		  /* the preferred one becomes active again when it is back */
+	bool has_one_active;	  /* only one backend gets new flows; the others stand by */
+	bool preempts;		  /* the preferred backend becomes active again when it is back */
 	enum hf_config_role role;
 	enum hf_config_on_down on_down;
-	uint32_t failover_delay_ms; /* of silence, before hf_config_pool_fails_over() has effects */
+	/* How long a backend must be silent before a failover (hf_config_pool_fails_over()). */
+	uint32_t failover_delay_ms;
 	enum hf_config_passive passive;
-	uint32_t min_backends; /* with fewer usable ones, backups serve, or VIPs are withdrawn */
+	/* With fewer usable backends, backups serve, or VIPs are withdrawn. */
+	uint32_t min_backends;
 	struct hf_config_quic quic[HF_CONFIG_QUIC_MAX];
-	uint32_t quic_count;  /* 0: connection IDs are not read */
-	uint32_t cookie_bits; /* of an id in TCP's timestamps; 0: these are not read */
+	uint32_t quic_count; /* 0: connection IDs are not read */
+	/* Length of a backend's ID in TCP timestamps; 0: timestamps are not read. */
+	uint32_t cookie_bits;
 	const char *cookie_key_file;
 	struct hf_config_check check;
 	struct hf_config_discover discover;
-	struct hf_config_backend *backends; /* those that the file lists */
+	struct hf_config_backend *backends; /* the backends that the file lists */
 	uint32_t backend_count;
-	uint32_t file; /* the service file that has it, from 1 on; 0: holdfast.yaml */
+	uint32_t file; /* the service file that defines the pool, from 1 on; 0: holdfast.yaml */
 };
 
 /* Whether a backend's failure has effects that can't be undone: resets, or a new active server. */
@@ -211,7 +216,7 @@ hf_config_backend_encapsulation(const struct hf_config_pool *pool,
 							   : backend->encapsulation;
 }
 
-/* For a backend that is a node, and so can't have direct routing. */
+/* Returns the encapsulation for a backend that is a node, and so can't have direct routing. */
 static inline enum hf_config_encapsulation hf_config_pool_tunnel(const struct hf_config_pool *pool)
 {
 	return pool->encapsulation == HF_CONFIG_GUE ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
@@ -231,18 +236,19 @@ struct hf_config_service {
 struct hf_config_node {
 	char name[HF_CONFIG_NAME_MAX + 1];
 	char *const *interfaces;
-	uint32_t interface_count; /* 0: those of the default routes */
+	uint32_t interface_count; /* 0: use the interfaces of the default routes */
 	enum hf_config_xdp_mode xdp_mode;
-	/* Where tunnels come from, by family. If both have family 0: from the address that the
-	 * route has. */
+	/* Source addresses of tunnels, by family. If both have family 0, the route's source address
+	 * is used. */
 	struct hf_prefix source_ipv4;
 	struct hf_prefix source_ipv6;
-	struct hf_address gossip_address; /* family 0: the one that the route to the seeds has */
+	/* Family 0: the source address of the route to the seeds. */
+	struct hf_address gossip_address;
 	uint32_t weight;
 	bool sets_up; /* lbnode makes VIPs and the sources of tunnels local */
 };
 
-/* A node to ask for the cluster: a name or an address. */
+/* A node to contact in order to join the cluster: a name or an address. */
 struct hf_config_seed {
 	char host[HF_CONFIG_HOST_MAX + 1];
 	uint16_t port;
@@ -253,19 +259,19 @@ struct hf_config_cluster {
 	const char *key_file; /* NULL: insecure */
 	bool insecure;
 	uint16_t port;
-	uint32_t owners; /* of each record */
+	uint32_t owners; /* number of nodes that store each record */
 	struct hf_config_seed seeds[HF_CONFIG_SEEDS_MAX];
 	uint32_t seed_count;
-	struct hf_prefix sources[HF_CONFIG_SOURCES_MAX]; /* of all nodes' tunnels */
+	struct hf_prefix sources[HF_CONFIG_SOURCES_MAX]; /* source prefixes of all nodes' tunnels */
 	uint32_t source_count;
 };
 
 /* Virtual next hops, on a segment that nodes share with routers (docs/setup/static-routes.md). */
 struct hf_config_steady {
-	const char *key;    /* where the file has them: announce.steady or bgp.steady */
-	uint32_t next_hops; /* of each family; 0: nodes announce their own addresses */
-	struct hf_prefix prefix_ipv4,
-		prefix_ipv6; /* begin with the next hops; family 0: none of that family */
+	const char *key;    /* the key that configures them: announce.steady or bgp.steady */
+	uint32_t next_hops; /* number per family; 0: nodes announce their own addresses */
+	/* Prefixes whose first addresses are the next hops; family 0: none of that family. */
+	struct hf_prefix prefix_ipv4, prefix_ipv6;
 };
 
 /* A BGP session, for `lbbgp --print-bird-conf`. Numbers that are 0 have their defaults. */
@@ -303,7 +309,7 @@ struct hf_config_bgp {
 	uint32_t lease_time_ms, sync_timeout_ms, hold_down_ms, drain_time_ms;
 	uint32_t drain_prepend; /* how often the AS is prepended */
 	int64_t drain_med;	/* -1: none */
-	uint32_t vip_nodes;	/* of services that don't say otherwise */
+	uint32_t vip_nodes;	/* default for services that don't set vip_nodes */
 	struct hf_config_steady steady;
 };
 
@@ -327,10 +333,11 @@ struct hf_config_error {
 /* What one service file may contain. */
 struct hf_config_file_limit {
 	const char *file;
-	char *const *addresses;		 /* as written, */
-	struct hf_address_range *ranges; /* and as read: its VIPs must be in one */
-	uint32_t range_count;		 /* 0: they can be anywhere */
-	uint32_t slots;			 /* of all its pools' tables; 0: the default */
+	char *const *addresses; /* the allowed addresses, as written in the file */
+	/* `addresses`, parsed: the file's VIPs must be in one of these ranges. */
+	struct hf_address_range *ranges;
+	uint32_t range_count; /* 0: VIPs can be anywhere */
+	uint32_t slots;	      /* maximum slots in all of the file's pools; 0: the default */
 };
 
 /* An address that no service file may have as a VIP. */
@@ -339,18 +346,22 @@ struct hf_config_reserved {
 	struct hf_config_reserved *next;
 };
 
-/* What hf_config_merge_file() has added. */
+/* What hf_config_merge_file() has added ("learned") from service files and files of clients. */
 struct hf_config_learned {
-	uint32_t service_count, pool_count;	  /* the last ones of the configuration */
-	char *texts[HF_CONFIG_WATCHED_FILES_MAX]; /* by followed file; NULL: it is not known */
+	/* Learned entries, which come last in the configuration. */
+	uint32_t service_count, pool_count;
+	/* Contents of each watched file; NULL: not known. */
+	char *texts[HF_CONFIG_WATCHED_FILES_MAX];
 	size_t lengths[HF_CONFIG_WATCHED_FILES_MAX];
-	struct hf_config_error client_fault; /* the last of a file of clients */
+	struct hf_config_error client_fault; /* the last error in a file of clients */
 	struct hf_config_reserved *reserved;
-	const struct hf_held_tables *held; /* only while files are learned (budget.h), or NULL */
-	uint32_t table_count;		   /* these, and those of new pools */
-	bool waits_for_drains;		   /* a pool was left out until there are fewer */
-	uint32_t fault_count;		   /* of files and entries that were left out, */
-	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX]; /* and the first reasons */
+	/* Set only while files are merged (budget.h), otherwise NULL. */
+	const struct hf_held_tables *held;
+	uint32_t table_count;  /* number of held tables, plus those of new pools */
+	bool waits_for_drains; /* a pool was left out until there are fewer tables */
+	uint32_t fault_count;  /* number of files and entries that were left out */
+	/* The reasons for the first files and entries that were left out. */
+	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX];
 };
 
 struct hf_config {
@@ -359,10 +370,10 @@ struct hf_config {
 	uint32_t flows;
 	struct hf_config_timeouts timeouts;
 	struct hf_config_bgp bgp;
-	bool has_announce;	/* even if it asks for nothing */
-	bool announces;		/* the section `announce` asks for something: */
-	bool by_arp;		/* nodes hold the VIPs that are on their subnets */
-	bool is_for_kubernetes; /* its backends are workers, whose NAT leads to pods */
+	bool has_announce;	/* the file has an `announce` section, even an empty one */
+	bool announces;		/* the `announce` section enables ARP or virtual next hops */
+	bool by_arp;		/* nodes answer ARP for the VIPs that are on their subnets */
+	bool is_for_kubernetes; /* the backends are Kubernetes workers, whose NAT leads to pods */
 	struct hf_config_vip_range *vip_ranges;
 	uint32_t vip_range_count;
 	struct hf_config_metrics metrics;
@@ -376,9 +387,9 @@ struct hf_config {
 	uint32_t file_limit_count;
 	struct hf_client_list client_files[HF_CLIENT_FILES_MAX];
 	uint32_t client_file_count;
-	uint32_t inline_client_count; /* prefixes as services list them */
+	uint32_t inline_client_count; /* number of client prefixes that services list inline */
 	struct hf_config_learned learned;
-	char *text; /* of the file that it was loaded from: `text_length` bytes */
+	char *text; /* the text of the loaded file: `text_length` bytes */
 	size_t text_length;
 };
 
@@ -390,39 +401,41 @@ struct hf_config {
 int hf_config_load(const char *path, const struct hf_config **config,
 		   struct hf_config_error *error);
 
-/* Loads the text of `from` again, without what it has learned. Returns 0 or a negative errno. */
+/* Loads the text of `from` again, without what was merged from other files. Returns 0 or a negative
+ * errno. */
 int hf_config_reparse(const struct hf_config *from, const struct hf_config **config);
 
-/* Returns the path of a file that nodes follow without a reload, or NULL after the last one. The
- * service files come first, and then the files of clients. */
+/* Returns the path of a file that nodes watch, and read again without a reload, or NULL after the
+ * last one. The service files come first, and then the files of clients. */
 const char *hf_config_watched_file(const struct hf_config *config, uint32_t file);
 
 /*
- * Adds what a followed file has to a configuration that is not in use yet. `bytes` stand in for the
- * file, unless they are NULL. Wrong entries of a service file, and those that conflict with earlier
- * ones, are left out. Returns 0; -ENOMEM, after which the configuration must not be used;
- * or another negative errno if the whole file is left out. All reasons are in `learned`.
+ * Adds the contents of a watched file to a configuration that is not in use yet. `bytes` are used
+ * in place of the file, unless they are NULL. Wrong entries of a service file, and those that
+ * conflict with earlier ones, are left out. Returns 0; -ENOMEM, after which the configuration must
+ * not be used; or another negative errno if the whole file is left out. All reasons are in
+ * `learned`.
  */
 int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
 			 size_t length);
 
-/* Returns why a file of clients has not been learned, or NULL if all have. Without its lists, a
+/* Returns why a file of clients has not been merged, or NULL if all have. Without its lists, a
  * service would be open to all or to none, so the configuration must not be put in force. */
 const char *hf_config_client_file_error(const struct hf_config *config);
 
-/* Keeps service files that are learned later from having this VIP. Returns 0 or -ENOMEM. */
+/* Forbids this address as a VIP in service files that are merged later. Returns 0 or -ENOMEM. */
 int hf_config_reserve_address(const struct hf_config *config, const struct hf_address *address);
 
 /* Frees what hf_config_load() returned, or nothing if `config` is NULL. */
 void hf_config_free(const struct hf_config *config);
 
-/* Reads where a seed is: "HOST", "HOST:PORT" or "[IPv6]:PORT". A text without a port gets `port`,
- * in host order. Returns false if the text is none of these; *seed is then undefined. */
+/* Parses a seed: "HOST", "HOST:PORT" or "[IPv6]:PORT". A text without a port gets `port`, in host
+ * order. Returns false if the text is none of these; *seed is then undefined. */
 bool hf_config_parse_seed(const char *text, uint16_t port, struct hf_config_seed *seed);
 
 /* Returns a digest, which is the same for two configurations if flows get the same backends by
- * them: it covers services, pools, and listed backends with their weights, but nothing that
- * was learned. Never 0. */
+ * them: it covers services, pools, and listed backends with their weights, but nothing that was
+ * merged from other files. Never 0. */
 uint64_t hf_config_digest(const struct hf_config *config);
 
 /* Whether both services are for the same packets. */

@@ -16,7 +16,7 @@ struct hf_config_hash {
 };
 
 void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config);
-/* In place of begin, for a digest of only some services or pools. */
+/* Replaces hf_config_hash_begin() for a digest of only some services or pools. */
 void hf_config_hash_init(struct hf_config_hash *hash);
 void hf_config_hash_service(struct hf_config_hash *hash, const struct hf_config_service *service,
 			    const char *pool);
@@ -27,7 +27,7 @@ void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,
 /* Returns the digest: never 0. */
 uint64_t hf_config_hash_end(struct hf_config_hash *hash);
 
-/* A digest of what a check asks and accepts. Its intervals and counts are left out. */
+/* A digest of what a health check sends and accepts. Its intervals and counts are left out. */
 uint64_t hf_config_check_digest(const struct hf_config_check *check);
 
 /* A digest of all values in a file's shared sections (lib/config/sections.h); 0: they can't be

@@ -45,7 +45,8 @@ static const struct hf_config_pool *find_pool_of_service(const struct hf_config 
 	return NULL;
 }
 
-/* Of several, it is the first by name, so that the order of services does not matter. */
+/* If several pools match, returns the first by name, so that the order of services does not
+ * matter. */
 static const struct hf_config_pool *find_renamed_pool(const struct hf_config_edit *e, uint32_t pool)
 {
 	const struct hf_config_pool *found = NULL, *old;
@@ -165,7 +166,8 @@ static const struct hf_config_backend *find_by_dns_name(const struct hf_config_p
 		       : NULL;
 }
 
-/* Follows a server from a pool's `backends` to DNS, or back. DNS names it by its address. */
+/* Tracks a server that moves from a pool's `backends` to DNS, or back. DNS names it by its
+ * address. */
 static void map_target_through_dns(const struct hf_config_pool *old,
 				   const struct hf_config_pool *next, const char *target,
 				   void (*found)(void *context, const char *next_target),
@@ -197,7 +199,7 @@ bool hf_config_edit_touches(const struct hf_config_edit *e, const char *target)
 	return false;
 }
 
-/* Whether a backend is called `name` after the edit, and was called other than `former_name`. */
+/* Whether a backend is called `name` after the edit, and was called other than `old_name`. */
 static bool is_name_shared(const struct hf_config_edit *e, const char *name, const char *old_name)
 {
 	for (uint32_t i = 0; i < e->next->pool_count; i++) {
@@ -215,7 +217,7 @@ static bool is_name_shared(const struct hf_config_edit *e, const char *name, con
 void hf_config_edit_map_target(const struct hf_config_edit *e, const char *target,
 			       void (*found)(void *context, const char *next_target), void *context)
 {
-	const char *in_all_pools = ""; /* the name that was last reported so */
+	const char *in_all_pools = ""; /* the name that was last reported for all pools */
 
 	for (uint32_t i = 0; i < e->next->pool_count; i++) {
 		const struct hf_config_pool *pool = &e->next->pools[i];

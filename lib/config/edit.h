@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Which pools and listed backends of two configurations are the same, so that operators' decisions
- * can follow them through an edit. No I/O.
+ * Matches the pools and listed backends of two configurations, so that operators' decisions stay
+ * with them through an edit. No I/O.
  *
  * A pool is the same if it keeps its name. One with a new name is the same as a pool whose name has
  * gone, if it has one of that pool's services. Within a pool, a backend is the same if it keeps its
@@ -18,7 +18,8 @@
 
 struct hf_config_edit {
 	const struct hf_config *old, *next;
-	const struct hf_config_pool **old_pool; /* for each of next->pools; NULL: it is new */
+	/* The old pool for each of next->pools; NULL: the pool is new. */
+	const struct hf_config_pool **old_pool;
 	/* The pools of both configurations whose name or listed backends differ in the other. */
 	const struct hf_config_pool **changed;
 	uint32_t changed_count;
@@ -29,7 +30,7 @@ int hf_config_edit_init(struct hf_config_edit *edit, const struct hf_config *old
 			const struct hf_config *next);
 void hf_config_edit_free(struct hf_config_edit *edit);
 
-/* Returns the first pool that is the same as this one of the former configuration, or NULL. */
+/* Returns the first new pool that is the same as this pool of the old configuration, or NULL. */
 const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *edit,
 						      const struct hf_config_pool *old);
 
@@ -48,14 +49,15 @@ void hf_config_edit_map_target(const struct hf_config_edit *edit, const char *ta
 			       void (*found)(void *context, const char *next_target),
 			       void *context);
 
-/* Returns what a backend that the target stands for after the edit was before it; NULL: it is new.
- */
+/* Returns the old backend for a backend that the target stands for after the edit, or NULL if that
+ * backend is new. */
 const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edit *edit,
 						      const char *target);
 
-/* Returns a hash of an address, which is never 0. It is stored in notices: never change it. */
+/* Returns a hash of an address, which is never 0. It is stored in KV entries: never change it. */
 uint64_t hf_backend_address_hash(const struct hf_address *address);
-/* Returns the greatest such hash among the listed backends that the target stands for; 0: none. */
+/* Returns the greatest hf_backend_address_hash() among the listed backends that the target stands
+ * for, or 0 if there is none. */
 uint64_t hf_config_target_address_hash(const struct hf_config *config, const char *target);
 
 #endif

@@ -11,8 +11,8 @@
 
 struct schema_walk {
 	const struct hf_config *config;
-	const struct hf_config_edit *edit; /* or NULL */
-	const struct hf_config_pool *pool; /* that is being walked, or NULL */
+	const struct hf_config_edit *edit; /* NULL: there is no edit */
+	const struct hf_config_pool *pool; /* the pool that is being walked, or NULL */
 	struct hf_config_values *values;
 	FILE *out; /* collects one text at a time */
 	char *buffer;
@@ -107,7 +107,7 @@ static void add_pool_orders(struct schema_walk *walk, const char *path)
 	add_printed(walk, HF_FORMAT("%s.backends (order)", path), true);
 }
 
-/* Of VIP ranges that overlap, the first one counts. */
+/* If VIP ranges overlap, the first one counts. */
 static void add_range_order(struct schema_walk *walk, const char *path,
 			    const struct hf_config_vip_range *range)
 {

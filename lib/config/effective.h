@@ -12,9 +12,9 @@
 #include "lib/config/edit.h"
 #include "lib/config/values.h"
 
-/* If `edit` is not NULL, `config` is its former configuration. Pools and backends then get the
- * names that they have after the edit, and backends that the edit removes are left out. Returns 0
- * or -ENOMEM. The caller frees the values in any case. */
+/* If `edit` is not NULL, `config` is its old configuration. Pools and backends then get the names
+ * that they have after the edit, and backends that the edit removes are left out. Returns 0 or
+ * -ENOMEM. The caller frees the values in any case. */
 int hf_config_effective_values(const struct hf_config *config, const struct hf_config_edit *edit,
 			       struct hf_config_values *values);
 

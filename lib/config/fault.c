@@ -35,7 +35,7 @@ bool hf_config_parse_number(const char *text, uint32_t *value)
 	       (text[0] != '0' || !text[1]);
 }
 
-/* A number that is written in a form which the configuration does not take. */
+/* A number that is written in a form which the configuration does not accept. */
 struct number_form {
 	const char *name; /* NULL: it is not a number at all */
 	double value;	  /* negative: it is not certain what is meant */
@@ -102,7 +102,7 @@ static struct number_form find_form(const char *text, bool is_time)
 	return (struct number_form){ "spaces around it", value };
 }
 
-/* The values that a key takes. */
+/* The values that a key accepts. */
 struct number_range {
 	double lowest, highest;
 	bool is_time, is_whole;

@@ -3,9 +3,9 @@
  * Shared by the parts of the configuration reader.
  *
  * read.c reads a file into a tree, and config.c fills the configuration from it by the schema. Then
- * each check completes its part. A check gets that part as it was written: `root` is the whole
- * file, `w` a section or an entry. Loading ends at the first fault: the function returns -EINVAL,
- * and the file's error has the text. Otherwise functions return 0.
+ * each validator completes its part. A validator gets that part as it was written: `root` is the
+ * whole file, `w` a section or an entry. Loading ends at the first fault: the function returns
+ * -EINVAL, and the file's error has the text. Otherwise functions return 0.
  */
 #ifndef HF_CONFIG_INTERNAL_H
 #define HF_CONFIG_INTERNAL_H
@@ -13,10 +13,12 @@
 #include "lib/config/parse_tree.h"
 #include "lib/config/schema.h"
 
-/* config.c: these set text->bytes, which the caller frees in any case. 0 or a negative errno. */
+/* config.c: both functions set text->bytes, which the caller frees in any case. They return 0 or a
+ * negative errno. */
 int hf_config_read_file(struct hf_config_text *text);
 int hf_config_copy_text(struct hf_config_text *text, const char *bytes);
-/* Fills a section, and makes room for more services and pools. 0, -EINVAL or -ENOMEM. */
+/* The first function fills a section; the second enlarges the arrays of services and pools. Both
+ * return 0, -EINVAL or -ENOMEM. */
 int hf_config_fill_section(struct hf_config *config, const struct hf_config_key *keys,
 			   const struct hf_yaml_node *w, void *section);
 int hf_config_grow(struct hf_config *config, uint32_t services, uint32_t pools);
@@ -53,53 +55,56 @@ bool hf_config_name_is_valid(const char *name);
  * similar. */
 const char *hf_config_similar_key(const char *key);
 
-/* validate.c: everything, by all checks below. */
+/* validate.c: validates everything, by calling all validators below. */
 int hf_config_validate(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* validate_pools.c: all pools and the backends that the file lists. The node must be checked. */
+/* validate_pools.c: validates all pools and the backends that the file lists. The node must be
+ * validated first. */
 int hf_config_validate_pools(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* validate_cookie.c: the cookies of a pool. */
+/* validate_cookie.c: validates the cookies of a pool. */
 int hf_config_validate_cookie(const struct hf_yaml_node *w, struct hf_config_pool *pool,
 			      bool node_has_addresses);
 
-/* validate_quic.c: the connection IDs of a pool. */
+/* validate_quic.c: validates the connection IDs of a pool. */
 int hf_config_validate_quic(const struct hf_yaml_node *w, struct hf_config_pool *pool);
 
-/* validate_services.c: all services. Pools must be checked. */
+/* validate_services.c: validates all services. Pools must be validated first. */
 int hf_config_validate_services(const struct hf_yaml_node *root, struct hf_config *config);
-/* One service by itself, whose pool must be `first_pool` or a later one. */
+/* Validates one service by itself. Its pool must be `first_pool` or a later one. */
 int hf_config_validate_service(const struct hf_yaml_node *w, struct hf_config *config,
 			       uint32_t first_pool, struct hf_config_service *service);
 
-/* client_list.c: a service's lists of clients, and the text of one of their files. The latter may
- * also return -ENOMEM. */
+/* client_list.c: the first function validates a service's lists of clients. The second parses the
+ * text of a file of clients, and may also return -ENOMEM. */
 int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *config,
 			       struct hf_config_service *service);
 int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
 			       const struct hf_config_text *text);
 
-/* validate_health.c: how a pool's backends are checked, and where its other members come from.
- * Services must be checked. */
+/* validate_health.c: validate a pool's health check, and where its other members come from.
+ * Services must be validated first. */
 int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *config,
 			      uint32_t index);
 int hf_config_validate_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool);
 
-/* validate_cluster.c: the cluster, where other nodes find this one, and metrics. */
+/* validate_cluster.c: validates the cluster, where other nodes find this one, and metrics. */
 int hf_config_validate_cluster(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* validate_bgp.c: how VIPs are announced. */
+/* validate_bgp.c: validates how VIPs are announced. */
 int hf_config_validate_bgp(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* validate_l2.c: VIPs by ARP, and virtual next hops. All else must be checked. */
+/* validate_l2.c: validates VIPs by ARP, and virtual next hops. All else must be validated
+ * first. */
 int hf_config_validate_l2(const struct hf_yaml_node *root, struct hf_config *config);
 
-/* validate_files.c: the limits of service files. The look-up returns NULL if a file has none. */
+/* validate_files.c: validates the limits of service files. The lookup returns NULL if a file has
+ * none. */
 int hf_config_validate_files(const struct hf_yaml_node *root, struct hf_config *config);
 const struct hf_config_file_limit *hf_config_find_file_limit(const struct hf_config *config,
 							     const char *path);
 
-/* validate_routes.c: BGP sessions and ranges of VIPs. */
+/* validate_routes.c: validates BGP sessions and ranges of VIPs. */
 int hf_config_validate_routes(const struct hf_yaml_node *root, struct hf_config *config);
 
 #endif

@@ -9,7 +9,7 @@
 
 static const struct lookalike {
 	const char *bytes, *name;
-	const char *meant; /* in ASCII */
+	const char *meant; /* the ASCII text that was meant */
 } lookalikes[] = {
 	{ "\u00a0", "a no-break space (U+00A0)", " " },
 	{ "\u202f", "a narrow no-break space (U+202F)", " " },
@@ -60,8 +60,8 @@ bool hf_config_has_invisible_edge(const char *value)
 	return false;
 }
 
-/* Returns the one outside comments that is nearest to the line, or NULL, and sets *found to its
- * line. A byte order mark may begin the file. */
+/* Returns the lookalike outside comments that is nearest to the line, or NULL, and sets *found to
+ * its line. A byte order mark may begin the file. */
 static const struct lookalike *find_nearest(const struct hf_config_text *text, long line,
 					    long *found)
 {
@@ -118,7 +118,7 @@ static bool is_cause(const struct hf_config_text *text, const struct lookalike *
 	return is_the_cause;
 }
 
-/* Whether the line begins so, after its spaces. */
+/* Whether line `number` begins with `start`, after its spaces. */
 static bool begins_with(const struct hf_config_text *text, long number, const char *start)
 {
 	const char *at = text->bytes, *end = text->bytes + text->length, *next;

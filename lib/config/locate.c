@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds a value in the file as it was written, its line, and its path. */
+/* Finds a value in the parse tree, its line, and its path. */
 #include <string.h>
 
 #include "lib/config/parse_tree.h"
@@ -13,7 +13,7 @@ static const struct hf_yaml_node *find_value(const struct hf_yaml_node *w, const
 	return NULL;
 }
 
-/* Follows the parts of *key as far as they exist, and leaves the others in it. */
+/* Descends along the parts of *key as far as they exist, and leaves the remaining parts in *key. */
 static const struct hf_yaml_node *descend_key(const struct hf_yaml_node *w, const char **key)
 {
 	while (**key) {

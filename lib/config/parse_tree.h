@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A configuration file as it was written: a tree of texts, lists and sections with their lines.
- * Only lib/config/ sees it, and only while it loads a file.
+ * The parse tree of a configuration file: texts, lists and sections with their lines. Only
+ * lib/config/ sees it, and only while it loads a file.
  */
 #ifndef HF_CONFIG_PARSE_TREE_H
 #define HF_CONFIG_PARSE_TREE_H
@@ -15,25 +15,26 @@ struct hf_config_text {
 	const char *path;
 	char *bytes;
 	size_t length;
-	struct hf_config_error *error; /* gets its first fault */
-	bool is_service_file;	       /* a service file: its lists may be empty */
+	struct hf_config_error *error; /* receives the file's first fault */
+	bool is_service_file;	       /* the lists of a service file may be empty */
 };
 
 enum hf_yaml_type { HF_YAML_TEXT, HF_YAML_LIST, HF_YAML_SECTION };
 
 struct hf_yaml_node {
 	const struct hf_config_text *file;
-	struct hf_yaml_node *parent;   /* NULL: this is the whole file */
-	struct hf_yaml_node **entries; /* of a list; in a section, keys and values alternate */
+	struct hf_yaml_node *parent; /* NULL: this is the whole file */
+	/* A list's entries; in a section, keys and values alternate. */
+	struct hf_yaml_node **entries;
 	uint32_t count;
-	uint32_t index;		  /* among its parent's entries */
-	uint32_t line, last_line; /* from 1; the last is that of its last text */
+	uint32_t index;		  /* position among the parent's entries */
+	uint32_t line, last_line; /* from 1; last_line is the line of the node's last text */
 	enum hf_yaml_type type;
-	bool is_plain;	 /* it has no quotes */
+	bool is_plain;	 /* the text has no quotes */
 	bool is_null;	 /* YAML's null, which means "not set" */
 	bool is_binary;	 /* !!binary */
 	int word;	 /* the value that the schema gives to its text */
-	uint32_t length; /* of the text, which may contain NULs */
+	uint32_t length; /* length of the text, which may contain NULs */
 	char text[];	 /* empty for lists and sections */
 };
 
@@ -44,7 +45,7 @@ int hf_config_read_bytes(FILE *file, struct hf_config_text *text);
 /* Reads YAML with any keys. *root is NULL if the file is empty. Returns 0, -EINVAL or -ENOMEM. The
  * caller frees *root in any case. */
 int hf_yaml_parse(const struct hf_config_text *text, struct hf_yaml_node **root);
-/* The same, but the keys, words and nesting must be those of the schema. */
+/* Like hf_yaml_parse(), but the keys, words and nesting must be those of the schema. */
 int hf_yaml_parse_by_schema(const struct hf_config_text *text, struct hf_yaml_node **root);
 /* Checks one section by these keys. Returns 0 or -EINVAL. */
 int hf_yaml_validate_section(struct hf_yaml_node *w, const char *name,
@@ -56,7 +57,7 @@ void hf_yaml_free(struct hf_yaml_node *w);
 const struct hf_yaml_node *hf_yaml_get(const struct hf_yaml_node *w, const char *key);
 const char *hf_yaml_get_text(const struct hf_yaml_node *w, const char *key);
 int hf_yaml_get_enum(const struct hf_yaml_node *w, const char *key);
-/* Returns NULL after the list's last entry. */
+/* Returns entry `i` of the list at `key`, or NULL after the last entry. */
 const struct hf_yaml_node *hf_yaml_get_entry(const struct hf_yaml_node *w, const char *key,
 					     uint32_t i);
 

@@ -18,12 +18,12 @@ struct file_reader {
 	yaml_parser_t parser;
 	struct hf_yaml_node *root;
 	struct hf_yaml_node *open; /* the list or section that gets the next value */
-	uint32_t line;		   /* of the last text, from 1 */
+	uint32_t line;		   /* line of the last text, from 1 */
 	uint32_t depth, documents, values;
 };
 
 #define FILE_MAX   (64UL << 20) /* 65,535 backends take some 5 MB */
-#define VALUES_MAX 2000000	/* with all their keys, they have 1.1 million */
+#define VALUES_MAX 2000000	/* 65,535 backends with all their keys have 1.1 million values */
 
 /* A configuration nests four deep. libyaml needs quadratic time for thousands of levels. */
 #define DEPTH_MAX 10
@@ -97,13 +97,15 @@ static bool is_null(const char *text, bool is_plain, const char *tag)
 			    !strcmp(text, "NULL") || !strcmp(text, "~"));
 }
 
-/* Adds a value, with room for a text, to what is open. Returns NULL if there is no memory. */
+/* Adds a node, with space for a text, to the open list or section. Returns NULL if there is no
+ * memory. */
 static struct hf_yaml_node *add_node(struct file_reader *r, enum hf_yaml_type type, size_t line,
 				     size_t length)
 {
 	struct hf_yaml_node *open = r->open, *w;
 
-	if (open && !(open->count & (open->count - 1))) { /* it is full at each power of two */
+	/* The array is full at each power of two. */
+	if (open && !(open->count & (open->count - 1))) {
 		void *more = reallocarray(open->entries, open->count ? 2 * open->count : 1,
 					  sizeof(void *));
 

@@ -40,7 +40,7 @@
 
 #define HOUR 3600000 /* ms, as all times */
 
-/* With less, a live flow might look idle for two passes of the sweeper. The most is a week. */
+/* With less, a live flow might look idle for two passes of the sweeper. The maximum is a week. */
 #define TIMEOUT(usual) SECONDS(usual, 4000, 7 * 24 * HOUR)
 
 static const struct hf_config_word booleans[] = {
@@ -309,7 +309,7 @@ static const struct hf_config_key bgp_keys[] = {
 	{ "drain_time", TIME(HF_CONFIG_DRAIN_DEFAULT, 0, HOUR), IN(bgp, drain_time_ms), UNHASHED },
 	{ "drain_prepend", NUMBER(0, 0, 10), IN(bgp, drain_prepend), UNHASHED },
 	{ "drain_med", NUMBER(-1, 0, UINT32_MAX), IN(bgp, drain_med), UNHASHED },
-	{ "vip_nodes", PARSED, IN(bgp, vip_nodes), UNHASHED }, /* it counts in its services */
+	{ "vip_nodes", PARSED, IN(bgp, vip_nodes), UNHASHED }, /* hashed as part of each service */
 	{ "on_all_down",
 	  WORDS({ "announce", HF_CONFIG_ON_ALL_DOWN_ANNOUNCE },
 		{ "withdraw", HF_CONFIG_ON_ALL_DOWN_WITHDRAW }),

@@ -18,7 +18,7 @@
 enum hf_key_kind {
 	HF_KEY_TEXT,	/* char *: one character or more */
 	HF_KEY_NAME,	/* char *: see hf_config_name_is_valid() */
-	HF_KEY_PARSED,	/* a text that a check converts itself, such as an address */
+	HF_KEY_PARSED,	/* a text that a validator converts itself, such as an address */
 	HF_KEY_BYTES,	/* char *, and how many: any bytes, as "\x00" in quotes or as !!binary */
 	HF_KEY_WORD,	/* an enum or bool: one of some words, in capitals or not */
 	HF_KEY_NUMBER,	/* an integer */
@@ -31,9 +31,10 @@ enum hf_key_kind {
 
 /* How a key counts in the digest that nodes compare. */
 enum hf_key_digest {
-	HF_DIGEST_IF_SET, /* unless it has its default; for all new keys that nodes must share */
-	HF_DIGEST_FIXED,  /* digest.c has code for it */
-	HF_DIGEST_NEVER,  /* it does not count, nor do the keys below it */
+	/* Counts unless it has its default; for all new keys that nodes must share. */
+	HF_DIGEST_IF_SET,
+	HF_DIGEST_FIXED, /* digest.c has its own code for the key */
+	HF_DIGEST_NEVER, /* neither the key nor the keys below it count */
 };
 
 struct hf_config_word {
@@ -48,13 +49,14 @@ struct hf_config_key {
 	/* If the first key of a section is required, that section gets no defaults when it is
 	 * missing. */
 	bool is_required;
-	/* Its member in the section's struct. Size 0: it has none, and only checks read the value.
-	 * The keys of such a SECTION have their members in the outer struct. */
+	/* The key's member in the section's struct. Size 0: it has none, and only validators read
+	 * the value. The keys of such a SECTION have their members in the outer struct. */
 	size_t offset, size;
-	size_t count_offset;		    /* BYTES, TEXTS, LIST: of a uint32_t */
-	int64_t default_value;		    /* the default of numbers and words */
-	const char *default_text;	    /* and of texts */
-	uint32_t lowest, highest;	    /* numbers; TEXTS, LIST: the most entries */
+	size_t count_offset;	  /* BYTES, TEXTS, LIST: offset of the uint32_t count */
+	int64_t default_value;	  /* the default of numbers and words */
+	const char *default_text; /* the default of texts */
+	/* Range of a number; TEXTS, LIST: `highest` is the maximum count. */
+	uint32_t lowest, highest;
 	const struct hf_config_word *words; /* WORD */
 	const struct hf_config_key *keys;   /* SECTION, LIST */
 	size_t entry_size;		    /* LIST */

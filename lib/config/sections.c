@@ -6,8 +6,8 @@
 #include <yaml.h>
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
-#define SECTIONS_MAX	64 /* no valid file has as many keys, */
-#define DEPTH_MAX	16 /* or is nested as deeply */
+#define SECTIONS_MAX	64 /* no valid file has as many top-level keys */
+#define DEPTH_MAX	16 /* no valid file is nested as deeply */
 
 /* A key of the top-level mapping, and its value. */
 struct section {
@@ -23,7 +23,7 @@ struct outline {
 
 	/* While it is read: */
 	const char *at, *end;
-	size_t index; /* of the character at `at` */
+	size_t index; /* index of the character at `at` */
 	unsigned int depth;
 	bool is_in_value;
 };
@@ -171,7 +171,7 @@ static unsigned int write_blocks(FILE *out, const char *text, const struct outli
 	return found;
 }
 
-/* As in JSON. */
+/* Writes the sections of a file that is in braces, as JSON is. */
 static unsigned int write_pairs(FILE *out, const struct outline *o, unsigned int kinds)
 {
 	unsigned int found = 0;

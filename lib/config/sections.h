@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Takes sections out of a configuration file's text, as they are written. The parser tells where
+ * Extracts sections from a configuration file's text, as they are written. The parser reports where
  * each begins, and the comments just above belong to it. All are written in the first column, so
  * sections of different files can follow each other.
  */
@@ -16,10 +16,11 @@ enum hf_sections {
 	HF_SECTIONS_HOST = 1 << 2,   /* bgp, metrics, tables: they may depend on the host */
 	HF_SECTIONS_SHARED = 1 << 3, /* all others, also misspelt ones */
 	HF_SECTIONS_OWN = HF_SECTIONS_CLUSTER | HF_SECTIONS_NODE | HF_SECTIONS_HOST,
-	HF_SECTIONS_INDENTED = 1 << 4, /* no kind: the text's own are indented, or in braces */
+	/* Not a kind: the text's sections are indented, or in braces. */
+	HF_SECTIONS_INDENTED = 1 << 4,
 };
 
-/* The most that `lbctl apply` and `lbctl join` send: 65,535 backends take some 5 MB. */
+/* The maximum size that `lbctl apply` and `lbctl join` send: 65,535 backends need some 5 MB. */
 #define HF_SECTIONS_MAX (8 << 20)
 
 /* Returns the kind of the section with this top-level key. */

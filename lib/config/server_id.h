@@ -8,7 +8,7 @@
 /* The first bytes of the name's SHA-256, which anyone can compute: printf %s web1 | sha256sum. */
 void hf_server_id_of_name(const char *name, uint8_t id[HF_CONFIG_SERVER_ID_MAX]);
 
-/* The first `bits` bits of the same, as a number: 1 to 16 bits. */
+/* The first `bits` bits of the name's SHA-256, as a number: 1 to 16 bits. */
 uint32_t hf_cookie_id_of_name(const char *name, uint32_t bits);
 
 #endif

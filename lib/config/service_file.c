@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Adds the pools and services of a service file to a configuration. Each entry is checked by
+/* Adds the pools and services of a service file to a configuration. Each entry is validated by
  * itself, against all that is there already, so a wrong one harms no other. */
 #include <errno.h>
 #include <search.h>
@@ -14,13 +14,14 @@
 
 struct file_merge {
 	struct hf_config *config;
-	const struct hf_config_file_limit *limit; /* of this file; NULL: it has none */
+	const struct hf_config_file_limit *limit; /* this file's limits; NULL: it has none */
 	struct hf_table_budget budget;
-	uint32_t file;	     /* from 1 on */
-	uint32_t first_pool; /* of this file */
+	uint32_t file;	     /* the file's number, from 1 on */
+	uint32_t first_pool; /* index of this file's first pool */
 	uint32_t backend_count, vip_count;
-	void *backends; /* a tree of their addresses, for tsearch() */
-	const struct hf_yaml_node *pool_nodes[HF_CONFIG_POOLS_MAX]; /* by pool */
+	void *backends; /* a tree of all backends' addresses, for tsearch() */
+	/* Each pool's node in the parse tree. */
+	const struct hf_yaml_node *pool_nodes[HF_CONFIG_POOLS_MAX];
 };
 
 static void record_fault(struct hf_config *config, struct hf_config_error *error)
@@ -208,7 +209,7 @@ static int merge_service(struct file_merge *l, struct hf_yaml_node *w)
 	return 0;
 }
 
-/* Its services go with it. */
+/* Removes a pool and its services. */
 static void drop_pool(struct hf_config *c, uint32_t pool)
 {
 	uint32_t kept = 0;
@@ -262,7 +263,7 @@ static int merge_entries(struct hf_config *c, uint32_t file, const struct hf_yam
 	for (uint32_t i = 0; i < services->count; i++)
 		if (merge_service(&l, services->entries[i]) < 0)
 			record_fault(c, error);
-	/* A check may take its port from a service, so checks come last. */
+	/* A check may get its port from a service, so checks come last. */
 	for (uint32_t i = c->pool_count; i-- > l.first_pool;)
 		if (set_up_health_check(l.pool_nodes[i], c, i) < 0) {
 			record_fault(c, error);

@@ -23,7 +23,7 @@ struct hf_sortable *hf_config_sort(const void *array, uint32_t count, size_t siz
 /* Returns the index of the first entry whose key an earlier entry has, too; -1: there is none. */
 long hf_config_find_duplicate(const void *array, uint32_t count, size_t size, hf_compare_f compare);
 
-/* Orders addresses (struct hf_address). */
+/* Compares two addresses (struct hf_address). */
 int hf_config_compare_addresses(const void *left, const void *right);
 
 #endif

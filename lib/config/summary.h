@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Says in one line how two configuration files differ, for `lbctl history`. */
+/* Summarizes in one line how two configuration files differ, for `lbctl history`. */
 #ifndef HF_CONFIG_SUMMARY_H
 #define HF_CONFIG_SUMMARY_H
 

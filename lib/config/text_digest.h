@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Digests of a configuration file, by which nodes tell its versions apart. They are stored and
+/* Digests of a configuration file, by which nodes distinguish its versions. They are stored and
  * gossiped, so they never change. */
 #ifndef HF_CONFIG_TEXT_DIGEST_H
 #define HF_CONFIG_TEXT_DIGEST_H

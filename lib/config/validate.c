@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Checks what no schema can: addresses, names that refer to each other, duplicates. It
- * reports the first fault, with the line of its value.
+ * Validates what no schema can: addresses, names that refer to each other, duplicates. It reports
+ * the first fault, with the line of its value.
  */
 #include <errno.h>
 #include <stdio.h>

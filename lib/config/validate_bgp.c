@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* How VIPs are announced, and by how many nodes. */
+/* Validates how VIPs are announced, and by how many nodes. */
 #include <errno.h>
 #include <net/if.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The cluster: its keys and name, the nodes to ask first, and where other nodes and Prometheus find
- * this one. */
+/* Validates the cluster's keys, name and seeds, and where other nodes and Prometheus find this
+ * node. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Cookies: the ids that backends have in TCP's timestamps (lib/packet/cookie.h). */
+/* Validates cookies: the ids that backends have in TCP's timestamps (lib/packet/cookie.h). */
 #include <errno.h>
 
 #include "lib/config/internal.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* How a pool's backends are checked, and the keys that each type of check needs. And where
- * members come from that the file does not list. */
+/* Validates a pool's health check, with the keys that each type of check needs, and the discovery
+ * of backends that the file does not list. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
@@ -16,7 +16,7 @@
 struct typed_key {
 	const char *name;
 	uint32_t types;
-	bool is_needed; /* by these types */
+	bool is_needed; /* these types require the key */
 };
 
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
@@ -29,7 +29,7 @@ static int validate_timeout(const struct hf_yaml_node *w, struct hf_config_check
 				     TIMEOUT_MAX, &check->timeout_ms);
 }
 
-/* "200", "200-399". */
+/* Accepts a status or a range: "200", "200-399". */
 static int validate_status(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
 	const char *text = hf_yaml_get_text(w, "status");

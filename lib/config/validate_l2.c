@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Addresses that belong to no host, but to whichever node holds them: virtual next hops, and VIPs
- * by ARP. Whether they are on an interface's subnet depends on the machine (lib/kernel/subnet.h).
- */
+/* Validates addresses that belong to no host, but to whichever node holds them: virtual next hops,
+ * and VIPs by ARP. Whether they are on an interface's subnet depends on the machine
+ * (lib/kernel/subnet.h). */
 #include <errno.h>
 
 #include "lib/config/internal.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Pools, and the backends that the file lists. */
+/* Validates pools, and the backends that the file lists. */
 #include <errno.h>
 #include <string.h>
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connection IDs that name backends. The rules are those of draft-ietf-quic-load-balancers. */
+/* Validates the formats of QUIC connection IDs that carry a server ID. The rules are those of
+ * draft-ietf-quic-load-balancers. */
 #include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -10,7 +11,7 @@
 #include "lib/config/sorting.h"
 
 #define NONCE_MIN	   4
-#define ID_AND_NONCE_MAX   19 /* of the 20 bytes of an ID the first one is taken */
+#define ID_AND_NONCE_MAX   19 /* a connection ID has up to 20 bytes, and the first is reserved */
 #define ID_AND_NONCE_BLOCK 16
 
 static int validate_format(const struct hf_yaml_node *w, struct hf_config_quic *all)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* BGP sessions, and how ranges of VIPs are announced. Their texts go into BIRD's configuration. */
+/* Validates BGP sessions, and how ranges of VIPs are announced. Their texts go into BIRD's
+ * configuration. */
 #include <ctype.h>
 #include <errno.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 
 struct hf_config_key_value {
 	const struct hf_config *config;
-	const struct hf_config_pool *pool; /* that has the key, or NULL */
+	const struct hf_config_pool *pool; /* the pool that has the key, or NULL */
 	const struct hf_config_key *key;
 	const char *schema_path;      /* without entries, such as "pools.check.port" */
 	const void *section;	      /* the struct that has the key's member */

@@ -13,12 +13,12 @@
 #include "lib/config/config.h"
 
 struct hf_config_value {
-	char *path, *text; /* of a list of texts: "a, b" */
+	char *path, *text; /* for a list of texts, `text` is "a, b" */
 	bool is_default;   /* the file does not have the key (effective.h) */
 };
 
 struct hf_config_values {
-	struct hf_config_value *list; /* by path */
+	struct hf_config_value *list; /* sorted by path */
 	uint32_t count;
 };
 
@@ -32,8 +32,8 @@ int hf_config_values_add(struct hf_config_values *values, const char *path, cons
 			 bool is_default);
 void hf_config_values_sort(struct hf_config_values *values);
 
-/* Writes "LINE PATH VALUE" for each section, list and text. Those of learned service files follow,
- * with paths that begin with "service_files[N].". Returns 0 or -ENOMEM. */
+/* Writes "LINE PATH VALUE" for each section, list and text. The lines of merged service files
+ * follow, with paths that begin with "service_files[N].". Returns 0 or -ENOMEM. */
 int hf_config_values_list(FILE *out, const struct hf_config *config);
 
 #endif

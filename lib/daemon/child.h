@@ -17,30 +17,30 @@
 
 struct hf_child_callbacks {
 	const char *name; /* the child's argv[0], 15 bytes at most, by which main() recognises it */
-	const ProtobufCMessageDescriptor *message_type; /* messages from the child */
+	const ProtobufCMessageDescriptor *message_type; /* the type of messages from the child */
 	void (*on_message)(void *context, const ProtobufCMessage *message);
-	/* The child has exited, which is logged. It is freed after this call. */
+	/* Called when the child has exited, which is logged. The child is freed after this call. */
 	void (*on_ended)(void *context);
 };
 
 struct hf_child;
 
 /* Starts `program`, as the user holdfast-check, or nobody, with this process's environment. Returns
- * NULL if that fails, which is logged. Borrows `calls` and `context`. */
+ * NULL if that fails, which is logged. Borrows `callbacks` and `context`. */
 struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 				const struct hf_child_callbacks *callbacks, void *context);
-/* Ends the child without calling ended(). The loop must run until the child has exited. Does
+/* Ends the child without calling on_ended(). The loop must run until the child has exited. Does
  * nothing for NULL. */
 void hf_child_stop(struct hf_child *child);
 /* Closes the connection to a child that does not respond any more. The child then exits, and
- * ended() is called. */
+ * on_ended() is called. */
 void hf_child_disconnect(struct hf_child *child);
 
 /* Sends a message, and a copy of a descriptor with it, unless that is -1. Returns 0 or a negative
  * errno. */
 int hf_child_send(struct hf_child *child, const ProtobufCMessage *message, int descriptor);
 
-/* For the child itself. */
+/* The remaining functions run in the child. */
 
 /* Called before the child reads anything: gives up its remaining rights, and access to all files
  * but those in `folders`, which it may read. The list ends with NULL. If the loop then hangs for

@@ -220,7 +220,7 @@ static int exit_status(int err)
 	return err == -EINVAL ? EXIT_USAGE : EXIT_FAILURE;
 }
 
-/* Keeps the error that ended the daemon, for `lbctl` to show. */
+/* Saves the error that ended the daemon, for `lbctl` to show. */
 static int run_daemon(const struct command_line *l)
 {
 	int err;
@@ -262,7 +262,7 @@ int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, con
 	int err;
 
 	execvp("lbctl", (char *const *)arguments);
-	execv("/usr/sbin/lbctl", (char *const *)arguments); /* which cron's PATH leaves out */
+	execv("/usr/sbin/lbctl", (char *const *)arguments); /* cron's PATH lacks /usr/sbin */
 	err = -errno;
 	hf_error("can't run lbctl: %s", strerror(errno));
 	return err;

@@ -21,7 +21,7 @@
 struct hf_daemon_options {
 	const char *config_path;
 	const char *instance;
-	const char *user; /* to become when started as root */
+	const char *user; /* the user to switch to when started as root */
 };
 
 /* An option of one program. `settings` is what the program gave to hf_daemon_main(). */
@@ -29,15 +29,15 @@ struct hf_program_option {
 	const char *name;
 	char letter;	      /* 0: none */
 	const char *argument; /* the argument's name in --help; NULL: it takes none */
-	bool is_optional;     /* the argument is: take() may get NULL */
+	bool is_optional;     /* the argument is optional: parse() may get NULL */
 	const char *help;
 	const char **text; /* where the argument is stored as it is; may be NULL */
 	bool *flag;	   /* becomes true if the option is given; may be NULL */
 	/* Stores the argument. A wrong one ends the program by argp_error(). May be NULL. */
 	void (*parse)(void *settings, const char *argument, struct argp_state *state);
-	/* Runs in the daemon's place. NULL: the option is one of the daemon. */
+	/* Runs instead of the daemon. NULL: the option configures the daemon. */
 	int (*action)(void *settings, const struct hf_daemon_options *options);
-	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `act` */
+	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `action` */
 };
 
 /* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
@@ -55,7 +55,8 @@ struct hf_daemon_program {
 	const char *instance_doc; /* --help: what the instance names */
 	const char *user;	  /* the default of --user; NULL: it has no such option */
 	const char *debug;	  /* --help: what is logged only with --debug */
-	const struct hf_program_option *options; /* ends with one that has no name; NULL: none */
+	/* Ends with an option that has no name; NULL: none. */
+	const struct hf_program_option *options;
 	struct hf_abbreviation abbreviations[HF_ABBREVIATIONS];
 	/* Stores an argument that belongs to no option. NULL: there must be none. */
 	void (*parse_argument)(void *settings, const char *argument, struct argp_state *state);

@@ -64,7 +64,7 @@ static void on_curl_socket(uv_poll_t *poll, int status, int events)
 	int running, flags = 0;
 
 	/* An answer may have arrived before a reset. libcurl reads it, and then finds the error
-	 * itself. That may take several turns, but libuv has stopped polling. */
+	 * itself. That may take several loop iterations, but libuv has stopped polling. */
 	if (status < 0) {
 		events = watch->events;
 		uv_poll_start(poll, events, on_curl_socket);

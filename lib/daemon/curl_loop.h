@@ -27,8 +27,8 @@ void hf_curl_loop_remove(struct hf_curl_loop *curl, CURL *easy);
 
 /* One field of an answer's header. It starts zeroed. */
 struct hf_curl_field {
-	char value[64];	    /* the first one, without blanks around it; "": none, or too long */
-	unsigned int count; /* how often it occurs */
+	char value[64];	    /* the first value, without blanks around it; "": none, or too long */
+	unsigned int count; /* how often the field occurs */
 	bool is_complete;   /* the header has ended, and only trailers can follow */
 };
 

@@ -32,7 +32,7 @@ struct hf_fixed_key {
  * caller's to free, or -EINVAL. */
 int hf_config_load_or_log(const char *path, const struct hf_config **config);
 
-/* Returns whether a reload may replace `now` by `next`. If not, it logs which key needs a
+/* Returns whether a reload may replace `current` by `next`. If not, it logs which key needs a
  * restart. */
 bool hf_config_may_reload(const char *path, const struct hf_fixed_key *keys,
 			  const struct hf_config *current, const struct hf_config *next);

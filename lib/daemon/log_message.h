@@ -5,7 +5,8 @@
 
 #include "lib/socket/server.h"
 
-/* Sends the lines that follow the line `after`, as many as fit. False: they can't be sent. */
+/* Sends the lines that follow line number `after`, as many as fit. Returns false if they can't be
+ * sent. */
 bool hf_log_send_lines(uint64_t after, struct hf_connection *to);
 
 #endif

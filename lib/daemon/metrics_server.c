@@ -32,7 +32,7 @@ struct hf_scrape {
 	uv_tcp_t tcp; /* first, since callbacks get it */
 	uv_write_t write;
 	LIST_ENTRY(hf_scrape) link;
-	struct hf_metrics_text *metrics; /* that are being sent */
+	struct hf_metrics_text *metrics; /* the metrics that are being sent */
 	struct hf_scrape_request request;
 	size_t unsent;
 	uint32_t idle_s;
@@ -215,7 +215,7 @@ static void evict_scrape(struct hf_metrics_server *s)
 		close_scrape(oldest);
 }
 
-/* libuv takes no other connection until this one is accepted. */
+/* libuv offers no other connection until this one is accepted. */
 static void accept_scrape(struct hf_metrics_server *s)
 {
 	struct hf_scrape *c = s->has_waiting ? calloc(1, sizeof(*c)) : NULL;

@@ -16,17 +16,17 @@ enum hf_metrics_offset {
 	HF_METRICS_LBNODE,
 	HF_METRICS_SYNCD,
 	HF_METRICS_LBBGP,
-	HF_METRICS_LBHOST = 0, /* it has an option for its port, */
-	HF_METRICS_FEED = 0    /* and so does holdfast-feed */
+	HF_METRICS_LBHOST = 0, /* lbhost has an option for its port */
+	HF_METRICS_FEED = 0    /* holdfast-feed has an option for its port */
 };
 
 struct hf_metrics_server {
-	uv_tcp_t listener; /* its `data` is NULL unless the server is started */
+	uv_tcp_t listener; /* listener.data is NULL unless the server is started */
 	void (*fill)(void *context, FILE *out);
 	void *context;
 	bool is_refused;		 /* the port could not be opened */
 	bool has_waiting;		 /* a connection is not accepted yet */
-	struct hf_metrics_text *metrics; /* the last ones; NULL: there were none */
+	struct hf_metrics_text *metrics; /* the most recent metrics; NULL: there were none */
 	struct hf_ms generated_at;
 	LIST_HEAD(, hf_scrape) scrapes;
 	uint32_t scrape_count;

@@ -16,7 +16,8 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-/* Not the hard limit, which may be a billion: some checks' commands close each possible file. */
+/* The hard limit is not used, since it may be a billion, and some checks' commands close each
+ * possible file. */
 #define FILES_WANTED 65536
 
 static const struct {
@@ -45,8 +46,8 @@ int hf_preflight_check_capabilities(void)
 
 int hf_preflight_drop_capabilities(bool changes_users)
 {
-	/* These may be missing, because units that operators have written for lbnode did not need
-	 * them. */
+	/* CAP_SETUID and CAP_SETGID may be missing, because units that operators have written for
+	 * lbnode did not need them. */
 	bool retains_setuid = changes_users && capng_have_capability(CAPNG_PERMITTED, CAP_SETUID) &&
 			      capng_have_capability(CAPNG_PERMITTED, CAP_SETGID);
 

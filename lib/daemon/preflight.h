@@ -11,17 +11,17 @@ int hf_preflight_check_capabilities(void);
 
 #define HF_RUN_DIRECTORY "/run/holdfast"
 
-/* Takes the lock that allows one process for each instance of a program. Returns its descriptor:
+/* Acquires the lock that allows one process for each instance of a program. Returns its descriptor:
  * the lock is held until that is closed. Returns -EBUSY if another process has it. Makes the
  * directory if there is none. */
 int hf_preflight_lock(const char *directory, const char *program, const char *instance);
-/* Whether a process has that lock, in HF_RUN_DIRECTORY. */
+/* Whether a process holds the lock of hf_preflight_lock(), in HF_RUN_DIRECTORY. */
 bool hf_preflight_is_locked(const char *program, const char *instance);
 
 /* Drops all capabilities except CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON and, for programs that start
  * processes as other users, CAP_SETUID and CAP_SETGID. Returns 0 or -EPERM. */
 int hf_preflight_drop_capabilities(bool changes_users);
-/* The same for CAP_SYS_ADMIN alone. */
+/* Drops only CAP_SYS_ADMIN. Returns 0 or -EPERM. */
 int hf_preflight_drop_admin(void);
 
 /* Between these two calls SIGHUP, SIGTERM and SIGINT are blocked: they don't interrupt the start,

@@ -46,7 +46,7 @@ enum hf_scrape_verdict hf_scrape_request_read(struct hf_scrape_request *r, const
 		http_parser_init(&r->parser, HTTP_REQUEST);
 	r->parser.data = r;
 	r->length += accepted;
-	if (accepted) /* the parser would take no bytes for the end of the connection */
+	if (accepted) /* the parser would treat 0 bytes as the end of the connection */
 		http_parser_execute(&r->parser, &callbacks, bytes, accepted);
 	if (!r->is_complete)
 		return r->parser.http_errno || r->length == HF_SCRAPE_HEADER_MAX

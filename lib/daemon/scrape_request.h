@@ -16,16 +16,16 @@ enum hf_scrape_verdict {
 	HF_SCRAPE_WANTS_METRICS,
 };
 
-/* All zero at first. */
+/* State of the parser. Must be zeroed before use. */
 struct hf_scrape_request {
 	http_parser parser;
 	size_t length, url_length;
-	char url[320]; /* its beginning, which has room for a host's name and the path */
+	char url[320]; /* the URL's beginning, long enough for a host name and the path */
 	bool is_complete;
 	bool wants_no_body;
 };
 
-/* Takes the next bytes. Call it only while the verdict is HF_SCRAPE_INCOMPLETE. */
+/* Parses the next bytes. Call it only while the verdict is HF_SCRAPE_INCOMPLETE. */
 enum hf_scrape_verdict hf_scrape_request_read(struct hf_scrape_request *request, const char *bytes,
 					      size_t length);
 

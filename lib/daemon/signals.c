@@ -77,7 +77,7 @@ void hf_signals_start(struct hf_signals *signals, uv_loop_t *loop)
 	uv_timer_init(loop, &signals->watchdog);
 	signals->watchdog.data = signals;
 	uv_timer_start(&signals->watchdog, on_watchdog, 0,
-		       watchdog_us / 2000); /* half of it, in ms */
+		       watchdog_us / 2000); /* half of the watchdog's time, in ms */
 }
 
 void hf_signals_stop(struct hf_signals *signals)

@@ -23,16 +23,17 @@ struct hf_signals {
 /* From now on the loop calls `reload` and `stop`, which the caller has set, and reports its
  * stalls (stalls.h). */
 void hf_signals_start(struct hf_signals *signals, uv_loop_t *loop);
-/* Closes the handles, for which the loop must run once more. Does nothing if the signals were not
- * followed. */
+/* Closes the handles, for which the loop must run once more. Does nothing if hf_signals_start() was
+ * not called. */
 void hf_signals_stop(struct hf_signals *signals);
 
 /* Notify systemd. A reload begins with the first call, and ends with the second. */
 void hf_notify_reloading(void);
 void hf_notify_ready(void);
 
-/* Runs a reload, or its trial, by `take`, which returns 0 or a negative errno, logged. Returns that
- * error's text, or "". A reload also notifies systemd, and keeps the text in `refused`. */
+/* Runs a reload, or a dry run of it, by `apply`, which returns 0 or a negative errno, logged.
+ * Returns that error's text, or "". A real reload also notifies systemd, and stores the text in
+ * `refused`. */
 const char *hf_run_reload(int (*apply)(void *context, bool is_dry_run), void *context,
 			  bool is_dry_run, char refused[HF_LOG_TEXT]);
 

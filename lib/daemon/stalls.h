@@ -10,8 +10,8 @@
 /* Initialises and starts `timer`, which the caller closes. */
 void hf_stalls_watch(uv_timer_t *timer, uv_loop_t *loop);
 
-/* A loop that hangs for good reports nothing. So this has the step logged on SIGABRT, by which
- * systemd's watchdog ends a daemon. */
+/* Has the current step logged on SIGABRT, by which systemd's watchdog ends a daemon. A loop that
+ * hangs for good would otherwise report nothing. */
 void hf_stalls_log_step_on_abort(void);
 
 void hf_stalls_write_metrics(FILE *out);

@@ -78,7 +78,7 @@ static int compare_names(const struct hf_endpoint *a, const struct hf_endpoint *
 	return strcmp(a->name, b->name);
 }
 
-/* Of two that differ in nothing else, the one that serves comes first. */
+/* If two endpoints differ in nothing else, the one that is not drained comes first. */
 static int compare_weights(const struct hf_endpoint *a, const struct hf_endpoint *b)
 {
 	if (a->is_drained != b->is_drained)

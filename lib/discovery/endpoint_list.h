@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder has the files by which holdfast-feed and other sources talk to a node. Start here.
+ * This folder has the files by which holdfast-feed and other sources report to a node. Start here.
  *
- * Lists of the backends that a source outside the configuration reports: a file or DNS. No I/O.
+ * Lists of endpoints: the backends that a source outside the configuration reports: a file or DNS.
+ * No I/O.
  *
  * A list is sorted by address, and has no address and no name twice. So two lists of the same
  * backends are equal, in whatever order they were found.
@@ -16,7 +17,7 @@ struct hf_endpoint {
 	char name[HF_CONFIG_NAME_MAX + 1];
 	struct hf_address address;
 	uint32_t weight;
-	bool is_drained; /* it keeps its flows, and gets no new ones */
+	bool is_drained; /* the backend keeps its flows, and gets no new ones */
 };
 
 /* The last report of one source. Starts as { NULL, 0 }; the owner frees it with
@@ -28,17 +29,17 @@ struct hf_endpoint_list {
 
 /* Makes a name for a backend that has none: its address, with '-' for ':'. */
 void hf_endpoint_default_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MAX + 1]);
-/* Returns whether `name` is such a name, and then sets the address. */
+/* Returns whether `name` was made by hf_endpoint_default_name(), and then sets the address. */
 bool hf_endpoint_parse_default_name(const char *name, struct hf_address *address);
 
 /*
- * These two replace what is in the list, and return 0. On errors the list stays as it was: -ENODATA
- * if there are no backends, -ENOMEM.
+ * Both functions replace what is in the list, and return 0. On errors the list stays as it was:
+ * -ENODATA if there are no backends, -ENOMEM.
  *
  * hf_endpoint_list_parse() reads lines of "ADDRESS", "NAME ADDRESS" or "NAME ADDRESS WEIGHT", each
  * with "drained" behind it or not; # begins a comment, which is where a later version may say more,
- * since all versions refuse other words. It returns -EINVAL if a line is none of these, and `why`
- * tells which, and what is wrong.
+ * since all versions refuse other words. It returns -EINVAL if a line is none of these, and `error`
+ * says which line, and what is wrong.
  */
 int hf_endpoint_list_set(struct hf_endpoint_list *list, const struct hf_endpoint *endpoints,
 			 uint32_t count);

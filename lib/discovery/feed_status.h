@@ -15,7 +15,7 @@
 #define HF_FEED_STATUS_TEXT	  ((HF_FEED_STATUS_LISTED_MAX + 1) * HF_FORMAT_SIZE)
 
 /* Nodes read both of these texts, also from feeds of other releases, so they must not change. */
-#define HF_FEED_NO_MEMBERS "it reports no members" /* ends the trouble of an empty service */
+#define HF_FEED_NO_MEMBERS "it reports no members" /* ends the error text of an empty service */
 /* The first line of a member file that a feed has written. */
 #define HF_FEED_FILE_HEAD "# Written by holdfast-feed, which overwrites changes.\n"
 
@@ -24,9 +24,10 @@ struct hf_unserved_service {
 };
 
 struct hf_feed_status {
-	char error[256];   /* why it does not follow the cluster; "": it does */
+	char error[256];   /* why the feed is not in sync with the cluster; "": it is */
 	uint32_t unserved; /* how many Services are not served */
-	struct hf_unserved_service listed[HF_FEED_STATUS_LISTED_MAX]; /* the youngest of them */
+	/* The newest of the unserved Services. */
+	struct hf_unserved_service listed[HF_FEED_STATUS_LISTED_MAX];
 	uint32_t listed_count;
 };
 
@@ -34,7 +35,7 @@ const char *hf_feed_status_write(const struct hf_feed_status *status,
 				 char text[HF_FEED_STATUS_TEXT]);
 /* Ignores lines that it does not know. Names have only characters that are safe in a command. */
 void hf_feed_status_read(struct hf_feed_status *status, const char *text);
-/* Whether the trouble is that the feed's service has no members. */
+/* Whether the error is that the feed's service has no members. */
 bool hf_feed_status_is_empty(const struct hf_feed_status *status);
 
 #endif

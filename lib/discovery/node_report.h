@@ -14,9 +14,11 @@
 	HF_FORMAT("%s %u %u", HF_ADDRESS_STR(address), (unsigned int)(protocol), \
 		  (unsigned int)(port))
 
-#define HF_REPORTED_SERVED	"served"
-#define HF_REPORTED_DOWN	"down"	      /* so are all backends that get its new flows */
-#define HF_REPORTED_CONFLICT	"taken"	      /* another host answers ARP for its address */
-#define HF_REPORTED_UNANNOUNCED "unannounced" /* by BGP */
+#define HF_REPORTED_SERVED "served"
+/* All backends that get the service's new flows are down. */
+#define HF_REPORTED_DOWN "down"
+/* Another host answers ARP for the service's address. */
+#define HF_REPORTED_CONFLICT	"taken"
+#define HF_REPORTED_UNANNOUNCED "unannounced" /* BGP does not announce the address */
 
 #endif

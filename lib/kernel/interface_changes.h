@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Notes which settings of interfaces an instance has changed, so that --detach can undo just those.
- * Each note is an empty file in /run, which ends with the settings at a reboot. */
+/* Records which settings of interfaces an instance has changed, so that --detach can undo just
+ * those. Each change has an empty marker file in /run, which disappears with the settings at a
+ * reboot. */
 #ifndef HF_INTERFACE_CHANGES_H
 #define HF_INTERFACE_CHANGES_H
 
@@ -11,10 +12,10 @@ void hf_interface_change_record(const char *instance, const char *setting, uint3
 
 bool hf_interface_change_is_recorded(const char *instance, const char *setting, uint32_t ifindex);
 
-/* Returns whether there was such a note. */
+/* Removes the marker of a change. Returns whether there was one. */
 bool hf_interface_change_forget(const char *instance, const char *setting, uint32_t ifindex);
 
-/* Calls undo() for each interface that has such a note, and removes the notes. */
+/* Calls undo() for each interface on which this setting was changed, and removes the markers. */
 void hf_interface_changes_undo(const char *instance, const char *setting,
 			       void (*undo)(const char *interface));
 

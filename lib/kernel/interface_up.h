@@ -3,10 +3,11 @@
 #ifndef HF_INTERFACE_UP_H
 #define HF_INTERFACE_UP_H
 
-/* Returns 1 if it is up, 0 if it is down, or a negative errno if there is no such interface. */
+/* Returns 1 if the interface is up, 0 if it is down, or a negative errno if there is no such
+ * interface. */
 int hf_interface_is_up(const char *name);
 
-/* Sets it up. Needs CAP_NET_ADMIN. Returns 0 or a negative errno. */
+/* Brings the interface up. Needs CAP_NET_ADMIN. Returns 0 or a negative errno. */
 int hf_interface_set_up(const char *name);
 
 struct ifreq;

@@ -2,7 +2,7 @@
 #ifndef HF_IPV4_SETTING_H
 #define HF_IPV4_SETTING_H
 
-/* Returns the number in a file of /proc/sys, or `otherwise` if it can't be read. */
+/* Returns the number in a file of /proc/sys, or `fallback` if it can't be read. */
 int hf_sysctl_read(const char *path, int fallback);
 
 /* Returns the value of net.ipv4.conf.INTERFACE.NAME that the kernel uses: the larger of the

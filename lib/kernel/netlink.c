@@ -8,7 +8,7 @@
 
 #include "lib/base/step.h"
 
-/* A dump may report its failure only in its last message, which libmnl takes for success. */
+/* A dump may report its failure only in its last message, which libmnl mistakes for success. */
 static int end_answers(const struct nlmsghdr *message, void *context)
 {
 	const int *result = mnl_nlmsg_get_payload(message);

@@ -11,23 +11,23 @@
 
 #include "lib/net/address.h"
 
-#define HF_NETLINK_DUMP_TRIES 20 /* how often to begin a dump that changes keep interrupting */
+#define HF_NETLINK_DUMP_TRIES 20 /* how often to restart a dump that changes keep interrupting */
 
-/* Sends a request, and calls take(), which may be NULL, for each answer. A request without an
+/* Sends a request, and calls on_answer(), which may be NULL, for each answer. A request without an
  * answer must have NLM_F_ACK. `bus`: such as NETLINK_ROUTE. Returns 0 or a negative errno. */
 int hf_netlink_request(int bus, const struct nlmsghdr *request, mnl_cb_t on_answer, void *context);
-/* The same on a socket that the caller keeps. -EINTR: what is dumped has changed
+/* Like hf_netlink_request(), on a socket of the caller's. -EINTR: what is dumped has changed
  * meanwhile. After an error, the rest of a dump is still to be read. */
 int hf_netlink_request_on(struct mnl_socket *kernel, const struct nlmsghdr *request,
 			  mnl_cb_t on_answer, void *context);
 /* As hf_netlink_request(), with an RTM_GETLINK request for one interface. */
 int hf_netlink_get_link(const char *name, mnl_cb_t on_answer, void *context);
 
-/* These sort attributes by type, and skip types above `max`. */
+/* Both functions index attributes by type in `table`, and skip types above `max`. */
 void hf_netlink_parse_attrs(const struct nlmsghdr *message, size_t header,
 			    const struct nlattr **table, uint16_t max);
 void hf_netlink_parse_nested(const struct nlattr *nest, const struct nlattr **table, uint16_t max);
-/* These return 0 or false if the attribute is NULL. */
+/* Both functions return 0 or false if the attribute is NULL. */
 uint32_t hf_netlink_attr_u32(const struct nlattr *attribute);
 bool hf_netlink_attr_address(const struct nlattr *attribute, uint8_t af,
 			     struct hf_address *address);

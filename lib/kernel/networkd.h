@@ -15,10 +15,11 @@
 	"Set " HF_NETWORKD_ROUTES "=no and " HF_NETWORKD_RULES "=no in the section [Network] of " \
 	"/etc/systemd/networkd.conf."
 
-/* Whether it runs in this network namespace, and one of the two settings is on. */
+/* Whether systemd-networkd runs in this network namespace, and one of the two settings is on. */
 bool hf_networkd_removes_routes(void);
 
-/* Reads such a setting from networkd.conf and its drop-ins under `root`. The default is on. */
+/* Reads one of the two settings from networkd.conf and its drop-ins under `root`. The default is
+ * on. */
 bool hf_networkd_setting(const char *root, const char *key);
 
 #endif

@@ -12,7 +12,7 @@
 #include "lib/nic/ethtool.h"
 
 #define UNASSIGNED_IPV4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
-#define UNASSIGNED_IPV6 0x20000000 /* 2000:: and on, likewise */
+#define UNASSIGNED_IPV6 0x20000000 /* 2000:: and on, which are not assigned either */
 
 struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number)
 {
@@ -23,7 +23,7 @@ struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number
 
 struct route_answer {
 	struct hf_route route;
-	bool expires; /* the kernel has learnt some of it, and will forget that */
+	bool expires; /* the kernel has learnt part of the route, and that will expire */
 };
 
 static void read_gateway(const struct nlattr **a, uint8_t af, struct hf_route *route)

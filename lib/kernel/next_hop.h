@@ -24,7 +24,8 @@ struct hf_route {
 /* Returns an address for looking up the default route. Nothing is to be sent to it. */
 struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number);
 
-/* Asks on a socket of NETLINK_ROUTE. Returns 0, even if there is no route, or a negative errno. */
+/* Looks up the route to `to`, on a socket of NETLINK_ROUTE. Returns 0, even if there is no route,
+ * or a negative errno. */
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route);
 
 #define HF_ROUTE_PATHS_MAX 8
@@ -37,18 +38,19 @@ struct hf_fib_match {
 	uint32_t path_count;			  /* 0: there is no route */
 };
 
-/* `kernel` may be NULL. Returns 0, even if there is no route, or a negative errno. */
+/* Looks up the table entry that `to` matches. `kernel` may be NULL. Returns 0, even if there is no
+ * route, or a negative errno. */
 int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
 		   struct hf_fib_match *match);
 
-/* Calls `take` for each interface of a unicast route that the kernel has sent. */
+/* Calls `visit` for each interface of a unicast route that the kernel has sent. */
 void hf_route_for_each_interface(const struct nlmsghdr *route,
 				 void (*visit)(void *context, uint32_t ifindex), void *context);
 
 struct hf_next_hop {
 	bool is_local; /* the address is this machine's own */
 	char interface[IF_NAMESIZE];
-	struct hf_address gateway; /* its family is 0: the address is on the interface's segment */
+	struct hf_address gateway; /* family 0: the address is on the interface's segment */
 	uint32_t mtu;		   /* the route's own, or that of the interface */
 };
 
@@ -59,10 +61,10 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 
 /* Whether the address is this machine's own, be it only by a route. */
 bool hf_next_hop_is_local(const struct hf_address *address);
-/* Whether it is another host's, on one of this machine's links. */
+/* Whether the address is another host's, on one of this machine's links. */
 bool hf_next_hop_is_neighbour(const struct hf_address *address);
 
-/* Calls `take` for each interface of the route to an address: several for a multipath route, none
+/* Calls `visit` for each interface of the route to an address: several for a multipath route, none
  * if there is no route. */
 void hf_next_hop_for_each_interface(const struct hf_address *to,
 				    void (*visit)(void *context, const char *interface),

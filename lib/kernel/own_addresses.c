@@ -65,7 +65,7 @@ static uint32_t count_local_services(const struct hf_config *config)
 	return config->is_for_kubernetes ? 0 : config->service_count;
 }
 
-/* Of a prefix, only the first address is looked up. */
+/* Only the first address of a prefix is looked up. */
 uint32_t hf_own_addresses_find_missing(const struct hf_config *config,
 				       struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX])
 {
@@ -117,7 +117,7 @@ bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *n
 
 		if (i >= 2 && repeats_vips(next, i - 2))
 			continue;
-		/* Its subnet may be new. */
+		/* The VIP's subnet may be new. */
 		if (i >= 2 && is_left_to_arp(next, prefix, &all))
 			hf_local_route_set(prefix, RTPROT_LBNODE, false);
 		else if (prefix->address.family && !hf_next_hop_is_local(&prefix->address))

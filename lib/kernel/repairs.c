@@ -16,7 +16,7 @@
 
 static struct hf_repair repairs[REPAIRS_MAX];
 static uint32_t repair_count;
-static const char *file_path; /* a path; NULL: they are not kept */
+static const char *file_path; /* NULL: repairs are not saved */
 
 static struct hf_repair *find_repair(const char *name)
 {

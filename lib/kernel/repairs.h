@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Notes about what a daemon has set up in the kernel, and another program removes or changes. The
- * daemon restores it each time, and notes that here, so that operators learn if it keeps happening.
+ * Tracks kernel state that a daemon has set up, and that another program removes or changes. The
+ * daemon restores it each time, and records that here, so that operators learn if it keeps
+ * happening.
  */
 #ifndef HF_REPAIRS_H
 #define HF_REPAIRS_H
@@ -21,26 +22,28 @@ enum hf_repair_state { HF_REPAIR_INTACT, HF_REPAIR_MISSING, HF_REPAIR_RESTORED }
 
 struct hf_repair {
 	char name[HF_REPAIR_NAME_SIZE]; /* "the MSS clamp on interface eth0" */
-	bool is_missing;		/* it could not be put back */
-	uint32_t count;			/* how often it was put back, */
-	struct hf_ms last, gap;		/* when last, and how long after the previous time */
+	bool is_missing;		/* the object could not be restored */
+	uint32_t count;			/* how often the object was restored */
+	struct hf_ms last, gap; /* time of the last restore, and how long after the previous one */
 	struct hf_ms logged;
 };
 
-/* Notes the state of a thing. Returns whether to log it: when it is found missing for the first
- * time, and when it was restored, but the latter once a minute at most. */
+/* Records the state of the named object. Returns whether to log it: when it is found missing for
+ * the first time, and when it was restored, but the latter once a minute at most. */
 bool hf_repair_record(const char *name, enum hf_repair_state state, struct hf_ms now);
 
-/* The i-th thing that was ever missing; NULL: there are no more. Valid until the next note. */
+/* Returns the i-th object that was ever missing, or NULL if there are no more. Valid until the next
+ * hf_repair_record(). */
 const struct hf_repair *hf_repair_get(uint32_t i);
 
-/* Whether the thing has been removed several times within hours, and is likely to be removed again:
- * the last time is no longer ago than twice the time between the last two. */
+/* Whether the object has been removed several times within hours, and is likely to be removed
+ * again: the last time is no longer ago than twice the time between the last two. */
 bool hf_repair_recurs(const struct hf_repair *repair, struct hf_ms now);
 
-/* From now on all notes are written to this file, too, for other processes. Borrows `path`. */
+/* From now on all repairs are written to this file, too, for other processes. Borrows `path`. */
 void hf_repairs_persist_to(const char *path);
-/* Reads the notes from such a file. If there is no file, there are no notes. */
+/* Reads the repairs from a file that hf_repairs_persist_to() has written. If there is no file,
+ * there are no repairs. */
 void hf_repairs_load(const char *path);
 
 #endif

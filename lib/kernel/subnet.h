@@ -24,7 +24,7 @@ bool hf_ifaddr_has_no_subnet(const struct ifaddrs *entry);
  * errno. Addresses without a subnet (/32, /128) don't count. */
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own);
-/* The same, in a list of getifaddrs(). */
+/* Like hf_subnet_find(), in a list from getifaddrs(). */
 int hf_subnet_find_in(const struct ifaddrs *all, const struct hf_prefix *prefix,
 		      char interface[IF_NAMESIZE], struct hf_address *own);
 

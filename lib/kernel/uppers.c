@@ -27,7 +27,7 @@ static int parse_link(const struct nlmsghdr *message, void *uppers)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(message);
 	bool is_stacked =
-		true; /* its parent is below it in this namespace, and not a veth's peer */
+		true; /* the link's parent is below it in this namespace, and not a veth's peer */
 	int parent = 0, master = 0;
 	const struct nlattr *a;
 
@@ -38,7 +38,8 @@ static int parse_link(const struct nlmsghdr *message, void *uppers)
 			master = (int)mnl_attr_get_u32(a);
 		else if (mnl_attr_get_type(a) == IFLA_LINK_NETNSID)
 			is_stacked = false;
-		else if (mnl_attr_get_type(a) == IFLA_LINKINFO) /* which begins with the kind */
+		/* This attribute begins with the kind. */
+		else if (mnl_attr_get_type(a) == IFLA_LINKINFO)
 			is_stacked &=
 				strcmp(mnl_attr_get_str(mnl_attr_get_payload(a)), "veth") != 0;
 	}

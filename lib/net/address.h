@@ -23,7 +23,7 @@ struct hf_prefix {
 	uint32_t length;
 };
 
-/* Both return 0, or -EINVAL for what is neither an IPv4 nor an IPv6 address (or prefix).
+/* Both functions return 0, or -EINVAL for what is neither an IPv4 nor an IPv6 address (or prefix).
  * A bare address is a prefix of its full length; bits beyond the length are cleared. */
 int hf_address_parse(const char *text, struct hf_address *address);
 int hf_prefix_parse(const char *text, struct hf_prefix *prefix);
@@ -48,7 +48,7 @@ bool hf_prefix_equal(const struct hf_prefix *a, const struct hf_prefix *b);
  * not. */
 bool hf_prefix_is_exact(const char *text, const struct hf_prefix *prefix);
 
-/* Whether it is a single address. */
+/* Whether the prefix is a single address. */
 bool hf_prefix_is_host(const struct hf_prefix *prefix);
 
 /* Returns the prefix of this length that contains the address. */
@@ -60,7 +60,8 @@ struct hf_address hf_prefix_address(const struct hf_prefix *prefix, uint32_t n);
 /* Returns the length of an address of this family, in bytes. */
 uint32_t hf_address_length(uint32_t family);
 
-/* These write to and return `text`, of HF_ADDRESS_TEXT bytes. Port in host order; 0: "*". */
+/* These functions write to and return `text`, of HF_ADDRESS_TEXT bytes. Port in host order; 0:
+ * "*". */
 const char *hf_address_format(const struct hf_address *address, char *text);
 const char *hf_prefix_format(const struct hf_prefix *prefix, char *text);
 /* Formats a prefix of VIPs, but a single address without its length. */

@@ -20,7 +20,7 @@ struct discovery_frame {
 	struct ether_header ethernet;
 	struct ip6_hdr ip;
 	struct nd_neighbor_advert message;
-	struct nd_opt_hdr option; /* of an announcement: its sender's MAC address */
+	struct nd_opt_hdr option; /* in an announcement: its sender's MAC address */
 	uint8_t mac[6];
 } __attribute__((packed));
 
@@ -30,7 +30,7 @@ _Static_assert(sizeof(struct discovery_frame) == HF_NEIGHBOUR_FRAME_MAX, "the lo
 #define RELEASE	    htonl(2)
 #define OPTION_SIZE (sizeof(struct nd_opt_hdr) + 6)
 
-/* The target's MAC address in ARP's release. In a wish it is the sender's. */
+/* The target's MAC address in ARP's release. In a preempt request it is the sender's. */
 static const uint8_t release_mac[6] = { 2, 'h', 'f', 0, 0, 2 };
 
 static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,

@@ -5,11 +5,11 @@
  *
  * - An announcement: a gratuitous ARP request, which more routers heed than a reply; or an
  *   unsolicited neighbour advertisement that overrides what is known.
- * - A question: an ARP probe (RFC 5227), or the solicitation by which a host checks an address
- *   before it uses it. It names no sender address, so nobody learns anything from it.
- * - A wish: a question that says, in a field that hosts ignore, that its sender should have the
- *   address. Other nodes then give it up.
- * - A release: a question that says in the same way that its sender has given the address up.
+ * - A probe: an ARP probe (RFC 5227), or the solicitation by which a host checks an address before
+ *   it uses it. It names no sender address, so nobody learns anything from it.
+ * - A preempt request: a probe that says, in a field that hosts ignore, that its sender should have
+ *   the address. Other nodes then give it up.
+ * - A release: a probe that says in the same way that its sender has given the address up.
  */
 #ifndef HF_NEIGHBOUR_FRAME_H
 #define HF_NEIGHBOUR_FRAME_H
@@ -27,10 +27,10 @@
 
 enum hf_neighbour_kind {
 	HF_NEIGHBOUR_OTHER,   /* the frame is none of these */
-	HF_NEIGHBOUR_PROBE,   /* who has the address? */
-	HF_NEIGHBOUR_PREEMPT, /* a question from the node that should have the address */
-	HF_NEIGHBOUR_RELEASE, /* a question from the node that had it until now */
-	HF_NEIGHBOUR_CLAIM,   /* its sender has the address: an announcement, or an answer */
+	HF_NEIGHBOUR_PROBE,   /* asks who has the address */
+	HF_NEIGHBOUR_PREEMPT, /* a probe from the node that should have the address */
+	HF_NEIGHBOUR_RELEASE, /* a probe from the node that had the address until now */
+	HF_NEIGHBOUR_CLAIM,   /* the sender has the address: an announcement, or an answer */
 };
 
 /* Who has sent a claim. */
@@ -41,7 +41,7 @@ size_t hf_neighbour_write(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], enum hf_neighbo
 			  const struct hf_address *address, const uint8_t mac[6]);
 
 /* Writes an ordinary request for `address` from `own`, whose answer the kernel learns from. Unlike
- * a question, it can't make a host that is just starting take its address for a duplicate. `to`:
+ * a probe, it can't make a host that is just starting mistake its address for a duplicate. `to`:
  * the receiver's MAC address; NULL: all hosts. */
 size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 				  const struct hf_address *address, const struct hf_address *own,
@@ -54,14 +54,15 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const struct hf_address *own,
 			       const uint8_t mac[6]);
 
-/* Reads which of these a frame is, its address, and its sender's MAC address. Ordinary requests, by
- * which hosts only resolve an address, are HF_NEIGHBOUR_OTHER. */
+/* Reads a frame's kind, its address, and its sender's MAC address. Ordinary requests, by which
+ * hosts only resolve an address, are HF_NEIGHBOUR_OTHER. */
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,
 					 struct hf_address *address, uint8_t mac[6]);
 
-/* Whether the frame asks for an address, as an ordinary request or as a question. */
+/* Whether the frame asks for an address, as an ordinary request or as a probe. */
 bool hf_neighbour_is_request(const uint8_t *frame, size_t length, struct hf_address *address);
-/* Writes the answer to such a frame, from the host that has `mac`. Returns its length. */
+/* Writes the answer to a frame that hf_neighbour_is_request() accepts, from the host that has
+ * `mac`. Returns its length. */
 size_t hf_neighbour_write_answer(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const uint8_t *request,
 				 const struct hf_address *address, const uint8_t mac[6]);
 

@@ -11,7 +11,7 @@
 socklen_t hf_sockaddr_set(struct sockaddr_storage *to, const struct hf_address *address,
 			  uint16_t port);
 
-/* False: it is neither IPv4 nor IPv6. */
+/* Returns false if the socket address is neither IPv4 nor IPv6. */
 bool hf_sockaddr_get(const struct sockaddr *from, struct hf_address *address, uint16_t *port);
 
 /* Turns ::ffff:192.0.2.1, as IPv6 sockets name their IPv4 peers, into 192.0.2.1. */

@@ -8,32 +8,33 @@
 #include "lib/base/format.h"
 
 #define MLX5_PAGE_MTU 3498 /* what fits in a page with XDP's headroom and the kernel's own data */
-#define NEVER	      UINT32_MAX /* in place of a kernel */
+#define NEVER	      UINT32_MAX /* in place of a kernel version */
 
-/* Unless its row says otherwise, a driver restarts the card for a first program, and exchanges that
- * for later ones without a loss. Of drivers without a row nothing is known. */
+/* Unless its row says otherwise, a driver restarts the NIC for a first program, and replaces that
+ * program without a loss. Nothing is known about drivers without a row. */
 static const struct driver {
 	const char *name;
 
-	/* What it needs before it accepts a program. */
+	/* What the driver needs before it accepts a program. */
 	uint32_t xdp_since;	/* the first kernel in which it has XDP, if that is after 6.1 */
-	uint32_t max_mtu;	/* the largest; 0: any */
-	uint32_t max_mtu_until; /* the first kernel that accepts a larger one; 0: none does */
+	uint32_t max_mtu;	/* the largest MTU; 0: any */
+	uint32_t max_mtu_until; /* the first kernel that accepts a larger MTU; 0: none does */
 	/* XDP needs as many more queues for sending as there are for receiving. */
 	bool needs_half_queues;
 	const char *features; /* arguments of `ethtool -K` */
-	const char *rings;    /* and of `ethtool -G` */
+	const char *rings;    /* arguments of `ethtool -G` */
 	bool depends_on_host; /* the hypervisor's offloads decide */
 
-	/* What it does then. */
-	bool needs_peer;       /* it sends only if its other end has GRO or a program (veth.h) */
-	bool attaches_hitless; /* it takes a first program without a restart of the card */
-	bool is_not_worth_restart; /* a virtual card, whose users expect no loss of the link */
+	/* What the driver does with a program. */
+	bool needs_peer;       /* a veth sends only if its peer has GRO or a program (veth.h) */
+	bool attaches_hitless; /* the driver accepts a first program without restarting the NIC */
+	bool is_not_worth_restart; /* a virtual NIC, whose users expect no loss of the link */
 	/* The first kernel in which later programs cause no restart. */
 	uint32_t hitless_replace_since;
 	bool uses_queue_per_cpu; /* redirects use the queue with the CPU's number, if there is one
 				  */
-	uint32_t redirect_mtu;	 /* it truncates larger frames that are redirected to it; 0: none */
+	/* The driver truncates larger frames that are redirected to it; 0: no limit. */
+	uint32_t redirect_mtu;
 } drivers[] = {
 	{ .name = "bnxt_en",
 	  .rings = "tcp-data-split off",
@@ -176,7 +177,7 @@ static bool is_unconfirmed_veth(const struct hf_nic *nic)
 }
 
 /* The kernel misses GRO at the peer before Linux 6.3, and later if it was turned on while the peer
- * was down. So the counters have a say. */
+ * was down. So the counters are considered, too. */
 bool hf_nic_drops_xdp_tx(const struct hf_nic *nic)
 {
 	if (!is_unconfirmed_veth(nic))

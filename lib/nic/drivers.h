@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What drivers of network cards do with a native XDP program, according to the sources of Linux 6.1
- * to 6.18. drivers.c has the table, by which all programs choose their hook. It does no I/O: nic.h
- * reads the facts.
+ * What NIC drivers do with a native XDP program, according to the sources of Linux 6.1 to 6.18.
+ * drivers.c has the table by which all programs choose their hook. It does no I/O: nic.h reads the
+ * facts.
  */
 #ifndef HF_NIC_DRIVERS_H
 #define HF_NIC_DRIVERS_H
@@ -18,19 +18,21 @@ struct hf_nic {
 	char interface[IF_NAMESIZE];
 	char driver[HF_NIC_DRIVER_SIZE]; /* as `ethtool -i` names it; "": not known */
 	uint32_t mtu;			 /* 0: not known */
-	char mtu_interface[IF_NAMESIZE]; /* where to set it: on the card's bond, or the card */
-	uint32_t queues, queues_max;	 /* for received packets; 0: not known */
-	uint32_t processors;		 /* that are online */
-	uint32_t kernel_version;	 /* 6012 is Linux 6.12 */
-	bool is_striding;		 /* mlx5 packs frames into large buffers (rx_striding_rq) */
-	bool lacks_headroom;		 /* no headroom in front of packets: gve in GQI mode */
-	bool strips_vlan_tags; /* strips the tags of its VLANs before a program sees the packet */
-	bool shares_bond;      /* with other cards that send at the same time */
-	bool reports_xdp;      /* the kernel reports the next two */
+	/* Where to set the MTU: on the NIC's bond, or on the NIC. */
+	char mtu_interface[IF_NAMESIZE];
+	uint32_t queues, queues_max; /* receive queues; 0: not known */
+	uint32_t processors;	     /* number of online CPUs */
+	uint32_t kernel_version;     /* 6012 is Linux 6.12 */
+	bool is_striding;	     /* mlx5 packs frames into large buffers (rx_striding_rq) */
+	bool lacks_headroom;	     /* no headroom in front of packets: gve in GQI mode */
+	bool strips_vlan_tags; /* the driver strips VLAN tags before a program sees the packet */
+	bool shares_bond;      /* the NIC is in a bond with others that send at the same time */
+	bool reports_xdp;      /* the kernel reports has_xdp and has_jumbo_xdp */
 	bool has_xdp, has_jumbo_xdp;
 	struct {
-		bool is_confirmed;	   /* the kernel says that its peer takes XDP's frames */
-		bool has_sent, has_failed; /* by its counters; read only without a confirmation */
+		bool is_confirmed; /* the kernel reports that the veth's peer accepts XDP frames */
+		/* From the veth's counters; read only if is_confirmed is false. */
+		bool has_sent, has_failed;
 	} veth;
 };
 
@@ -53,31 +55,32 @@ const char *hf_nic_vlan_strip_problem(const struct hf_nic *nic, bool is_generic,
  * another interface. */
 uint32_t hf_nic_cpus_dropping_redirects(const struct hf_nic *nic);
 
-/* Why a native program would not work although the driver takes it, or NULL. The text continues a
- * sentence that begins with the interface. */
+/* Returns why a native program would not work although the driver accepts it, or NULL. The text
+ * continues a sentence that begins with the interface. */
 const char *hf_nic_xdp_defect(const struct hf_nic *nic);
 
-/* Whether it is a veth that is known to drop all that a native program sends. */
+/* Whether the NIC is a veth that is known to drop all that a native program sends. */
 bool hf_nic_drops_xdp_tx(const struct hf_nic *nic);
-/* Whether that has happened already. */
+/* Whether hf_nic_drops_xdp_tx() is true, and the NIC has already dropped frames. */
 bool hf_nic_has_dropped_xdp_tx(const struct hf_nic *nic);
 
 /* Whether the driver sends only the beginning of a jumbo frame that XDP redirects to it. */
 bool hf_nic_truncates_redirects(const struct hf_nic *nic);
 
-/* Returns false if native XDP is known to be harmless on the card. Otherwise writes why it is not,
- * as a sentence. `redirects`: the card also sends packets that other interfaces have received. */
+/* Returns false if native XDP is known to be harmless on the NIC. Otherwise writes why it is not,
+ * as a sentence. `redirects`: the NIC also sends packets that other interfaces have received. */
 bool hf_nic_xdp_drawback(const struct hf_nic *nic, bool redirects, char text[HF_NIC_TEXT_SIZE]);
 
-/* False if the driver is expected to refuse a native program. */
+/* Returns false if the driver is expected to refuse a native program. */
 bool hf_nic_may_accept_xdp(const struct hf_nic *nic);
 
-/* Whether the driver is known to restart the card for a first program. */
+/* Whether the driver is known to restart the NIC for a first program. */
 bool hf_nic_restarts_on_attach(const struct hf_nic *nic);
-/* Whether it does, or may do, that for each later program, too. */
+/* Whether the driver restarts the NIC, or may do so, each time that the program is replaced. */
 bool hf_nic_may_restart_on_replace(const struct hf_nic *nic);
 
-/* False if the driver often refuses for reasons that can't be read, and asking it does no harm. */
+/* Whether a test program should be attached only in the last step of a start. False if the driver
+ * often refuses for reasons that can't be read, and trying it does no harm. */
 bool hf_nic_should_attach_late(const struct hf_nic *nic);
 
 #endif

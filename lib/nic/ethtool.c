@@ -13,7 +13,7 @@
 
 #include "lib/kernel/interface_up.h"
 
-#define ANSWER_SIZE ((size_t)4 << 20) /* for 131,000 names: more than any card is known to have */
+#define ANSWER_SIZE ((size_t)4 << 20) /* for 131,000 names: more than any NIC is known to have */
 
 bool hf_ethtool_ioctl(const char *interface, void *command)
 {
@@ -29,9 +29,9 @@ uint32_t hf_interface_mtu(const char *interface)
 	return hf_interface_ioctl(interface, SIOCGIFMTU, &request) ? 0 : (uint32_t)request.ifr_mtu;
 }
 
-/* Such counters are, for veth: xdp_tx_errors, xdp_xmit_errors; virtio_net: xdp_tx_drops; mlx5:
- * xdp_tx_full, xdp_tx_err; ena: xdp_..._err; vmxnet3: xdp xmit err. Packets that a program drops
- * itself are counted as xdp_drop or xdp_drops. */
+/* The counters of XDP send errors are, for veth: xdp_tx_errors, xdp_xmit_errors; virtio_net:
+ * xdp_tx_drops; mlx5: xdp_tx_full, xdp_tx_err; ena: xdp_..._err; vmxnet3: xdp xmit err. Packets
+ * that a program drops itself are counted as xdp_drop or xdp_drops. */
 bool hf_ethtool_is_xdp_error(const char *name)
 {
 	const char *xdp = strstr(name, "xdp");
@@ -52,9 +52,10 @@ static uint32_t count_names(const char *interface, enum ethtool_stringset set)
 }
 
 /*
- * Older kernels write as many names or values as the driver has at that moment, whatever room the
- * request declares. So each answer gets room for the most, followed by inaccessible pages, at which
- * the request would fail. Only pages that are written take memory. Returns NULL on failure.
+ * Older kernels write as many names or values as the driver has at that moment, whatever size the
+ * request declares. So each answer gets a buffer of the maximum size, followed by inaccessible
+ * pages, at which the request would fail. Only pages that are written take memory. Returns NULL on
+ * failure.
  */
 static void *map_answer(void)
 {

@@ -16,11 +16,12 @@ uint32_t hf_interface_mtu(const char *interface);
 /* Whether a flag of `ethtool --show-priv-flags` is on. */
 bool hf_ethtool_has_private_flag(const char *interface, const char *flag);
 
-/* Adds up those of the driver's counters whose names are wanted. Returns -1 if it has no counters,
- * or if their number changed while they were read. */
+/* Adds up the driver's counters for whose names is_wanted() returns true. Returns -1 if it has no
+ * counters, or if their number changed while they were read. */
 int64_t hf_ethtool_sum_counters(const char *interface, bool (*is_wanted)(const char *name));
 
-/* The same for packets of XDP programs that the driver has failed to send since it was loaded. */
+/* Like hf_ethtool_sum_counters(), for the packets of XDP programs that the driver has failed to
+ * send since it was loaded. */
 int64_t hf_ethtool_xdp_errors(const char *interface);
 
 /* Returns how many packets the interface has dropped because its receive buffers were full

@@ -90,7 +90,7 @@ bool hf_nic_is_in_bond(const struct hf_nic *nic)
 	return strcmp(nic->mtu_interface, nic->interface) != 0;
 }
 
-/* In the mode active-backup, packets leave by the card on which they have arrived. */
+/* In the mode active-backup, packets leave by the NIC on which they have arrived. */
 static bool shares_bond(const struct hf_nic *nic)
 {
 	HF_AUTO_FCLOSE FILE *file = NULL;
@@ -113,7 +113,7 @@ static void read_xdp_features(struct hf_nic *nic)
 		hf_veth_read(nic, features);
 }
 
-/* Calls `take` for the interfaces whose links in sysfs match. Returns false if none does. */
+/* Calls `visit` for the interfaces whose links in sysfs match. Returns false if none does. */
 static bool visit_lower_devices(const char *pattern, void (*visit)(void *context, const char *nic),
 				void *context)
 {

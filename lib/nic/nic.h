@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder finds out what a network card and its driver can do, and what they need. Start with
- * drivers.h.
+ * This folder finds out what a NIC and its driver can do, and what they need. Start with drivers.h.
  *
- * Reads the facts about network cards that drivers.h judges.
+ * This file reads the facts about NICs that drivers.h evaluates.
  */
 #ifndef HF_NIC_NIC_H
 #define HF_NIC_NIC_H
@@ -12,24 +11,26 @@
 
 #define HF_VLAN_DRIVER "802.1Q VLAN Support" /* the name of VLAN devices' driver */
 
-/* Calls `take` for each card that receives an interface's packets: the members of a bond, or the
- * interface itself. Hyper-V's driver passes its program on to a virtual function, which follows. */
+/* Calls `visit` for each NIC that receives an interface's packets: the members of a bond, or the
+ * interface itself. Hyper-V's driver passes its program on to a virtual function, which is visited
+ * next. */
 void hf_nic_for_each(const char *interface, void (*visit)(void *context, const char *nic),
 		     void *context);
 
-/* Reads the card's settings from the kernel and the driver. Those that they don't report are 0. */
+/* Reads the NIC's settings from the kernel and the driver. Settings that they don't report are
+ * 0. */
 void hf_nic_read(struct hf_nic *nic, const char *interface);
 
 bool hf_nic_is_in_bond(const struct hf_nic *nic);
 
-/* Whether the test holds for one of the interface's cards. */
+/* Whether the test holds for one of the interface's NICs. */
 bool hf_nic_any_of(const char *interface, bool (*test)(const struct hf_nic *nic));
 
 /* Whether native XDP fails on a machine with these interfaces, because none of them can send, or
- * one that can't has lost frames. An idle veth beside a working card does no harm. */
+ * one that can't has lost frames. An idle veth beside a working NIC does no harm. */
 bool hf_nic_xdp_tx_fails(const char *const *interfaces, uint32_t count);
 
-/* hf_nic_xdp_drawback() for all of the interface's cards. `text` is unchanged if there is none. */
+/* hf_nic_xdp_drawback() for all of the interface's NICs. `text` is unchanged if there is none. */
 bool hf_nic_find_drawback(const char *interface, bool redirects, char text[HF_NIC_TEXT_SIZE]);
 
 /* Logs a warning if a first native program interrupts the interface's traffic. */

@@ -34,7 +34,7 @@ struct nic_search {
 	int outer_netns;
 	char name[NICS_MAX][IF_NAMESIZE];
 	uint32_t count;
-	const struct ifaddrs *addresses; /* of the host */
+	const struct ifaddrs *addresses; /* all addresses of the host */
 };
 
 static bool is_own(const struct nic_search *s, const char *name)
@@ -99,7 +99,7 @@ static void ensure_setting(const char *instance, const char *interface, uint32_t
 	const bool is_ours = hf_interface_change_is_recorded(instance, name, ifindex);
 
 	if (hf_sysctl_read(SETTING("all", name), 0))
-		value = 0; /* the kernel would take the higher one */
+		value = 0; /* the kernel would use the higher value */
 	if (old_value == value || (old_value && !is_ours))
 		return;
 	if (value)
@@ -122,11 +122,12 @@ static bool is_address_of(const struct ifaddrs *entry, const char *interface)
 	return length == strlen(interface) && strncmp(entry->ifa_name, interface, length) == 0;
 }
 
-/* What the host's other devices mean for one subnet of a card. The later ones count more. */
+/* What the host's other devices mean for one subnet of a NIC. Later values take precedence. */
 enum neighbours {
 	NEED_NOTHING,
-	NEED_OTHER_ADDRESSES, /* one is on the loopback device, or is a single one of that subnet */
-	REACH_OTHER_NIC,      /* which has that subnet, too */
+	/* An address is on the loopback device, or is a single address of that subnet. */
+	NEED_OTHER_ADDRESSES,
+	REACH_OTHER_NIC, /* another NIC has that subnet, too */
 };
 
 static enum neighbours classify_subnet(const struct ifaddrs *all, const char *nic,
@@ -179,7 +180,7 @@ static void suppress_arp(const char *instance, const struct nic_search *s, const
 			       hf_ipv4_sysctl_read(interface, "arp_ignore") == ONLY_ADDRESSES);
 }
 
-/* A card below an own bond or bridge is not another one. */
+/* A NIC below one of the instance's own bonds or bridges is left alone. */
 static uint32_t suppress_arp_on_nic(const char *instance, const struct nic_search *s,
 				    const char *nic)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Linux answers ARP requests for any of its addresses on any card. If a card without Holdfast's
- * programs is on the same switch, it draws the packets for VIPs and the tunnels. So such cards get
- * arp_ignore=1, and answer only for their own addresses. Devices of containers are left alone.
+ * Linux answers ARP requests for any of its addresses on any NIC. If a NIC without Holdfast's
+ * programs is on the same switch, it attracts the packets for VIPs and the tunnels. So such NICs
+ * get arp_ignore=1, and answer only for their own addresses. Devices of containers are left alone.
  *
- * A card with a subnet of its own may also serve addresses of other devices, such as the loopback
- * device. If the host has any, the card gets arp_ignore=3 and arp_filter=1 instead. It then answers
+ * A NIC with a subnet of its own may also serve addresses of other devices, such as the loopback
+ * device. If the host has any, the NIC gets arp_ignore=3 and arp_filter=1 instead. It then answers
  * for these too, but only to hosts that it leads to.
  */
 #ifndef HF_NIC_OTHER_NICS_H
@@ -14,8 +14,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Sets them where they are 0, except on the instance's own interfaces and those above them. Returns
- * how many other devices there are. */
+/* Sets these sysctls where they are 0, except on the instance's own interfaces and those above
+ * them. Returns how many other devices there are. */
 uint32_t hf_other_nics_suppress_arp(const char *instance, const char *const *interfaces,
 				    uint32_t count);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A veth takes any native XDP program. But it drops what that program sends, unless its peer has
+ * A veth accepts any native XDP program. But it drops what that program sends, unless its peer has
  * GRO or a native program, too. The peer of a container's veth is out of reach, so this reads what
  * the container's own end shows.
  */
@@ -9,7 +9,7 @@
 
 #include "lib/nic/drivers.h"
 
-/* Fills `card->veth`, after the card's other fields. `features` are those of xdp_features.h. */
+/* Fills `nic->veth`, after the NIC's other fields. `features` are those of xdp_features.h. */
 void hf_veth_read(struct hf_nic *nic, uint64_t features);
 
 #endif

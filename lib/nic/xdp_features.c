@@ -31,7 +31,7 @@ static int find_attribute(const struct nlmsghdr *answer, void *data)
 	return MNL_CB_OK;
 }
 
-/* Asks generic netlink one question. Returns the attribute `wanted` of the answer; 0: there is
+/* Sends one generic netlink request. Returns the attribute `wanted` of the answer, or 0 if it has
  * none. */
 static uint64_t query_genetlink(uint16_t family, uint8_t command, uint16_t key, const void *value,
 				size_t size, uint16_t wanted)
@@ -49,7 +49,7 @@ static uint64_t query_genetlink(uint16_t family, uint8_t command, uint16_t key, 
 	return answer.value;
 }
 
-/* Asks only once: a kernel that lacks the family runs modprobe for it, and waits for that. */
+/* Queries only once: a kernel that lacks the family runs modprobe for it, and waits for that. */
 static uint16_t find_netdev_family(void)
 {
 	static int family = -1;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * AES-128 (FIPS 197) of one block, for BPF and C alike: before Linux 6.10 BPF programs can't call
- * the kernel's. It uses lookup tables, so its timing tells something of key and text to others who
- * share the CPU's cache. That is good enough to hide which backend a connection ID names, but for
- * nothing else.
+ * the kernel's. It uses lookup tables, so its timing leaks something about key and text to others
+ * who share the CPU's cache. That is good enough to hide which backend a connection ID names, but
+ * for nothing else.
  *
  * Words are as a little-endian machine reads them. Tables and keys come from
  * lbnode/plan/core/aes.h.

@@ -18,7 +18,7 @@
 /* Marks conditions that hold for nearly all packets. So the compiler keeps in registers what these
  * packets need, and moves the code for others out of the hot path. */
 #define HF_LIKELY(condition) __builtin_expect(!!(condition), 1)
-/* The same for conditions that hold for few packets. */
+/* Marks conditions that hold for few packets. */
 #define HF_UNLIKELY(condition) (!HF_LIKELY(!(condition)))
 
 /* Makes the compiler forget what it knows about the number's value. */
@@ -33,7 +33,7 @@
 		__type(value, element);            \
 	}
 
-/* The same for maps whose keys are numbers from 0, such as ARRAY or PERCPU_ARRAY. */
+/* Like HF_KEYED_MAP(), for maps whose keys are numbers from 0, such as ARRAY or PERCPU_ARRAY. */
 #define HF_MAP(kind, element, count) HF_KEYED_MAP(kind, __u32, element, count)
 
 #define HF_MAP_OF_MAPS(inner, count)                      \
@@ -52,7 +52,7 @@
 
 #define HF_ROTL64(x, n) (((x) << (n)) | ((x) >> (64 - (n))))
 
-#define HF_GUE_PORT 6080 /* IANA's for GUE */
+#define HF_GUE_PORT 6080 /* IANA's port for GUE */
 
 /* The widest prefixes that may be VIPs: no special range begins within one. */
 #define HF_VIP_PREFIX_MIN_IPV4 16

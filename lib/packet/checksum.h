@@ -29,8 +29,8 @@ HF_INLINE __u16 hf_checksum_replace_word(__u16 checksum, __u32 old, __u32 new, b
 	return hf_checksum_fold((__u64)(__u16)~checksum + (__u32)~old + new);
 }
 
-/* The same for data that may be all zeros, such as an ICMP message: its checksum is 0xffff, not 0.
- * For all other data the two are equivalent. */
+/* Like hf_checksum_replace(), for data that may be all zeros, such as an ICMP message: its checksum
+ * is 0xffff, not 0. For all other data the two are equivalent. */
 HF_INLINE __u16 hf_checksum_replace_any(__u16 checksum, __u16 old, __u16 new)
 {
 	__u16 replaced = hf_checksum_replace(checksum, old, new);

@@ -27,7 +27,7 @@
 #include "lib/packet/tcp_options.h"
 
 #define HF_COOKIE_BITS_MIN 1
-#define HF_COOKIE_BITS_MAX 16 /* which leaves an age of 57 s */
+#define HF_COOKIE_BITS_MAX 16 /* 16 bits leave a maximum age of 57 s */
 
 /* In TCP's option: kind, length, TSval, TSecr. */
 #define HF_TIMESTAMPS_BYTES 10
@@ -40,7 +40,7 @@ HF_INLINE __u32 hf_cookie_hash(const struct hf_packet *p, struct hf_sip_key key)
 	return hf_flow_hash(p, key);
 }
 
-/* Returns the id's part of the constant. */
+/* Returns the id's part of the constant that a backend adds to its timestamps. */
 HF_INLINE __u32 hf_cookie_id_offset(__u32 id, __u32 bits)
 {
 	return id << (32 - bits);
@@ -55,8 +55,8 @@ HF_INLINE __u32 hf_cookie_id(__u32 rest, __u32 bits)
 	return (rest + ages - ages / 8) >> (32 - bits);
 }
 
-/* Reads a timestamp, which is `behind` bytes after the beginning of its option. Returns its offset
- * in the options, or 0 if there is none. */
+/* Reads a timestamp, which is `field_offset` bytes after the beginning of its option. Returns its
+ * offset in the options, or 0 if there is none. */
 HF_INLINE __u32 hf_read_timestamp(const struct hf_tcp_options *options, __u32 field_offset,
 				  __u32 *timestamp)
 {

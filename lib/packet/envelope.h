@@ -4,8 +4,8 @@
  * draft-ietf-intarea-gue-09 section 3.2), for BPF and C alike.
  *
  * From node to node, the second chance: which node sent the packet, on which hop, and a tag of
- * these bytes and the flow's digest, which only a holder of the cluster's key can compute. The
- * inner packet is as the client sent it.
+ * these bytes and the flow hash, which only a holder of the cluster's key can compute. The inner
+ * packet is as the client sent it.
  *
  *	 0        1        2        3        4                 8                 12
  *	| version| kind   | hops   | flags  | origin          | epoch           | tag (8 bytes)
@@ -17,20 +17,19 @@
  *	 0        1        2                 4                 8 (20)           12 (36)
  *	| version| kind   | port            | source          | address         | token (8 bytes)
  *
- * With a token at its end (kind "last chance, asking") the node also asks the backend that has the
- * flow's connection to say so. A backend that forwards such a packet leaves only the question in it
- * (kind "asking"):
+ * With a token at its end (kind "last chance, query") the node also asks the backend that has the
+ * flow's connection to say so. A backend that forwards such a packet leaves only the query in it
+ * (kind "query"):
  *
  *	| version| kind   | 0               | token (8 bytes)
  *
- * A question of the kind "cookie" goes to a backend that the packet's timestamps name (cookie.h).
- * If this backend has no such connection, it returns the packet to the node, with the kind
- * "returned".
+ * A query of the kind "cookie" goes to a backend that the packet's timestamps name (cookie.h). If
+ * this backend has no such connection, it returns the packet to the node, with the kind "returned".
  *
  * From backend to node, a claim: "the connection is here". Nothing follows it in its packet, whose
- * GUE protocol is 59, "no next header". The token is copied from the question. It proves that the
- * node has recently sent a packet of that flow, and that the sender of the claim has received it. A
- * token of zeros answers a last chance without a question: it says that this host can be asked. The
+ * GUE protocol is 59, "no next header". The token is copied from the query. It proves that the node
+ * has recently sent a packet of that flow, and that the sender of the claim has received it. A
+ * token of zeros answers a last chance without a query: it says that this host answers queries. The
  * flow in such a claim does not count.
  *
  *	 0        1        2        3        4                 6
@@ -83,14 +82,14 @@ struct hf_envelope {
 	__u8 kind;
 	__u8 hops; /* 0: from the node that the spine chose */
 	__u8 flags;
-	__be32 origin; /* that node's id */
-	__be32 epoch;  /* of the sender's table of owners */
+	__be32 origin; /* the id of the node that the spine chose */
+	__be32 epoch;  /* epoch of the sender's table of owners */
 	__u32 tag[2];  /* SipHash's own order: little-endian */
 };
 
 #define HF_ENVELOPE_WORDS (sizeof(struct hf_envelope) / 4)
 
-/* Returns the tag: SipHash-2-4 of the 12 bytes before it and of the digest. */
+/* Returns the tag: SipHash-2-4 of the 12 bytes before it and of the flow hash. */
 HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, struct hf_sip_key key)
 {
 	__u64 first = (__u64)e->flags << 24 | (__u64)e->hops << 16 | (__u64)e->kind << 8 |
@@ -107,7 +106,7 @@ HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, st
 struct hf_last_chance4 {
 	__u8 version;
 	__u8 kind;
-	__be16 port; /* of the other backend's GUE */
+	__be16 port; /* the other backend's GUE port */
 	__be32 source;
 	__be32 address;
 };
@@ -142,9 +141,9 @@ struct hf_query_option {
 struct hf_claim {
 	__u8 version;
 	__u8 kind;
-	__u8 family; /* of the flow: 4 or 6 */
+	__u8 family; /* the flow's family: 4 or 6 */
 	__u8 reserved0;
-	__be16 port; /* to which the tunnel's packet came */
+	__be16 port; /* the port at which the tunnel's packet arrived */
 	__be16 reserved1;
 	__be16 source_port;
 	__be16 destination_port;

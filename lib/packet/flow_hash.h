@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A flow's digest: SipHash-1-3, under the cluster's flow key, of the byte string
+ * The flow hash: SipHash-1-3, under the cluster's flow key, of the byte string
  *
  *     source address | destination address | source port | destination port | protocol
  *
  * in network order: 13 bytes for IPv4, 37 for IPv6. Every node computes the same number, so slot,
- * shard and flow table bucket are all read off it. Of its 64 bits a pin can keep 56
- * (lbnode/bpf/maps/pin.h); what must be computed again from a pin uses only those.
+ * shard and flow table bucket are all derived from it. Of its 64 bits a pin (flow table entry) can
+ * store 56 (lbnode/bpf/maps/pin.h); what must be computed again from a pin uses only those.
  */
 #ifndef HF_PACKET_FLOW_HASH_H
 #define HF_PACKET_FLOW_HASH_H
@@ -49,7 +49,7 @@ HF_INLINE __u32 hf_prefix_mask(__u32 length, __u32 i)
 	return bits < 32 ? bpf_htonl(~(0xffffffff >> bits)) : 0xffffffff;
 }
 
-/* The digest of a client: of the first `bits` bits of its address. */
+/* Returns the hash of a client: of the first `bits` bits of its address. */
 HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, struct hf_sip_key key)
 {
 	__u64 word[2] = { 0 };
@@ -64,9 +64,9 @@ HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, stru
 }
 
 /*
- * The chooser determines a flow's slot in a Maglev table. It is the upper half of the flow's digest
- * or, if the pool keeps each client's flows together, of the client's digest. The slot is computed
- * by a multiplication, not by a division.
+ * The slot hash determines a flow's slot (bucket) in a Maglev table. It is the upper half of the
+ * flow hash or, if the pool keeps each client's flows together, of the client's hash. The slot is
+ * computed by a multiplication, not by a division.
  */
 HF_INLINE __u32 hf_slot_hash(__u64 flow_hash)
 {

@@ -29,7 +29,7 @@
 	};                                                       \
 	HF_MAP_OF_MAPS(struct name##_shape, 1) name##_extension SEC(".maps")
 
-/* NULL: the map has not grown. */
+/* Returns the extension map, or NULL if the map has not grown. */
 HF_INLINE void *hf_growing_extension(void *outer)
 {
 	__u32 zero = 0;
@@ -47,7 +47,8 @@ HF_INLINE void *hf_growing_lookup_in(void *base, void *outer, const void *key)
 	return extension ? bpf_map_lookup_elem(extension, key) : NULL;
 }
 
-/* This moves an entry to the extension. A look-up that misses it in the base finds it there. */
+/* Updates an entry, which moves it to the extension if there is one. A lookup that misses it in the
+ * base finds it there. */
 HF_INLINE long hf_growing_update_in(void *base, void *outer, const void *key, const void *value)
 {
 	void *extension = hf_growing_extension(outer);

@@ -41,7 +41,8 @@ HF_INLINE __u32 hf_bytes_beyond_data_end(const struct __sk_buff *skb)
 {
 	__u64 readable = hf_pointer_distance((void *)(long)skb->data, (void *)(long)skb->data_end);
 
-	HF_OPAQUE(readable); /* or clang adds the length to a pointer, which Linux 6.1 refuses */
+	/* Otherwise clang adds the length to a pointer, which Linux 6.1 refuses. */
+	HF_OPAQUE(readable);
 	return skb->len - readable;
 }
 #else
@@ -115,7 +116,7 @@ HF_INLINE bool hf_adjust_room(struct __sk_buff *skb, int by, __be16 protocol, __
 }
 
 /* As hf_shift_l2(), but in both directions, for a frame that the kernel may go on to read. The
- * kernel has taken the frame's VLAN tag off already. A change of the protocol adds or removes 20
+ * kernel has already removed the frame's VLAN tag. A change of the protocol adds or removes 20
  * bytes behind the Ethernet header. */
 HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 protocol)
 {

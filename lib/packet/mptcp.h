@@ -20,7 +20,7 @@
 
 enum hf_mptcp {
 	HF_MPTCP_NOTHING,
-	HF_MPTCP_HAS_KEYS, /* the connection has begun, and this is its token */
+	HF_MPTCP_HAS_KEYS, /* the connection has begun, and *token identifies it */
 	HF_MPTCP_JOINS,	   /* another subflow of the connection with this token */
 };
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A node that is a backend, too. lbnode has the interface's XDP hook, and lbhost works from tc.
- * The XDP program puts a packet for its own backend in a tunnel like any other, and passes it to
- * the kernel. tc can't run an XDP program, so lbhost returns it through a veth pair. For BPF and C
- * alike. A node in tc does the same, from the place before lbhost (lib/bpf/tc_node.h).
+ * A node that is a backend, too. lbnode has the interface's XDP hook, and lbhost works from tc. The
+ * XDP program puts a packet for its own backend in a tunnel like any other, and passes it to the
+ * kernel. tc can't run an XDP program, so lbhost returns it through a veth pair. For BPF and C
+ * alike. A node in tc does the same, from a filter that runs before lbhost's (lib/bpf/tc_node.h).
  *
  *	wire --> eth0: XDP --> tc: lbhost --> service
  *	                       ^     |

@@ -21,7 +21,8 @@
 #include <linux/in.h>
 #include <linux/tcp.h>
 #include <linux/udp.h>
-#else /* the same names; the C library's headers and the kernel's don't go together */
+#else /* these define the same names; the C library's headers and the kernel's don't go together \
+       */
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
@@ -33,7 +34,8 @@
 #define HF_MAX_VLAN_TAGS 2
 /* RFC 8200 section 4.1 names six kinds of extension header, one of which may come twice. */
 #define HF_MAX_IPV6_EXTENSIONS 7
-/* Far more than that: nobody needs more, and the verifier wants a bound. */
+/* A bound on the upper layer's offset, which the verifier needs. It is far more than any packet
+ * needs. */
 #define HF_L4_OFFSET_MAX 0x1fff
 
 /* Every extension header has 8 bytes at least (RFC 8200 section 4). */
@@ -44,8 +46,8 @@
 #define HF_IPV4_DF	     0x4000
 #define HF_IPV6_FRAGMENT     0xfff9 /* M and the offset, of the fragment header's third field */
 #define HF_IPV4_OPTION_WORDS 10
-/* The most bytes that a frame can have after its packet. Short frames are padded to 60 bytes, and
- * some hardware adds a trailer; both are forwarded with the packet. */
+/* The maximum number of bytes that a frame can have after its packet. Short frames are padded to 60
+ * bytes, and some hardware adds a trailer; both are forwarded with the packet. */
 #define HF_PADDING_MAX 64
 
 enum hf_parsed {
@@ -76,25 +78,26 @@ struct hf_packet {
 			__be16 source_port;
 			__be16 destination_port;
 		};
-		__u32 ports; /* both, in one register */
+		__u32 ports; /* both ports, in one register */
 	};
-	__u16 length; /* of the IP packet, its header included; a frame may be padded beyond it */
-	__u16 l2_length; /* of what stands before the IP header: Ethernet header and VLAN tags */
-	__u16 l4_offset; /* from the IP header's start */
+	__u16 length; /* length of the IP packet with its header; a frame may be padded beyond it */
+	__u16 l2_length;       /* bytes before the IP header: Ethernet header and VLAN tags */
+	__u16 l4_offset;       /* offset of the upper layer from the IP header's start */
 	__u16 fragment_offset; /* in units of 8 bytes */
-	__u32 fragment_id;     /* of a fragment only */
+	__u32 fragment_id;     /* set only for a fragment */
 	__u8 family;	       /* 4 or 6 */
 	__u8 protocol;
-	__u8 tos; /* or traffic class: DSCP and ECN */
+	__u8 tos; /* type of service, or traffic class: DSCP and ECN */
 	__u8 tcp_flags;
 };
 
-/* Returns `at` + `offset`, within a bound that the verifier knows. hf_bytes_at() tells how much can
- * be read there. */
+/* Returns `at` + `offset`, within a bound that the verifier knows. hf_bytes_at() checks how much
+ * can be read there. */
 HF_INLINE void *hf_bounded_offset(void *at, __u32 offset)
 {
+	/* Otherwise the compiler omits the bound, because others imply it. */
 	if (!__builtin_constant_p(offset))
-		HF_OPAQUE(offset); /* or the compiler omits the bound, because others imply it */
+		HF_OPAQUE(offset);
 	return at + (offset & HF_L4_OFFSET_MAX);
 }
 
@@ -111,9 +114,9 @@ HF_INLINE void *hf_l4_header(const struct hf_packet *p, void *data)
 }
 
 /*
- * The verifier follows each number of extension headers separately, through all the code after
- * them. A number that this function returns may have any value, so the verifier's paths become one
- * again.
+ * Returns `number`, which for the verifier may then have any value. The verifier follows each
+ * number of extension headers separately, through all the code after them; this function merges its
+ * paths again.
  */
 #ifdef __bpf__
 __attribute__((noinline)) __u32 hf_hide_from_verifier(__u32 number)
@@ -128,11 +131,11 @@ HF_INLINE __u32 hf_hide_from_verifier(__u32 number)
 }
 #endif
 
-/* The same for a length, at no cost: for the verifier, the distance of two pointers may be any
- * number. */
+/* Returns the distance of two pointers. Like hf_hide_from_verifier(), but at no cost: for the
+ * verifier, such a distance may be any number. */
 HF_INLINE __u32 hf_pointer_distance(const void *from, const void *to)
 {
-	HF_OPAQUE(to); /* or the compiler computes the distance itself */
+	HF_OPAQUE(to); /* otherwise the compiler computes the distance itself */
 	return to - from;
 }
 
@@ -297,14 +300,14 @@ HF_INLINE void hf_copy_ipv4_addresses(struct hf_packet *p, const struct iphdr *i
 	hf_set_word_pair(p->destination + 2, 0);
 }
 
-/* Whether the frame holds all of the packet, and not much more. `room`: the bytes from the packet's
- * start to the frame's end. */
+/* Whether the frame holds all of the packet, and not much more. `available`: the bytes from the
+ * packet's start to the frame's end. */
 HF_INLINE bool hf_packet_fits_frame(const struct hf_packet *p, __u32 available)
 {
 	return (__u64)available - p->length <= HF_PADDING_MAX;
 }
 
-/* `room`: the bytes from l3 to the end of the whole frame, in whichever buffer that is. */
+/* `available`: the bytes from l3 to the end of the whole frame, in whichever buffer that is. */
 HF_INLINE enum hf_parsed hf_parse_ipv4(struct hf_packet *p, void *l3, void *end, __u32 available)
 {
 	const struct iphdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
@@ -337,7 +340,7 @@ HF_INLINE bool hf_is_ipv6_extension(__u8 protocol)
 	       protocol == IPPROTO_FRAGMENT;
 }
 
-/* In bytes. */
+/* Returns the extension header's length in bytes. */
 HF_INLINE __u32 hf_ipv6_extension_length(__u8 protocol, const struct hf_ipv6_extension *x)
 {
 	if (protocol == IPPROTO_FRAGMENT)
@@ -376,8 +379,8 @@ HF_INLINE enum hf_parsed hf_walk_ipv6_extensions(struct hf_packet *p, void *l4, 
 	return HF_PARSED_EXTENSIONS;
 }
 
-/* The same from l3 + l4_offset on, after which the verifier has one state. l4_offset is then at
- * most HF_L4_OFFSET_MAX, or the result is HF_PARSED_EXTENSIONS. */
+/* Calls hf_walk_ipv6_extensions() from l3 + l4_offset on, after which the verifier has one state.
+ * l4_offset is then at most HF_L4_OFFSET_MAX, or the result is HF_PARSED_EXTENSIONS. */
 HF_INLINE enum hf_parsed hf_skip_ipv6_extensions(struct hf_packet *p, void *l3, void *end)
 {
 	enum hf_parsed parsed = hf_hide_from_verifier(
@@ -411,7 +414,7 @@ HF_INLINE void hf_copy_ipv6_addresses(struct hf_packet *p, const struct ipv6hdr 
 	}
 }
 
-/* As hf_parse_ipv4(). */
+/* The IPv6 counterpart of hf_parse_ipv4(). */
 HF_INLINE enum hf_parsed hf_parse_ipv6(struct hf_packet *p, void *l3, void *end, __u32 available)
 {
 	const struct ipv6hdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
@@ -466,7 +469,7 @@ HF_INLINE void *hf_parse_ethernet(struct hf_packet *p, void *data, void *end, __
 	return next;
 }
 
-/* `length`: the frame's, other buffers included. */
+/* Parses a frame that may continue in other buffers. `length` is that of the whole frame. */
 HF_INLINE enum hf_parsed hf_parse_multi_buffer(void *data, void *end, __u32 length,
 					       struct hf_packet *p)
 {

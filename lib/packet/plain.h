@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A short cut through parse.h for plain packets: valid, whole, and without IPv4
- * options or IPv6 extension headers. Nearly all packets are like that. For them, these functions
- * return the same as hf_parse(). For all others they return HF_PARSED_MALFORMED, and hf_parse() has
- * to tell what they are. `beyond`: how many bytes of the frame are known to follow `end`.
+ * A short cut through parse.h for plain packets: valid, whole, and without IPv4 options or IPv6
+ * extension headers. Nearly all packets are like that. For them, these functions return the same as
+ * hf_parse(). For all others they return HF_PARSED_MALFORMED, and hf_parse() has to determine what
+ * they are. `beyond`: how many bytes of the frame are known to follow `end`.
  */
 #ifndef HF_PACKET_PLAIN_H
 #define HF_PACKET_PLAIN_H
@@ -16,9 +16,9 @@ HF_INLINE __u32 hf_plain_available_bytes(void *l3, void *end, __u32 beyond)
 {
 	__u64 readable = end - l3;
 
+	/* Otherwise clang adds 32 bits to a pointer, which Linux 6.1 refuses. */
 	if (!__builtin_constant_p(beyond))
-		HF_OPAQUE(
-			readable); /* or clang adds 32 bits to a pointer, which Linux 6.1 refuses */
+		HF_OPAQUE(readable);
 	return readable + beyond;
 }
 

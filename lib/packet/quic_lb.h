@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Reads connection IDs that name their server (draft-ietf-quic-load-balancers-21), for BPF and C
+ * Reads connection IDs that carry a server ID (draft-ietf-quic-load-balancers-21), for BPF and C
  * alike.
  *
  *	 7   5 4            0
@@ -9,7 +9,7 @@
  * If the encrypted part has 16 bytes, it is one AES block. Otherwise it is the result of a Feistel
  * network with four passes over its halves, which share the middle byte if the length is odd
  * (section 5.4). Lengths become masks and shifts when a format is made
- *(lbnode/plan/core/quic_lb.h), so that this code has no branches on them.
+ * (lbnode/plan/core/quic_lb.h), so that this code has no branches on them.
  */
 #ifndef HF_PACKET_QUIC_LB_H
 #define HF_PACKET_QUIC_LB_H
@@ -24,12 +24,12 @@ enum { HF_QUIC_RIGHT, HF_QUIC_LEFT };
 
 /* How to read the IDs of one rotation. */
 struct hf_quic_format {
-	__u8 length;	   /* of server ID and nonce; 0: there are no such IDs */
+	__u8 length;	   /* length of server ID and nonce; 0: there are no such IDs */
 	__u8 passes;	   /* 0: in clear; 1: one block; 3: the server ID is in the left half; 4 */
 	__u8 right_offset; /* offset of the right half, after the first byte */
 	__u8 reserved;
-	__u32 server_id[4]; /* masks: of the server ID, */
-	__u32 half[2][4];   /* and of both halves */
+	__u32 server_id[4]; /* mask of the server ID */
+	__u32 half[2][4];   /* masks of both halves */
 	__u32 key[HF_AES_KEY_WORDS];
 };
 
@@ -40,9 +40,9 @@ struct hf_quic_reader {
 /* A connection ID that is being read. */
 struct hf_quic_id {
 	__u8 byte[HF_QUIC_ID_MAX];
-	__u8 padding[16]; /* 0, because reads by words go beyond the ID */
+	__u8 padding[16]; /* zeros, because reads by words go beyond the ID */
 	__u32 half[2][4];
-	__u32 text[8];	    /* in clear */
+	__u32 text[8];	    /* the decrypted bytes */
 	__u32 server_id[4]; /* the result: the bytes of the ID, and 0 after them */
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Shards: 4,096 parts of the digest space, each with its owners. */
+/* Shards: 4,096 parts of the space of flow hashes, each with its owners. */
 #ifndef HF_PACKET_SHARD_H
 #define HF_PACKET_SHARD_H
 

@@ -10,7 +10,7 @@
  * 3.2.1.3, RFC 3927 section 2.7, RFC 4291 section 2.5). */
 HF_INLINE bool hf_is_host_address(const __u32 address[4], __u8 family)
 {
-	__u8 first = address[0]; /* of a little-endian word */
+	__u8 first = address[0]; /* the first byte, since the word is little-endian */
 
 	if (family == 4)
 		return first != 0 && first != 127 && first < 224 &&

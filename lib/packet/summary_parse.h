@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Takes a glance at a packet, from its outermost IP header inwards.
+ * Parses a packet into a summary, from its outermost IP header inwards.
  *
  * The packet may be in an skb, in a driver's memory, or in a file. So the file that includes this
  * one defines how to read it: hf_summary_load() copies `length` bytes from the offset `at`, and
@@ -13,14 +13,15 @@
 
 HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length);
 
-#define HF_SUMMARY_GUE_WORDS 0x1f /* of GUE's first byte: the length of its options */
+#define HF_SUMMARY_GUE_WORDS 0x1f /* mask for GUE's first byte: the length of its options */
 
 struct hf_summary_parser {
-	struct hf_packet packet; /* of the innermost IP header so far: addresses, protocol, ports */
+	/* addresses, protocol and ports of the innermost IP header so far. */
+	struct hf_packet packet;
 	struct hf_packet_summary summary;
-	__u32 at;	/* in the frame: of the IP header, then of what follows it */
-	__u16 rest;	/* of the packet, in bytes, from there on */
-	bool is_tunnel; /* known to be one: UDP to any port is GUE */
+	__u32 at;	/* offset in the frame of the IP header, then of what follows it */
+	__u16 rest;	/* bytes of the packet from `at` on */
+	bool is_tunnel; /* the packet is known to be a tunnel: UDP to any port is GUE */
 };
 
 /* The EtherType after the VLAN tags. Stores in *at where the packet begins. */
@@ -74,7 +75,7 @@ HF_INLINE void hf_summary_parse_option(const void *frame, struct hf_packet_summa
 	const bool is_long = words >= HF_LAST_CHANCE6_WORDS;
 	struct hf_last_chance6 option = { 0 };
 
-	/* A last chance that asks has a token after it. */
+	/* A last chance with a query has a token after it. */
 	if (words == HF_ENVELOPE_WORDS || words == HF_LAST_CHANCE4_WORDS ||
 	    words == HF_LAST_CHANCE4_WORDS + HF_TOKEN_WORDS) {
 		if (!hf_summary_load(frame, at, &option, sizeof(struct hf_last_chance4)))

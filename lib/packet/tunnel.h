@@ -29,8 +29,9 @@ struct hf_outer_header {
 	__u8 tos; /* DSCP and ECN: the inner packet's (RFC 6040 section 4.1, normal mode) */
 };
 
-/* `length`: of the outer packet, in bytes, this header included. Its id is 0, since a datagram that
- * can't be fragmented needs none (RFC 6864 section 4.1). */
+/* Writes the outer IPv4 header. `length` is that of the outer packet, in bytes, this header
+ * included. The header's id is 0, since a datagram that can't be fragmented needs none (RFC 6864
+ * section 4.1). */
 HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer_header *o, __u32 length)
 {
 	__u32 *word = (__u32 *)ip;
@@ -43,7 +44,7 @@ HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer_header *o, 
 	word[2] |= (__u32)hf_checksum_fold(hf_sum_ipv4(ip)) << 16;
 }
 
-/* `payload`: the bytes after this header. */
+/* Writes the outer IPv6 header. `payload` is the number of bytes after it. */
 HF_INLINE void hf_write_ipv6(struct ipv6hdr *ip, const struct hf_outer_header *o, __u16 payload)
 {
 	*(__be32 *)ip = bpf_htonl(6U << 28 | (__u32)o->tos << 20 | o->flow_label);

@@ -121,14 +121,14 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
 	case HOLDFAST__TO_NODE__BODY_SPREAD:
-	case HOLDFAST__TO_NODE__BODY_TRACE:   /* clients' addresses, which are kept nowhere */
-	case HOLDFAST__TO_NODE__BODY_CLIENTS: /* clients' addresses, too */
+	case HOLDFAST__TO_NODE__BODY_TRACE: /* shows clients' addresses, which are stored nowhere */
+	case HOLDFAST__TO_NODE__BODY_CLIENTS: /* shows clients' addresses */
 	case HOLDFAST__TO_NODE__BODY_PROBE:   /* sends packets */
 		return HF_CALLER_SYNCD;
 	case HOLDFAST__TO_NODE__BODY_LEARN:
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 	case HOLDFAST__TO_NODE__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a message of a later version */
 		return HF_CALLER_OPERATOR;
 	}
 }
@@ -146,7 +146,7 @@ static enum hf_caller needed_by_lbbgp(const Holdfast__ToBgp *m)
 	case HOLDFAST__TO_BGP__BODY_LEASE:
 	case HOLDFAST__TO_BGP__BODY_HAND_OVER:
 	case HOLDFAST__TO_BGP__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a message of a later version */
 		return HF_CALLER_OPERATOR;
 	}
 }
@@ -193,7 +193,7 @@ static enum hf_caller needed_by_syncd(const Holdfast__ToSync *m)
 	case HOLDFAST__TO_SYNC__BODY_ASK:
 	case HOLDFAST__TO_SYNC__BODY_POST:
 	case HOLDFAST__TO_SYNC__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a message of a later version */
 		return HF_CALLER_OPERATOR;
 	}
 }

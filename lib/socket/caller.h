@@ -10,7 +10,7 @@
 
 #include <protobuf-c/protobuf-c.h>
 
-/* Each may send what those before it may. */
+/* Access levels. Each level may send what the levels before it may. */
 enum hf_caller {
 	HF_CALLER_NONE,	   /* may send nothing */
 	HF_CALLER_READER,  /* may send questions */
@@ -18,15 +18,15 @@ enum hf_caller {
 	HF_CALLER_OPERATOR /* may send all */
 };
 
-/* Sets the rights of a socket that this process has just bound, so that only these can connect.
- * Returns 0 or a negative errno. */
+/* Sets the rights of a socket that this process has just bound, so that only permitted callers can
+ * connect. Returns 0 or a negative errno. */
 int hf_caller_set_socket_access(const char *path);
 
-/* Returns who is at the other end of a connection. Logs those who may send nothing, once a minute
- * at most. */
+/* Returns the access level of the process at the other end of a connection. Logs callers who may
+ * send nothing, once a minute at most. */
 enum hf_caller hf_caller_identify(int fd);
 
-/* Returns the lowest of these that may send this message (a ToSync, ToNode or ToBgp). */
+/* Returns the lowest access level that may send this message (a ToSync, ToNode or ToBgp). */
 enum hf_caller hf_caller_required_for(const ProtobufCMessage *message);
 
 /* Unpacks the message of a call to a program, for the caller to free. Returns NULL if it is

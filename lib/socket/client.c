@@ -10,7 +10,7 @@
 #include "lib/socket/seqpacket.h"
 
 #define RETRY_MS	  100
-#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get their turn */
+#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get to run */
 
 struct hf_client {
 	const struct hf_client_callbacks *callbacks;
@@ -18,12 +18,12 @@ struct hf_client {
 	const struct hf_program *program;
 	char path[HF_SOCKET_PATH_SIZE];
 	uv_timer_t retry;
-	uv_poll_t poll; /* of `fd` */
+	uv_poll_t poll; /* polls `fd` */
 	int fd;		/* -1: none; it stays open until libuv has closed `poll` */
 	bool is_open;
 	bool is_ready;
 	bool is_deleted;
-	bool is_retained; /* `take` keeps the current message */
+	bool is_retained; /* on_message() retains the current message */
 };
 
 static void on_retry(uv_timer_t *timer);
@@ -62,7 +62,8 @@ static int receive_message(struct hf_client *c)
 	if (err)
 		return err;
 	c->is_retained = false;
-	/* syncd greets each client. Other programs are ready as soon as they are connected. */
+	/* syncd sends each client a hello message. Other programs are ready as soon as they are
+	 * connected. */
 	if (c->is_ready) {
 		c->callbacks->on_message(c->context, message);
 	} else if (((Holdfast__FromSync *)message)->body_case == HOLDFAST__FROM_SYNC__BODY_HELLO) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The client's end of a connection between two programs of a node (program.h; server.h is the other
- * end). It runs in the caller's event loop: it connects, reads syncd's greeting, and passes on each
- * message that arrives. Unless it is for one connection only, it tries again, ten times a second,
- * while the other program is not running.
+ * end). It runs in the caller's event loop: it connects, reads syncd's hello message, and passes on
+ * each message that arrives. Unless it is for one connection only, it tries again, ten times a
+ * second, while the other program is not running.
  */
 #ifndef HF_CLIENT_H
 #define HF_CLIENT_H
@@ -14,12 +14,13 @@
 #include "lib/socket/program.h"
 
 struct hf_client_callbacks {
-	bool once; /* for one connection: it does not try again */
-	/* The connection is ready. `hello` is syncd's greeting, and NULL for other programs. */
+	bool once; /* the client connects only once, and does not retry */
+	/* The connection is ready. `hello` is syncd's hello message, and NULL for other
+	 * programs. */
 	void (*on_connect)(void *context, const Holdfast__NodeHello *hello);
-	/* Takes a message, one of program->from, which is valid until this returns. */
+	/* Handles a message of program->reply_type, which is valid until this returns. */
 	void (*on_message)(void *context, const ProtobufCMessage *message);
-	/* Called when all messages that have arrived were taken. May be NULL. */
+	/* Called when all messages that have arrived were handled. May be NULL. */
 	void (*on_batch_end)(void *context);
 	/* The connection has ended, or could not be made: called after each try. `err` is a
 	 * negative errno (seqpacket.h). */
@@ -28,8 +29,8 @@ struct hf_client_callbacks {
 
 struct hf_client;
 
-/* Makes a client of the program's instance. All calls come from the loop, none from within this.
- * Returns NULL if there is no memory. Borrows `calls` and `context`. */
+/* Makes a client of the program's instance. All callbacks run from the loop, none from within this
+ * function. Returns NULL if there is no memory. Borrows `callbacks` and `context`. */
 struct hf_client *hf_client_new(uv_loop_t *loop, uint32_t program, const char *instance,
 				const struct hf_client_callbacks *callbacks, void *context);
 
@@ -40,14 +41,14 @@ void hf_client_free(struct hf_client *client);
 /* Sends a message. Returns 0 or a negative errno (seqpacket.h), -ENOTCONN while there is no
  * connection, or no client. */
 int hf_client_send(struct hf_client *client, const ProtobufCMessage *message);
-/* Sends a message that is packed already; else the same. */
+/* Like hf_client_send(), for a message that is packed already. */
 int hf_client_send_packed(struct hf_client *client, const uint8_t *bytes, size_t length);
 
-/* Called from within `take` to keep the message, which the caller then frees with
+/* Called from within on_message() to retain the message, which the caller then frees with
  * protobuf_c_message_free_unpacked(). */
 void hf_client_retain_message(struct hf_client *client);
 
-/* Ends the connection, and calls `gone` with this error. */
+/* Ends the connection, and calls on_disconnect() with this error. */
 void hf_client_disconnect(struct hf_client *client, int err);
 
 #endif

@@ -7,11 +7,11 @@
 
 #define HF_LAST_ERROR_SIZE 512
 
-/* Keeps the text, which is "" if the program has not failed. `program` is a name; does nothing for
+/* Saves the text, which is "" if the program has not failed. `program` is a name; does nothing for
  * one that has no socket. */
 void hf_last_error_save(const char *program, const char *instance, const char *text);
 
-/* Copies what was kept, or "". Returns `text`. */
+/* Copies the saved text, or "". Returns `text`. */
 const char *hf_last_error_load(uint32_t program, const char *instance,
 			       char text[HF_LAST_ERROR_SIZE]);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder has both ends of the Unix sockets by which a node's programs talk. Start here, and
- * then read server.h and client.h.
+ * This folder has both ends of the Unix sockets by which a node's programs communicate. Start here,
+ * and then read server.h and client.h.
  *
  * The programs of a node that listen on a Unix socket, by number (enum Holdfast__Program): the path
  * of the socket, and the types of the messages. Each packet is one message.
@@ -19,7 +19,8 @@
 #define HF_BGP_DIRECTORY    HF_RUN_DIRECTORY "/bgp"
 #define HF_SOCKET_PATH_SIZE 108 /* bytes of a path at most, as in sun_path (unix(7)) */
 
-/* The version of the protocol between syncd and lbnode, which they exchange in their greetings. */
+/* The version of the protocol between syncd and lbnode, which they exchange in their hello
+ * messages. */
 #define HF_NODE_PROTOCOL 1
 
 /* Syncd's answer when a program of another node ends a call without an answer, as older ones do
@@ -29,9 +30,9 @@
 struct hf_program {
 	const char *name;
 	const char *directory, *suffix; /* parts of the path: DIRECTORY/INSTANCE.SUFFIX */
-	/* Messages to it: ToSync, ToNode or ToBgp. */
+	/* Type of the messages to the program: ToSync, ToNode or ToBgp. */
 	const ProtobufCMessageDescriptor *request_type;
-	const ProtobufCMessageDescriptor *reply_type; /* messages from it */
+	const ProtobufCMessageDescriptor *reply_type; /* type of all messages from the program */
 };
 
 /* Returns NULL if this version knows no such program. */

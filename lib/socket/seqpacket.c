@@ -9,12 +9,12 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* for records of tens of thousands of flows that wait to be read */
+/* Large enough for the records of tens of thousands of flows that wait to be read. */
 #define SEND_BUFFER (1 << 20)
 
 static _Thread_local uint8_t packet[HF_PACKET_MAX];
 
-/* Room for the one descriptor that a message can have with it. */
+/* Space for the one descriptor that a message can have with it. */
 union control {
 	struct cmsghdr header;
 	char bytes[CMSG_SPACE(sizeof(int))];

@@ -15,7 +15,7 @@
 #define HF_PACKET_MAX 131072 /* bytes: 1,023 nodes and both tables of owners fit */
 
 /* Connects to `path`, without waiting. Returns a descriptor, the caller's to close. Sending and
- * receiving then wait for `patience_s` seconds at most, or, if that is 0, not at all. */
+ * receiving then wait for `timeout_s` seconds at most, or, if that is 0, not at all. */
 int hf_seqpacket_connect(const char *path, int timeout_s);
 
 /* Creates a pair of connected sockets, both the caller's to close. Neither blocks. */
@@ -32,8 +32,8 @@ int hf_seqpacket_send_packed(int fd, const uint8_t *bytes, size_t length);
 int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, ProtobufCMessage **message,
 			 int *descriptor);
 
-/* Returns a text for such an error, to follow the name of the other end, as in "syncd has gone: it
- * closed the connection". */
+/* Returns a text for an error of these functions, to follow the name of the other end, as in "syncd
+ * has gone: it closed the connection". */
 const char *hf_seqpacket_strerror(int err);
 
 #endif

@@ -16,7 +16,7 @@
 
 #define CONNECTIONS_MAX	  160 /* all calls that syncd serves at once, and some more of this node */
 #define BACKLOG		  64
-#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get their turn */
+#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get to run */
 #define SEND_BUFFER	  (1 << 20)
 
 static int bind_path(const char *path)

@@ -28,16 +28,16 @@ struct hf_connection {
 };
 
 struct hf_server_callbacks {
-	/* Takes a message, one of program->to, which is valid until this returns. Returns false if
-	 * it can't be understood, or answered: then the connection ends. */
+	/* Handles a message of program->request_type, which is valid until this returns. Returns
+	 * false if it can't be understood, or answered: then the connection ends. */
 	bool (*on_message)(void *context, struct hf_connection *from,
 			   const ProtobufCMessage *message);
 	/* Answers a message that its sender may not send. NULL: the connection ends instead. */
 	void (*on_forbidden)(void *context, struct hf_connection *from,
 			     const ProtobufCMessage *message);
-	/* A client has connected. Returns false if there is no room for it. May be NULL. */
+	/* A client has connected. Returns false if it can't be served. May be NULL. */
 	bool (*on_connect)(void *context, struct hf_connection *connection);
-	/* A connection ends. `why` says what the client did. May be NULL. */
+	/* A connection ends. `reason` says what the client did. May be NULL. */
 	void (*on_disconnect)(void *context, struct hf_connection *connection, const char *reason);
 };
 
@@ -46,14 +46,14 @@ struct hf_server {
 	const struct hf_server_callbacks *callbacks;
 	void *context;
 	int fd;
-	uv_poll_t poll; /* its `data` is NULL until the server is started */
+	uv_poll_t poll; /* poll.data is NULL until the server is started */
 	struct hf_connection *connections;
 	uint32_t count;
 	uint64_t last_number; /* the number of the last connection */
 };
 
-/* Binds the program's socket, and replaces one that a former process has left. Returns 0 or a
- * negative errno, logged. Borrows `calls` and `context`. */
+/* Binds the program's socket, and replaces one that a previous process has left. Returns 0 or a
+ * negative errno, logged. Borrows `callbacks` and `context`. */
 int hf_server_open(struct hf_server **server, uint32_t program, const char *instance,
 		   const struct hf_server_callbacks *callbacks, void *context);
 /* Accepts and serves connections from now on, in this loop. */
@@ -66,13 +66,14 @@ void hf_server_close(struct hf_server *server);
  * slowly. The loop ends connections that are broken. */
 int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message);
 
-/* The same for a message of program->from that has only this body, in the field of its type. */
+/* Like hf_connection_send(), for a message of program->reply_type that has only this body, in the
+ * field of its type. */
 int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body);
 
-/* Sets whether the loop wakes up as soon as the client can take more. */
+/* Sets whether the loop wakes up as soon as the client can receive more. */
 void hf_connection_watch_writable(struct hf_connection *connection, bool wants_writable);
 
-/* Ends the connection, and calls `gone` with the reason. */
+/* Ends the connection, and calls on_disconnect() with the reason. */
 void hf_connection_close(struct hf_connection *connection, const char *reason);
 
 /* An answer that is given later, at any time before the server is closed. */

@@ -4,7 +4,7 @@
  * files and pods. Start here.
  *
  * Names of instances, so that several daemons of one kind can run on a host. They are part of the
- * names of sockets, locks, pins and files, and appear in JSON.
+ * names of sockets, locks, bpffs pins and files, and appear in JSON.
  */
 #ifndef HF_INSTANCE_H
 #define HF_INSTANCE_H
@@ -19,9 +19,9 @@
  * short enough for a socket's path. */
 bool hf_instance_name_is_valid(const char *name);
 
-/* Returns the instance that the option names (`named`, may be NULL), else the one that the
- * environment names, else `otherwise`. Returns NULL if that name is invalid, with the reason in
- * `why`. */
+/* Returns the instance that the option names (`option`, may be NULL), else the one that the
+ * environment names, else `fallback`. Returns NULL if that name is invalid, with the reason in
+ * `error`. */
 #define HF_INSTANCE_ERROR_SIZE 256
 const char *hf_instance_choose(const char *option, const char *fallback,
 			       char error[HF_INSTANCE_ERROR_SIZE]);

@@ -32,7 +32,7 @@ static const char *rewrite_command(const char *command, const char *worker, char
 			  "--field-selector spec.nodeName=%s",
 			  is_host ? "host" : "node", worker);
 
-	/* That pod may not exist, or may still wait for its image. */
+	/* lbhost's pod may not exist, or may still wait for its image. */
 	if (is_command(command, "systemctl status lbhost"))
 		return hf_format(out, "%s get %s", kubectl, pod);
 	if (is_command(command, "journalctl ") || is_command(command, "systemctl status "))

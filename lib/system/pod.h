@@ -9,7 +9,8 @@
  * operator who enters the container by nsenter. */
 #define HF_POD_FILE "/etc/default/holdfast-pod"
 
-/* Call it once. Without that file, remedies stay as they are. */
+/* Reads the pod's namespace and worker from the file at `path`; call it once. Without that file,
+ * remedies stay as they are. */
 void hf_pod_detect(const char *path);
 
 /* Returns `remedy` itself, or the kubectl command that does the same, in `out`. */

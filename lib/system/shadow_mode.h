@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A node **stands aside** while `lbctl replace` prepares it beside a running keepalived. It checks
- * backends and meets other nodes, but leaves all packets to the kernel, and holds no VIP. That
- * lasts from its start for as long as this file exists, so not beyond a reboot.
+ * A node is in **shadow mode** ("stands aside") while `lbctl replace` prepares it beside a running
+ * keepalived. It checks backends and meets other nodes, but leaves all packets to the kernel, and
+ * holds no VIP. That lasts from its start for as long as this file exists, so not beyond a reboot.
  */
 #ifndef HF_SYSTEM_SHADOW_MODE_H
 #define HF_SYSTEM_SHADOW_MODE_H
