@@ -8,7 +8,7 @@
 #include "lib/base/text.h"
 
 #define HF_HOLD_NAME_MAX 63
-/* The target of a node's hold is this, and the node's name. */
+/* The target of a node's hold is this prefix, followed by the node's name. */
 #define HF_HOLD_NODE "node:"
 
 static inline bool hf_hold_name_is_valid(const char *name)

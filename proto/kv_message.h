@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Converts notices of the board to messages and back, without copying their bytes. */
+/* Converts entries of the KV store to protobuf messages and back, without copying their bytes. */
 #ifndef HF_PROTO_KV_MESSAGE_H
 #define HF_PROTO_KV_MESSAGE_H
 
 #include "lib/cluster/kv_store.h"
 #include "proto/notice.pb-c.h"
 
-/* Bytes that a notice takes in a message, at most, besides those of its key and body. */
+/* The maximum number of bytes that an entry needs in a message, besides its key and body. */
 #define HF_KV_ENTRY_OVERHEAD 40
 
 static inline void hf_kv_entry_to_message(Holdfast__Notice *to, const struct hf_kv_entry *from)
@@ -21,7 +21,7 @@ static inline void hf_kv_entry_to_message(Holdfast__Notice *to, const struct hf_
 	to->expires = from->expires.tenths;
 }
 
-/* False: this is not a valid notice. */
+/* Returns false if the message is not a valid entry. */
 static inline bool hf_kv_entry_from_message(const Holdfast__Notice *from, struct hf_kv_entry *to)
 {
 	if (!from->key.len || from->key.len > HF_KV_KEY_MAX || from->body.len > HF_KV_BODY_MAX)

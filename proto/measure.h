@@ -9,7 +9,7 @@ enum hf_measure { HF_MEASURE_PACKETS, HF_MEASURE_BYTES, HF_MEASURE_CONNECTIONS, 
 /* How many clients a node lists for each measure. They fit into an answer that syncd forwards. */
 #define HF_CLIENTS_MAX 200
 
-/* The most addresses in ClientsAsk.backends. */
+/* The maximum number of addresses in ClientsAsk.backends. */
 #define HF_CLIENTS_BACKENDS_MAX 64
 
 #endif

@@ -8,22 +8,23 @@
 
 #include <stdint.h>
 
-/* Of a backend (lbnode/health/core/backend_state.h). */
+/* The state of a backend (lbnode/health/core/backend_state.h). */
 enum hf_usable_state {
 	HF_USABLE_UP,
 	HF_USABLE_STARTING, /* up, at a reduced weight */
 	HF_USABLE_DOWN,	    /* serves only if the pool fails open or panics */
 	HF_USABLE_DRAINED,  /* by an operator, or by the pool's member file */
 	HF_USABLE_DISABLED, /* by an operator */
-	HF_USABLE_PENDING,  /* it is new, or back from a drain, and has not passed a check since */
-	HF_USABLE_REMOVED,  /* from its pool's list; it keeps its flows */
+	/* The backend is new, or back from a drain, and has not passed a check since. */
+	HF_USABLE_PENDING,
+	HF_USABLE_REMOVED, /* removed from its pool's list; the backend keeps its flows */
 };
 
 enum hf_pool_state { HF_POOL_NORMAL, HF_POOL_PANIC, HF_POOL_FAIL_OPEN };
 
 enum hf_vip_state { HF_VIP_WITHDRAWN, HF_VIP_HELD, HF_VIP_ANNOUNCED, HF_VIP_DRAINING };
 
-/* Of a node, as others see it. */
+/* The state of a node, as others see it. */
 enum hf_member_state { HF_MEMBER_ALIVE, HF_MEMBER_SUSPECT, HF_MEMBER_DEAD, HF_MEMBER_LEFT };
 
 /* What happened to a packet. */
@@ -32,7 +33,7 @@ enum hf_packet_fate {
 	HF_PACKET_PASSED,   /* to the kernel */
 	HF_PACKET_ANSWERED, /* by the node itself */
 	HF_PACKET_HELD,	    /* a fragment, until the first one comes */
-	HF_PACKET_CONSUMED, /* it was for the node */
+	HF_PACKET_CONSUMED, /* the packet was for the node itself */
 	HF_PACKET_DROPPED,
 };
 
@@ -76,7 +77,7 @@ static inline const char *hf_packet_fate_name(enum hf_packet_fate fate)
 	return names[fate];
 }
 
-/* What an XDP program returns. */
+/* Returns the name of an XDP program's return code. */
 static inline const char *hf_xdp_action_name(uint32_t action)
 {
 	static const char *const names[] = { "aborted", "drop", "pass", "tx", "redirect" };
