@@ -136,7 +136,8 @@ static int find_endpoint(struct daemon *d, struct hf_seed_route *route)
 	return 0;
 }
 
-/* Moves gossip to this node's address in cluster.seeds, unless others know the present one. */
+/* Moves gossip to this node's address in cluster.seeds, unless other nodes already know its current
+ * address. */
 static void on_hello_at_seed(void *context, const struct hf_gossip_address *from, int fd)
 {
 	struct daemon *d = context;
@@ -217,15 +218,15 @@ static int create_core(struct daemon *d, const struct hf_seal_keys *keys, uint32
 	randombytes_buf(&settings.boot_id, sizeof(settings.boot_id));
 	randombytes_buf(&settings.seed, sizeof(settings.seed));
 	randombytes_buf(settings.token_key, sizeof(settings.token_key));
-	settings.boot_id |= 1; /* not 0 */
+	settings.boot_id |= 1; /* a boot ID must not be 0 */
 	d->syncd.sync = hf_sync_new(&settings, keys, &output, hf_now_us());
 	if (!d->syncd.sync)
 		hf_error("out of memory");
 	return d->syncd.sync ? 0 : -ENOMEM;
 }
 
-/* A machine that was started from a snapshot is noticed when its wall clock is corrected. If an
- * operator has set the clock instead, beginning a new life does no harm. */
+/* A start from a VM snapshot is detected when the machine's wall clock is corrected. If an operator
+ * has set the clock instead, a new boot ID does no harm. */
 #define WALL_LEAP_MS 2000
 static void check_wall_clock(struct daemon *d)
 {
@@ -314,7 +315,7 @@ static int reload_config(void *context, bool is_dry_run)
 	return err;
 }
 
-/* `host` is the first member of a struct daemon, so the pointers are equal. */
+/* `syncd` is the first member of a struct daemon, so the pointers are equal. */
 static const char *reload_all(struct hf_syncd *syncd, bool is_dry_run)
 {
 	return hf_run_reload(reload_config, syncd, is_dry_run, syncd->reload_error);

@@ -20,12 +20,14 @@
 struct hf_syncd {
 	uv_loop_t loop;
 	struct hf_sync *sync;
-	const struct hf_config *config; /* a reload replaces it: keep no pointer into it */
+	/* A reload replaces the configuration: keep no pointer into it. */
+	const struct hf_config *config;
 	const char *instance; /* names this syncd's sockets, and those of the node's programs */
 	struct hf_us started;
 	char reload_error[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
-	/* Reloads configuration, keys and seeds; a trial only checks them. If they are invalid, the
-	 * former ones stay in force. Returns the reason, which is logged, or "". */
+	/* Reloads configuration, keys and seeds; a dry run only validates them. If they are
+	 * invalid, the old ones stay in force. Returns the error text, which is also logged, or
+	 * "". */
 	const char *(*reload)(struct hf_syncd *syncd, bool is_dry_run);
 };
 
@@ -36,7 +38,7 @@ struct hf_daemon_options;
  * invalid. */
 int hf_daemon_run(const struct hf_daemon_options *options);
 
-/* events.c. Logs an event of the core, with the former state, the new one and the reason. */
+/* events.c. Logs an event of the core, with the previous state, the new one and the reason. */
 void hf_log_event(const struct hf_sync *sync, const struct hf_event *event);
 
 /* metrics.c. Writes the metrics of a struct hf_syncd (lib/daemon/metrics_server.h). */

@@ -43,7 +43,7 @@ static void write_key_line(FILE *file, const char *prefix, const struct hf_clust
 
 struct key_file {
 	const struct hf_key_ring *ring;
-	bool has_added; /* its last key */
+	bool has_added; /* the last key was added, and is not in force yet */
 };
 
 static void print_keys(FILE *file, const void *context)

@@ -4,7 +4,7 @@
 #define HF_SYNCD_KEYGEN_H
 
 enum hf_keygen_step {
-	HF_KEYGEN_NEW,	   /* a new file: a key, and the one for flows */
+	HF_KEYGEN_NEW,	   /* creates a file with a cluster key and the key for flow hashes */
 	HF_KEYGEN_ADD,	   /* adds a key, but does not put it in force */
 	HF_KEYGEN_PROMOTE, /* puts the last key in force */
 	HF_KEYGEN_RETIRE,  /* removes all keys but the one in force */

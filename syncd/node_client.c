@@ -13,7 +13,7 @@
 /* The most credit that a client has, and how much must be missing before it gets more. */
 #define CREDIT_MAX  16384
 #define CREDIT_STEP 2048
-#define KV_PAGE_MAX 64 /* notices in a packet */
+#define KV_PAGE_MAX 64 /* KV entries in a packet */
 
 static bool send_hello(struct hf_node_client *c)
 {
@@ -139,7 +139,7 @@ static bool send_kv_page(struct hf_node_client *c, const struct hf_kv_entry *con
 	return !hf_connection_send_body(c->connection, &body.base);
 }
 
-/* Sends a group of notices. False: the client's socket is full. */
+/* Sends a group of KV entries. Returns false if the client's socket is full. */
 static bool send_kv_group(struct hf_node_client *c, uint32_t group)
 {
 	const struct hf_kv_store *store = c->syncd->sync->kv.store;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A program that is connected to the node's socket, and what must still be sent to it. This is
- * always the latest state, not a queue, so a slow client does not use more memory. */
+/* A program that is connected to syncd's Unix socket, and what must still be sent to it. syncd
+ * always sends the latest state instead of queueing changes, so a slow client does not use more
+ * memory. */
 #ifndef HF_SYNCD_NODE_CLIENT_H
 #define HF_SYNCD_NODE_CLIENT_H
 
@@ -23,24 +24,24 @@ struct hf_node_client {
 	struct hf_connection *connection;
 	struct hf_syncd *syncd;
 	bool is_lbnode;
-	/* What must still be sent to it. */
+	/* What must still be sent to the client. */
 	bool hello_due, owners_due, export_again_due;
 	struct hf_shard_set export_again;
-	uint32_t credit; /* records that it may still export */
+	uint32_t credit; /* number of records that the client may still export */
 	struct hf_record_outbox outbox;
-	bool outbox_due;	/* the socket was full before all of it was sent */
-	uint64_t kv_groups_due; /* a bit for each group of the notice board */
+	bool outbox_due;	/* the socket was full before the whole outbox was sent */
+	uint64_t kv_groups_due; /* a bit for each group of the KV store that must be sent */
 };
 
-/* To be called when the client has said that it is lbnode: everything is due. */
+/* Call this when the client has identified itself as lbnode. All state becomes due to be sent. */
 void hf_node_client_set_lbnode(struct hf_node_client *client);
 
-/* Lists a new record, to be sent later. */
+/* Adds a new record, to be sent later. */
 void hf_record_outbox_add(struct hf_record_outbox *outbox, const struct hf_record *record);
-/* Sends a new notice, now or later. */
+/* Sends a new KV entry, now or later. */
 void hf_node_client_send_kv(struct hf_node_client *client, const struct hf_kv_entry *entry);
 
-/* Sends what is due, as far as the client takes it. */
+/* Sends what is due, until the client's socket is full. */
 void hf_node_client_flush(struct hf_node_client *client);
 bool hf_node_client_is_due(const struct hf_node_client *client);
 

@@ -7,7 +7,7 @@
 
 #include "proto/kv_message.h"
 
-#define EXPORT_MAX 4096 /* records a packet */
+#define EXPORT_MAX 4096 /* records per packet */
 
 void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NODE_PROGRAM_TEXT])
 {

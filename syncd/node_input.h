@@ -14,13 +14,13 @@
 /* Reads the name and version that lbnode reports, as a printable text. */
 void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NODE_PROGRAM_TEXT]);
 
-/* Takes records of lbnode's flows. Returns their number. */
+/* Passes the records of lbnode's flows to the core. Returns their number. */
 int hf_node_apply_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now);
 
-/* Takes notices for all nodes. Returns 0. */
+/* Publishes KV entries to all nodes. Returns 0. */
 int hf_node_apply_publish(struct hf_sync *sync, const Holdfast__Post *message, struct hf_us now);
 
-/* Reads the digests of the flows to look up. Returns their number, at least 1. */
+/* Reads the hashes of the flows to look up. Returns their number, at least 1. */
 int hf_node_read_lookup(const Holdfast__Ask *message, uint64_t hashes[HF_SYNC_LOOKUP_MAX]);
 
 #endif

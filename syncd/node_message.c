@@ -12,8 +12,8 @@
 #include "syncd/core/channel.h"
 
 #define MEMBERS_MAX  1024 /* in one message */
-#define SHOWN_MAX    256  /* with all details: a packet has room for them */
-#define OWNERS_MAX   1023 /* that a data plane has room for */
+#define SHOWN_MAX    256  /* members with all details that fit a packet */
+#define OWNERS_MAX   1023 /* members that a data plane can store */
 #define NO_OWNER     0xffff
 #define PROBLEM_TEXT 256
 #define PROBLEMS_MAX 32
@@ -69,7 +69,7 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 
 static bool has_rival(const struct hf_member *m, struct hf_us now)
 {
-	/* A node that has moved to another address was a rival until its former life was declared
+	/* A node that has moved to another address was a rival until its previous run was declared
 	 * dead. So its current address does not count. */
 	return m->rival.address.family && now.us - m->rival_seen.us < RECENT.us &&
 	       !hf_endpoint_equal(&m->rival, &m->facts.endpoint);

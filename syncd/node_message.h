@@ -7,7 +7,7 @@
 #include "proto/node.pb-c.h"
 #include "syncd/daemon_state.h"
 
-/* Each sends one message. Returns 0 or an error of hf_connection_send(). */
+/* Each function sends one message. Returns 0 or an error of hf_connection_send(). */
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now);
 int hf_node_send_status(struct hf_connection *to, const struct hf_syncd *syncd, bool has_lbnode,
 			struct hf_us now);

@@ -227,7 +227,7 @@ static bool handle_message(void *context, struct hf_connection *from,
 		send_done(c, forget_node(n->syncd->sync, m->forget));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY__NOT_SET:
-	default: /* of a later version */
+	default: /* a message of a later version */
 		return true;
 	}
 }

@@ -14,7 +14,7 @@
 
 /* A client's look-up that is in progress in the core. */
 struct hf_client_lookup {
-	struct hf_node_client *client; /* NULL: free, or gone */
+	struct hf_node_client *client; /* NULL: the entry is free, or the client is gone */
 	uint32_t core_ticket, ticket;
 };
 
@@ -29,13 +29,13 @@ struct hf_node_socket {
 	uint32_t next_ticket;
 };
 
-/* 0 or a negative errno, logged. */
+/* Opens the socket. Returns 0 or a negative errno, which is logged. */
 int hf_node_socket_open(struct hf_node_socket *nodes, struct hf_syncd *syncd);
 
 /* Returns the core's callbacks for the node. The caller adds those for the network. */
 struct hf_sync_output hf_node_socket_output(struct hf_node_socket *nodes);
 
-/* Sends what is due, as far as the clients take it. */
+/* Sends what is due to each client, until its socket is full. */
 void hf_node_socket_flush(struct hf_node_socket *nodes);
 
 #endif

@@ -2,8 +2,8 @@
 /*
  * Listens at this node's own address in cluster.seeds, if the node gossips at another one.
  *
- * A node takes its gossip address from the route to a seed. The seed itself has no such route, so
- * it may choose IPv4 while the others greet it by IPv6. Its file does not show whether they do:
+ * A node derives its gossip address from the route to a seed. The seed itself has no such route, so
+ * it may choose IPv4 while the others contact it by IPv6. Its file does not show whether they do:
  * they may have other seeds, or lack that family. So the seed waits for an authentic datagram at
  * that address, and only then moves there (daemon.c).
  */

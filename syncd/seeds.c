@@ -158,7 +158,7 @@ static void on_seeds_timer(uv_timer_t *timer)
 	resolve_next(s);
 }
 
-/* Takes a seed that is an address, and needs no look-up. */
+/* Parses a seed that is an address, and needs no look-up. */
 static void parse_literal(struct hf_seed_name *name)
 {
 	if (hf_address_parse(name->seed.host, &name->found[0].address) < 0)
@@ -167,7 +167,7 @@ static void parse_literal(struct hf_seed_name *name)
 	name->count = 1;
 }
 
-/* Keeps the addresses of a seed that was already in the former list. */
+/* Keeps the addresses of a seed that was already in the previous list. */
 static void reuse_addresses(struct hf_seed_name *name, const struct hf_seed_name *old,
 			    uint32_t count)
 {

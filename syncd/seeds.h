@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Resolves the names of seeds in a thread, at the start, after a reload and every 30 s, and passes
- * the addresses to the core. If a name can't be resolved, it keeps its former addresses. */
+ * the addresses to the core. If a name can't be resolved, it keeps its previous addresses. */
 #ifndef HF_SYNCD_SEEDS_H
 #define HF_SYNCD_SEEDS_H
 
 #include "syncd/daemon_state.h"
 
-#define HF_SEED_ADDRESSES 4 /* of one name */
+#define HF_SEED_ADDRESSES 4 /* per name */
 
 struct hf_seed_name {
 	struct hf_config_seed seed;
@@ -28,8 +28,9 @@ struct hf_seeds {
 
 struct hf_seed_route {
 	struct hf_address source;
-	uint32_t datagram_size; /* bytes that one may have */
-	/* This node's own addresses among the seeds before that one; all, if there is none. */
+	uint32_t datagram_size; /* maximum size of a datagram on the route, in bytes */
+	/* This node's own addresses among the seeds that precede the route's seed; among all seeds
+	 * if there is no route. */
 	struct hf_address own[HF_SYNC_SEEDS_MAX];
 	uint32_t own_count;
 };
@@ -44,9 +45,9 @@ const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 						const struct hf_seed_route *route,
 						const struct hf_address *address);
 
-/* Starts to look up the names in host->config. */
+/* Starts to resolve the names in syncd->config. */
 void hf_seeds_start(struct hf_seeds *seeds, struct hf_syncd *syncd);
-/* To be called when host->config has changed: uses its names from now on. */
+/* Call this when syncd->config has changed, to use its names from now on. */
 void hf_seeds_reload(struct hf_seeds *seeds);
 
 #endif

@@ -29,7 +29,7 @@ struct inbound {
 	struct hf_request parsed;
 	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT */
 	ProtobufCMessage *question;   /* for HF_REQUEST_CALL */
-	struct hf_client *program;    /* that is asked; NULL: it has answered */
+	struct hf_client *program; /* the program that gets the question; NULL: it has answered */
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
 	bool has_request;		  /* the request is complete */
@@ -59,7 +59,7 @@ static void fail_inbound(void *inbound, int err)
 	close_inbound(inbound);
 }
 
-/* Sends so many bytes of s->chunk. False: there are none, or they can't be sent. */
+/* Sends `length` bytes of s->chunk. Returns false if there are none, or they can't be sent. */
 static bool send_chunk(struct inbound *s, size_t length)
 {
 	hf_tcp_set_timeout(&s->tcp, REQUEST_MS);
@@ -107,7 +107,7 @@ static uint32_t count_relays(const struct hf_streams *streams)
 	return count;
 }
 
-/* Passes a call's question to a program of this node. False: it can't be asked. */
+/* Passes a call's question to a program of this node. Returns false if that is not possible. */
 static bool start_relay(struct inbound *s, struct hf_syncd *syncd)
 {
 	static const struct hf_client_callbacks calls = {
@@ -126,7 +126,7 @@ static bool start_relay(struct inbound *s, struct hf_syncd *syncd)
 	return s->program != NULL;
 }
 
-/* False: it is refused. */
+/* Returns false if the request is refused. */
 static bool handle_request(struct inbound *s, size_t length)
 {
 	struct hf_syncd *syncd = s->streams->syncd;
@@ -157,8 +157,8 @@ static void on_request(void *inbound, const uint8_t *bytes, size_t got)
 		close_inbound(s);
 }
 
-/* If there are too many streams, ends the oldest one without a valid request. False: all have
- * one. */
+/* If there are too many streams, closes the oldest one without a valid request. Returns false if
+ * all have a request. */
 static bool evict_idle_stream(const struct inbound *newest)
 {
 	struct inbound *oldest = NULL;
@@ -257,7 +257,7 @@ void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const
 	if (s->outbound)
 		close_outbound(s->outbound);
 	if (!f)
-		return; /* the core notices that the stream is silent */
+		return; /* the core detects that the stream is silent */
 	s->outbound = f;
 	f->streams = s;
 	memcpy(f->request, request, length);

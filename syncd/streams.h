@@ -13,16 +13,17 @@ struct hf_streams {
 	struct hf_syncd *syncd;
 	LIST_HEAD(, inbound) inbound;
 	uint32_t inbound_count;
-	struct outbound *outbound; /* NULL: none */
+	struct outbound *outbound; /* the stream of the snapshot being fetched; NULL: none */
 };
 
-/* Listens on the node's endpoint. 0 or a negative errno, logged. */
+/* Listens on the node's endpoint. Returns 0 or a negative errno, which is logged. */
 int hf_streams_open(struct hf_streams *streams, struct hf_syncd *syncd,
 		    const struct hf_gossip_address *endpoint);
-/* Listens on another endpoint instead, at most once. Returns as above. */
+/* Listens on another endpoint instead. May be called once at most. Returns 0 or a negative errno,
+ * which is logged. */
 int hf_streams_move(struct hf_streams *streams, const struct hf_gossip_address *endpoint);
 
-/* hf_sync_output.fetch, of a struct hf_streams. */
+/* Implements hf_sync_output.fetch. `streams` is a struct hf_streams. */
 void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 

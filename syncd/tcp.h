@@ -19,7 +19,7 @@ struct hf_tcp {
 	uv_connect_t connect;
 	uv_write_t write;
 	uv_buf_t request;
-	int handles; /* not closed yet */
+	int handles; /* number of handles that are not closed yet */
 };
 
 void hf_tcp_init(struct hf_tcp *tcp, uv_loop_t *loop);
@@ -28,7 +28,8 @@ void hf_tcp_close(struct hf_tcp *tcp);
 /* Sets the time limit, from now on. */
 void hf_tcp_set_timeout(struct hf_tcp *tcp, uint64_t ms);
 
-/* These return 0 or an error of libuv. Bytes must last until they are sent. */
+/* The next three functions return 0 or an error of libuv. Buffers must stay valid until they are
+ * sent. */
 int hf_tcp_accept(struct hf_tcp *tcp, uv_stream_t *listener);
 int hf_tcp_send_request(struct hf_tcp *tcp, const struct hf_gossip_address *to, uint8_t *request,
 			size_t length);

@@ -24,10 +24,10 @@ int hf_udp_open(struct hf_udp *udp, struct hf_syncd *syncd,
 /* Closes the socket, and goes on with a duplicate of `fd`, which is from hf_udp_bind(). */
 void hf_udp_replace(struct hf_udp *udp, int fd);
 
-/* hf_sync_output.datagram, of a struct hf_udp. */
+/* Implements hf_sync_output.datagram. `udp` is a struct hf_udp. */
 void hf_udp_send(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 		 size_t length);
-/* The same with "don't fragment". */
+/* Like hf_udp_send(), but sets "don't fragment". */
 void hf_udp_send_unfragmented(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			      size_t length);
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Builds the encrypted request and reply of a call (RPC) between two nodes, and reads the reply. */
 #include "syncd/core/call.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Calls: a command on one node asks a program of another one (request.h, frames.h).
- * Only the syncd of these two nodes can decrypt the messages, and they do not interpret
+ * Calls (RPCs): a command on one node sends a question to a program on another node (request.h,
+ * frames.h). Only the syncd of these two nodes can decrypt the messages, and they do not interpret
  * them.
  */
 #ifndef HF_SYNC_CALL_H
@@ -11,15 +11,15 @@
 #include "syncd/core/request.h"
 #include "syncd/core/settings.h"
 
-#define HF_CALL_MESSAGE_MAX 4096 /* bytes of a question at most */
+#define HF_CALL_MESSAGE_MAX 4096 /* maximum size of a question, in bytes */
 #define HF_CALL_ANSWER_MAX  65536
 #define HF_CALL_REPLY_MAX   (HF_CALL_ANSWER_MAX + HF_FRAMES_CHUNK)
 
 struct hf_call {
 	struct hf_frame_reader reader;
 	uint8_t answer[HF_CALL_ANSWER_MAX];
-	size_t length; /* of the answer so far */
-	int result;    /* of hf_call_receive() */
+	size_t length; /* bytes of the answer received so far */
+	int result;    /* the last result of hf_call_receive() */
 };
 
 /* The request to send over TCP, and its destination. */
@@ -29,15 +29,15 @@ struct hf_call_request {
 	size_t length;
 };
 
-/* Asks a program on another node. Returns 0 and sets *call, which the caller frees; -ENOENT if
- * the node is unknown or not alive; -EMSGSIZE if the message is empty or longer than
+/* Builds a call to a program on another node. Returns 0 and sets *call, which the caller frees;
+ * -ENOENT if the node is unknown or not alive; -EMSGSIZE if the message is empty or longer than
  * HF_CALL_MESSAGE_MAX; or -ENOMEM. */
 int hf_call_new(struct hf_sync *sync, uint64_t node, uint32_t program, const uint8_t *message,
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request);
 
-/* Takes received bytes. Returns 1 when the answer is complete, 0 if more must follow, or
- * -EBADMSG. */
+/* Processes received bytes of the reply. Returns 1 when the answer is complete, 0 if more must
+ * follow, or -EBADMSG. */
 int hf_call_receive(struct hf_call *call, const uint8_t *bytes, size_t length);
 
 /* On the answering node: writes the reply to a request to `out`, which has room for

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Reliable delivery of records (replicated flow table entries) to one cluster member: queues,
+ * batches, acknowledgements, retransmission and a congestion window. */
 #include "syncd/core/channel.h"
 
 #include <stdlib.h>
@@ -10,7 +12,7 @@
 #include "syncd/core/state.h"
 
 #define QUEUE_INITIAL  16 /* records; doubles up to HF_CHANNEL_QUEUE */
-#define QUEUE_KEPT     64 /* a larger one is freed when it is empty */
+#define QUEUE_KEPT     64 /* a larger queue is freed when it is empty */
 #define WINDOW_INITIAL 32.0
 #define WINDOW_MIN     4.0
 /* How long a batch waits to fill up. In a large cluster few records go to each owner, and a
@@ -41,7 +43,8 @@ struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member)
 	c = calloc(1, sizeof(*c));
 	if (!c)
 		return NULL;
-	/* Random, so that late acknowledgements for a former channel don't match these batches. */
+	/* Start at a random sequence number, so that late acknowledgements for a previous channel
+	 * don't match these batches. */
 	c->oldest = c->next = (uint32_t)hf_random_next(&s->random);
 	TAILQ_INIT(&c->unacked);
 	c->threshold = HF_CHANNEL_WINDOW;
@@ -250,7 +253,8 @@ struct hf_us hf_channel_max_delay(const struct hf_sync *s)
 	return wait < FLUSH_MAX.us ? HF_US(wait) : FLUSH_MAX;
 }
 
-/* Random, so that batches to different members don't go out in bursts. */
+/* Returns when to send a partial batch. The time is random, so that batches to different members
+ * don't go out in bursts. */
 static struct hf_us choose_flush_time(struct hf_sync *s)
 {
 	int64_t max_delay = hf_channel_max_delay(s).us;
@@ -331,16 +335,18 @@ static void update_round_trip(struct hf_channel *c, struct hf_us elapsed)
 	c->variation.us += ((deviation < 0 ? -deviation : deviation) - c->variation.us) / 4;
 }
 
-/* It is ambiguous which transmission was acknowledged, so Karn's algorithm takes no sample here.
- * But if the round trip is longer than the estimate, every batch is sent twice, and there would
- * never be a sample. So the estimate grows instead. Very long times are ignored: they mean that the
- * member was stopped, not that the path is slow. */
+/* Updates the round-trip time after a batch that was resent. It is ambiguous which transmission was
+ * acknowledged, so Karn's algorithm takes no sample here. But if the round trip is longer than the
+ * estimate, every batch is sent twice, and there would never be a sample. So the estimate grows
+ * instead. Very long times are ignored: they mean that the member was stopped, not that the path is
+ * slow. */
 static void update_round_trip_resent(struct hf_channel *c, struct hf_us elapsed)
 {
 	if (elapsed.us > c->round_trip.us && elapsed.us < ROUND_TRIP_MAX.us)
 		c->round_trip.us += (elapsed.us - c->round_trip.us) / 8;
 }
 
+/* Once per round trip, halves the window if too many batches were lost. */
 static void count_losses(struct hf_sync *s, struct hf_channel *c)
 {
 	if (s->now.us < c->round_ends.us)
@@ -355,7 +361,7 @@ static void remove_acked_batch(struct hf_sync *s, struct hf_channel *c, uint32_t
 {
 	struct hf_batch *batch = TAILQ_FIRST(&c->unacked);
 
-	/* Acknowledgements mostly come in order, so this passes only batches that were lost. */
+	/* Acknowledgements mostly come in order, so this loop skips only batches that were lost. */
 	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it can't follow TAILQ_REMOVE() to the head */
 	while (batch && (int32_t)(batch->sequence - sequence) < 0)
 		batch = TAILQ_NEXT(batch, link);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Sends records to one member. They wait in two bounded queues, one of them for exceptions, which
- * go first, and are sent in batches. A batch is sent again until it is acknowledged, or the member
- * is dead. Merging is idempotent (lib/cluster/record.h), so the receiver need not recognise
- * duplicates.
+ * Sends records (replicated flow table entries) reliably to one member of the cluster. Records wait
+ * in two bounded queues, and are sent in batches. One queue is for exceptions (flows whose backend
+ * differs from their Maglev slot's), which go first. A batch is sent again until it is
+ * acknowledged, or the member is dead. Merging is idempotent (lib/cluster/record.h), so the
+ * receiver need not recognise duplicates.
  *
  * The window, in batches, grows by slow start, and then by one per round trip. It shrinks when more
  * than one batch in eight is lost. RFC 5681 shrinks it on every loss, but on a link that always
@@ -27,9 +28,10 @@ struct hf_sync;
 struct hf_member;
 
 struct hf_queue {
-	struct hf_record *records; /* a ring of `size`, a power of two; NULL: never used */
+	/* Ring buffer of `size` records, a power of two; NULL: not allocated. */
+	struct hf_record *records;
 	uint32_t size;
-	uint64_t in, out; /* records put and taken since the beginning */
+	uint64_t in, out; /* numbers of records enqueued and dequeued so far */
 };
 
 struct hf_batch {
@@ -43,61 +45,63 @@ struct hf_batch {
 
 /* A position in a channel's stream of records. */
 struct hf_queue_mark {
-	uint64_t exceptions, others; /* number of records queued before it */
-	bool is_batched;	     /* all of those have been put in batches, */
-	uint32_t batch;		     /* with sequences below this one */
+	uint64_t exceptions, others; /* number of records in each queue before the mark */
+	bool is_batched;	     /* all records before the mark have been put in batches */
+	uint32_t batch;		     /* all batches before the mark have lower sequence numbers */
 };
 
 struct hf_channel {
 	struct hf_queue exceptions, others;
 	struct hf_us flush_at; /* when to send a batch that is not full; HF_NEVER: nothing waits */
-	TAILQ_HEAD(, hf_batch) unacked; /* not acknowledged yet, by sequence */
-	uint32_t oldest, next; /* sequences: the first that is not acknowledged, the first unused */
+	TAILQ_HEAD(, hf_batch) unacked; /* batches in flight, sorted by sequence number */
+	uint32_t oldest, next; /* sequence numbers: the first unacknowledged, the first unused */
 	uint32_t in_flight;
-	double window, threshold; /* grows fast up to the threshold */
+	double window, threshold; /* the window grows by slow start up to the threshold */
 	struct hf_us round_trip, variation;
 	bool measured;
 	struct hf_us next_resend;
-	struct hf_us round_ends; /* of the round trip in which losses are counted */
+	struct hf_us round_ends; /* end of the round trip in which losses are counted */
 	uint32_t round_sent, round_lost;
-	struct hf_us acked_until; /* all records queued up to then are acknowledged */
-	struct hf_us marked_at;	  /* a later time, at which `mark` was set */
+	struct hf_us acked_until; /* all records queued up to this time are acknowledged */
+	struct hf_us marked_at;	  /* when `mark` was set; later than `acked_until` */
 	struct hf_queue_mark mark;
 	uint32_t acks[HF_CHANNEL_ACKS];
 	uint32_t ack_count;
 	struct hf_us ack_at;
 };
 
-/* Returns the member's channel, and creates it if there is none. It belongs to the member. NULL: no
- * memory, or the member is dead. */
+/* Returns the member's channel, and creates it if there is none. The member owns the channel.
+ * Returns NULL if there is no memory, or the member is dead. */
 struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member);
 void hf_channel_delete(struct hf_channel *channel);
 
-/* Queues a record for sending: an exception goes out in the next turn, any other record when it
- * fills a batch or has waited long enough. False: the queue is full or the member is dead, and the
- * record is lost. */
+/* Queues a record for sending. An exception goes out in the next tick, any other record when it
+ * fills a batch or has waited long enough. Returns false, and drops the record, if the queue is
+ * full or the member is dead. */
 bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct hf_record *record);
-/* How long a record that is not an exception may wait, in a cluster of this size. */
+/* Returns how long a record that is not an exception may wait, in a cluster of this size. */
 struct hf_us hf_channel_max_delay(const struct hf_sync *s);
 /* Sends all records that wait for a fuller batch, to all members, within milliseconds. */
 void hf_channels_flush_soon(struct hf_sync *s);
 
-/* Queues a record, but does not schedule it for sending. False: there is no room. */
+/* Queues a record, but does not schedule it for sending. Returns false if the queue is full. */
 bool hf_channel_enqueue(struct hf_channel *channel, const struct hf_record *record);
-uint32_t hf_channel_free_space(const struct hf_channel *channel); /* for non-exceptions */
-uint32_t hf_channel_pending(const struct hf_channel *channel); /* not yet acknowledged; NULL: 0 */
+/* In the queue for non-exceptions. */
+uint32_t hf_channel_free_space(const struct hf_channel *channel);
+/* Records not yet acknowledged; 0 for NULL. */
+uint32_t hf_channel_pending(const struct hf_channel *channel);
 
 /* Marks the end of what is queued now. hf_channel_is_acked() returns whether everything before the
  * mark has been acknowledged. */
 void hf_channel_mark(const struct hf_channel *channel, struct hf_queue_mark *mark);
 bool hf_channel_is_acked(const struct hf_channel *channel, struct hf_queue_mark *mark);
 
-/* Adds the shards of all records that are queued or not yet acknowledged. False: `shards` is
- * empty. */
+/* Adds the shards of all records that are queued or not yet acknowledged to `shards`. Returns false
+ * if the set is empty afterwards. */
 bool hf_channel_pending_shards(const struct hf_channel *channel, struct hf_shard_set *shards);
 
-/* hf_records_shift() for all records that are queued or not yet acknowledged. `channel` may be
- * NULL. */
+/* Applies hf_records_shift() to all records that are queued or not yet acknowledged. `channel` may
+ * be NULL. */
 void hf_channel_shift_stamps(struct hf_channel *channel, int64_t tenths);
 
 /* Sends everything that is queued, as far as the window allows. */

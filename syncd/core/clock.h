@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Times and durations in the core. The caller reads the monotonic clock once for each call. */
+/* Times and durations in syncd's core. The core's caller reads the monotonic clock once for each
+ * call. */
 #ifndef HF_SYNC_CLOCK_H
 #define HF_SYNC_CLOCK_H
 
@@ -21,13 +22,13 @@ static inline struct hf_us hf_time_since(struct hf_us then, struct hf_us now)
 
 #define HF_STAMP_US (1000000 / HF_STAMPS_PER_SECOND)
 
-/* A reading of some machine's wall clock. */
+/* A reading of some machine's wall clock, and the monotonic time at which it was made. */
 struct hf_wall_reading {
-	struct hf_stamp reading; /* 0: there is none */
+	struct hf_stamp reading; /* 0: there is no reading */
 	struct hf_us at;
 };
 
-/* Returns what that clock shows at `now`, or 0. */
+/* Returns what the wall clock shows at `now`, extrapolated from the reading, or 0 without one. */
 static inline struct hf_stamp hf_wall_time_at(const struct hf_wall_reading *wall, struct hf_us now)
 {
 	if (!wall->reading.tenths)

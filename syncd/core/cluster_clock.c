@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Keeps this node's copy of the cluster's clock in step with the other members. Stamps are times by
+ * that clock, in tenths of a second. */
 #include "syncd/core/cluster_clock.h"
 
 #include <stdlib.h>
@@ -14,8 +16,8 @@
 #define WARN_INTERVAL  HF_SECONDS(60)
 /* Wall clocks that are closer than this agree. */
 #define WALL_SKEW_MAX (60 * HF_STAMPS_PER_SECOND)
-/* How far the cluster's clock may drift from them. Setting it makes all nodes export their flows.
- */
+/* How far the cluster's clock may drift from the wall clocks. Setting it makes all nodes export
+ * their flows again. */
 #define DRIFT_MAX	    (300 * HF_STAMPS_PER_SECOND)
 #define WALL_CHECK_INTERVAL HF_SECONDS(1)
 /* Time enough to read a full socket buffer. */
@@ -27,6 +29,7 @@ static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 	s->clock.set_at = s->now;
 }
 
+/* Makes the clock jump by `step` tenths of a second. Records keep their ages. */
 static void step_clock(struct hf_sync *s, int64_t step)
 {
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + step));
@@ -45,8 +48,8 @@ static void step_clock(struct hf_sync *s, int64_t step)
 					       .reason = step > 0 ? "forward" : "back" });
 }
 
-/* Follows a clock that is slightly ahead, as normal drift makes it. False: this node has already
- * been moved ahead too far within the last minute. */
+/* Catches up with a clock that is slightly ahead, as normal drift makes it. Returns false if this
+ * node's clock has already been advanced too far within the last minute. */
 static bool advance_clock(struct hf_sync *s, int64_t ahead)
 {
 	if (s->now.us - s->clock.advanced_since.us >= ADVANCE_PERIOD.us) {
@@ -88,7 +91,7 @@ static int64_t find_majority_offset(const struct hf_sync *s)
 }
 
 /* Returns whether the wall clocks of this node and of all live members agree. If so, *ahead is how
- * far the foremost of them is ahead of the cluster's clock. */
+ * far the latest of them is ahead of the cluster's clock. */
 static bool wall_clocks_agree(const struct hf_sync *s, int64_t *ahead)
 {
 	uint32_t earliest = hf_wall_time_at(&s->self->wall, s->now).tenths, latest = earliest;
@@ -113,7 +116,8 @@ static int64_t find_step(const struct hf_sync *s)
 	return llabs(ahead) > HF_CLOCK_SKEW_MAX / 2 ? ahead : 0;
 }
 
-/* A node that has lost the others keeps their clock: its own may have been wrong all the time. */
+/* Sets the cluster's clock to the wall clocks if it has drifted too far from them. A node that has
+ * lost all other members keeps their clock, because its own may have been wrong all along. */
 static void correct_by_wall_clocks(struct hf_sync *s)
 {
 	int64_t ahead;
@@ -138,7 +142,7 @@ static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 {
 	if (from->clock_warned.us && s->now.us - from->clock_warned.us < WARN_INTERVAL.us)
 		return;
-	/* Don't report the first time: this node may not have heard from the other members yet. */
+	/* Don't report the first time: this node may not know the other members' times yet. */
 	if (from->clock_warned.us)
 		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK, .member = from });
 	from->clock_warned = s->now;
@@ -164,7 +168,8 @@ static bool is_backlog(const struct hf_sync *s, struct hf_stamp clock)
 	       clock.tenths < hf_stamp_now(s).tenths;
 }
 
-/* Whether a later datagram has arrived first. A member's clock never goes back within one life. */
+/* Whether a later datagram has arrived first. A member's clock never goes back while its boot ID
+ * stays the same. */
 static bool is_reordered(const struct hf_member *from, struct hf_stamp clock)
 {
 	return from->clock_known && clock.tenths < from->clock.tenths;
@@ -186,11 +191,12 @@ void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 	if (!s->clock.known) {
 		set_clock(s, clock);
 		s->clock.known = true;
-		/* Verdicts that its own clock has dated would outrank their corrections. */
+		/* Verdicts that were stamped by this node's own clock would outrank their
+		 * corrections. */
 		hf_kv_expire(s->kv.store, clock);
 		return;
 	}
-	/* After a stall, datagrams may be read before the late turn runs. */
+	/* After a stall, datagrams may be read before the late tick runs. */
 	hf_clock_on_late_tick(s, s->deadline);
 	if (is_backlog(s, clock) || is_reordered(from, clock))
 		return;

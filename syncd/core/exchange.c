@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Anti-entropy between the owners of a shard (a fixed part of all flows): compares digests of their
+ * records, and pushes the records of shards that differ. */
 #include "syncd/core/exchange.h"
 
 #include <stdlib.h>
@@ -15,7 +17,7 @@
 #define SPREAD		  HF_MILLISECONDS(20) /* so that exchanges do not all start at once */
 #define PUSH_BATCH	  64
 #define SOON		  HF_MILLISECONDS(50)
-/* A comparison reads all records. It reads at most this many per turn, so that it blocks the loop
+/* A comparison reads all records. It reads at most this many per tick, so that it blocks the loop
  * for a few milliseconds only, and it runs less often if there are millions. */
 #define READS_PER_TICK	 1000000
 #define READS_PER_SECOND 4000000
@@ -25,7 +27,7 @@
  * to fill. */
 #define TRANSIT_TIME HF_SECONDS(3)
 
-/* In units of EVERY: five minutes. All values of `rest` are powers of two. */
+/* In units of EXCHANGE_INTERVAL: five minutes. All values of `backoff` are powers of two. */
 #define BACKOFF_MAX 64
 
 /* Whether this node holds records of the shard that its owner `peer` should have, too. */
@@ -52,7 +54,8 @@ static struct hf_exchange *get_exchange(struct hf_sync *s, struct hf_member *m)
 	if (!x)
 		return NULL;
 	s->unconfirmed++;
-	/* Random, so that late answers to a former exchange don't match these rounds. */
+	/* Start at a random round number, so that late answers to a previous exchange don't match
+	 * these rounds. */
 	x->round = (uint32_t)hf_random_next(&s->random);
 	x->next = hf_time_after(s->now, HF_US(hf_random_below(&s->random, SPREAD.us)));
 	hf_timer_heap_schedule(s, m, x->next);
@@ -77,9 +80,9 @@ static bool is_handed_over(const struct hf_sync *s, uint32_t shard, const struct
 	       !hf_owners_owns(previous, shard, m->identity.id);
 }
 
-/* Whether to skip the shard in this turn. Turns are derived from the cluster's clock, so both
- * members compare the shard in the same ones. A shard that this node does not own is never skipped,
- * because it must be handed over. */
+/* Returns whether to skip the shard in this period. Periods are derived from the cluster's clock,
+ * so both members compare the shard in the same ones. A shard that this node does not own is never
+ * skipped, because it must be handed over. */
 static bool is_backed_off(const struct hf_sync *s, const struct hf_exchange *x, uint32_t shard)
 {
 	uint32_t period = hf_stamp_now(s).tenths / (EXCHANGE_INTERVAL.us / HF_STAMP_US);
@@ -102,7 +105,7 @@ static void update_backoffs(struct hf_exchange *x)
 	}
 }
 
-/* Records older than this have reached all their owners, unless they were lost. */
+/* Returns a time such that older records have reached all their owners, unless they were lost. */
 static struct hf_stamp arrived_before(const struct hf_sync *s)
 {
 	int64_t transit_time = TRANSIT_TIME.us + hf_channel_max_delay(s).us;
@@ -196,7 +199,7 @@ bool hf_exchanges_are_confirmed(const struct hf_sync *s)
 	return !s->store->count || (s->view.update_at.us == HF_NEVER && !s->unconfirmed);
 }
 
-/* Returns the number of records that it read. */
+/* Sends one page of shard digests. Returns the number of records that were read for it. */
 static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t page)
 {
 	Holdfast__Compare compare = HOLDFAST__COMPARE__INIT;
@@ -290,7 +293,7 @@ static void comparing_tick(struct hf_sync *s, struct hf_member *m)
 }
 
 /* Queues all records of a shard in one call: if the shard grew between two calls, some records
- * might be missed. False: they did not fit, and all of them must be queued again. */
+ * might be missed. Returns false if they did not fit: then all of them must be queued again. */
 static bool push_shard(struct hf_sync *s, uint32_t shard, struct hf_channel *channel)
 {
 	struct hf_record records[PUSH_BATCH];
@@ -350,14 +353,15 @@ void hf_exchange_tick(struct hf_sync *s, struct hf_member *m)
 	if (x->state == HF_EXCHANGE_PUSHING && x->is_pushed && m->channel &&
 	    hf_channel_is_acked(m->channel, &x->mark))
 		confirm_exchange(s, x);
-	/* While records are being pushed, acknowledgements schedule the next turn. The timer is for
+	/* While records are being pushed, acknowledgements schedule the next tick. The timer is for
 	 * the case that there was no memory to send any. */
 	hf_timer_heap_schedule(
 		s, m,
 		x->state == HF_EXCHANGE_PUSHING ? hf_time_after(s->now, RESEND_INTERVAL) : x->next);
 }
 
-/* The member owns the shard, too, and may lack records that this node holds. */
+/* Schedules a push of a shard that differs. The member owns the shard too, and may lack records
+ * that this node holds. */
 static void schedule_push(struct hf_sync *s, struct hf_member *m, uint32_t shard)
 {
 	struct hf_exchange *x = get_exchange(s, m);
@@ -365,14 +369,15 @@ static void schedule_push(struct hf_sync *s, struct hf_member *m, uint32_t shard
 	if (!x || x->state == HF_EXCHANGE_PUSHING)
 		return;
 	hf_shard_set_add(&x->push, shard);
-	/* Not immediately after the last round, or a member could keep this node comparing
+	/* Don't start right after the last round, or a member could keep this node comparing
 	 * forever. */
 	if (x->state == HF_EXCHANGE_IDLE && x->earliest.us < x->next.us && !x->backoff[shard])
 		x->next = x->earliest;
 	hf_timer_heap_schedule(s, m, x->next);
 }
 
-/* Maps invalid numbers to some valid shard; no syncd sends them. */
+/* Returns the shard of entry `i`. An invalid number, which no syncd sends, is mapped to some valid
+ * shard. */
 static uint16_t shard_of(const Holdfast__Compare *compare, size_t i)
 {
 	uint16_t shard;
@@ -381,7 +386,8 @@ static uint16_t shard_of(const Holdfast__Compare *compare, size_t i)
 	return shard % HF_SHARDS;
 }
 
-/* Limits how many records this node reads for the member. If false, the member will ask again. */
+/* Rate-limits the records that this node reads for the member's comparisons. Returns false if the
+ * limit is reached; the member will then repeat its request. */
 static bool may_compare(const struct hf_sync *s, struct hf_member *m,
 			const Holdfast__Compare *compare, size_t count)
 {
@@ -403,7 +409,7 @@ void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
 	Holdfast__Differ differ = HOLDFAST__DIFFER__INIT;
 	uint8_t shards[HF_EXCHANGE_PAGE * 2];
 	size_t count = compare->shards.len / ENTRY_SIZE, differing = 0;
-	/* A member that hands records over must be told of every difference. */
+	/* A member that hands records over must learn of every difference. */
 	const struct hf_exchange *x = compare->before == UINT32_MAX ? NULL : from->exchange;
 
 	if (compare->shards.len != count * ENTRY_SIZE || count > HF_EXCHANGE_PAGE) {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Makes two members hold the same records of a shard. This hands records over when ownership moves,
- * and repairs losses and partitions.
+ * Anti-entropy: makes two members hold the same records (replicated flow table entries) of a shard
+ * (a fixed part of all flows). An exchange hands records over when ownership moves, and repairs
+ * losses and partitions.
  *
  *        view changed, or 5 s have passed
  *   IDLE ---------------------------------> COMPARING
@@ -47,27 +48,30 @@ enum hf_exchange_state { HF_EXCHANGE_IDLE, HF_EXCHANGE_COMPARING, HF_EXCHANGE_PU
 
 struct hf_exchange {
 	enum hf_exchange_state state;
-	bool confirmed;	       /* since the view last changed: the member has everything */
+	/* The member has confirmed, since the view last changed, that it has all records. */
+	bool confirmed;
 	bool needs_next_round; /* records arrived after this round began */
-	struct hf_us next;     /* when to begin, or to ask again for answers */
+	struct hf_us next;     /* when to start a round, or to resend unanswered pages */
 	struct hf_us earliest; /* earliest start of the next round, whatever the member sends */
 	uint32_t round;
 	struct hf_stamp before; /* flows that are newer than this are not compared in this round */
-	uint32_t pages;		/* in this round */
-	uint32_t unanswered;	/* pages: a bit for each */
+	uint32_t pages;		/* number of pages in this round */
+	uint32_t unanswered;	/* a bit for each page that is not answered yet */
 	uint32_t page;		/* next page to send; 0: all were sent */
 	uint32_t tries;
-	struct hf_shard_set shards; /* compared in this round, in the order of the pages */
+	/* The shards compared in this round, in the order of the pages. */
+	struct hf_shard_set shards;
 	struct hf_shard_set push;
-	uint8_t backoff[HF_SHARDS]; /* compare the shard only in every n-th turn; 0: it was equal */
-	bool is_pushed;		    /* all shards of `push` are queued, */
-	struct hf_queue_mark mark;  /* before this mark */
+	/* Compare the shard only in every n-th period; 0: it was equal. */
+	uint8_t backoff[HF_SHARDS];
+	bool is_pushed;		   /* all shards of `push` are queued */
+	struct hf_queue_mark mark; /* end of the pushed records in the channel's queues */
 };
 
 /* To be called when the owners have changed: starts again with every member that this node shares
  * shards with. */
 void hf_exchanges_restart(struct hf_sync *s);
-/* Starts exchanges with such members where there is none yet. */
+/* Starts an exchange with each member that shares shards with this node, unless there is one. */
 void hf_exchanges_start(struct hf_sync *s);
 /* Ends the member's exchange, if there is one. */
 void hf_exchange_end(struct hf_sync *s, struct hf_member *member);

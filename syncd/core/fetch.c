@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Before a joining node becomes an owner, it fetches the records (replicated flow table entries) of
+ * its future shards from their current owners, over TCP. */
 #include "syncd/core/fetch.h"
 
 #include <errno.h>
@@ -21,7 +23,7 @@ struct hf_fetch {
 	struct hf_shard_set wanted;
 	struct hf_shard_set requested; /* requested from the current source */
 	uint32_t failures;
-	bool is_open; /* there is a stream */
+	bool is_open; /* a stream is open */
 	struct hf_us deadline, last_received, retry_at;
 	struct hf_frame_reader reader;
 };
@@ -159,7 +161,7 @@ void hf_fetch_tick(struct hf_sync *s)
 	hf_wake_at(s, f->deadline);
 }
 
-/* False: the stream has ended, successfully or not. */
+/* Stores the records of one frame. Returns false if the stream has ended, successfully or not. */
 static bool handle_frame(void *sync, const uint8_t *plain, size_t length, bool last)
 {
 	struct hf_sync *s = sync;

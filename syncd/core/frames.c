@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Writes and reads the encrypted frames of an answer on a TCP stream between two nodes. */
 #include "syncd/core/frames.h"
 
 #include <string.h>
@@ -43,7 +44,8 @@ size_t hf_frames_write(struct hf_frame_writer *w, const uint8_t *plain, size_t l
 	return used + 2 + length;
 }
 
-/* How many bytes the buffer must hold before it can be read; 0: its length is invalid. */
+/* Returns how many bytes the buffer must hold before it can be parsed, or 0 if the frame's length
+ * is invalid. */
 static size_t count_needed(const struct hf_frame_reader *r)
 {
 	size_t length;

@@ -6,7 +6,7 @@
  *      header (24) | length (2), frame | length (2), frame | ... last frame
  *
  * This is a crypto_secretstream. Its key is derived from the cluster's key, the request's nonce and
- * the boot ids of both nodes. So a recorded answer is invalid, and the receiver notices if a frame
+ * the boot ids of both nodes. So a recorded answer is invalid, and the receiver detects if a frame
  * was changed, left out or cut off.
  */
 #ifndef HF_SYNC_FRAMES_H
@@ -17,7 +17,7 @@
 #include "syncd/core/seal.h"
 
 #define HF_CIPHER_STREAM_HEADER crypto_secretstream_xchacha20poly1305_HEADERBYTES
-/* A frame is so many bytes longer than its contents. */
+/* Bytes by which a frame is longer than its contents. */
 #define HF_CIPHER_FRAME crypto_secretstream_xchacha20poly1305_ABYTES
 
 #define HF_FRAMES_CHUNK 16384 /* bytes written at once, at most */
@@ -29,7 +29,7 @@
 #define HF_FRAMES_SNAPSHOT "snapshot"
 #define HF_FRAMES_CALL	   "\0\0\0\0call"
 
-/* Makes the key of the answer to a request with this nonce. */
+/* Derives the key of the answer to a request with this nonce. */
 void hf_frames_derive_key(uint8_t out[HF_CIPHER_KEY], const char purpose[8],
 			  const struct hf_seal_key *key, const uint8_t nonce[HF_FRAME_NONCE],
 			  const struct hf_identity *requester, const struct hf_identity *responder);
@@ -40,7 +40,8 @@ struct hf_frame_writer {
 	bool has_header;
 };
 
-/* Makes a random header: the only random numbers that the core does not get from its caller. */
+/* Starts a stream with a random header. These are the only random numbers that the core does not
+ * get from its caller. */
 void hf_frames_init_writer(struct hf_frame_writer *writer, const uint8_t key[HF_CIPHER_KEY]);
 /* Writes the next frame, and the header before the first one, to `out` of HF_FRAMES_CHUNK bytes.
  * Returns the number of bytes. `length` is HF_FRAME_PLAIN at most. */
@@ -55,11 +56,11 @@ struct hf_frame_reader {
 	size_t filled;
 };
 
-/* Takes the contents of a frame. Returns false to stop reading. */
+/* Callback for the contents of one frame. Returns false to stop reading. */
 typedef bool (*hf_frame_handler)(void *context, const uint8_t *plain, size_t length, bool last);
 
-/* Calls `take` for each frame that the bytes complete. Returns what is wrong with the stream, as a
- * constant text, or NULL. */
+/* Calls `on_frame` for each frame that the bytes complete. Returns what is wrong with the stream,
+ * as a constant text, or NULL. */
 const char *hf_frames_read(struct hf_frame_reader *reader, const uint8_t *bytes, size_t length,
 			   hf_frame_handler on_frame, void *context);
 

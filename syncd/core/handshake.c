@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The three-step handshake by which two nodes learn each other's boot ids (new with each start of
+ * syncd), and prove that they are alive. A rival is a second node that uses a member's name. */
 #include "syncd/core/handshake.h"
 
 #include "syncd/core/membership.h"
@@ -8,7 +10,7 @@
 
 #define TOKEN_LIFETIME	   HF_SECONDS(10)
 #define ANSWERS_PER_SECOND 1000
-#define ANSWER_INTERVAL	   HF_MILLISECONDS(20) /* to one sender's life */
+#define ANSWER_INTERVAL	   HF_MILLISECONDS(20) /* between answers to one sender and boot id */
 #define REPORT_INTERVAL	   HF_SECONDS(60)
 
 static uint64_t token_at(const struct hf_sync *s, struct hf_us when)
@@ -30,7 +32,7 @@ static bool is_my_token(const struct hf_sync *s, uint64_t token)
 }
 
 /* A datagram from an unknown sender may be a replay. So answers are limited, both in total and for
- * each life of a sender. Then replayed datagrams neither use up the answers for other senders nor
+ * each sender and boot id. Then replayed datagrams neither use up the answers for other senders nor
  * turn this node into an amplifier. */
 static bool may_answer(struct hf_sync *s, const struct hf_identity *identity)
 {
@@ -53,7 +55,8 @@ static bool may_answer(struct hf_sync *s, const struct hf_identity *identity)
 	return true;
 }
 
-/* `hello` has the token, the echo and the conflict. `about`: the receiver, or NULL. */
+/* Completes a hello and sends it. The caller has set its token, echo and conflict. `about` is the
+ * receiver, or NULL. */
 static void send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 		       const struct hf_identity *identity, Holdfast__Hello hello,
 		       const struct hf_member *about)
@@ -87,7 +90,7 @@ static bool is_member_endpoint(const struct hf_sync *s, const struct hf_gossip_a
 
 /* The answer is longer than many datagrams, so replays with a forged source address could use this
  * node as an amplifier. So only endpoints of members are answered. A node that is not a member yet
- * says hello without being asked. */
+ * sends a hello without being asked. */
 void hf_handshake_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			    const struct hf_identity *identity)
 {
@@ -126,7 +129,7 @@ static void refuse_protocol(struct hf_sync *s)
 	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_PROTOCOL });
 }
 
-/* Whether the sender claims the name of a member that lives elsewhere. */
+/* Whether the sender claims the name of a member that is live at another address. */
 static bool is_rival(const struct hf_sync *s, const struct hf_member *m,
 		     const struct hf_member_claim *claim)
 {
@@ -169,7 +172,7 @@ struct received_hello {
 	const Holdfast__Hello *hello;
 	struct hf_member_claim claim;
 	struct hf_member *m; /* the member with the sender's id; NULL: none */
-	bool is_fresh;	     /* it echoes a token of this node: the sender is alive now */
+	bool is_fresh;	     /* the hello echoes a token of this node, so the sender is alive now */
 	bool is_known;	     /* the sender is a member, and this is its current boot id */
 };
 
@@ -212,8 +215,8 @@ static void handle_name_conflict(struct hf_sync *s, const struct received_hello 
 			   (Holdfast__Hello){ .echo = v->hello->token }, NULL);
 }
 
-/* Refuses a sender whose name is taken: first tells it about the conflict, and reports that when
- * the sender has proved that it is alive. */
+/* Refuses a sender whose name is in use. The sender is first informed of the conflict. The conflict
+ * is reported once the sender has proved that it is alive. */
 static void refuse_rival(struct hf_sync *s, const struct received_hello *v)
 {
 	if (v->is_fresh)
@@ -227,7 +230,8 @@ static void refuse_rival(struct hf_sync *s, const struct received_hello *v)
 }
 
 /* Applies the sender's claim about this node, if the hello has one (find_claim_to_refute()). An
- * open hello may be a recording from before this life, unless its claim is about this life. */
+ * unaddressed hello may be a recording from before this node started, unless its claim has this
+ * node's current boot id. */
 static void apply_claim_about_self(struct hf_sync *s, const struct received_hello *v)
 {
 	struct hf_member_claim claim;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The handshake of two nodes that don't know each other's boot ids. It has three steps. Each
- * proves that its sender is alive, because it echoes a token that is a few seconds old at
- * most:
+ * The handshake of two nodes that don't know each other's boot ids (random numbers that change with
+ * each start of syncd). It has three steps. Each proves that its sender is alive, because it echoes
+ * a token that is a few seconds old at most:
  *
- *    A -> B   hello(A), token a                     open: A doesn't know who B is
+ *    A -> B   hello(A), token a                     unaddressed: A doesn't know who B is
  *    B -> A   hello(B), echo a, token b             sealed for B's view of A; A now knows B
  *    A -> B   hello(A), echo b                      sealed for B; B now knows A
  *
@@ -17,10 +17,10 @@
  * node that has just started, so it is answered by a hello with a token.
  *
  * A node that has missed the rumour of a member does not know its address, and ignores its pings.
- * So a node says hello to a member that fails a ping and has never sent it a datagram.
+ * So a node sends a hello to a member that fails a ping and has never sent it a datagram.
  *
- * If two nodes begin new lives at the same time, each seals for the other's former life, and
- * neither can open what it receives. So a node also says hello to a suspect that fails a ping.
+ * If two nodes get new boot ids at the same time, each seals for the other's old one, and neither
+ * can open what it receives. So a node also sends a hello to a suspect that fails a ping.
  */
 #ifndef HF_SYNCD_HANDSHAKE_H
 #define HF_SYNCD_HANDSHAKE_H
@@ -30,16 +30,17 @@
 
 struct hf_sync;
 
-/* Sends a hello to an endpoint, whichever node is there. `about`: the member that is expected
- * there, which learns from the hello how this node sees it; NULL: none. */
+/* Sends a hello to an endpoint, whichever node is there. `about` is the member that is expected
+ * there, or NULL. That member learns from the hello how this node sees it. */
 void hf_handshake_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 			     const struct hf_member *about);
 
-/* True: the sender is a member in this life, and has proved that it is alive now. */
+/* Handles a received hello. Returns true if the sender is a member with this boot id, and has
+ * proved that it is alive now. */
 bool hf_handshake_handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 			       const struct hf_seal_header *sealed, const Holdfast__Hello *hello);
 
-/* Answers an authentic datagram with an unknown boot id, so that its sender says hello. */
+/* Answers an authentic datagram with an unknown boot id, so that its sender sends a hello. */
 void hf_handshake_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			    const struct hf_identity *identity);
 

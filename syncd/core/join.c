@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Joins the cluster through its seeds, contacts dead members again, and leaves the cluster after
+ * this node's records are handed over. */
 #include "syncd/core/join.h"
 
 #include <errno.h>
@@ -119,7 +121,7 @@ static struct hf_member *pick_dead_member(struct hf_sync *s)
 	return NULL;
 }
 
-/* Greets one dead member, and one seed that is not among the living members. */
+/* Sends a hello to one dead member, and to one seed that is not among the live members. */
 static void hello_to_unreachable(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
@@ -193,7 +195,7 @@ static void leaving_tick(struct hf_sync *s)
 	hf_readiness_set(s, HF_GONE);
 }
 
-/* Extends a wait that began at `since` and lasts for `most`. Returns its new beginning. */
+/* Extends a wait that began at `since` and lasts for `length`. Returns its new beginning. */
 static struct hf_us extend_wait(const struct hf_sync *s, struct hf_us since, struct hf_us length,
 				struct hf_us due)
 {

@@ -6,8 +6,8 @@
  *       |                           ^                                  all handed on, or 5 s
  *       +---------------------------+  first: there is nobody to fetch records from
  *
- * Seeds, and members that are dead, are greeted again and again (handshake.h), so that a partition
- * heals by itself. A member that is greeted as dead refutes it in its answer.
+ * Seeds, and members that are dead, get a hello again and again (handshake.h), so that a partition
+ * heals by itself. A member that the hello calls dead refutes that in its answer.
  */
 #ifndef HF_SYNC_JOIN_H
 #define HF_SYNC_JOIN_H
@@ -17,10 +17,11 @@
 struct hf_sync;
 
 void hf_join_tick(struct hf_sync *s);
-/* See hf_prober_extend_deadlines(). */
+/* Extends the deadlines of joining and leaving before a late tick; see
+ * hf_prober_extend_deadlines(). */
 void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
-/* Sets the readiness. Other nodes are told when this node starts or stops being ready to own
+/* Sets the readiness. Other nodes are informed when this node starts or stops being ready to own
  * records, which also depends on whether its data plane serves. */
 void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness);
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Replicates the key-value (KV) store: pushes new entries to all members, and pulls missing ones
+ * when digests differ. */
 #include "syncd/core/kv_gossip.h"
 
 #include <string.h>
@@ -11,11 +13,12 @@
 #include "syncd/core/sync.h"
 
 #define PULL_INTERVAL HF_MILLISECONDS(40)
-#define QUIET_TIME \
-	HF_MILLISECONDS(20) /* after a change: the notice may still be on its way to others */
+#define QUIET_TIME                                                                               \
+	HF_MILLISECONDS(20) /* after a change, while the entry may still be on its way to others \
+			     */
 #define ANSWER_BYTES (96 * 1024)
-/* A board that changes for longer than this is repaired all the same. A missing notice may be the
- * very reason why nodes keep posting. */
+/* A store that keeps changing for longer than this is repaired anyway. A missing entry may be the
+ * very reason why nodes keep publishing. */
 #define CHANGING_MAX HF_MILLISECONDS(100)
 
 struct entry_page {
@@ -39,7 +42,7 @@ static void send_entries(struct hf_sync *s, struct hf_member *to, struct entry_p
 	page->bytes = 0;
 }
 
-/* Sends the page first if the notice does not fit. */
+/* Adds an entry to the page. Sends the page first if the entry does not fit. */
 static void add_entry(struct hf_sync *s, struct hf_member *to, struct entry_page *page,
 		      const struct hf_kv_entry *entry)
 {
@@ -65,13 +68,14 @@ static void record_store_change(struct hf_sync *s)
 	s->kv.changed_at = s->now;
 }
 
-/* A ping and its answer carry both digests, and so show whether a notice was lost. */
+/* Schedules an early ping. A ping and its answer carry both digests, and so show whether an entry
+ * was lost. */
 static void compare_stores_soon(struct hf_sync *s)
 {
 	hf_prober_ping_soon(s, hf_time_after(s->now, QUIET_TIME));
 }
 
-/* Puts a notice on the board. True: it is new. */
+/* Puts an entry into the local store. Returns true if it is new. */
 static bool merge_entry(struct hf_sync *s, const struct hf_kv_entry *entry)
 {
 	enum hf_kv_put_result result = HF_KV_PUT_FULL;
@@ -120,8 +124,8 @@ void hf_kv_gossip_handle_entries(struct hf_sync *s, const Holdfast__Notices *mes
 	}
 }
 
-/* Sends the notices of groups that differ, beginning with a random group: those that do not fit are
- * sent another time. */
+/* Sends the entries of groups that differ, beginning with a random group. Entries that do not fit
+ * are sent at a later pull. */
 void hf_kv_gossip_handle_pull(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__NoticesPull *pull)
 {
@@ -160,7 +164,8 @@ void hf_kv_gossip_check_digest(struct hf_sync *s, struct hf_member *from, uint64
 	if (digest == hf_kv_digest(s->kv.store))
 		return;
 	compare_stores_soon(s);
-	/* 0: the member has no notices, or its version does not support them. */
+	/* A digest of 0 means that the member has no entries, or that its version has no KV
+	 * store. */
 	if (!digest || s->now.us < s->kv.next_pull.us)
 		return;
 	if (!is_store_quiet(s) && s->now.us - s->kv.changing_since.us < CHANGING_MAX.us)

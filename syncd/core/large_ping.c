@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Detects MTU black holes between nodes, by comparing the answers to large and small pings. */
 #include "syncd/core/large_ping.h"
 
 #include <sys/param.h>
@@ -30,7 +31,7 @@ static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool o
 	return NULL;
 }
 
-/* Paths that are known to be bad get every other turn, so that a large cluster soon sees their
+/* Paths that are known to be bad get every other test, so that a large cluster soon sees their
  * repair. */
 static struct hf_member *choose_member(struct hf_sync *s)
 {
@@ -40,7 +41,8 @@ static struct hf_member *choose_member(struct hf_sync *s)
 	return m ?: find_next(s, &t->position, false);
 }
 
-/* The large ping goes first, so the other one's answer does not overtake its own. */
+/* Sends a large ping and, after the first round, a small one. The large ping goes first, so that
+ * the small one's answer does not overtake its answer. */
 static void send_round(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_large_ping *t = &s->large_ping;
@@ -71,8 +73,8 @@ static void start_test(struct hf_sync *s)
 	send_round(s, m);
 }
 
-/* What has changed on one path may have changed on others, so two more tests follow at once: one
- * of each kind. */
+/* What has changed on one path may have changed on others, so two more tests follow at once: one of
+ * a known bad path, and one of the next path. */
 static void set_result(struct hf_sync *s, struct hf_member *m, bool loses_large)
 {
 	if (m->loses_large == loses_large)
@@ -92,7 +94,7 @@ static void end_test(struct hf_sync *s)
 	hf_wake_at(s, t->next);
 }
 
-/* The large ping has not been answered. */
+/* Ends a round in which the large ping was not answered. */
 static void end_round(struct hf_sync *s)
 {
 	struct hf_large_ping *t = &s->large_ping;

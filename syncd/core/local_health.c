@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Lifeguard's local health: this node's estimates of its own reliability, of ping loss and of the
+ * round-trip time, from which the failure detector gets its timeouts. */
 #include "syncd/core/local_health.h"
 
 #include <math.h>
@@ -8,7 +10,8 @@
  * with round trips longer than TIMEOUT_MAX are too far apart for a cluster. */
 #define TIMEOUT_MIN HF_MILLISECONDS(50)
 #define TIMEOUT_MAX HF_MILLISECONDS(500)
-/* One ping never proves more than this, since losses come in bursts. */
+/* The lowest loss rate that is assumed. It limits what one ping proves, since losses come in
+ * bursts. */
 #define LOSS_MIN    0.03
 #define LOSS_MAX    0.9
 #define LOSS_SMOOTH (1.0 / 64)

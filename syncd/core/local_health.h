@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * How reliable this node's own conclusions are: the local health of Lifeguard (Dadgar et al. 2018,
- * section IV), and the state of its network.
+ * Tracks how reliable this node's own conclusions about other nodes are: the local health of
+ * Lifeguard (Dadgar et al. 2018, section IV), and the state of its network.
  *
  * Awareness counts signs that this node is at fault: relays that don't answer either, accusations
  * that it had to refute, timers that ran late. Time-outs grow with it. Loss is the measured share
@@ -20,7 +20,7 @@
 struct hf_local_health {
 	uint32_t awareness; /* 0: healthy */
 	double loss;
-	struct hf_us round_trip, variation; /* of pings, smoothed (RFC 6298) */
+	struct hf_us round_trip, variation; /* round-trip time of pings, smoothed (RFC 6298) */
 };
 
 void hf_local_health_init(struct hf_local_health *health);
@@ -28,14 +28,15 @@ void hf_local_health_init(struct hf_local_health *health);
 void hf_local_health_improve(struct hf_local_health *health);
 void hf_local_health_worsen(struct hf_local_health *health, uint32_t amount);
 
-/* Takes the outcome of a ping: answered in time, or not. */
+/* Updates the loss rate with the outcome of a ping: answered in time, or not. */
 void hf_local_health_count_ping(struct hf_local_health *health, bool answered);
 void hf_local_health_add_rtt(struct hf_local_health *health, struct hf_us elapsed);
 
-/* How long to wait for an answer. */
+/* Returns how long to wait for the answer to a ping. */
 struct hf_us hf_local_health_timeout(const struct hf_local_health *health);
 
-/* The weight of an unanswered ping as evidence, in powers of ten: 1 if one in ten gets lost. */
+/* Returns the weight of an unanswered ping as evidence, in powers of ten: 1 if one in ten gets
+ * lost. */
 double hf_local_health_evidence(const struct hf_local_health *health);
 
 #endif

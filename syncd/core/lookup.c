@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Looks flows up by their hashes: first in this node's own records (replicated flow table entries),
+ * then at each owner of the flow's shard, and then at each previous owner. */
 #include "syncd/core/lookup.h"
 
 #include <errno.h>
@@ -16,7 +18,7 @@
 #define ATTEMPTS    8
 _Static_assert(ATTEMPTS > 2 * HF_REPLICAS_MAX, "owners and previous owners are asked");
 
-/* The member that is asked about a digest at an attempt; NULL: nobody. */
+/* Returns the member to query about a flow at this attempt, or NULL. */
 static struct hf_member *find_candidate(struct hf_sync *s, uint64_t flow_hash, uint32_t attempt)
 {
 	const struct hf_owners *owners = &s->view.current;
@@ -44,8 +46,8 @@ static void finish_lookup(struct hf_sync *s, struct hf_lookup *l)
 	free(l);
 }
 
-/* The ticket on the wire: the low bits of the caller's ticket, the attempt, and the look-up's
- * place. */
+/* Returns the ticket (request ID) on the wire: the low bits of the caller's ticket, the attempt,
+ * and the look-up's index. */
 static uint32_t wire_ticket(const struct hf_lookup *l)
 {
 	return ((l->ticket & TICKET_MASK) * ATTEMPTS + l->attempt) * HF_LOOKUPS + l->index;
@@ -63,14 +65,14 @@ static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member
 	hf_send_to_member(s, m, &message.base);
 }
 
-/* Records that fit in an answer. */
+/* Returns how many records fit in an answer. */
 static uint32_t answer_capacity(const struct hf_sync *s)
 {
 	return (hf_body_capacity(s) - 16) / HF_PACKED_RECORD;
 }
 
-/* Sends messages to all members that are to be asked at this attempt, each about no more digests
- * than an answer has room for; returns their number. */
+/* Sends the queries of this attempt, each about no more flows than fit in an answer. Returns the
+ * number of messages. */
 static uint32_t send_queries(struct hf_sync *s, struct hf_lookup *l)
 {
 	struct hf_member *target[HF_SYNC_LOOKUP_MAX] = { NULL };

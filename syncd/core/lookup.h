@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Look-ups: asks the owners for the records of flows. */
+/* Look-ups: queries the nodes that own a flow's shard for the flow's record (its replicated flow
+ * table entry), and answers such queries. */
 #ifndef HF_SYNC_LOOKUP_H
 #define HF_SYNC_LOOKUP_H
 
@@ -13,7 +14,7 @@ void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__Lookup *lookup);
 void hf_lookup_handle_answer(struct hf_sync *s, const Holdfast__Answer *answer);
 void hf_lookups_tick(struct hf_sync *s);
-/* See hf_prober_extend_deadlines(). */
+/* Extends the look-ups' deadlines before a late tick; see hf_prober_extend_deadlines(). */
 void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The members of the cluster as this node knows them, and which of two claims about a member
- * counts.
+ * The members (nodes) of the cluster as this node knows them, and which of two claims (statements
+ * of a member's state) wins.
  *
  *                     accused               not refuted in time
  *          +-> ALIVE ----------> SUSPECT ----------------------> DEAD
@@ -14,9 +14,9 @@
  *          +--------------------------+---------------------------+
  *             refuted, or restarted: with a higher incarnation
  *
- * A claim counts if its incarnation is higher than the one that is known. If they are equal, the
- * state further right counts: ALIVE, SUSPECT, DEAD, LEFT (SWIM, section 4.2). If the states are
- * equal, too, the greater boot id counts. So all nodes that have received the same claims, in any
+ * A claim wins if its incarnation is higher than the one that is known. If they are equal, the
+ * state further right wins: ALIVE, SUSPECT, DEAD, LEFT (SWIM, section 4.2). If the states are
+ * equal, too, the greater boot id wins. So all nodes that have received the same claims, in any
  * order, come to the same state.
  *
  * Only the member itself raises its incarnation: to refute a claim, to report new facts, and after
@@ -42,11 +42,12 @@
 #define HF_MEMBER_NAME_MAX 63
 #define HF_MEMBER_ACCUSERS 3
 
-/* The same gossip as in version 1, of a node whose lbnode knows settled slots. */
+/* Protocol 2: the gossip of version 1, from a node whose lbnode supports settled slots. */
 #define HF_PROTOCOL_SETTLES 2
-/* The same, and it exports the ends of connections (lbnode/flows/core/sharing.h). */
+/* Protocol 3: like 2, and lbnode exports the ends of connections (lbnode/flows/core/sharing.h). */
 #define HF_PROTOCOL_SHARES_ENDS 3
-/* The same, and it compares tables pool by pool (lbnode/forwarding/table_digests.c). */
+/* Protocol 4: like 3, and lbnode compares tables pool by pool
+ * (lbnode/forwarding/table_digests.c). */
 #define HF_PROTOCOL_COMPARES_POOLS 4
 
 struct hf_gossip_address {
@@ -61,18 +62,19 @@ struct hf_member_facts {
 	struct hf_gossip_address endpoint;
 	uint32_t protocol_min, protocol_max;
 	uint32_t weight;
-	bool ready;			/* to own records */
-	bool can_announce;		/* it can announce VIPs to a router */
-	uint64_t lacking_vips;		/* but not these VIPs (lib/cluster/speakers.h) */
-	uint64_t config, tables, homes; /* digests */
+	bool ready;	   /* the member is ready to own records */
+	bool can_announce; /* the member can announce VIPs to a router */
+	/* The VIPs that the member can't announce (lib/cluster/speakers.h). */
+	uint64_t lacking_vips;
+	uint64_t config, tables, homes; /* digests of its configuration, tables and homes */
 };
 
-/* A claim about a member. */
+/* A claim: a gossiped statement of a member's state. */
 struct hf_member_claim {
 	struct hf_identity identity;
 	uint32_t incarnation;
 	enum hf_member_state state;
-	uint64_t accuser; /* the member that calls it suspect or dead; 0: none */
+	uint64_t accuser; /* the node that calls the member suspect or dead; 0: none */
 	bool has_facts;
 	struct hf_member_facts facts;
 };
@@ -80,17 +82,17 @@ struct hf_member_claim {
 /* A member that is being probed and has not answered yet (probe.h). */
 struct hf_probe {
 	bool active;
-	uint32_t first, last; /* sequences of the pings so far */
+	uint32_t first, last; /* sequence numbers of the first and last ping so far */
 	struct hf_us began, sent, round_ends;
 	uint32_t rounds;	/* rounds that ended without an answer */
-	uint32_t relays, nacks; /* of this round */
-	double evidence;	/* against it, in powers of ten */
+	uint32_t relays, nacks; /* relays requested, and nacks received, in this round */
+	double evidence;	/* evidence that the member is dead, in powers of ten */
 	uint64_t accusers[HF_MEMBER_ACCUSERS];
 };
 
-/* Which counters have been accepted in one life of a member. They are kept after a restart: if news
- * of two lives arrive out of order, this node may take the former life for the current one for a
- * while. */
+/* The replay window of one run of a member, that is, of one boot id. Windows are retained after a
+ * restart: if claims about two runs arrive out of order, this node may treat the previous run as
+ * the current one for a while. */
 #define HF_MEMBER_RUNS 3
 struct hf_member_run {
 	uint64_t boot_id;
@@ -99,49 +101,53 @@ struct hf_member_run {
 
 struct hf_member {
 	struct hf_identity identity;
-	struct hf_member *next_by_id; /* in its chain of hf_members.by_id */
+	struct hf_member *next_by_id; /* next member in the same hash chain of hf_members.by_id */
 	uint32_t incarnation;
 	enum hf_member_state state;
 	uint64_t accuser;
 	struct hf_member_facts facts;
 
-	struct hf_us since;	    /* when its current life began, or ended */
-	struct hf_us last_received; /* when its last datagram arrived; HF_NEVER: never */
-	struct hf_us last_ack;	    /* when it last answered a ping of this node; 0: never */
-	double loss;		    /* the share of recent pings that it has not answered in time */
-	bool loses_large;	    /* the path to it does (large_ping.h) */
-	/* Another endpoint from which it has greeted this node, as through NAT; family 0: none. */
+	struct hf_us since;	    /* when the member last became live, restarted, died or left */
+	struct hf_us last_received; /* when the member's last datagram arrived; HF_NEVER: never */
+	struct hf_us last_ack; /* when the member last answered a ping of this node; 0: never */
+	double loss;	       /* share of recent pings that the member did not answer in time */
+	bool loses_large;      /* the path to the member loses large datagrams (large_ping.h) */
+	/* Another endpoint from which the member has sent a hello, as through NAT; family 0:
+	 * none. */
 	struct hf_gossip_address alias;
-	/* What it last reported. */
+	/* The member's view (view.h), as it last reported it. */
 	uint32_t epoch;
 	uint64_t view;
 	bool settled;
-	bool has_missed_records; /* while it was taken for dead (view.c) */
+	/* The member missed records while it was considered dead (view.c). */
+	bool has_missed_records;
 
-	struct hf_member_run
-		*runs[HF_MEMBER_RUNS]; /* the lives in which it was heard, the present one first */
+	/* The runs from which datagrams have arrived, the current one first. */
+	struct hf_member_run *runs[HF_MEMBER_RUNS];
 	struct hf_probe probe;
-	struct hf_channel *channel;	/* NULL: no records for it yet */
-	struct hf_exchange *exchange;	/* the same */
-	struct hf_gossip_address rival; /* another node that uses its name; family 0: none */
+	struct hf_channel *channel;   /* NULL: there were no records for the member yet */
+	struct hf_exchange *exchange; /* NULL: no exchange with the member */
+	/* Another node that uses the member's name; family 0: none. */
+	struct hf_gossip_address rival;
 	struct hf_us rival_seen, rival_reported;
-	struct hf_us last_state_pull; /* when it last sent a StatePull; 0: never */
-	struct hf_us last_kv_pull;    /* the same for a NoticesPull */
-	struct hf_us compare_limit;   /* limits its comparisons (exchange.c) */
-	struct hf_us clock_warned;    /* when its clock was last found wrong; 0: never */
-	struct hf_stamp clock;	      /* the latest time that it has reported */
-	int64_t clock_ahead; /* how far it was ahead of this node's, in tenths of a second */
+	struct hf_us last_state_pull; /* when the member last sent a StatePull; 0: never */
+	struct hf_us last_kv_pull;    /* when the member last sent a NoticesPull; 0: never */
+	struct hf_us compare_limit;   /* rate limit of the member's comparisons (exchange.c) */
+	struct hf_us clock_warned;    /* when the member's clock was last found wrong; 0: never */
+	struct hf_stamp clock;	      /* the latest cluster time that the member has reported */
+	int64_t clock_ahead; /* how far `clock` was ahead of this node's, in tenths of a second */
 	bool clock_known;
-	struct hf_wall_reading wall; /* its own clock, which older releases don't report */
+	/* The member's wall clock, which older releases don't report. */
+	struct hf_wall_reading wall;
 
-	uint32_t index;	     /* in hf_members.all */
-	uint32_t live_index; /* in hf_members.live */
-	/* For timer_heap.h: when it is due, its index in the heap plus 1, and the next member in
-	 * this turn. */
+	uint32_t index;	     /* index in hf_members.all */
+	uint32_t live_index; /* index in hf_members.live */
+	/* For timer_heap.h: when the member is due, its index in the heap plus 1, and the next
+	 * member that is due in this tick. */
 	struct hf_us due;
 	uint32_t heap_position;
 	struct hf_member *due_next;
-	/* Rumours about it (rumour.h). */
+	/* The rumour about the member (rumour.h). */
 	uint32_t rumour_left;
 	bool rumour_urgent;
 	TAILQ_ENTRY(hf_member) rumour;
@@ -150,21 +156,21 @@ struct hf_member {
 /* Members are divided into groups by id, so that nodes can find out which ones they disagree on. */
 #define HF_MEMBER_GROUPS 64
 
-/* All zero at first. */
+/* The table of all known members. Starts zeroed. */
 struct hf_members {
 	struct hf_member *all[HF_MEMBERS_MAX];
 	uint32_t count;
-	struct hf_member *live[HF_MEMBERS_MAX]; /* all others that are alive or suspect */
+	struct hf_member *live[HF_MEMBERS_MAX]; /* all other members that are alive or suspect */
 	uint32_t live_count;
 	struct hf_member *by_id[HF_MEMBERS_MAX]; /* chains, by a hash of the id */
-	uint64_t digest; /* of all live members, this node included: the sum of the groups' */
+	uint64_t digest; /* digest of all live members, including this node: the sum of `group` */
 	uint64_t group[HF_MEMBER_GROUPS];
 };
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id);
 
 /* Adds a member with this id, which is otherwise zeroed, and not in the list of live members yet.
- * It belongs to `members`. NULL: no memory, or too many. */
+ * `members` owns it. Returns NULL if there is no memory, or there are too many. */
 struct hf_member *hf_members_add(struct hf_members *members, uint64_t id);
 void hf_members_remove(struct hf_members *members, struct hf_member *member);
 void hf_members_clear(struct hf_members *members);
@@ -192,7 +198,8 @@ static inline bool hf_member_is_lost(const struct hf_member *member, struct hf_u
 	       now.us - member->since.us < HF_MEMBER_LOST_TIME.us;
 }
 
-/* hf_replay_accept() for the member's current life. Also false if there is no memory. */
+/* Calls hf_replay_accept() for the member's current boot id. Also returns false if there is no
+ * memory. */
 bool hf_member_accept_counter(struct hf_member *member, uint64_t counter);
 
 /* Whether the claim replaces what is known of the member. */
@@ -209,10 +216,10 @@ static inline uint32_t hf_member_group(const struct hf_member *member)
 
 bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip_address *b);
 
-/* What all living members have in common. */
+/* What all live members have in common. */
 struct hf_common_facts {
-	uint64_t tables, homes; /* 0: they differ */
-	uint32_t protocol;	/* the highest */
+	uint64_t tables, homes; /* the members' digests; 0: they differ */
+	uint32_t protocol;	/* the highest protocol that all of them support */
 };
 
 struct hf_common_facts hf_members_common(const struct hf_members *members);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* SWIM membership: applies claims (gossiped statements of a member's state), refutes claims about
+ * this node, and forgets members that have long been gone. */
 #include "syncd/core/membership.h"
 
 #include <errno.h>
@@ -32,7 +34,7 @@ void hf_self_changed(struct hf_sync *s)
 	raise_incarnation(s, s->self->incarnation, true);
 }
 
-/* The boot id must change, because others may have seen higher counters with the former one, and
+/* The boot id must change, because others may have seen higher counters with the previous one, and
  * nonces must not repeat. If a snapshot is started twice, it gets the same random numbers each
  * time, so the time goes into the id, too. */
 void hf_self_renew_boot_id(struct hf_sync *s)
@@ -107,7 +109,7 @@ static void reset_after_restart(struct hf_sync *s, struct hf_member *m)
 	m->clock_known = false;
 }
 
-/* Reports a claim that was applied. `before`: the member's former state; `is_new`: it had none. */
+/* Reports a claim that was applied. With `is_new`, the member had no `old_state`. */
 static void report_claim(struct hf_sync *s, const struct hf_member *m,
 			 enum hf_member_state old_state, bool is_new, bool restarted,
 			 const char *reason)
@@ -137,7 +139,7 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 	if (claim->has_facts)
 		m->facts = claim->facts;
 	m->state = claim->state;
-	/* Suspecting a member does not end its life, and a refutation does not begin one. */
+	/* `since` stays when a member is suspected, and when it refutes that. */
 	if (has_restarted || hf_member_is_live(m) != was_live)
 		m->since = s->now;
 	hf_members_update_digest(&s->members, m, true);
@@ -145,7 +147,8 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 	s->convergence.changed_at = s->now;
 }
 
-/* Whether both lead to the same choice of the nodes that announce each VIP. */
+/* Returns whether both sets of facts lead to the same choice of the nodes that announce each
+ * VIP. */
 static bool has_same_announcing(const struct hf_member_facts *a, const struct hf_member_facts *b)
 {
 	return a->can_announce == b->can_announce && a->lacking_vips == b->lacking_vips &&
@@ -160,7 +163,8 @@ static bool has_same_common_facts(const struct hf_sync *s, struct hf_common_fact
 	       now.protocol == before.protocol;
 }
 
-/* Applies a claim that counts. A member that was just added has no boot id yet. */
+/* Applies a claim that supersedes what is known. A member that was just added has no boot id
+ * yet. */
 static void accept_claim(struct hf_sync *s, struct hf_member *m,
 			 const struct hf_member_claim *claim, const char *reason)
 {
@@ -182,8 +186,8 @@ static void accept_claim(struct hf_sync *s, struct hf_member *m,
 	m->has_missed_records |= returned && !is_new && !restarted;
 	set_state(s, m, claim);
 
-	/* Only a refuted suspicion ends the probe: other news don't prove that the member is alive
-	 * now. */
+	/* Only a refuted suspicion ends the probe: other claims don't prove that the member is
+	 * alive now. */
 	if (m->state == HF_MEMBER_ALIVE && old_state == HF_MEMBER_SUSPECT)
 		hf_probe_end(s, m);
 	if (!hf_member_is_live(m))
@@ -215,7 +219,7 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 		 * be contacted. */
 		if (!c.has_facts || c.state == HF_MEMBER_LEFT)
 			return;
-		/* Members known only from others must leave room for those that say hello
+		/* Members known only from others must leave room for those that send a hello
 		 * themselves. */
 		if (sender != c.identity.id && s->members.count >= HF_MEMBERS_MAX / 2)
 			return;
@@ -224,7 +228,7 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 			accept_claim(s, m, &c, NULL);
 		return;
 	}
-	/* Rumours of a death have no facts. With facts, this is what the teller has known for a
+	/* Rumours of a death have no facts. With facts, this is what the sender has known for a
 	 * while, perhaps on the other side of a partition. Here the member is considered alive, so
 	 * it is probed at once, and can refute the claim. */
 	if (c.state == HF_MEMBER_DEAD && c.has_facts && hf_member_is_live(m)) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Applies claims about members.
+ * Applies claims (gossiped statements of a member's state) to the table of members.
  *
- * This and probe.h use each other, as in SWIM: a failed probe leads to a claim, and a claim starts
- * or ends a probe.
+ * This module and probe.h use each other, as in SWIM: a failed probe leads to a claim, and a claim
+ * starts or ends a probe.
  */
 #ifndef HF_SYNC_MEMBERSHIP_H
 #define HF_SYNC_MEMBERSHIP_H
@@ -12,14 +12,14 @@
 
 struct hf_sync;
 
-/* Applies a claim that `teller` made or passed on. */
+/* Applies a claim that the node `sender` made or passed on. */
 void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t sender);
 
-/* Declares another member suspect or dead. `why` is a constant string. */
+/* Declares another member suspect or dead. `reason` is a constant string. */
 void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state state,
 	       const char *reason);
 
-/* To be called after this node's facts have changed: tells the other nodes. */
+/* Call this after this node's facts have changed, to spread them to the other nodes. */
 void hf_self_changed(struct hf_sync *s);
 
 /* Gives this node a new boot id, so that others treat it as restarted. This is for a machine that

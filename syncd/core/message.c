@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Encodes, seals (encrypts) and sends gossip datagrams, and decodes received ones. Each datagram
+ * has an About: a summary of its sender's state. */
 #include "syncd/core/message.h"
 
 #include <ctype.h>
@@ -45,7 +47,7 @@ static bool read_text(const char *text, char *out, size_t size)
 	if (length >= size)
 		return false;
 	for (size_t i = 0; i < length; i++)
-		/* Characters that need no escaping in JSON. */
+		/* Allow only characters that need no escaping in JSON. */
 		if (!isgraph((unsigned char)text[i]) || text[i] == '"' || text[i] == '\\')
 			return false;
 	memcpy(out, text, length + 1);
@@ -140,7 +142,7 @@ static void add_state_summary(const struct hf_sync *s, Holdfast__Datagram *datag
 	datagram->about = about;
 }
 
-/* Returns a datagram that has this body in the field of its type; NULL: it has none. */
+/* Returns a datagram that has `body` in the field of its type, or no body if that is NULL. */
 static Holdfast__Datagram wrap_body(const ProtobufCMessage *body)
 {
 	const ProtobufCMessageDescriptor *kind = &holdfast__datagram__descriptor;
@@ -195,7 +197,7 @@ static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
 
 /* About has 40 bytes at most: 5 + 6 + 9 + 2 + 9 + 9. Its tag and length have 2. */
 #define ABOUT_SIZE 42
-#define WALL_SIZE  5 /* more, in pings and their answers */
+#define WALL_SIZE  5 /* additional bytes in pings and their answers */
 
 uint32_t hf_body_capacity(const struct hf_sync *s)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The core's outputs: events, requests to its caller, and counters. */
+/* The outputs of syncd's core: events, callbacks to its caller, and counters. */
 #ifndef HF_SYNC_OUTPUT_H
 #define HF_SYNC_OUTPUT_H
 
@@ -7,33 +7,33 @@
 #include "lib/cluster/record.h"
 #include "syncd/core/member.h"
 
-/* Whether the node is ready to own records, and why. */
+/* Whether the node is ready to own records (replicated flow table entries), and why. */
 enum hf_readiness {
 	HF_JOINING,	   /* no seed has answered yet */
 	HF_FETCHING,	   /* the snapshot is on its way */
 	HF_READY_FIRST,	   /* there was nobody to fetch records from */
-	HF_READY_SNAPSHOT, /* all is fetched */
+	HF_READY_SNAPSHOT, /* all records were fetched */
 	HF_READY_TIMEOUT,  /* the snapshot took too long: some records may be missing */
 	HF_LEAVING,
-	HF_GONE, /* has left; nothing is sent any more */
+	HF_GONE, /* the node has left; nothing is sent any more */
 };
 
 enum hf_event_kind {
 	HF_EVENT_JOINED,    /* the member is new */
-	HF_EVENT_MEMBER,    /* the member's state was `before` */
+	HF_EVENT_MEMBER,    /* the member's state has changed from `old_state` */
 	HF_EVENT_RESTART,   /* the member has restarted */
 	HF_EVENT_CONFLICT,  /* `rival` claims the member's name, which may be this node's */
-	HF_EVENT_REFUTED,   /* this node has refuted `accuser`, which called it `before` */
-	HF_EVENT_READINESS, /* its readiness has changed */
+	HF_EVENT_REFUTED,   /* this node has refuted `accuser`, which claimed `old_state` for it */
+	HF_EVENT_READINESS, /* this node's readiness has changed */
 	HF_EVENT_VIEW,	    /* the set of owners has changed */
-	HF_EVENT_SETTLED,   /* the previous owners' records are handed over, or time is up: `why` */
-	HF_EVENT_FETCH,	    /* a snapshot's stream failed: `why` */
-	HF_EVENT_CLOCK,	    /* the member's clock is off, and not followed */
+	/* The previous owners' records are handed over, or time is up (`reason`). */
+	HF_EVENT_SETTLED,
+	HF_EVENT_FETCH,	      /* a snapshot's stream failed; see `reason` */
+	HF_EVENT_CLOCK,	      /* the member's clock is wrong, and is ignored */
 	HF_EVENT_NEW_BOOT_ID, /* this node's machine was stopped, or started from a snapshot */
-	HF_EVENT_CLOCK_SET, /* this node's clock now follows the majority's, `why`: forward or back
-			     */
-	HF_EVENT_PROTOCOL,  /* a node with an incompatible protocol was refused */
-	HF_EVENT_PATH,	    /* the member's `loses_large` has changed */
+	HF_EVENT_CLOCK_SET,   /* this node's clock has jumped; `reason`: forward or back */
+	HF_EVENT_PROTOCOL,    /* a node with an incompatible protocol was refused */
+	HF_EVENT_PATH,	      /* the member's `loses_large` has changed */
 };
 
 struct hf_event {
@@ -41,13 +41,13 @@ struct hf_event {
 	const struct hf_member *member; /* NULL: this node */
 	enum hf_member_state old_state;
 	uint64_t accuser;
-	const char *reason; /* a constant, or NULL */
+	const char *reason; /* a constant string, or NULL */
 };
 
-/* The last datagram that could not be opened for one reason. */
+/* The last datagram that could not be decrypted, for one kind of fault. */
 struct hf_refusal {
 	struct hf_gossip_address from;
-	uint64_t sender; /* the id that it claims */
+	uint64_t sender; /* the sender's id, as the datagram claims it */
 	struct hf_us at; /* 0: there was none */
 };
 
@@ -59,7 +59,7 @@ struct hf_sync_output {
 	void *udp;
 	void (*datagram)(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			 size_t length);
-	/* The same with "don't fragment", as TCP sends. NULL: `datagram` is used. */
+	/* Like `datagram`, but with "don't fragment", as TCP sends. If NULL, `datagram` is used. */
 	void (*unfragmented_datagram)(void *udp, const struct hf_gossip_address *to,
 				      const uint8_t *bytes, size_t length);
 
@@ -69,17 +69,17 @@ struct hf_sync_output {
 	void (*fetch)(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 
-	void *node; /* its data plane, and its log */
+	void *node; /* context of the callbacks for this node's data plane and log */
 	void (*event)(void *node, const struct hf_event *event);
-	/* A look-up has ended, and these records were found. `all`: no node knows the other flows.
-	 * This is certain only if all owners have answered, none has come, gone or restarted for a
-	 * while, and all nodes have the same tables or compare them by pool. */
+	/* A look-up has ended, and these records were found. `is_complete` means that no node knows
+	 * the other flows. This is certain only if all owners have answered, none has come, gone or
+	 * restarted for a while, and all nodes have the same tables or compare them by pool. */
 	void (*lookup_done)(void *node, uint32_t ticket, const struct hf_record *records,
 			    uint32_t count, bool is_complete);
 	/* This node has stored a new or newer record, which its data plane must know. May be
 	 * NULL. */
 	void (*record)(void *node, const struct hf_record *record);
-	/* A new notice has arrived from another node. May be NULL. */
+	/* A new KV entry has arrived from another node. May be NULL. */
 	void (*kv_entry)(void *node, const struct hf_kv_entry *entry);
 	/* The owners or the previous owners have changed, or which VIPs a member can announce. */
 	void (*owners_changed)(void *node);
@@ -140,7 +140,7 @@ struct hf_sync_counters {
 #undef HF_SYNC_COUNTER
 };
 
-/* In the order of the struct's members. */
+/* The number of counters. The list below has them in the order of the struct's members. */
 #define HF_SYNC_COUNT (sizeof(struct hf_sync_counters) / sizeof(uint64_t))
 extern const struct hf_sync_counter {
 	const char *name, *help;

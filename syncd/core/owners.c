@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Assigns the owners of each shard (a fixed part of all flows) by rendezvous hashing. */
 #include "syncd/core/owners.h"
 
 #include <stdlib.h>
@@ -18,9 +19,9 @@ bool hf_owners_has(const struct hf_owners *owners, uint64_t id)
 	return bsearch(&id, owners->members, owners->count, sizeof(id), compare_ids) != NULL;
 }
 
-/* Makes those of `ids` owners of the shard whose scores are high enough. None of them may be an
+/* Inserts those `ids` whose scores are high enough into the shard's owners. None of them may be an
  * owner already. A member's score is hf_hash_mix64(id ^ salt), a bijection, so no two members have
- * the same. */
+ * the same score. */
 static void rank_members(struct hf_owners *owners, uint32_t shard, const uint64_t *ids,
 			 uint32_t count)
 {

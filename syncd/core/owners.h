@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Which members own which shard: those R members with the highest scores, a hash of shard and
- * member (rendezvous hashing, Thaler and Ravishankar 1998). The table depends on the set of members
- * alone, not on the changes that led to it. When a member is added or removed, only the shards that
- * it gains or loses move. */
+/* Decides which members own each shard (a fixed part of all flows), and so hold its records. The
+ * owners are the R members with the highest scores, where a score is a hash of shard and member
+ * (rendezvous hashing, Thaler and Ravishankar 1998). The table depends on the set of members alone,
+ * not on the changes that led to it. When a member is added or removed, only the shards that it
+ * gains or loses move. */
 #ifndef HF_SYNC_OWNERS_H
 #define HF_SYNC_OWNERS_H
 
@@ -14,8 +15,8 @@
 
 #define HF_REPLICAS_MAX 3
 
-/* Owners are sorted by score; 0: there are fewer members than replicas. An empty set is all
- * zero but for `replicas`. */
+/* The table of owners. Each shard's owners are sorted by score; an owner is 0 if there are fewer
+ * members than replicas. An empty table is all zero but for `replicas`. */
 struct hf_owners {
 	uint32_t replicas;
 	uint32_t count;
@@ -26,12 +27,12 @@ struct hf_owners {
 
 bool hf_owners_has(const struct hf_owners *owners, uint64_t id);
 
-/* Replaces the set by these ids, which it sorts. */
+/* Replaces the set of members by `ids`, and updates the owners. Sorts `ids`. */
 void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count);
 
 /* Whether id is an owner of the shard. */
 bool hf_owners_owns(const struct hf_owners *owners, uint32_t shard, uint64_t id);
-/* Whether it would be one if it were in the set. */
+/* Returns whether `id` would be an owner of the shard if it were in the set. */
 bool hf_owners_would_own(const struct hf_owners *owners, uint32_t shard, uint64_t id);
 
 #endif

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* The failure detector (SWIM with Lifeguard): pings members directly and through relays, and
+ * declares one suspect or dead when there is enough evidence. */
 #include "syncd/core/probe.h"
 
 #include <string.h>
@@ -14,13 +16,13 @@
 #define ROUNDS_SUSPECT 2
 #define EVIDENCE_DEAD  12.0
 #define SILENCE_DEAD   HF_MILLISECONDS(300)
-/* The time from the other node's ping to this one's, in a calm pair. Up to PAIR_JITTER is added,
- * so that two pings that have crossed don't cross again. */
+/* The time from the other node's ping to this one's, in an idle cluster of two nodes. Up to
+ * PAIR_JITTER is added, so that two pings that have crossed don't cross again. */
 #define PAIR_INTERVAL	   HF_MILLISECONDS(155)
 #define PAIR_JITTER	   HF_MILLISECONDS(10)
 #define MEMBER_LOSS_SMOOTH (1.0 / 32)
 #define IDLE_AFTER	   HF_SECONDS(2)
-/* If a turn is later than this, this node was stopped. All probes are then cancelled, because none
+/* If a tick is later than this, this node was stopped. All probes are then cancelled, because none
  * of their timeouts can be trusted. */
 #define STALL_THRESHOLD HF_MILLISECONDS(100)
 #define ACTIVE_MAX	(sizeof(((struct hf_prober *)0)->active) / sizeof(struct hf_member *))
@@ -68,7 +70,7 @@ void hf_probe_end(struct hf_sync *s, struct hf_member *m)
 	s->prober.active[i] = s->prober.active[--s->prober.active_count];
 }
 
-/* Asks three random members, or all if there are fewer. */
+/* Asks three random members, or all if there are fewer, to ping `m` for this node. */
 static void request_relays(struct hf_sync *s, struct hf_member *m)
 {
 	uint32_t n = s->members.live_count, start = hf_random_below(&s->random, n);
@@ -110,7 +112,7 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	}
 	if (m->probe.rounds == ROUNDS_SUSPECT && m->state == HF_MEMBER_ALIVE)
 		hf_accuse(s, m, HF_MEMBER_SUSPECT, "it answered neither pings nor relays");
-	/* It may be unable to accept this node's pings (handshake.h). */
+	/* The member may be unable to accept this node's pings until a handshake (handshake.h). */
 	if (m->last_received.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
 		hf_handshake_send_hello(s, &m->facts.endpoint, NULL);
 	start_round(s, m);
@@ -132,14 +134,16 @@ void hf_probe_add_accuser(struct hf_sync *s, struct hf_member *m, uint64_t accus
 	}
 }
 
-/* Pings also carry rumours and digests, so they stay frequent while there is anything to tell. */
+/* Returns true in a cluster of two nodes where nothing is changing. Pings also carry rumours and
+ * digests, so they stay frequent while there is anything to spread. */
 static bool is_idle_pair(const struct hf_sync *s)
 {
 	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
 	       s->now.us - s->convergence.changed_at.us >= IDLE_AFTER.us;
 }
 
-/* Only the first ping counts, so that a node that pings more often is probed all the same. */
+/* In an idle pair, schedules this node's next ping after the other node's. Only the first ping
+ * counts, so that a node that pings more often is still probed. */
 static void schedule_pair_ping(struct hf_sync *s)
 {
 	struct hf_prober *p = &s->prober;
@@ -177,7 +181,7 @@ static void apply_ack(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 	hf_probe_end(s, m);
 }
 
-/* Reports to the asker whether its member answered this node's ping. */
+/* Reports to the requester of a relayed ping whether the member answered. */
 static void report_relayed_ping(struct hf_sync *s, const struct hf_relayed_ping *relay,
 				bool is_answered)
 {
@@ -232,7 +236,7 @@ void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from,
 		.member = m->identity.id,
 		.request_sequence = request->sequence,
 		.sequence = ++s->prober.sequence,
-		/* The answer must arrive before the asker's round ends. */
+		/* The answer must arrive before the requester's round ends. */
 		.until = HF_US(s->now.us + hf_local_health_timeout(&s->health).us * 3 / 4),
 	};
 	hf_wake_at(s, relay->until);
@@ -320,7 +324,7 @@ void hf_prober_tick(struct hf_sync *s)
 			p->next = hf_time_after(s->now, PROBE_INTERVAL);
 	}
 	hf_wake_at(s, find_next_probe(s));
-	/* Backwards, since a probe that ends is replaced by the last one. */
+	/* Iterate backwards, since a probe that ends is replaced by the last one. */
 	for (uint32_t i = p->active_count; i-- > 0;) {
 		struct hf_member *m = p->active[i];
 

@@ -17,14 +17,16 @@
  *                                                (dead)
  *
  * Each unanswered ping is evidence against a member. Its weight follows from the loss that this
- * node has measured recently (local_health.h): if one ping in ten gets lost, it makes it ten times
- * less likely that the member is alive. A relay that got no answer either counts as much, and so
- * does each other member that suspects it. At 10^-12 the member is declared dead. Without loss this
- * takes 300 ms; at 20 % loss it takes half a second or more, and is as certain. A fixed time-out
- * (SWIM), or one that shrinks with confirmations (Lifeguard), is either fast or certain.
+ * node has measured recently (local_health.h): if one ping in ten gets lost, an unanswered one
+ * makes it ten times less likely that the member is alive. A relay that got no answer either counts
+ * as much, and so does each other member that suspects it. At 10^-12 the member is declared dead.
+ * Without loss this takes 300 ms; at 20 % loss it takes half a second or more, and is as certain. A
+ * fixed time-out (SWIM), or one that shrinks with confirmations (Lifeguard), is either fast or
+ * certain.
  *
- * Two nodes take turns while nothing changes: each pings 160 ms after the other's ping, or when
- * that is overdue. An idle pair then sends a sixth as much, and notices a death some 80 ms later.
+ * In a cluster of two, the nodes alternate while nothing changes: each pings 160 ms after the
+ * other's ping, or when that is overdue. An idle pair then sends a sixth as much, and detects a
+ * death some 80 ms later.
  *
  * Only a node whose own probes have failed declares a member dead; all others learn it from that
  * node. If this node's own timers ran late, missing answers prove nothing, because the fault may be
@@ -41,7 +43,7 @@ struct hf_sync;
 
 void hf_probe_start(struct hf_sync *s, struct hf_member *member);
 void hf_probe_end(struct hf_sync *s, struct hf_member *member);
-/* Another member suspects the one that is being probed. */
+/* Counts another node's suspicion as evidence against a member that is being probed. */
 void hf_probe_add_accuser(struct hf_sync *s, struct hf_member *member, uint64_t accuser);
 
 void hf_probe_handle_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping);
@@ -49,11 +51,12 @@ void hf_probe_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfa
 void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *relay);
 void hf_probe_handle_nack(struct hf_sync *s, const Holdfast__Nack *nack);
 void hf_prober_tick(struct hf_sync *s);
-/* Ends a calm pair's rest at `at`. Pings get no more frequent than in a larger cluster. */
+/* Makes an idle pair of nodes ping at `at` at the latest. Pings get no more frequent than in a
+ * larger cluster. */
 void hf_prober_ping_soon(struct hf_sync *s, struct hf_us at);
 
-/* To be called before a turn that runs late, and was due at `due`. Answers may have arrived, but
- * not been read yet, so deadlines are extended (lib/base/lateness.h). Each part that waits for
+/* Call this before a tick that runs late, and was due at `due`. Answers may have arrived without
+ * being read yet, so deadlines are extended (lib/base/lateness.h). Each module that waits for
  * answers has such a function. */
 void hf_prober_extend_deadlines(struct hf_sync *s, struct hf_us due);
 

@@ -16,7 +16,7 @@ void hf_random_seed(struct hf_random *random, uint64_t seed);
 
 uint64_t hf_random_next(struct hf_random *random);
 
-/* A number from 0 to n - 1; n > 0. */
+/* Returns a number from 0 to n - 1; n must be above 0. */
 uint32_t hf_random_below(struct hf_random *random, uint32_t n);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Passes a received datagram to the part that handles it. */
+/* Decrypts each received gossip datagram, and passes it to the module that handles it. */
 
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/channel.h"
@@ -27,14 +27,15 @@ static void update_epoch(struct hf_sync *s, const Holdfast__About *about)
 
 	if (about->epoch > v->highest_epoch && about->epoch - v->highest_epoch < EPOCH_JUMP_MAX)
 		v->highest_epoch = about->epoch;
-	/* Nodes with the same view end up with the same number for it, the highest. */
+	/* Nodes with the same view (set of owners) end up with the same epoch for it, the
+	 * highest. */
 	if (about->view == v->current.view && about->epoch > v->epoch &&
 	    v->highest_epoch == about->epoch)
 		v->epoch = about->epoch;
 }
 
-/* Most news arrives as rumours. If the digests still differ when these should have ended, this node
- * asks for the states that differ. */
+/* Most changes of members arrive as rumours. If the digests still differ when the rumours should
+ * have ended, this node pulls the states that differ. */
 static void check_member_digest(struct hf_sync *s, struct hf_member *from, uint64_t digest)
 {
 	struct hf_convergence *k = &s->convergence;
@@ -50,7 +51,7 @@ static void check_member_digest(struct hf_sync *s, struct hf_member *from, uint6
 }
 
 /* Each datagram carries a summary of its sender's state: the clock, the view, and digests of its
- * members and its notice board. If this node's members differ, it asks for what it lacks. */
+ * members and its KV store. If this node's members differ, it asks for what it lacks. */
 static void apply_state_summary(struct hf_sync *s, struct hf_member *from,
 				const Holdfast__About *about)
 {
@@ -111,7 +112,7 @@ static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Hold
 		return;
 	case HOLDFAST__DATAGRAM__BODY_HELLO: /* handled by handle_hello() */
 	case HOLDFAST__DATAGRAM__BODY_FETCH: /* only valid in streams */
-	default:			     /* of a later version */
+	default:			     /* a message of a later version */
 		return;
 	}
 }
@@ -128,7 +129,7 @@ static void apply_rumours(struct hf_sync *s, const struct hf_member *m, const Ho
 	}
 }
 
-/* Takes a datagram with a known boot id, unless it was received before. */
+/* Handles a datagram with a known boot id, unless it is a replay. */
 static void handle_datagram(struct hf_sync *s, struct hf_member *m,
 			    const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
@@ -148,7 +149,8 @@ static void handle_datagram(struct hf_sync *s, struct hf_member *m,
 	if (d->about)
 		apply_state_summary(s, m, d->about);
 	dispatch_datagram(s, m, d);
-	/* Afterwards, because the digest includes the notices of this datagram. */
+	/* Compare the KV digests last, because the sender's digest includes this datagram's
+	 * entries. */
 	if (d->about)
 		hf_kv_gossip_check_digest(s, m, d->about->board);
 }
@@ -167,8 +169,8 @@ static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from,
 	s->refused[fault] = (struct hf_refusal){ *from, sender, s->now };
 }
 
-/* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,
- * the sender may become a member by it. */
+/* Handles a hello. With a known boot id it is accepted once, like all datagrams. With an unknown
+ * one, the sender may become a member through it. */
 static void handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 			 const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {
@@ -195,7 +197,7 @@ static void handle_decrypted(struct hf_sync *s, const struct hf_gossip_address *
 	const Holdfast__Datagram *d = hf_datagram_decode(s, s->plain, length);
 
 	if (d && sealed->sender.boot_id == s->self->identity.boot_id) {
-		s->counters.drop_replayed++; /* this node's own, sent back */
+		s->counters.drop_replayed++; /* this node's own datagram, sent back */
 	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_HELLO) {
 		handle_hello(s, from, sealed, d);
 	} else if (!d || sealed->is_unaddressed) {

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Stores records (replicated flow table entries) by flow hash, in one open-addressing hash table
+ * for each shard. */
 #include "syncd/core/record_store.h"
 
 #include <stdlib.h>
@@ -14,7 +16,7 @@
  * while. */
 #define ESTABLISHED	  0x80
 #define ESTABLISHED_AFTER HF_AGE(3 * HF_STAMPS_PER_SECOND)
-/* Another such bit: records have named different backends for the flow. */
+/* A bit of HF_RECORD_LOCAL_BITS: records have named different backends for the flow. */
 #define DISPUTED 0x40
 /* Records of idle flows are refreshed each minute, too, but with an age of 100 s. An older record
  * has missed a refresh, and expires within half a minute. */
@@ -38,14 +40,14 @@ void hf_record_store_delete(struct hf_record_store *store)
 	free(store);
 }
 
-/* Digests are SipHashes under a secret key, so any bits will do, except those that choose the
- * shard. */
+/* Returns the slot at which probing starts. Flow hashes are SipHashes under a secret key, so any
+ * bits will do, except those that choose the shard. */
 static uint32_t ideal_slot(const struct hf_record_shard *shard, uint64_t flow_hash)
 {
 	return (flow_hash >> 16) & (shard->size - 1);
 }
 
-/* The digest's slot, or the free one where it would be. The table always has a free one. */
+/* Returns the flow's slot, or the free slot where it would go. The table always has a free slot. */
 static uint32_t find_slot(const struct hf_record_shard *shard, uint64_t flow_hash)
 {
 	uint32_t i = ideal_slot(shard, flow_hash);
@@ -161,8 +163,8 @@ uint32_t hf_record_store_read(const struct hf_record_store *store, uint32_t shar
 	return found;
 }
 
-/* Removes a slot's record, and moves those behind it up, so that each is still found when the
- * search begins at its home (Knuth 6.4, algorithm R). */
+/* Removes a slot's record, and moves the following records up, so that each is still found when the
+ * search begins at its ideal slot (Knuth 6.4, algorithm R). */
 static void erase_slot(struct hf_record_shard *shard, uint32_t hole)
 {
 	uint32_t mask = shard->size - 1;
@@ -185,7 +187,7 @@ uint32_t hf_record_store_expire(struct hf_record_store *store, uint32_t shard,
 	struct hf_record_shard *s = &store->shards[shard];
 	uint32_t old_count = s->count;
 
-	/* The record that was moved up into the slot must be looked at, too. */
+	/* The record that was moved up into the slot must be checked, too. */
 	for (uint32_t i = 0; i < s->size; i++)
 		while (s->slots[i].backend && s->slots[i].stamp.tenths < oldest.tenths)
 			erase_slot(s, i);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Sends records (replicated flow table entries) to the owners of their shards, stores received
+ * ones, and expires old ones. A pin is a flow's entry in a node's own flow table. */
 #include "syncd/core/records.h"
 
 #include "syncd/core/channel.h"
@@ -8,8 +10,8 @@
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
-/* A sixteenth of all shards is looked at each second, so a record outlives its life by 16 s at
- * most. */
+/* A sixteenth of all shards is checked each second, so a record is removed at most 16 s after it
+ * has expired. */
 #define EXPIRY_GROUPS 16
 
 /* A stamp that is further ahead of the cluster's clock, in tenths of a second, is a mistake. */
@@ -31,9 +33,9 @@ static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
 		s->counters.records_overflowed++;
 }
 
-/* Tells the other nodes that a flow has a new backend, because a client has reused a port. Nodes
- * that saw the former connection may keep its pin for hours, and refresh its record. Those that are
- * not owners learn of the new connection only in this way. */
+/* Informs the other nodes that a flow has a new backend, because a client has reused a port. Nodes
+ * that saw the previous connection may keep its pin for hours, and refresh its record. Those that
+ * are not owners learn of the new connection only in this way. */
 static void send_to_non_owners(struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t shard = hf_shard_of(r->key);
@@ -58,8 +60,9 @@ static void correct_sender(struct hf_sync *s, struct hf_member *from, const stru
 		s->output.record(s->output.node, held);
 }
 
-/* A node keeps its pin if only a silent record contradicts it. So it must also get the first record
- * that proves more, although that names the backend which the owners hold already. */
+/* Returns true for the first record that is not silent after a flow's records have named different
+ * backends. A node keeps its pin if only a silent record (lib/cluster/record.h) contradicts it. So
+ * it must also get this record, although the owners already hold the same backend. */
 static bool end_dispute(struct hf_sync *s, const struct hf_record *r)
 {
 	return !hf_record_is_silent(r, hf_stamp_age(r->stamp, hf_stamp_now(s))) &&
@@ -84,8 +87,8 @@ static void apply_record(struct hf_sync *s, const struct hf_record *r)
 		send_to_non_owners(s, r);
 }
 
-/* Handles records of a shard that this node does not own, which the sender does not know yet: they
- * are kept, and handed over to the owners. */
+/* Handles records of a shard that this node does not own, although the sender thinks so. The
+ * records are stored, and handed over to the owners. */
 static void hand_over_foreign(struct hf_sync *s, uint32_t shard)
 {
 	const struct hf_owners *owners = &s->view.current;

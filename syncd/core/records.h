@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Sends the records that this node's data plane exports to their owners, and stores those that
- * others send. */
+/* Sends the records (replicated flow table entries) that this node's data plane exports to the
+ * nodes that own them, and stores the records that other nodes send. */
 #ifndef HF_SYNC_RECORDS_H
 #define HF_SYNC_RECORDS_H
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A sliding bitmap of the datagram counters that were seen, against replays (RFC 6479). */
 #include "syncd/core/replay.h"
 
 #define WORDS (HF_REPLAY_BITS / 64)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Accepts each counter once, and none that is too far behind the highest one (RFC 6479; the size is
- * WireGuard's). Must only be called for authentic datagrams. */
+/* A sliding window against replays. Accepts each counter once, and none that is too far behind the
+ * highest one (RFC 6479; the size is WireGuard's). Must only be used for authentic datagrams. */
 #ifndef HF_SYNC_REPLAY_H
 #define HF_SYNC_REPLAY_H
 
@@ -10,7 +10,7 @@
 #define HF_REPLAY_BITS	 8192
 #define HF_REPLAY_WINDOW (HF_REPLAY_BITS - 64)
 
-/* All zero: nothing seen. */
+/* A zeroed window has seen no counter. */
 struct hf_replay {
 	uint64_t highest;
 	uint64_t seen[HF_REPLAY_BITS / 64];

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Seals (encrypts) and opens the request that begins each TCP stream between two nodes: a fetch of
+ * a snapshot, or a call (RPC). */
 #include "syncd/core/request.h"
 
 #include <string.h>

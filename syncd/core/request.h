@@ -2,10 +2,10 @@
 /*
  * Requests, each of which begins a stream over TCP between two nodes:
  *
- *      asker -> answerer    length (2) | a sealed datagram: Fetch or Call, with a nonce
- *      answerer -> asker    frames.h
+ *      client -> server    length (2) | a sealed datagram: Fetch or Call, with a nonce
+ *      server -> client    frames.h
  *
- * Like any datagram, the request is sealed for the answerer's current life, and its counter is
+ * Like any datagram, the request is sealed for the server's current boot id, and its counter is
  * accepted once. So a replayed request has no effect, and gets no answer.
  */
 #ifndef HF_SYNC_REQUEST_H
@@ -23,25 +23,24 @@ enum hf_request_kind { HF_REQUEST_SNAPSHOT, HF_REQUEST_CALL };
 
 struct hf_request {
 	enum hf_request_kind kind;
-	uint8_t key[HF_CIPHER_KEY]; /* of the answer */
+	uint8_t key[HF_CIPHER_KEY]; /* key of the answer's frames */
 	struct hf_shard_set shards; /* HF_REQUEST_SNAPSHOT */
-	uint32_t program;	    /* HF_REQUEST_CALL: the program that is asked */
+	uint32_t program;	    /* HF_REQUEST_CALL: the program that gets the question */
 	const uint8_t *message;	    /* the question; valid until the core is called again */
 	size_t length;
 };
 
-/* Returns the length of a request from the first two bytes of a stream that another node opened; 0:
- * this is not a request. */
+/* Returns the length of a request from the first two bytes of a stream that another node opened, or
+ * 0 if this is not a request. */
 size_t hf_request_length(const uint8_t *bytes);
 
-/* Opens the request, which follows those two bytes. False: it was refused and counted; close the
- * stream. */
+/* Decrypts and parses the request, which follows the two bytes of its length. Returns false if it
+ * is refused; that is counted, and the caller must close the stream. */
 bool hf_request_open(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now,
 		     struct hf_request *request);
 
-/* For the parts of the core that send requests. Seals `body` into s->sealed, preceded by its
- * length, with a new nonce in its field `nonce`. Makes the `key` of the answer for the purpose
- * `what` (frames.h). Returns the number of bytes. */
+/* Seals `body` into s->sealed, preceded by its length, with a new nonce in its field `nonce`.
+ * Derives the `key` of the answer for this `purpose` (frames.h). Returns the number of bytes. */
 size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
 		       ProtobufCBinaryData *nonce, const char purpose[8],
 		       uint8_t key[HF_CIPHER_KEY]);

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Spreads rumours (updates about members) by adding them to other datagrams, as in SWIM, and pulls
+ * the states of members when digests differ. */
 #include "syncd/core/rumour.h"
 
 #include <math.h>
@@ -36,8 +38,8 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 	hf_wake_at(s, s->rumours.urgent_at);
 }
 
-/* Adds what is known about a member if it fits into *room bytes, and subtracts its size from them.
- * False: it does not fit. */
+/* Adds what is known about a member if it fits into *capacity bytes, and subtracts its size from
+ * them. Returns false if it does not fit. */
 static bool add_rumour(struct hf_rumour_page *page, const struct hf_member *about, bool with_facts,
 		       size_t *capacity)
 {
@@ -77,8 +79,8 @@ void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rum
 		    size_t capacity)
 {
 	page->count = 0;
-	/* If this node considers the recipient suspect or dead, it tells it so first, so that it
-	 * can refute that (Lifeguard's buddy system). */
+	/* If this node considers the recipient suspect or dead, that claim goes first, so that the
+	 * recipient can refute it (Lifeguard's buddy system). */
 	if (to->state != HF_MEMBER_ALIVE)
 		add_rumour(page, to, false, &capacity);
 	fill_from(&s->rumours.urgent, to, page, &capacity);
@@ -114,7 +116,7 @@ void hf_state_pull_send(struct hf_sync *s, struct hf_member *from)
 	hf_send_to_member(s, from, &pull.base);
 }
 
-/* Whether the asker has the same digest of the member's group as this node. */
+/* Whether the requester has the same digest of the member's group as this node. */
 static bool knows_group(const struct hf_sync *s, const Holdfast__StatePull *pull,
 			const struct hf_member *m)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Rumours: news about members, which spread to all nodes together with pings and their answers.
+ * Rumours: updates about members, which spread to all nodes together with pings and their answers.
  *
  * A node that receives a new rumour passes it on about 4 log10(n) times (SWIM, section 4.1), so it
  * has spread, and stops, after O(log n) rounds. There is at most one rumour about each member,
@@ -30,20 +30,22 @@ struct hf_rumour_page {
 	uint32_t count;
 };
 
-/* Fills a page with rumours for a member, up to `room` bytes. */
+/* Fills a page with rumours for a member, up to `capacity` bytes. */
 void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rumour_page *page,
 		    size_t capacity);
 void hf_rumours_tick(struct hf_sync *s);
 
-/* Asks a member for the states that differ, unless this node has asked one a moment ago. */
+/* Requests the member states that differ from `from`, unless this node sent such a request a moment
+ * ago. */
 void hf_state_pull_send(struct hf_sync *s, struct hf_member *from);
 
 /* Sends all members of the groups that differ, with their facts, in as many datagrams as needed. */
 void hf_state_pull_answer(struct hf_sync *s, struct hf_member *requester,
 			  const Holdfast__StatePull *pull);
 
-/* Whether to ignore a request, because it follows the one at *last sooner than any syncd would send
- * it. `every` is the interval at which a syncd asks. If false, *last is set to the current time. */
+/* Returns whether to ignore a pull, because it follows the one at *last sooner than any syncd would
+ * send it. `interval` is the time between a syncd's pulls. Otherwise sets *last to the current
+ * time. */
 bool hf_pull_is_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us interval);
 
 #endif

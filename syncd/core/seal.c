@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Seals (encrypts and authenticates) and opens gossip datagrams. seal.h shows the wire format. */
 #include "syncd/core/seal.h"
 
 #include <sodium.h>
@@ -49,7 +50,8 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	return length + HF_SEAL_OVERHEAD;
 }
 
-/* Tries all keys with the datagram's id: in one of 256 rings with two keys, both have the same. */
+/* Tries all keys that have the datagram's key id. In one of 256 rings with two keys, both have the
+ * same id. */
 static enum hf_seal_fault open_with_any_key(const struct hf_seal_keys *keys, const uint8_t *bytes,
 					    size_t length, const uint8_t *aad, uint8_t *plain,
 					    struct hf_seal_header *sealed)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Encrypts and authenticates every datagram, so that nobody else can read or forge it, and recorded
- * ones have no effect:
+ * Seals (encrypts and authenticates) every gossip datagram, so that nobody else can read or forge
+ * it, and recorded ones have no effect:
  *
  *      0       1        2         4          12         20         28
  *      | ver:4 | key id | cluster | sender   | boot id  | counter  | sealed: a Datagram | tag (16)
@@ -11,8 +11,8 @@
  * started, and a counter from 1 on, so a nonce never repeats. The additional authenticated data are
  * the first four bytes, the cluster's id, and the *recipient's* id and boot id. So a datagram is
  * invalid for any other node, and for the recipient after a restart. Only if the sender doesn't
- * know the recipient yet, both its ids are 0 and bit o (open) is set. All that an open datagram may
- * do is say hello.
+ * know the recipient yet, both its ids are 0 and bit o is set. Such an unaddressed datagram may
+ * only be a hello.
  */
 #ifndef HF_SYNC_SEAL_H
 #define HF_SYNC_SEAL_H
@@ -42,7 +42,8 @@ struct hf_seal_keys {
 	uint32_t count;
 };
 
-/* A node in one of its lives. */
+/* Identifies one run of a node's syncd: the node's id, and a boot id that is new with each
+ * start. */
 struct hf_identity {
 	uint64_t id;
 	uint64_t boot_id;
@@ -52,20 +53,20 @@ struct hf_seal_header {
 	struct hf_identity sender;
 	uint64_t counter;
 	bool is_unaddressed;
-	const struct hf_seal_key *key; /* the key that opened it */
+	const struct hf_seal_key *key; /* the key that decrypted the datagram */
 };
 
 enum hf_seal_fault {
 	HF_SEAL_GOOD,
-	HF_SEAL_MALFORMED, /* too short or too long, another version */
-	HF_SEAL_CLUSTER,   /* another cluster's */
-	HF_SEAL_KEY,	   /* a key that is not in the ring */
+	HF_SEAL_MALFORMED, /* too short, too long, or of another version */
+	HF_SEAL_CLUSTER,   /* the datagram is another cluster's */
+	HF_SEAL_KEY,	   /* sealed with a key that is not in the ring */
 	HF_SEAL_FORGED,	   /* not authentic, or not for this recipient */
 };
 
 /* Seals `length` bytes into `out`, which has room for HF_SEAL_OVERHEAD bytes more. Returns the
- * length of the datagram. `recipient` NULL: the datagram is open. `counter` must be a new one each
- * time. */
+ * length of the datagram. If `recipient` is NULL, the datagram is unaddressed. `counter` must be a
+ * new one each time. */
 size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct hf_identity *sender,
 	       uint64_t counter, const struct hf_identity *recipient, const uint8_t *plain,
 	       size_t length, uint8_t *out);

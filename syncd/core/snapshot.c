@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Serves a snapshot: streams this node's records (replicated flow table entries) of the requested
+ * shards to a joining node. */
 #include "syncd/core/snapshot.h"
 
 #include <stdlib.h>

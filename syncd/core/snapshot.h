@@ -9,11 +9,12 @@
 
 #include "syncd/core/request.h"
 
-#define HF_SNAPSHOT_RECORDS 1024 /* of a frame at most */
+#define HF_SNAPSHOT_RECORDS 1024 /* maximum number of records in a frame */
 
 struct hf_snapshot;
 
-/* NULL: refused, and counted; close the stream. It must be deleted before `sync`. */
+/* Starts to serve a snapshot, which must be deleted before `sync`. Returns NULL if the request is
+ * refused; that is counted, and the caller must close the stream. */
 struct hf_snapshot *hf_snapshot_new(struct hf_sync *sync, const struct hf_request *request);
 void hf_snapshot_delete(struct hf_snapshot *snapshot);
 

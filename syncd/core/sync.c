@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Creates syncd's core, runs the ticks of its modules, and sets what this node reports about
+ * itself. */
 #include "syncd/core/sync.h"
 
 #include <stdlib.h>
@@ -121,7 +123,7 @@ void hf_sync_tick(struct hf_sync *s, struct hf_us now)
 	s->deadline.us = HF_NEVER;
 	if (s->joiner.readiness == HF_GONE)
 		return;
-	/* Extends all deadlines when a turn runs late: answers may have arrived, but not been read
+	/* Extends all deadlines when a tick runs late: answers may have arrived, but not been read
 	 * yet. */
 	if (hf_timer_is_late(hf_us_to_ms(due), hf_us_to_ms(now))) {
 		hf_clock_on_late_tick(s, due);
@@ -151,7 +153,8 @@ void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint3
 	s->now = now;
 	s->serving = serving;
 	if (f->config != config || f->tables != tables || f->weight != weight) {
-		/* Flows of the former tables may be exceptions from now on. */
+		/* Flows that the previous tables placed may be exceptions from now on, so send
+		 * their records soon. */
 		if (f->tables != tables)
 			hf_channels_flush_soon(s);
 		f->config = config;

@@ -7,13 +7,13 @@
  *
  * Reading order: member.h (who counts as alive), probe.h (how that is found out), seal.h (what goes
  * on the wire), owners.h and view.h (who owns what), lib/cluster/record.h and record_store.h (what
- * is owned), channel.h (how records travel), kv_gossip.h (what all nodes are to know), exchange.h
- * (how replicas become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an
+ * is owned), channel.h (how records travel), kv_gossip.h (the key-value store), exchange.h (how
+ * replicas become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an
  * overview.
  *
- * A function that takes `now` is an entry: it sets the time that all parts see until it returns.
- * `now` is a monotonic clock's. After each call of an entry the caller reads sync->deadline, which
- * says when to call hf_sync_tick() at the latest.
+ * A function that takes `now` is an entry point: it sets the time that all parts see until it
+ * returns. `now` comes from a monotonic clock. After each call of an entry point the caller reads
+ * sync->deadline, which says when to call hf_sync_tick() at the latest.
  */
 #ifndef HF_SYNC_SYNC_H
 #define HF_SYNC_SYNC_H
@@ -24,18 +24,19 @@
 /* Derives a cluster's id from its name. */
 uint64_t hf_sync_cluster_id(const char *name);
 
-/* NULL: no memory. `keys` has one key at least. Nothing is sent before the first turn. */
+/* Creates the core, or returns NULL if there is no memory. `keys` must have at least one key.
+ * Nothing is sent before the first tick. */
 struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 			    const struct hf_seal_keys *keys, const struct hf_sync_output *output,
 			    struct hf_us now);
-/* NULL is fine. */
+/* Frees the core. `s` may be NULL. */
 void hf_sync_delete(struct hf_sync *s);
 
-/* Takes a received datagram. An invalid one is counted, and has no other effect. */
+/* Handles a received datagram. An invalid one is counted, and has no other effect. */
 void hf_sync_receive(struct hf_sync *sync, const struct hf_gossip_address *from,
 		     const uint8_t *bytes, size_t length, struct hf_us now);
 
-/* Does what is due. */
+/* Runs all work that is due. */
 void hf_sync_tick(struct hf_sync *sync, struct hf_us now);
 
 /* Sets the seeds: endpoints through which this node finds the cluster. Its own endpoint is left
@@ -43,18 +44,19 @@ void hf_sync_tick(struct hf_sync *sync, struct hf_us now);
  * alone. */
 void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_gossip_address *seeds, uint32_t count);
 
-/* Whether another node of this cluster has sealed the datagram. It is not acted on. */
+/* Returns whether another node of this cluster has sealed the datagram, without acting on it. */
 bool hf_sync_is_from_other_node(struct hf_sync *sync, const uint8_t *bytes, size_t length);
 /* Whether this node has had no contact with another one since it started. */
 bool hf_sync_is_uncontacted(const struct hf_sync *sync);
-/* Changes this node's endpoint, and the size of its datagrams. Only while it is unknown. */
+/* Changes this node's endpoint, and the size of its datagrams. Allowed only before the first
+ * contact with another node. */
 void hf_sync_set_endpoint(struct hf_sync *sync, const struct hf_gossip_address *endpoint,
 			  uint32_t datagram_size, struct hf_us now);
 
-/* Returns the member at the endpoint, if possible one that lives. NULL: none is known there. */
+/* Returns the member at the endpoint, a live one if possible, or NULL if none is known there. */
 const struct hf_member *hf_sync_member_at(const struct hf_sync *sync,
 					  const struct hf_gossip_address *endpoint);
-/* Whether nothing shows that the sender of a refused datagram is meant to be in this cluster: it is
+/* Returns true if the sender of a refused datagram does not seem to belong to this cluster: it is
  * neither the member that is known at its endpoint, nor a seed. */
 bool hf_sync_is_stranger(const struct hf_sync *sync, const struct hf_refusal *refusal);
 
@@ -63,7 +65,7 @@ bool hf_sync_is_stranger(const struct hf_sync *sync, const struct hf_refusal *re
 void hf_sync_set_self(struct hf_sync *sync, uint64_t config, uint64_t tables, uint32_t weight,
 		      bool serving, struct hf_us now);
 
-/* Takes a reading of this machine's wall clock. To be called at least once a second. */
+/* Passes in a reading of this machine's wall clock. Call it at least once a second. */
 void hf_sync_set_wall_clock(struct hf_sync *sync, struct hf_stamp wall, struct hf_us now);
 
 /* Sets whether this node can announce VIPs to a router, and which ones it can't
@@ -71,8 +73,8 @@ void hf_sync_set_wall_clock(struct hf_sync *sync, struct hf_stamp wall, struct h
 void hf_sync_set_can_announce(struct hf_sync *sync, bool can_announce, uint64_t lacking_vips,
 			      struct hf_us now);
 
-/* Starts to leave: hands over all records, and says farewell. The readiness is HF_GONE when that is
- * done, or after 5 s. Does nothing if this node is already leaving. */
+/* Starts to leave: hands over all records, and announces the departure. The readiness is HF_GONE
+ * when that is done, or after 5 s. Does nothing if this node is already leaving. */
 void hf_sync_leave(struct hf_sync *sync, struct hf_us now);
 
 /* Forgets a member that is gone for good, which otherwise happens after a day. Nodes that still
@@ -90,35 +92,37 @@ void hf_sync_export(struct hf_sync *sync, const struct hf_record *records, uint3
 		    struct hf_us now);
 uint32_t hf_sync_export_capacity(const struct hf_sync *sync);
 
-/* Asks the owners for the records of at most HF_SYNC_LOOKUP_MAX digests. output->told() is called
- * with the ticket, once, perhaps from within this call. 0, or -EAGAIN when too many look-ups are
- * open: told() is not called. */
+/* Queries the owners for the records of at most HF_SYNC_LOOKUP_MAX flows. output->lookup_done() is
+ * called once with the ticket, perhaps from within this call. Returns 0, or -EAGAIN if too many
+ * look-ups are open; then the callback is not called. */
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *hashes, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
-/* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_PUBLISH_MAX at
- * most. A notice that has expired or does not fit is counted, and left out. */
+/* Puts entries into the KV store, and sends new ones to all members. `count` is HF_SYNC_PUBLISH_MAX
+ * at most. An entry that has expired or does not fit is counted, and left out. */
 void hf_sync_publish(struct hf_sync *sync, const struct hf_kv_entry *entries, uint32_t count,
 		     struct hf_us now);
 
-/* Takes bytes from the stream that output->fetch() opened. `bytes` NULL: the stream has ended.
- * False: the core needs no more of it; close it. */
+/* Handles bytes from the stream that output->fetch() opened. `bytes` is NULL when the stream has
+ * ended. Returns false if the core needs no more, and the caller must close the stream. */
 bool hf_sync_receive_snapshot(struct hf_sync *sync, const uint8_t *bytes, size_t length,
 			      struct hf_us now);
 
-/* Sets the digest of this node's homes, and the highest protocol that it names. That tells other
- * nodes what its lbnode can do, since older versions pass on no unknown fields. */
+/* Sets the digest of this node's homes, and the highest protocol that it advertises. The protocol
+ * shows other nodes what this node's lbnode can do, since older versions pass on no unknown
+ * fields. */
 void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, uint32_t protocol, struct hf_us now);
 
-/* False: this node has just started, and does not know the other nodes yet. */
+/* Returns false while this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);
 
 const char *hf_readiness_name(enum hf_readiness readiness);
 
-/* The cluster's clock, for other programs; 0: this node does not know it yet. */
+/* Returns the cluster's clock, for other programs, or 0 if this node does not know it yet. */
 struct hf_stamp hf_sync_clock(const struct hf_sync *sync, struct hf_us now);
 
-/* At most how long the oldest record has waited for its acknowledgement; 0: none waits. */
+/* Returns an upper bound on how long the oldest record has waited for its acknowledgement, or 0 if
+ * none waits. */
 struct hf_us hf_sync_replication_lag(const struct hf_sync *sync, struct hf_us now);
 
 #endif

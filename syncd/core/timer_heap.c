@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* A binary min-heap of cluster members, ordered by the time of their next work. */
 #include "syncd/core/timer_heap.h"
 
 #include "syncd/core/channel.h"
@@ -62,8 +63,8 @@ void hf_timer_heap_tick(struct hf_sync *s)
 	struct hf_timer_heap *a = &s->timers;
 	struct hf_member *first = NULL, **end = &first;
 
-	/* Collect them first, so that a member that is due again at once waits for the next
-	 * turn. */
+	/* Collect the due members first, so that a member that is due again at once waits for the
+	 * next tick. */
 	while (a->count && a->heap[0]->due.us <= s->now.us) {
 		*end = a->heap[0];
 		end = &a->heap[0]->due_next;

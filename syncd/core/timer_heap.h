@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A heap of members, ordered by when their channel or exchange has something to do next. So a turn
- * only visits the members that are due, however many there are.
+ * A min-heap of cluster members, ordered by when their channel (channel.h) or exchange (exchange.h)
+ * next has work to do. A tick thus visits only the members that are due, however many there are.
  */
 #ifndef HF_SYNCD_TIMER_HEAP_H
 #define HF_SYNCD_TIMER_HEAP_H
@@ -11,7 +11,7 @@
 struct hf_sync;
 
 struct hf_timer_heap {
-	struct hf_member *heap[HF_MEMBERS_MAX]; /* by hf_member.due */
+	struct hf_member *heap[HF_MEMBERS_MAX]; /* ordered by hf_member.due */
 	uint32_t count;
 };
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
+/* Updates the view (the table of each shard's owners) when members change, and tracks the hand-over
+ * of records (replicated flow table entries) from the previous owners to the new ones. */
 #include "syncd/core/view.h"
 
 #include <stdlib.h>
@@ -47,8 +49,9 @@ void hf_view_schedule_update(struct hf_sync *s)
 	hf_wake_at(s, s->view.update_at);
 }
 
-/* Whether all nodes have the same tables. One with other tables chooses other backends, and nobody
- * else knows its youngest flows. If all nodes compare their pools, lbnode judges this by pool. */
+/* Returns whether all nodes have the same tables. A node with other tables chooses other backends,
+ * and nobody else knows its youngest flows. If all nodes compare their pools, lbnode decides this
+ * for each pool. */
 static bool have_same_tables(const struct hf_sync *s)
 {
 	if (hf_members_common(&s->members).protocol >= HF_PROTOCOL_COMPARES_POOLS)
@@ -75,9 +78,9 @@ bool hf_view_is_authoritative(const struct hf_sync *s)
 	       s->now.us - s->view.changed_at.us >= AUTHORITATIVE_AFTER.us && have_same_tables(s);
 }
 
-/* All nodes export their flows of a lost owner's shards again. It would be hard to know whether
- * another node still holds them, and merging costs little. This includes shards that it owned
- * before: it may have been about to hand them over. */
+/* All nodes export their flows of a lost owner's shards again. It is hard to know whether another
+ * node still holds them, and merging costs little. This includes shards that it owned before: it
+ * may have been about to hand them over. */
 void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner)
 {
 	const struct hf_owners *previous = s->view.previous;
@@ -102,7 +105,7 @@ static void request_lost_shards(struct hf_sync *s)
 
 /* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
  * neither table then, so hf_view_on_member_lost() would miss the records that it takes with it if
- * it dies. Their flows are exported again at once. `former` is the table before the last change. */
+ * it dies. Their flows are exported again at once. `old` is the table before the last change. */
 static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 {
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
@@ -116,7 +119,7 @@ static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 	}
 }
 
-/* A member that was taken for dead has missed refreshes. A hand-over does not compare stamps, so
+/* A member that was considered dead has missed refreshes. A hand-over does not compare stamps, so
  * its old copies would expire before the next refresh. */
 static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 {
@@ -129,7 +132,7 @@ static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 }
 
 /* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
- * False: no memory, and nothing has changed. */
+ * Returns false, and changes nothing, if there is no memory. */
 static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 {
 	struct hf_view *v = &s->view;
@@ -155,7 +158,7 @@ static void change_view(struct hf_sync *s)
 {
 	struct hf_view *v = &s->view;
 	uint64_t ids[HF_MEMBERS_MAX],
-		next = 0; /* those that may own records now, and their digest */
+		next = 0; /* the members that may own records now, and their digest */
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < s->members.count; i++) {
@@ -166,12 +169,12 @@ static void change_view(struct hf_sync *s)
 	}
 	v->update_at.us = HF_NEVER;
 	if (next == v->current.view) {
-		hf_exchanges_start(s); /* with members that have restarted */
+		hf_exchanges_start(s); /* start exchanges with members that have restarted */
 		request_lost_shards(s);
 		return;
 	}
 	if (!replace_table(s, ids, count)) {
-		hf_view_schedule_update(s); /* tries again, when there may be memory */
+		hf_view_schedule_update(s); /* try again later, when there may be memory */
 		return;
 	}
 	for (uint32_t i = 0; i < s->members.live_count; i++)
@@ -194,7 +197,8 @@ static bool is_settled(const struct hf_sync *s, const struct hf_member *m)
 	       !(m->facts.ready || hf_owners_has(s->view.previous, m->identity.id));
 }
 
-/* Begins with the member that was not settled when it was last called. */
+/* Returns whether this node and all live members have handed their records over. Begins with the
+ * member that was not settled at the last call. */
 static bool all_are_settled(struct hf_sync *s)
 {
 	uint32_t count = s->members.live_count, first = s->view.awaited;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The view: which members own records now, and which did before.
+ * The view: which members own records (replicated flow table entries) now, and which did before.
  *
- * When members come or go, the table of owners follows at once. The former one is kept, for
- * look-ups and second chances, until every live member reports that it has handed over what it held
- * (it is *settled* in this view), or 30 s have passed. Records of shards that this node does not
- * own are kept as long, and then until their owners have answered a ping.
+ * When members come or go, the table of owners is updated at once. The previous table is retained,
+ * for look-ups and second chances, until every live member reports that it has handed over what it
+ * held (it is *settled* in this view), or 30 s have passed. Records of shards that this node does
+ * not own are retained as long, and then until their owners have answered a ping.
  */
 #ifndef HF_SYNC_VIEW_H
 #define HF_SYNC_VIEW_H
@@ -22,7 +22,7 @@ void hf_view_schedule_update(struct hf_sync *s);
 void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner);
 void hf_view_tick(struct hf_sync *s);
 
-/* Whether a flow that no owner knows is certainly unknown to all other nodes. */
+/* Returns whether a flow that no owner knows is certainly unknown to all other nodes. */
 bool hf_view_is_authoritative(const struct hf_sync *s);
 
 #endif
