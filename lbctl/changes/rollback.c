@@ -14,8 +14,9 @@
 #include "lib/base/time.h"
 #include "lib/cluster/revision_kinds.h"
 
-#define FETCH_TIMEOUT_MS 8000 /* how long nodes may take to fetch a text that they have never had \
-			       */
+#define FETCH_TIMEOUT_MS                                                         \
+	8000 /* how long nodes may take to fetch a text that they have never had \
+	      */
 #define POLL_MS 200
 
 bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,

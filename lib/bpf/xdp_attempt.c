@@ -11,8 +11,9 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/kernel/interface_changes.h"
 
-#define REFUSED_RECORD "refused-xdp" /* marks an interface that is tried first at the next start \
-				      */
+#define REFUSED_RECORD                                                            \
+	"refused-xdp" /* marks an interface that is tried first at the next start \
+		       */
 
 static int load_passing_program(void)
 {

@@ -16,8 +16,9 @@
 #include "lbnode/flows/core/sweeper.h"
 #include "lib/net/address.h"
 
-#define HF_FLOOD_WINDOW_MS 300000 /* flows count as recent for this long, or up to twice as long \
-				   */
+#define HF_FLOOD_WINDOW_MS                                                    \
+	300000 /* flows count as recent for this long, or up to twice as long \
+		*/
 #define HF_FLOOD_SOURCES 3
 #define HF_FLOOD_SAMPLE	 512
 
