@@ -98,6 +98,8 @@ add_test(NAME unit.bgp_ports COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/bg
 set_tests_properties(unit.bgp_ports PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/version_test.py)
 set_tests_properties(unit.version PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.retired_words COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/retired_words_test.py)
+set_tests_properties(unit.retired_words PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.needs COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/needs_test.py)
 set_tests_properties(unit.needs PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.verdict COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/verdict_test.py)
