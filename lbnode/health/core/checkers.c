@@ -15,43 +15,44 @@
  */
 #include "lbnode/health/core/internal.h"
 
-bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key)
+bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key)
 {
-	return hf_member_kv_find(h->store,
-				 (struct hf_member_key){ HF_KV_CHECKER_REQUEST, key, 0 }) ||
-	       hf_member_kv_find(h->store, (struct hf_member_key){ HF_KV_REMOVED_BACKEND, key, 0 });
+	return hf_member_kv_find(h->store, (struct hf_member_kv_key){ HF_KV_CHECKER_REQUEST,
+								      member_key, 0 }) ||
+	       hf_member_kv_find(h->store,
+				 (struct hf_member_kv_key){ HF_KV_REMOVED_BACKEND, member_key, 0 });
 }
 
-static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t key,
+static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t member_key,
 					      uint64_t node)
 {
 	const struct hf_kv_entry *entry = hf_member_kv_find(
-		h->store, (struct hf_member_key){ HF_KV_LACKS_BACKEND, key, node });
+		h->store, (struct hf_member_kv_key){ HF_KV_LACKS_BACKEND, member_key, node });
 
 	return entry && entry->body_length ? entry : NULL;
 }
 
 /* Selects the checkers among the nodes that have not refused. This node is always a candidate, even
  * if it has published a refusal. */
-uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
+uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 			    uint64_t checkers[HF_CHECKERS_MAX])
 {
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t count = 0;
 
-	if (!h->has_requests || !hf_checkers_are_requested(h, key))
-		return hf_checkers_by_score(h->nodes, h->node_count, key, checkers);
+	if (!h->has_requests || !hf_checkers_are_requested(h, member_key))
+		return hf_checkers_by_score(h->nodes, h->node_count, member_key, checkers);
 	for (uint32_t i = 0; i < h->node_count; i++)
-		if (h->nodes[i] == h->self || !find_refusal(h, key, h->nodes[i]))
+		if (h->nodes[i] == h->self || !find_refusal(h, member_key, h->nodes[i]))
 			nodes[count++] = h->nodes[i];
-	return hf_checkers_by_score(nodes, count, key, checkers);
+	return hf_checkers_by_score(nodes, count, member_key, checkers);
 }
 
-static bool is_checker(const struct hf_health *h, uint64_t key)
+static bool is_checker(const struct hf_health *h, uint64_t member_key)
 {
 	uint64_t checkers[HF_CHECKERS_MAX];
 
-	for (uint32_t i = hf_checkers_select(h, key, checkers); i-- > 0;)
+	for (uint32_t i = hf_checkers_select(h, member_key, checkers); i-- > 0;)
 		if (checkers[i] == h->self)
 			return true;
 	return false;
@@ -59,17 +60,17 @@ static bool is_checker(const struct hf_health *h, uint64_t key)
 
 /* Publishes a refusal if this node would check a member that it lacks. Withdraws the refusal once
  * it has the member. */
-static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms now)
+static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_ms now)
 {
-	const struct hf_member_key key = { HF_KV_LACKS_BACKEND, member, h->self };
-	const struct hf_kv_entry *refusal = find_refusal(h, member, h->self);
+	const struct hf_member_kv_key key = { HF_KV_LACKS_BACKEND, member_key, h->self };
+	const struct hf_kv_entry *refusal = find_refusal(h, member_key, h->self);
 
-	if (hf_targets_find(h, member)) {
+	if (hf_targets_find(h, member_key)) {
 		if (refusal)
 			hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);
 	} else if (h->is_configured &&
 		   !hf_health_is_entry_fresh(refusal, hf_health_stamp(h, now)) &&
-		   is_checker(h, member)) {
+		   is_checker(h, member_key)) {
 		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_ENTRY_TTL, now);
 	}
 }
@@ -77,9 +78,9 @@ static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms no
 void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
 			      struct hf_ms now)
 {
-	struct hf_member_key key;
+	struct hf_member_kv_key key;
 
-	if (hf_member_key_parse(entry, HF_KV_LACKS_BACKEND, &key) &&
+	if (hf_member_kv_key_parse(entry, HF_KV_LACKS_BACKEND, &key) &&
 	    hf_checkers_are_requested(h, key.member))
 		answer_request(h, key.member, now);
 }
@@ -88,13 +89,13 @@ void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *ent
 static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBER_ENTRIES_MAX])
 {
 	const struct hf_kv_entry *entry;
-	struct hf_member_key key;
+	struct hf_member_kv_key key;
 	uint32_t count = 0;
 
 	for (uint64_t cursor = 0;
 	     count < 2 * MEMBER_ENTRIES_MAX && (entry = hf_kv_next(h->store, &cursor));)
-		if (hf_member_key_parse(entry, HF_KV_CHECKER_REQUEST, &key) ||
-		    hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key))
+		if (hf_member_kv_key_parse(entry, HF_KV_CHECKER_REQUEST, &key) ||
+		    hf_member_kv_key_parse(entry, HF_KV_REMOVED_BACKEND, &key))
 			keys[count++] = key.member;
 	return count;
 }
@@ -105,7 +106,7 @@ static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms n
 {
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		const struct hf_health_target *t = &h->targets[i];
-		const struct hf_member_key key = { HF_KV_CHECKER_REQUEST, t->key, 0 };
+		const struct hf_member_kv_key key = { HF_KV_CHECKER_REQUEST, t->key, 0 };
 		const struct hf_kv_entry *existing;
 
 		if (!t->pool_health->members->may_differ || t->member->is_removed)

@@ -77,12 +77,13 @@ enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct h
 	return result;
 }
 
-void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
-				    uint16_t length, uint32_t ttl, struct hf_ms now)
+void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
+				    const void *body, uint16_t length, uint32_t ttl,
+				    struct hf_ms now)
 {
 	const struct hf_kv_entry entry = {
 		.key = (const uint8_t *)&key,
-		.key_length = hf_member_key_length(&key),
+		.key_length = hf_member_kv_key_length(&key),
 		.body = body,
 		.body_length = length,
 		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + ttl),

@@ -94,16 +94,17 @@ uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
 /* Puts an entry into the local store and, if that accepts it, sends it to all nodes. */
 enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry);
 /* Publishes a KV entry about a member, which expires after `ttl` stamps. */
-void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_key key, const void *body,
-				    uint16_t length, uint32_t ttl, struct hf_ms now);
+void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
+				    const void *body, uint16_t length, uint32_t ttl,
+				    struct hf_ms now);
 /* Whether more than half of MEMBER_ENTRY_TTL is left, so that the entry needs no refresh. `entry`
  * may be NULL. */
 bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp);
 
 /* checkers.c */
-uint32_t hf_checkers_select(const struct hf_health *h, uint64_t key,
+uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 			    uint64_t checkers[HF_CHECKERS_MAX]);
-bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key);
+bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key);
 void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
 			      struct hf_ms now);
 /* Answers and publishes requests for checkers. Call it every second. */

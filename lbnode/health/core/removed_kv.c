@@ -41,10 +41,10 @@ static bool is_name(const char name[HF_CONFIG_NAME_MAX + 1])
 
 bool hf_removed_kv_decode(const struct hf_kv_entry *entry, struct hf_removed_kv_body *body)
 {
-	struct hf_member_key key;
+	struct hf_member_kv_key key;
 	struct hf_address address;
 
-	if (!hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) ||
+	if (!hf_member_kv_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) ||
 	    entry->body_length < sizeof(*body))
 		return false;
 	memcpy(body, entry->body, sizeof(*body));

@@ -115,8 +115,8 @@ static void update_fallback(struct hf_health *h, struct hf_health_target *t,
 static void update_removed_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
 				  uint32_t *quota, struct hf_ms now)
 {
-	const struct hf_member_key key = { HF_KV_REMOVED_BACKEND, hf_health_key(pool, m->identity),
-					   0 };
+	const struct hf_member_kv_key key = { HF_KV_REMOVED_BACKEND,
+					      hf_health_key(pool, m->identity), 0 };
 	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key);
 	struct hf_health_target *t = hf_targets_find(h, key.member);
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -204,10 +204,10 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 {
 	const struct hf_kv_entry *entry;
 	struct hf_pool_member m;
-	struct hf_member_key key;
+	struct hf_member_kv_key key;
 
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
-		if (hf_member_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) &&
+		if (hf_member_kv_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) &&
 		    !hf_targets_find(h, key.member) &&
 		    find_pool_missing_member(h, members, entry, &m, now))
 			return true;

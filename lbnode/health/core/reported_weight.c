@@ -34,18 +34,20 @@ struct hf_reported_weight hf_reported_weight_parse(const char *text)
 	return (struct hf_reported_weight){ true, value || number == 0 ? value : 1 };
 }
 
-static const struct hf_kv_entry *find_weight_entry(const struct hf_kv_store *store, uint64_t key,
+static const struct hf_kv_entry *find_weight_entry(const struct hf_kv_store *store,
+						   uint64_t member_key,
 						   uint8_t bytes[WEIGHT_KEY_LENGTH])
 {
 	bytes[0] = HF_KV_WEIGHT;
-	memcpy(bytes + 1, &key, sizeof(key));
+	memcpy(bytes + 1, &member_key, sizeof(member_key));
 	return hf_kv_find(store, bytes, WEIGHT_KEY_LENGTH);
 }
 
-struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store, uint64_t key)
+struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store,
+						  uint64_t member_key)
 {
 	uint8_t bytes[WEIGHT_KEY_LENGTH];
-	const struct hf_kv_entry *entry = find_weight_entry(store, key, bytes);
+	const struct hf_kv_entry *entry = find_weight_entry(store, member_key, bytes);
 	uint32_t value = UINT32_MAX;
 
 	if (entry && entry->body_length >= 8)
@@ -54,11 +56,11 @@ struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *stor
 					       : (struct hf_reported_weight){ false, 0 };
 }
 
-uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t key,
+uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t member_key,
 				      const uint64_t *checkers, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_vote vote = hf_vote_read(store, key, checkers[i]);
+		const struct hf_vote vote = hf_vote_read(store, member_key, checkers[i]);
 
 		if (!vote.exists || vote.up)
 			return checkers[i];
@@ -76,11 +78,12 @@ static bool is_significant_change(struct hf_reported_weight from, struct hf_repo
 }
 
 bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
-			      struct hf_stamp stamp, uint64_t version)
+			      uint64_t member_key, uint64_t self,
+			      struct hf_reported_weight reported, struct hf_stamp stamp,
+			      uint64_t version)
 {
-	const struct hf_kv_entry *old = find_weight_entry(store, key, out->key);
-	struct hf_reported_weight weight = hf_reported_weight_read(store, key);
+	const struct hf_kv_entry *old = find_weight_entry(store, member_key, out->key);
+	struct hf_reported_weight weight = hf_reported_weight_read(store, member_key);
 	struct hf_stamp since = HF_STAMP(0);
 
 	if (!old && hf_kv_count(store) >= KV_COUNT_MAX)

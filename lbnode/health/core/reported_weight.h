@@ -31,18 +31,20 @@ struct hf_reported_weight {
 struct hf_reported_weight hf_reported_weight_parse(const char *text);
 
 /* Returns the weight that is in force for the member of that key (hf_health_key()). */
-struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store, uint64_t key);
+struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store,
+						  uint64_t member_key);
 
 /* Returns the ID of the checker that publishes the weight: the first one that does not vote "down".
  * Returns 0 if there is none. */
-uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t key,
+uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t member_key,
 				      const uint64_t *checkers, uint32_t count);
 
 /* Builds the KV entry for a weight that the node `self` has just received. `version` is the
  * cluster's clock in ms. Returns false if nothing needs to be published now. */
 bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, uint64_t self, struct hf_reported_weight reported,
-			      struct hf_stamp stamp, uint64_t version);
+			      uint64_t member_key, uint64_t self,
+			      struct hf_reported_weight reported, struct hf_stamp stamp,
+			      uint64_t version);
 
 bool hf_is_reported_weight_entry(const struct hf_kv_entry *entry);
 

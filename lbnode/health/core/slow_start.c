@@ -25,7 +25,7 @@ static bool has_slow_starts(const struct hf_config_pool *pool)
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member)
 {
-	const struct hf_member_key key = { HF_KV_SLOW_START, member, 0 };
+	const struct hf_member_kv_key key = { HF_KV_SLOW_START, member, 0 };
 	const struct hf_kv_entry *entry =
 		has_slow_starts(pool) ? hf_member_kv_find(h->store, key) : NULL;
 	struct hf_stamp start = HF_STAMP(0);
@@ -40,7 +40,7 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 {
 	const struct hf_stamp start = hf_health_stamp(h, now);
 
-	hf_health_publish_member_entry(h, (struct hf_member_key){ HF_KV_SLOW_START, member, 0 },
+	hf_health_publish_member_entry(h, (struct hf_member_kv_key){ HF_KV_SLOW_START, member, 0 },
 				       &start, is_removed ? 0 : sizeof(start),
 				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }

@@ -23,10 +23,10 @@ static const uint8_t tentative_mark[2] = { 0, 1 };
 
 static uint64_t hash(const void *bytes, size_t length)
 {
-	static const unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast health";
+	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast health";
 	uint64_t result;
 
-	crypto_shorthash((unsigned char *)&result, bytes, length, key);
+	crypto_shorthash((unsigned char *)&result, bytes, length, hash_key);
 	return result;
 }
 
@@ -40,14 +40,14 @@ uint64_t hf_health_key(const char *pool, uint64_t identity)
 	return hash(text, 8 + length);
 }
 
-static uint64_t rendezvous_score(uint64_t node, uint64_t key)
+static uint64_t rendezvous_score(uint64_t node, uint64_t member_key)
 {
-	const uint64_t both[2] = { node, key };
+	const uint64_t both[2] = { node, member_key };
 
 	return hash(both, sizeof(both));
 }
 
-uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t key,
+uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t member_key,
 			      uint64_t out[HF_CHECKERS_MAX])
 {
 	/* The extra element receives the node that drops out. */
@@ -55,7 +55,7 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t ke
 	uint32_t found = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		uint64_t node_score = rendezvous_score(nodes[i], key);
+		uint64_t node_score = rendezvous_score(nodes[i], member_key);
 		uint32_t at = found < HF_CHECKERS_MAX ? found++ : HF_CHECKERS_MAX;
 
 		for (; at && node_score > scores[at - 1]; at--) {
@@ -69,11 +69,11 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t ke
 	return found;
 }
 
-static uint16_t write_entry_key(uint8_t out[VOTE_KEY_LENGTH], char kind, uint64_t key,
+static uint16_t write_entry_key(uint8_t out[VOTE_KEY_LENGTH], char kind, uint64_t member_key,
 				uint64_t checker)
 {
 	out[0] = kind;
-	memcpy(out + 1, &key, 8);
+	memcpy(out + 1, &member_key, 8);
 	if (kind != HF_KV_VOTE)
 		return VERDICT_KEY_LENGTH;
 	memcpy(out + 9, &checker, 8);
@@ -81,25 +81,25 @@ static uint16_t write_entry_key(uint8_t out[VOTE_KEY_LENGTH], char kind, uint64_
 }
 
 static const struct hf_kv_entry *find_entry(const struct hf_kv_store *store, char kind,
-					    uint64_t key, uint64_t checker)
+					    uint64_t member_key, uint64_t checker)
 {
 	uint8_t bytes[VOTE_KEY_LENGTH];
 
-	return hf_kv_find(store, bytes, write_entry_key(bytes, kind, key, checker));
+	return hf_kv_find(store, bytes, write_entry_key(bytes, kind, member_key, checker));
 }
 
-uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t key)
+uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_key)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_SELF_CHECKER, key, 0);
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_SELF_CHECKER, member_key, 0);
 
 	return entry ? entry->author : 0;
 }
 
-void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key)
+void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key)
 {
 	memset(out, 0, sizeof(*out));
 	out->entry.key = out->key;
-	out->entry.key_length = write_entry_key(out->key, HF_KV_SELF_CHECKER, key, 0);
+	out->entry.key_length = write_entry_key(out->key, HF_KV_SELF_CHECKER, member_key, 0);
 	out->entry.body = out->body;
 }
 
@@ -126,9 +126,9 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
 
 /* A verdict's body has `since` (4 bytes), the cause, and optionally tentative_mark. Its version has
  * the incarnation in the upper 32 bits, and the stamp of publication in the lower. */
-struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key)
+struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, key, 0);
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, member_key, 0);
 	struct hf_verdict verdict = { 0 };
 
 	if (!entry || entry->body_length < 4)
@@ -149,11 +149,12 @@ bool hf_is_half_open_entry(const struct hf_kv_entry *entry)
 	       entry->body_length >= 5;
 }
 
-bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t key,
+bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_key,
 			     const struct hf_verdict *verdict)
 {
 	const struct hf_kv_entry *entry =
-		hf_verdict_is_up(verdict) ? NULL : find_entry(store, HF_KV_HALF_OPEN, key, 0);
+		hf_verdict_is_up(verdict) ? NULL
+					  : find_entry(store, HF_KV_HALF_OPEN, member_key, 0);
 	struct hf_stamp since;
 
 	if (!entry || !hf_is_half_open_entry(entry))
@@ -174,9 +175,9 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 
 /* A vote's body has 1 for up or 0 for down (1 byte), the cause, and optionally tentative_mark. The
  * body is empty once the checker has withdrawn its vote. */
-struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker)
+struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, key, checker);
+	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, member_key, checker);
 	struct hf_vote vote = { 0 };
 
 	if (!entry)
@@ -205,11 +206,11 @@ static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, stru
 
 /* Like hf_vote_read(), but ignores an opposing vote that is older than the verdict. A verdict can
  * arrive before the votes that led to it, and the checkers' earlier votes must not overturn it. */
-static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_t key,
+static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_t member_key,
 					uint64_t checker, const struct hf_verdict *verdict,
 					struct hf_stamp stamp)
 {
-	struct hf_vote vote = hf_vote_read(store, key, checker);
+	struct hf_vote vote = hf_vote_read(store, member_key, checker);
 
 	if (vote.up != hf_verdict_is_up(verdict) &&
 	    vote.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_VOTE_TTL)
@@ -246,15 +247,16 @@ static void init_vote_entry(struct hf_health_kv_buf *out, const struct hf_vote *
 	out->entry.expires = HF_STAMP(stamp.tenths + HF_VOTE_TTL);
 }
 
-bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		   uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
-		   uint64_t version)
+bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+		   uint64_t member_key, uint64_t self, bool up, const char *cause,
+		   struct hf_stamp stamp, uint64_t version)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
 	/* Older releases count outdated opposing votes, so such a vote is withdrawn too. */
-	struct hf_vote own_vote = disagrees ? read_current_vote(store, key, self, &verdict, stamp)
-					    : hf_vote_read(store, key, self);
+	struct hf_vote own_vote =
+		disagrees ? read_current_vote(store, member_key, self, &verdict, stamp)
+			  : hf_vote_read(store, member_key, self);
 
 	/* A checker that agrees with the verdict publishes nothing, except to withdraw an earlier
 	 * opposing vote. It never publishes an agreeing vote: a node that receives the next verdict
@@ -265,7 +267,7 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
 	out->body[0] = up;
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, key, self), disagrees,
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), disagrees,
 		     up || !disagrees ? "" : cause);
 	return true;
 }
@@ -276,11 +278,11 @@ static bool is_same_failure(const char *a, const char *b)
 }
 
 bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			    uint64_t key, uint64_t self, const char *cause, struct hf_stamp stamp,
-			    uint64_t version)
+			    uint64_t member_key, uint64_t self, const char *cause,
+			    struct hf_stamp stamp, uint64_t version)
 {
-	const struct hf_verdict verdict = hf_verdict_read(store, key);
-	const struct hf_vote own_vote = hf_vote_read(store, key, self);
+	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
+	const struct hf_vote own_vote = hf_vote_read(store, member_key, self);
 	const bool has_voted_down = own_vote.exists && !own_vote.up;
 	const bool is_outdated = has_voted_down && !is_same_failure(own_vote.cause, cause);
 	const bool is_due = !is_same_failure(verdict.cause, cause) &&
@@ -289,20 +291,20 @@ bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_sto
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, key, self), 1, cause);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), 1, cause);
 	return true;
 }
 
-bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
+bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_key,
 			       const uint64_t *checkers, uint32_t count, const char *cause)
 {
-	const struct hf_verdict verdict = hf_verdict_read(store, key);
+	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	uint32_t same_cause_votes = 0;
 
 	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
 		return false;
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_vote vote = hf_vote_read(store, key, checkers[i]);
+		const struct hf_vote vote = hf_vote_read(store, member_key, checkers[i]);
 
 		same_cause_votes += vote.exists && !vote.up && is_same_failure(vote.cause, cause);
 	}
@@ -327,7 +329,7 @@ struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict)
 	return verdict->since.tenths ? verdict->since : published_at(verdict);
 }
 
-static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t key,
+static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t member_key,
 				const struct hf_verdict *verdict, const char *cause,
 				struct hf_stamp stamp)
 {
@@ -335,16 +337,16 @@ static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t key,
 	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
 	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, key, 0), 4, cause);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0), 4, cause);
 	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
 		hf_health_kv_mark_tentative(out);
 }
 
 bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 uint64_t key, const uint64_t *checkers, uint32_t count,
+				 uint64_t member_key, const uint64_t *checkers, uint32_t count,
 				 bool is_tentative, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	/* Allow one second, since the clock of the verdict's author may be slightly ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
 	const char *cause = verdict.cause;
@@ -353,7 +355,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 	uint32_t opposing_votes = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		vote[i] = read_current_vote(store, key, checkers[i], &verdict, latest);
+		vote[i] = read_current_vote(store, member_key, checkers[i], &verdict, latest);
 		if (!vote[i].exists || vote[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		opposing_votes++;
@@ -369,20 +371,20 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 		verdict.since = awaits_first_pass ? HF_STAMP(0) : stamp;
 		verdict.is_tentative = is_tentative;
 	}
-	build_verdict_entry(out, key, &verdict, cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, cause, stamp);
 	return true;
 }
 
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t key, const char *cause, struct hf_stamp stamp)
+				uint64_t member_key, const char *cause, struct hf_stamp stamp)
 {
-	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, key, 0);
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, member_key, 0);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
 	if (!old || hf_verdict_is_up(&verdict))
 		return false;
 	verdict.is_tentative = false;
-	build_verdict_entry(out, key, &verdict, cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, cause, stamp);
 	if (out->entry.version <= old->version)
 		out->entry.version = old->version + 1;
 	return true;
@@ -405,83 +407,83 @@ struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct
 }
 
 void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t key, struct hf_stamp stamp)
+			     uint64_t member_key, struct hf_stamp stamp)
 {
-	const struct hf_verdict old = hf_verdict_read(store, key);
+	const struct hf_verdict old = hf_verdict_read(store, member_key);
 	const struct hf_verdict verdict = hf_verdict_make_unchecked(&old, stamp);
 
-	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
 }
 
 void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, struct hf_stamp stamp)
+			      uint64_t member_key, struct hf_stamp stamp)
 {
-	const struct hf_verdict verdict = hf_verdict_read(store, key);
+	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
-	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
 }
 
 bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t key, const char *cause, struct hf_stamp stamp)
+				    uint64_t member_key, const char *cause, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
 	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
 		return false;
 	/* The new stamp must be later than the old one, even if the check fails in the same tenth
 	 * of a second in which the backend joined. */
-	build_verdict_entry(out, key, &verdict, cause,
+	build_verdict_entry(out, member_key, &verdict, cause,
 			    HF_STAMP(MAX(stamp.tenths, published_at(&verdict).tenths + 1)));
 	return true;
 }
 
 bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t key, struct hf_stamp stamp)
+				uint64_t member_key, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
 	if (hf_verdict_is_up(&verdict))
 		return false;
 	verdict.incarnation++;
 	verdict.since = stamp;
-	build_verdict_entry(out, key, &verdict, "", stamp);
+	build_verdict_entry(out, member_key, &verdict, "", stamp);
 	return true;
 }
 
 bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			       uint64_t key, struct hf_stamp stamp)
+			       uint64_t member_key, struct hf_stamp stamp)
 {
-	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, key, 0);
-	const struct hf_verdict verdict = hf_verdict_read(store, key);
+	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, member_key, 0);
+	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
 	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
 		return false;
-	build_verdict_entry(out, key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
 	out->entry.version = MAX(out->entry.version, old->version + 1);
 	out->entry.expires.tenths = stamp.tenths + HF_VOTE_REFRESH;
 	return true;
 }
 
 bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, struct hf_stamp from, struct hf_stamp to)
+			      uint64_t member_key, struct hf_stamp from, struct hf_stamp to)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, key);
+	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
 	if (!verdict.incarnation)
 		return false;
 	if (verdict.since.tenths)
 		verdict.since.tenths =
 			hf_stamp_before(to, hf_stamp_age(verdict.since, from)).tenths ?: 1;
-	build_verdict_entry(out, key, &verdict, verdict.cause, to);
+	build_verdict_entry(out, member_key, &verdict, verdict.cause, to);
 	return true;
 }
 
-bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *key)
+bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *member_key)
 {
 	bool is_verdict = entry->key[0] == HF_KV_VERDICT && entry->key_length == VERDICT_KEY_LENGTH;
 	bool is_vote = entry->key[0] == HF_KV_VOTE && entry->key_length == VOTE_KEY_LENGTH;
 
 	if (is_verdict || is_vote)
-		memcpy(key, entry->key + 1, 8);
+		memcpy(member_key, entry->key + 1, 8);
 	return is_verdict || is_vote;
 }

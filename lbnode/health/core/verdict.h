@@ -99,19 +99,19 @@ uint64_t hf_health_key(const char *pool, uint64_t identity);
 
 /* Fills `out` with the IDs of the nodes that check a backend, and returns their number. That is
  * less than HF_CHECKERS_MAX only if there are fewer nodes. */
-uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t key,
+uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t member_key,
 			      uint64_t out[HF_CHECKERS_MAX]);
 
 /* Read a member's verdict, or one checker's vote, from the KV store. The result is all zeros if
  * there is none. */
-struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t key);
-struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t key, uint64_t checker);
+struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key);
+struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker);
 
 /* Compatibility with release c0cc5437. Its nodes publish a penalty (ejection by passive health) as
  * a verdict, and later publish that the backend is half-open, so that it gets a small share of
  * connections. This node honours those entries, so that all nodes have the same tables. */
 bool hf_is_half_open_entry(const struct hf_kv_entry *entry);
-bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t key,
+bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_key,
 			     const struct hf_verdict *verdict);
 
 /* A KV entry, with storage for the key and body that it points to. */
@@ -125,24 +125,24 @@ struct hf_health_kv_buf {
  * with `through: local`, gets a tunnel even with direct routing, and holds the VIP if it is the one
  * active server. Reading returns that node's ID, or 0. The caller sets a built entry's author and
  * version. */
-uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t key);
-void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t key);
+uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_key);
+void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key);
 
 /* Builds the vote of the node `self`; `cause` says why the backend is down. `version` is the
  * cluster's clock in ms, and is raised above that of the previous vote. Returns false if nothing
  * needs to be published now. */
-bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store, uint64_t key,
-		   uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
-		   uint64_t version);
+bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+		   uint64_t member_key, uint64_t self, bool up, const char *cause,
+		   struct hf_stamp stamp, uint64_t version);
 
 /* Like hf_vote_build(), for a checker that agrees that the backend is down. Builds a vote if the
  * checker sees another kind of failure than the verdict or its own previous vote has. */
 bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			    uint64_t key, uint64_t self, const char *cause, struct hf_stamp stamp,
-			    uint64_t version);
+			    uint64_t member_key, uint64_t self, const char *cause,
+			    struct hf_stamp stamp, uint64_t version);
 /* Whether most checkers vote for the kind of failure in `cause`, while the verdict has another
  * kind. */
-bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t key,
+bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_key,
 			       const uint64_t *checkers, uint32_t count, const char *cause);
 
 /* Marks a "down" vote or verdict that was just built as tentative. */
@@ -152,45 +152,45 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out);
  * published, because the verdict is unchanged and does not expire soon. `is_tentative` applies only
  * to a new "down" verdict. */
 bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 uint64_t key, const uint64_t *checkers, uint32_t count,
+				 uint64_t member_key, const uint64_t *checkers, uint32_t count,
 				 bool is_tentative, struct hf_stamp stamp);
 
 /* Rebuilds a "down" verdict with this cause and without the tentative mark. Returns false if the
  * backend is up. */
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t key, const char *cause, struct hf_stamp stamp);
+				uint64_t member_key, const char *cause, struct hf_stamp stamp);
 
 /* Builds the verdict for a backend that has joined its pool: down until its first check passes. */
 void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t key, struct hf_stamp stamp);
+			     uint64_t member_key, struct hf_stamp stamp);
 
 /* Rebuilds the verdict unchanged, with this stamp. Other nodes conclude from it that a check has
  * just passed. */
 void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, struct hf_stamp stamp);
+			      uint64_t member_key, struct hf_stamp stamp);
 
 /* Rebuilds the verdict on a backend that has joined, with the cause of its first failed check.
  * Returns false if the verdict already has a cause. */
 bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t key, const char *cause, struct hf_stamp stamp);
+				    uint64_t member_key, const char *cause, struct hf_stamp stamp);
 
 /* Builds an "up" verdict for a backend that nobody checks any more. Returns false if it was not
  * down. */
 bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t key, struct hf_stamp stamp);
+				uint64_t member_key, struct hf_stamp stamp);
 
 /* Rebuilds the verdict so that it expires within seconds, unless a checker refreshes it. Returns
  * false if it expires within minutes anyway. */
 bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			       uint64_t key, struct hf_stamp stamp);
+			       uint64_t member_key, struct hf_stamp stamp);
 
 /* Rebuilds the verdict after the clock has jumped from `from` to `to`, so that it keeps its age.
  * Returns false if there is no verdict. */
 bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t key, struct hf_stamp from, struct hf_stamp to);
+			      uint64_t member_key, struct hf_stamp from, struct hf_stamp to);
 
 /* Whether a KV entry is a vote or a verdict. If so, sets *key to the key of the member that it is
  * about. */
-bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *key);
+bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *member_key);
 
 #endif

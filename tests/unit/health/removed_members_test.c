@@ -324,8 +324,8 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 	const struct hf_config_pool pool = { .name = "web" };
 	const struct hf_pool_member member = hf_member_from_endpoint(
 		&pool, &(struct hf_endpoint){ "a", { { 0x0100000a }, 4 }, 100, false });
-	const struct hf_member_key key = { HF_KV_REMOVED_BACKEND,
-					   hf_health_key("web", member.identity), 0 };
+	const struct hf_member_kv_key key = { HF_KV_REMOVED_BACKEND,
+					      hf_health_key("web", member.identity), 0 };
 	uint32_t valid = 0;
 
 	(void)state;
@@ -334,7 +334,7 @@ static void a_damaged_notice_is_refused_or_valid(void **state)
 		struct hf_removed_kv_body body, read;
 		const struct hf_kv_entry notice = {
 			.key = (const uint8_t *)&key,
-			.key_length = hf_member_key_length(&key),
+			.key_length = hf_member_kv_key_length(&key),
 			.body = (uint8_t *)&body,
 			.body_length =
 				chance[i][0] % 8 ? sizeof(body) : chance[i][1] % sizeof(body),
