@@ -61,7 +61,7 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_iso
 
 	if (!may_be_silence(t, isolation, now)) {
 		state->is_silent = false;
-		state->is_confirmed |= hf_failure_classify(t->cause) != HF_FAILURE_UNCHECKED;
+		state->is_confirmed |= hf_failure_classify(t->cause) != HF_FAILURE_NOT_RUN;
 		return;
 	}
 	if (!state->is_silent)

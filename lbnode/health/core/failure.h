@@ -22,7 +22,7 @@ enum hf_failure {
 	HF_FAILURE_REFUSAL,    /* the backend's port is closed */
 	HF_FAILURE_BAD_ANSWER, /* the service has answered, but not as the check expects */
 	HF_FAILURE_COMMAND,    /* a command's exit status, which can mean any of the above */
-	HF_FAILURE_UNCHECKED,  /* the check has not run */
+	HF_FAILURE_NOT_RUN,    /* the check has not run */
 	/* kube-proxy is unhealthy: the worker's rules go stale, but may still work. */
 	HF_FAILURE_NO_PROXY,
 	HF_FAILURE_OTHER,

@@ -269,7 +269,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	struct hf_verdict restored;
 
 	if (t && t->pending.reason == HF_REASON_ADDED)
-		return hf_verdict_make_unchecked(&verdict, t->pending.since);
+		return hf_verdict_make_initial(&verdict, t->pending.since);
 	if (!t || !t->is_checked_here)
 		return verdict;
 	if (!t->has_passed && hf_restore_was_down(h, t, &restored)) {

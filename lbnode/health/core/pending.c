@@ -65,7 +65,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	 * since. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
-		hf_verdict_build_joined(&buf, h->store, t->key, stamp);
+		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
 		hf_health_put_and_send(h, &buf.entry);
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };

@@ -153,8 +153,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	}
 	if (has_answered(passed, cause) && !t->is_local)
 		hf_voting_confirm_connectivity(h, now);
-	if (!t->failover.is_silent &&
-	    (passed || hf_failure_classify(cause) != HF_FAILURE_UNCHECKED))
+	if (!t->failover.is_silent && (passed || hf_failure_classify(cause) != HF_FAILURE_NOT_RUN))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
 	hf_schedule_wake_at(h, t->check.next_probe);
 }

@@ -163,7 +163,7 @@ bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_ke
 	return entry->body[0] && since.tenths > verdict->since.tenths;
 }
 
-bool hf_verdict_is_unchecked(const struct hf_verdict *verdict)
+bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict)
 {
 	return hf_verdict_awaits_first_pass(verdict) && strcmp(verdict->cause, not_checked) == 0;
 }
@@ -395,7 +395,7 @@ bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_s
 	return verdict->expires.tenths && published_at(verdict).tenths >= since.tenths;
 }
 
-struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct hf_stamp stamp)
+struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = {
 		.incarnation = old->incarnation + (hf_verdict_is_up(old) ? 1 : 2),
@@ -406,11 +406,11 @@ struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct
 	return verdict;
 }
 
-void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t member_key, struct hf_stamp stamp)
+void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			      uint64_t member_key, struct hf_stamp stamp)
 {
 	const struct hf_verdict old = hf_verdict_read(store, member_key);
-	const struct hf_verdict verdict = hf_verdict_make_unchecked(&old, stamp);
+	const struct hf_verdict verdict = hf_verdict_make_initial(&old, stamp);
 
 	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
 }
@@ -428,7 +428,7 @@ bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct h
 {
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
-	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
+	if (!hf_verdict_awaits_first_result(&verdict) || !cause[0])
 		return false;
 	/* The new stamp must be later than the old one, even if the check fails in the same tenth
 	 * of a second in which the backend joined. */

@@ -68,9 +68,9 @@ static inline bool hf_verdict_awaits_first_pass(const struct hf_verdict *verdict
 }
 
 /* Whether the backend has joined its pool, and no check has passed or failed yet. */
-bool hf_verdict_is_unchecked(const struct hf_verdict *verdict);
+bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict);
 /* Returns a verdict that the backend is not checked yet, with a higher incarnation than `old`. */
-struct hf_verdict hf_verdict_make_unchecked(const struct hf_verdict *old, struct hf_stamp stamp);
+struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct hf_stamp stamp);
 
 /* Whether the verdict is in the KV store, and was published at `since` or later. */
 bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_stamp since);
@@ -161,8 +161,8 @@ bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv
 				uint64_t member_key, const char *cause, struct hf_stamp stamp);
 
 /* Builds the verdict for a backend that has joined its pool: down until its first check passes. */
-void hf_verdict_build_joined(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t member_key, struct hf_stamp stamp);
+void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			      uint64_t member_key, struct hf_stamp stamp);
 
 /* Rebuilds the verdict unchanged, with this stamp. Other nodes conclude from it that a check has
  * just passed. */

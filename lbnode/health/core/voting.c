@@ -41,7 +41,7 @@ static void start_checking(struct hf_health *h, struct hf_health_target *t, stru
 	if (hf_verdict_awaits_first_pass(&verdict))
 		t->check.next_probe.ms = now.ms + hf_health_random(h) % FIRST_PROBE_SPREAD_MS;
 	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms ||
-	    is_self_checked(t) || hf_verdict_is_unchecked(&verdict))
+	    is_self_checked(t) || hf_verdict_awaits_first_result(&verdict))
 		t->check.next_probe = now;
 	t->has_passed = false;
 	t->failover = (struct hf_failover_delay){ 0 };

@@ -697,7 +697,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 
 	(void)state;
 	board = hf_kv_store_new(1);
-	hf_verdict_build_joined(&n, board, key, HF_STAMP(1000));
+	hf_verdict_build_initial(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
 	assert_true(hf_vote_build(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
 	post_health(&n);
@@ -707,7 +707,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	joined = hf_verdict_read(board, key);
 	assert_int_equal(hf_verdict_start_time(&joined).tenths, 1010);
 	/* It leaves, and returns after five seconds. */
-	hf_verdict_build_joined(&n, board, key, HF_STAMP(1100));
+	hf_verdict_build_initial(&n, board, key, HF_STAMP(1100));
 	post_health(&n);
 	assert_false(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
@@ -759,7 +759,7 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	hf_verdict_build_joined(&down, hf_health_kv_store(h), t->key, HF_STAMP(1000));
+	hf_verdict_build_initial(&down, hf_health_kv_store(h), t->key, HF_STAMP(1000));
 	hf_health_merge_entries(h, &down.entry, 1, HF_MS(0));
 	assert_false(hf_health_is_locally_up(t));
 	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
