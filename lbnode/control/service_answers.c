@@ -15,7 +15,7 @@
 #define PAGE_ENTRIES 100 /* services in a reply; far below the message size limit */
 
 /* Fills in when clients' packets last arrived, and whether the service has answered them. */
-static void fill_arrivals(const struct hf_arrival *arrival, Holdfast__ServiceState *to)
+static void fill_arrivals(const struct hf_arrival_history *arrival, Holdfast__ServiceState *to)
 {
 	to->quiet_ms = arrival->last_packet_at.ms ? hf_now().ms - arrival->last_packet_at.ms : 0;
 	to->packets_before = arrival->last_busy.packets;

@@ -80,7 +80,7 @@ static void probe_next_service(struct hf_service_probes *p)
 		const struct hf_config_service *s =
 			&plan->config->services[p->next_service++ % count];
 		const struct hf_service *entry = hf_pools_service_of(p->deps.forwarding->pools, s);
-		const struct hf_arrival *arrival =
+		const struct hf_arrival_history *arrival =
 			entry ? &p->deps.flows->arrivals[entry->id] : NULL;
 
 		if (!arrival || !hf_service_is_suspect(s, arrival))

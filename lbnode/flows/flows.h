@@ -42,7 +42,7 @@ struct hf_flows {
 	struct hf_sweeper sweeper;
 	struct hf_sharing sharing;
 	struct hf_answer_rates answer_rates;
-	struct hf_arrival arrivals[HF_MAX_SERVICES]; /* by service id */
+	struct hf_arrival_history arrivals[HF_MAX_SERVICES]; /* by service id */
 	struct hf_flood flood;
 
 	/* The remaining fields are private to flows.c. */

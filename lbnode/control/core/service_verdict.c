@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Decides when a service is probed by connecting to its backends, and whether the last result (the
- * verdict) is still valid. A service is silent while its clients get no answer; struct hf_arrival
- * tracks that. */
+ * verdict) is still valid. A service is silent while its clients get no answer; struct
+ * hf_arrival_history tracks that. */
 #include "lbnode/control/core/service_verdict.h"
 
 #include <netinet/in.h>
@@ -23,7 +23,7 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 /* Services with a range of ports or addresses are not probed, since their backends need not serve
  * the one that a probe would use. */
 bool hf_service_is_suspect(const struct hf_config_service *service,
-			   const struct hf_arrival *arrival)
+			   const struct hf_arrival_history *arrival)
 {
 	return arrival->unanswered && !hf_arrivals_has_answered(arrival) &&
 	       service->protocol == IPPROTO_TCP && service->port &&
@@ -31,14 +31,14 @@ bool hf_service_is_suspect(const struct hf_config_service *service,
 }
 
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
-				 const struct hf_arrival *arrival)
+				 const struct hf_arrival_history *arrival)
 {
 	return arrival->unanswered && verdict->at.ms &&
 	       verdict->silent_since.ms == arrival->unanswered_since.ms;
 }
 
 bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival *arrival, struct hf_ms now)
+			       const struct hf_arrival_history *arrival, struct hf_ms now)
 {
 	const int64_t interval = verdict->result == HF_CONNECT_ANSWERED ? RETRY_AFTER_ANSWER_MS
 									: RETRY_AFTER_FAILURE_MS;

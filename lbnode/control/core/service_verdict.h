@@ -25,19 +25,20 @@ const char *hf_connect_result_name(enum hf_connect_result result);
 struct hf_service_verdict {
 	enum hf_connect_result result;
 	struct hf_ms at;
-	/* hf_arrival.silent_since at the probe; the result is valid only for that period. */
+	/* hf_arrival_history.silent_since at the probe; the result is valid only for that
+	 * period. */
 	struct hf_ms silent_since;
 };
 
 /* Whether the service has clients, has never answered one, and is of a kind that probes can test.
  */
 bool hf_service_is_suspect(const struct hf_config_service *service,
-			   const struct hf_arrival *arrival);
+			   const struct hf_arrival_history *arrival);
 /* Whether a suspect service needs a probe now. */
 bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival *arrival, struct hf_ms now);
+			       const struct hf_arrival_history *arrival, struct hf_ms now);
 /* Whether the verdict belongs to the current period in which clients get no answer. */
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
-				 const struct hf_arrival *arrival);
+				 const struct hf_arrival_history *arrival);
 
 #endif

@@ -10,7 +10,7 @@
 
 /* Counts connections without an answer, however few there are: with one connection a minute, the
  * fault is still found, only later. */
-static void update_unanswered(struct hf_arrival *a, struct hf_ms now)
+static void update_unanswered(struct hf_arrival_history *a, struct hf_ms now)
 {
 	if (a->last_interval.connections.begun)
 		a->last_connection_at = now;
@@ -26,7 +26,7 @@ static void update_unanswered(struct hf_arrival *a, struct hf_ms now)
 /* Saves the traffic from before a pause in `last_busy`. The last packets may be few, because the
  * pause began between two updates, or because stragglers arrive later. So a much lower count only
  * halves the saved number, and doesn't replace it. */
-static void update_busy_traffic(struct hf_arrival *a, bool was_busy, struct hf_ms now)
+static void update_busy_traffic(struct hf_arrival_history *a, bool was_busy, struct hf_ms now)
 {
 	if (!was_busy)
 		a->busy_since = now;
@@ -37,14 +37,14 @@ static void update_busy_traffic(struct hf_arrival *a, bool was_busy, struct hf_m
 	a->last_packet_at = now;
 }
 
-void hf_arrivals_update(struct hf_arrival *a, const struct hf_traffic *traffic,
+void hf_arrivals_update(struct hf_arrival_history *a, const struct hf_traffic *traffic,
 			const struct hf_conn_counters *connections, struct hf_ms now)
 {
 	struct hf_arrival_counts previous;
 
 	if (!a->last_packet_at.ms || traffic->packets < a->total.packets)
-		*a = (struct hf_arrival){ .last_packet_at = now,
-					  .total.connections = *connections };
+		*a = (struct hf_arrival_history){ .last_packet_at = now,
+						  .total.connections = *connections };
 	previous = a->last_interval;
 	a->last_interval = (struct hf_arrival_counts){
 		traffic->packets - a->total.packets, traffic->flows - a->total.flows,

@@ -13,7 +13,7 @@ struct hf_arrival_counts {
 	struct hf_conn_counters connections;
 };
 
-struct hf_arrival {
+struct hf_arrival_history {
 	struct hf_arrival_counts total; /* counts up to the last update */
 	/* The last update that found new packets, or else the first update. */
 	struct hf_ms last_packet_at;
@@ -31,11 +31,11 @@ struct hf_arrival {
 
 /* Updates the state from a service's counters up to now. A counter that has fallen belongs to
  * another service with the same id. */
-void hf_arrivals_update(struct hf_arrival *arrival, const struct hf_traffic *traffic,
+void hf_arrivals_update(struct hf_arrival_history *arrival, const struct hf_traffic *traffic,
 			const struct hf_conn_counters *connections, struct hf_ms now);
 
 /* Whether a client has got an answer since lbnode started. */
-static inline bool hf_arrivals_has_answered(const struct hf_arrival *arrival)
+static inline bool hf_arrivals_has_answered(const struct hf_arrival_history *arrival)
 {
 	return arrival->total.connections.answered > 0;
 }

@@ -18,7 +18,8 @@ static struct hf_config_service make_service(const char *vips, uint16_t port, ui
 }
 
 /* The counts are totals. */
-static void update_arrival(struct hf_arrival *a, uint64_t begun, uint64_t answered, int64_t ms)
+static void update_arrival(struct hf_arrival_history *a, uint64_t begun, uint64_t answered,
+			   int64_t ms)
 {
 	const struct hf_traffic traffic = { .packets = begun };
 	const struct hf_conn_counters connections = { .begun = begun, .answered = answered };
@@ -31,7 +32,7 @@ static void only_services_whose_first_clients_fail_are_probed(void **state)
 	const struct hf_config_service single = make_service("192.0.2.1", 80, 80),
 				       ports = make_service("192.0.2.1", 80, 90),
 				       prefix = make_service("192.0.2.0/24", 80, 80);
-	struct hf_arrival a = { .unanswered = 0 };
+	struct hf_arrival_history a = { .unanswered = 0 };
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
@@ -48,7 +49,7 @@ static void only_services_whose_first_clients_fail_are_probed(void **state)
 static void a_failed_probe_is_repeated_sooner(void **state)
 {
 	struct hf_service_verdict v = { .result = HF_CONNECT_NOT_SENT };
-	struct hf_arrival a = { .unanswered = 0 };
+	struct hf_arrival_history a = { .unanswered = 0 };
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
@@ -65,7 +66,7 @@ static void a_failed_probe_is_repeated_sooner(void **state)
 
 static void a_verdict_ends_with_its_clients(void **state)
 {
-	struct hf_arrival a = { .unanswered = 0 };
+	struct hf_arrival_history a = { .unanswered = 0 };
 	struct hf_service_verdict v;
 
 	(void)state;

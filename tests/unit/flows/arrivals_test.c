@@ -4,7 +4,7 @@
 #include "lbnode/flows/core/arrivals.h"
 #include "tests/unit/unit.h"
 
-static void note(struct hf_arrival *a, uint64_t packets, uint64_t flows, int64_t now)
+static void note(struct hf_arrival_history *a, uint64_t packets, uint64_t flows, int64_t now)
 {
 	const struct hf_traffic traffic = { .packets = packets, .flows = flows };
 
@@ -13,7 +13,7 @@ static void note(struct hf_arrival *a, uint64_t packets, uint64_t flows, int64_t
 
 static void silence_is_told_from_what_was_before(void **state)
 {
-	struct hf_arrival a = { 0 };
+	struct hf_arrival_history a = { 0 };
 
 	(void)state;
 	note(&a, 0, 0, 10000);
@@ -31,7 +31,7 @@ static void silence_is_told_from_what_was_before(void **state)
 	assert_int_equal(a.last_two.flows, 0);
 }
 
-static void note_ends(struct hf_arrival *a, uint64_t packets, uint64_t ended, int64_t now)
+static void note_ends(struct hf_arrival_history *a, uint64_t packets, uint64_t ended, int64_t now)
 {
 	const struct hf_traffic traffic = { .packets = packets };
 
@@ -41,7 +41,7 @@ static void note_ends(struct hf_arrival *a, uint64_t packets, uint64_t ended, in
 /* Clients that leave end their connections; and some packets straggle in later. */
 static void how_a_busy_time_ended_is_remembered(void **state)
 {
-	struct hf_arrival a = { 0 };
+	struct hf_arrival_history a = { 0 };
 	int64_t now = 10000;
 
 	(void)state;
@@ -59,7 +59,7 @@ static void how_a_busy_time_ended_is_remembered(void **state)
 	assert_int_equal(a.last_packet_at.ms, a.busy_since.ms);
 }
 
-static void ask(struct hf_arrival *a, uint64_t begun, uint64_t answered, int64_t now)
+static void ask(struct hf_arrival_history *a, uint64_t begun, uint64_t answered, int64_t now)
 {
 	const struct hf_traffic traffic = { .packets = (uint64_t)now };
 	const struct hf_conn_counters connections = { .begun = begun, .answered = answered };
@@ -70,7 +70,7 @@ static void ask(struct hf_arrival *a, uint64_t begun, uint64_t answered, int64_t
 /* One connection in ten seconds is enough to tell, after a while. */
 static void a_silent_service_is_told_however_few_ask(void **state)
 {
-	struct hf_arrival a = { 0 };
+	struct hf_arrival_history a = { 0 };
 
 	(void)state;
 	ask(&a, 5, 5, 10000);
@@ -90,7 +90,7 @@ static void a_silent_service_is_told_however_few_ask(void **state)
 
 static void another_service_of_the_same_id_begins_afresh(void **state)
 {
-	struct hf_arrival a = { 0 };
+	struct hf_arrival_history a = { 0 };
 
 	(void)state;
 	note(&a, 500, 20, 10000);
