@@ -89,7 +89,7 @@ static void explain_slot(struct explain_job *e, const struct hf_service *s, uint
 
 static void explain_pin(struct explain_job *e, const struct hf_sharing *sharing, uint64_t flow_hash)
 {
-	uint64_t pin = hf_sharing_pin_of(sharing, flow_hash);
+	uint64_t pin = hf_sharing_lookup_pin(sharing, flow_hash);
 
 	if (!pin)
 		return;

@@ -102,26 +102,26 @@ static void retry_queries(struct hf_flows *f)
 /* Whether another node may be serving this UDP flow. Nodes of releases that export the ends of
  * connections also send a datagram back if they don't know its flow, and the data plane then pins
  * it. So if there is no pin, another node has served it, although its record may be missing. */
-static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_flow_query *q)
+static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	return q->is_fragment ||
-	       (f->sharing.exports_ends && !hf_sharing_pin_of(&f->sharing, q->flow_hash));
+	       (f->sharing.exports_ends && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash));
 }
 
 /* Returns the backend for a tentative pin of a UDP flow that no owner knows, or HF_NO_BACKEND to
  * create none now. */
-static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q,
-			       bool have_all_replied)
+static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query *q,
+				  bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
-	const bool may_be_on_peer = may_be_elsewhere(f, q);
+	const bool may_be_on_peer = may_be_on_other_node(f, q);
 
 	/* A draining service has no id, and accepts no new flow. */
 	if (q->service == HF_MAX_SERVICES)
 		return HF_NO_BACKEND;
 	/* A node without lbnode has exported no record, and has not announced whether it sends
 	 * datagrams back. The flow's next datagram causes another query. */
-	if (!f->do_peers_have_lbnode && !hf_sharing_pin_of(&f->sharing, q->flow_hash))
+	if (!f->do_peers_have_lbnode && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_slot_stable(pools, q, hf_now())) ||
@@ -133,7 +133,7 @@ static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_flow_query *q
 /* Returns the backend for a tentative pin of a TCP connection that no owner knows, or HF_NO_BACKEND
  * to create none now. The connection may be idle from now on, so lbnode itself repeats the query
  * until it can guess. */
-static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
+static uint16_t guess_tcp_backend(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
 	const bool is_sure = have_all_replied && hf_pools_is_slot_stable(pools, &q, hf_now());
@@ -141,7 +141,7 @@ static uint16_t guess_tcp_flow(struct hf_flows *f, struct hf_flow_query q, bool 
 	if (!q.attempts)
 		q.tentative_backend = hf_pools_guess_backend(pools, &q);
 	if (!q.tentative_backend || q.is_join || q.is_fragment ||
-	    hf_sharing_pin_of(&f->sharing, q.flow_hash))
+	    hf_sharing_lookup_pin(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
 	if ((is_sure && !q.attempts) ||
 	    hf_retries_on_unknown(&f->retries, &q, true, is_sure, hf_now()))
@@ -157,9 +157,9 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 	if (f->sync->status.all_compare_pools && hf_pools_differ(f->forwarding->pools, q->pool))
 		have_all_replied = false;
 	if (q->state == HF_PIN_UDP_NEW)
-		backend = guess_udp_flow(f, q, have_all_replied);
+		backend = guess_udp_backend(f, q, have_all_replied);
 	else if (q->state == HF_PIN_TENTATIVE)
-		backend = guess_tcp_flow(f, *q, have_all_replied);
+		backend = guess_tcp_backend(f, *q, have_all_replied);
 	if (backend != HF_NO_BACKEND)
 		hf_sharing_pin_tentative(&f->sharing, q->flow_hash, backend, q->state);
 }
@@ -193,7 +193,8 @@ static bool is_destination_known(void *context, uint64_t key)
 {
 	struct hf_flows *f = context;
 
-	return hf_dataplane_has_datagram(f->dataplane, key) || hf_sharing_pin_of(&f->sharing, key);
+	return hf_dataplane_has_datagram(f->dataplane, key) ||
+	       hf_sharing_lookup_pin(&f->sharing, key);
 }
 
 static void reinject_fragment(void *context, const struct hf_held_packet *fragment)
@@ -393,7 +394,7 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 
 /* Reads the counters of all backends and services every HF_ANSWER_RATES_INTERVAL_MS, spread over as
  * many ticks as that takes. */
-static void read_some_counters(struct hf_flows *f)
+static void read_next_counters(struct hf_flows *f)
 {
 	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
 	struct hf_answer_rates *a = &f->answer_rates;
@@ -420,7 +421,7 @@ static void sample_flood(struct hf_flows *f)
 		 unproven = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (hf_sweeper_is_unproven(hf_sharing_pin_of(&f->sharing, flows[i].flow_hash)))
+		if (hf_sweeper_is_unproven(hf_sharing_lookup_pin(&f->sharing, flows[i].flow_hash)))
 			flows[unproven++] = flows[i];
 	hf_flood_find_sources(&f->flood, flows, unproven);
 }
@@ -448,7 +449,7 @@ bool hf_flows_tick(struct hf_flows *f)
 	bool has_pass_ended;
 
 	retry_queries(f);
-	read_some_counters(f);
+	read_next_counters(f);
 	export_urgent_pins(f);
 	hf_backends_set_may_lack_pins(f->backends,
 				      f->sync->status.connected ||

@@ -163,7 +163,7 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struct hf_packet *flow)
 {
 	const struct hf_pools *pools = n->forwarding->pools;
-	uint64_t pin = hf_sharing_pin_of(n->sharing, hf_flow_hash(flow, pools->homes.flow_key));
+	uint64_t pin = hf_sharing_lookup_pin(n->sharing, hf_flow_hash(flow, pools->homes.flow_key));
 
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }

@@ -239,7 +239,7 @@ static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_rec
 
 	if (!recorded_backend)
 		return;
-	pin = hf_sharing_pin_of(s, hf_record_flow_hash(&early->record));
+	pin = hf_sharing_lookup_pin(s, hf_record_flow_hash(&early->record));
 	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
 		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
 	early->record.backend = 0;
@@ -276,7 +276,7 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 	/* A half-closed connection may have no record, so this record of an end is an earlier
 	 * connection's. */
 	if (hf_record_is_closed(record) &&
-	    hf_pin_is_closed(hf_sharing_pin_of(s, hf_record_flow_hash(record))))
+	    hf_pin_is_closed(hf_sharing_lookup_pin(s, hf_record_flow_hash(record))))
 		return;
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
 }
@@ -295,7 +295,7 @@ void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t flow_hash, uint16_t
 void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now)
 {
-	const bool has_pin = hf_sharing_pin_of(s, flow_hash);
+	const bool has_pin = hf_sharing_lookup_pin(s, flow_hash);
 	const struct hf_offer o = { has_pin ? HF_OFFER_CLAIM : HF_OFFER_RECORD, flow_hash, backend,
 				    HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN };
 	const bool is_accepted = backend && hf_sharing_offer(s, &o);

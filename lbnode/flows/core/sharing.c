@@ -147,7 +147,7 @@ static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_inf
 
 /* Exports the end of a connection that other nodes know. If its client has only closed its own
  * direction, and keeps sending, the connection is refreshed like an open one. */
-static void visit_ended(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
+static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	const struct hf_cell as_open = { cell.address,
 					 hf_pin_with_state(cell.pin, HF_PIN_ESTABLISHED) };
@@ -177,7 +177,7 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, 
 
 	s->now = now;
 	if (hf_pin_is_closed(cell.pin))
-		visit_ended(s, cell, hf_cell_get_info(s, cell));
+		visit_closed(s, cell, hf_cell_get_info(s, cell));
 	if (!is_exportable(s, cell.pin))
 		return;
 	info = hf_cell_get_info(s, cell);
@@ -364,12 +364,12 @@ void hf_sharing_export_young(struct hf_sharing *s, struct hf_ms now)
 		const uint64_t flow_hash = s->young[s->young_head++ % HF_YOUNG_MAX].flow_hash;
 
 		reopen_pin(s, hf_cell_find(s, flow_hash));
-		if (is_exportable(s, hf_sharing_pin_of(s, flow_hash)))
+		if (is_exportable(s, hf_sharing_lookup_pin(s, flow_hash)))
 			hf_sharing_export_now(s, flow_hash, now);
 	}
 }
 
-uint64_t hf_sharing_pin_of(const struct hf_sharing *s, uint64_t flow_hash)
+uint64_t hf_sharing_lookup_pin(const struct hf_sharing *s, uint64_t flow_hash)
 {
 	return hf_cell_find(s, flow_hash).pin;
 }

@@ -165,7 +165,7 @@ void hf_sharing_queue_young(struct hf_sharing *sharing, uint64_t flow_hash, stru
 void hf_sharing_export_young(struct hf_sharing *sharing, struct hf_ms now);
 
 /* Returns the flow's pin, or 0 if it has none on this node. */
-uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t flow_hash);
+uint64_t hf_sharing_lookup_pin(const struct hf_sharing *sharing, uint64_t flow_hash);
 
 /* Adds a flow that another load balancer has sent to a backend. Its owners get a record with the
  * age of a silent flow, since a node that sees its packets knows better. Returns false if syncd had

@@ -99,7 +99,7 @@ static bool store_connection(struct hf_list_import *l, struct hf_listed_conn ent
 static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn entry)
 {
 	if (hf_memberships_has_several(l->homes->memberships, l->backend) &&
-	    hf_sharing_pin_of(l->sharing, (uint64_t)entry.flow_hash << 8))
+	    hf_sharing_lookup_pin(l->sharing, (uint64_t)entry.flow_hash << 8))
 		hf_conn_list_add(&l->pinned_without_homes, entry);
 }
 
@@ -232,13 +232,15 @@ static uint16_t offer_pin(const struct hf_list_import *l, uint16_t backend,
 {
 	struct hf_offer o = { kind, (uint64_t)entry->flow_hash << 8, backend, HF_PIN_ESTABLISHED,
 			      HF_PINNED_LIST_UNKNOWN };
-	const uint16_t pinned_backend = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.flow_hash));
+	const uint16_t pinned_backend =
+		hf_pin_backend(hf_sharing_lookup_pin(l->sharing, o.flow_hash));
 
 	if (pinned_backend && pinned_backend != backend)
 		o.pinned_list = compare_with_pinned_backend(l, pinned_backend, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
-		return pinned_backend ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.flow_hash))
-				      : pinned_backend;
+		return pinned_backend
+			       ? hf_pin_backend(hf_sharing_lookup_pin(l->sharing, o.flow_hash))
+			       : pinned_backend;
 	hf_exceptions_mark_listed(l->homes, entry, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;
 	hf_sweeper_count_added(l->sweeper, !pinned_backend);
@@ -275,8 +277,8 @@ static void offer_missing(struct hf_list_import *l, const struct hf_conn_list *o
 		struct hf_listed_conn missing = *e;
 
 		if (!e->flow_hash || hf_conn_list_find(&l->list, e->flow_hash) ||
-		    hf_pin_backend(hf_sharing_pin_of(l->sharing, (uint64_t)e->flow_hash << 8)) !=
-			    l->backend)
+		    hf_pin_backend(hf_sharing_lookup_pin(l->sharing, (uint64_t)e->flow_hash
+									     << 8)) != l->backend)
 			continue;
 		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
 		if (old_list->ticket != l->list.ticket || l->request.only_services)
@@ -349,8 +351,8 @@ void hf_list_import_fall_back(const struct hf_list_import *l, uint16_t backend, 
 		return;
 	quota = hf_sweeper_list_quota(l->sweeper, backend);
 	for (const struct hf_listed_conn *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
-		const bool has_pin =
-			e->flow_hash && hf_sharing_pin_of(l->sharing, (uint64_t)e->flow_hash << 8);
+		const bool has_pin = e->flow_hash &&
+				     hf_sharing_lookup_pin(l->sharing, (uint64_t)e->flow_hash << 8);
 
 		if (!e->flow_hash || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))

@@ -28,7 +28,7 @@ uint16_t pool_of(uint32_t client_or_tuple)
 
 uint64_t pin_of(const struct node *n, uint32_t tuple)
 {
-	return hf_sharing_pin_of(&n->flows->sharing, digest_of(tuple));
+	return hf_sharing_lookup_pin(&n->flows->sharing, digest_of(tuple));
 }
 
 const struct hf_slot *slot_of(const struct node *n, uint32_t tuple)

@@ -344,14 +344,14 @@ static void what_is_learnt_is_kept_and_shared(void **state)
 	(void)state;
 	assert_true(
 		hf_sharing_add_foreign_flow(&sharing, digest_of(1), BACKEND, HF_PIN_ESTABLISHED));
-	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(1))), BACKEND);
+	assert_int_equal(hf_pin_backend(hf_sharing_lookup_pin(&sharing, digest_of(1))), BACKEND);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
 	sweep_for(200000);
 	assert_true(exported_count >= 4); /* it is silent, but its record is refreshed */
 	put(digest_of(2), HF_PIN_ESTABLISHED, OTHER);
 	hf_sharing_add_foreign_flow(&sharing, digest_of(2), BACKEND, HF_PIN_ESTABLISHED);
-	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(2))), OTHER);
+	assert_int_equal(hf_pin_backend(hf_sharing_lookup_pin(&sharing, digest_of(2))), OTHER);
 }
 
 /* Whatever its age and its slot's choice; and then like any other. */
@@ -749,7 +749,7 @@ static void a_kept_pin_is_silent_all_its_life(void **state)
 	(void)state;
 	hf_sharing_import(&sharing, &r, HF_AGE(0));
 	for (int64_t ms = 0; ms < HF_REPLICA_TIMEOUT_MS; ms += 5000) {
-		assert_true(hf_pin_is_silent(hf_sharing_pin_of(&sharing, digest_of(1))));
+		assert_true(hf_pin_is_silent(hf_sharing_lookup_pin(&sharing, digest_of(1))));
 		sweep_for(5000);
 	}
 }

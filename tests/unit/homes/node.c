@@ -27,7 +27,7 @@ uint64_t digest_of(uint32_t client)
 
 uint16_t pinned_to(uint32_t client)
 {
-	return hf_pin_backend(hf_sharing_pin_of(&n.sharing, digest_of(client)));
+	return hf_pin_backend(hf_sharing_lookup_pin(&n.sharing, digest_of(client)));
 }
 
 void pin_silent_flow(uint32_t client, uint16_t backend)
