@@ -192,6 +192,6 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 		if (drain.still_serves && entry->author != kv->self_id)
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
-	p->homes.hosts.progress += count > 0;
+	p->homes.hosts.change_count += count > 0;
 	return count;
 }

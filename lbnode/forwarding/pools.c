@@ -165,7 +165,7 @@ void hf_pools_expire_fresh_flags(struct hf_pools *p, struct hf_ms now)
 void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_remove_backend(&p->memberships, id);
-	p->homes.hosts.progress++;
+	p->homes.hosts.change_count++;
 	p->is_purging[id] = true;
 	p->pools_to_purge = HF_MAX_POOLS;
 }
@@ -185,7 +185,7 @@ bool hf_pools_purge_step(struct hf_pools *p)
 			if (p->is_purging[slot->home]) {
 				slot->home = HF_NO_BACKEND;
 				p->homes.pool[p->pools_to_purge].is_up_to_date = false;
-				p->homes.hosts.progress++;
+				p->homes.hosts.change_count++;
 			}
 		}
 		done += pool->size;

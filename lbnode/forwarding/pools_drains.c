@@ -225,6 +225,6 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))
 			count += !hf_memberships_add(&p->memberships, &member);
 	}
-	p->homes.hosts.progress += count > 0;
+	p->homes.hosts.change_count += count > 0;
 	return count;
 }

@@ -82,7 +82,8 @@ bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf
 /* Pools that only the old service table used are removed with the next plan. */
 bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 {
-	bool must_wait = !homes->old_services || homes->seen_progress == homes->hosts.progress;
+	bool must_wait =
+		!homes->old_services || homes->changes_at_last_move == homes->hosts.change_count;
 
 	if (must_wait)
 		return false;
@@ -151,7 +152,7 @@ void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
 	pool->stable_at = HF_MS(now.ms + HF_POOL_STABLE_MS);
 	pool->generation = ++homes->generation;
 	pool->is_stable = pool->is_up_to_date = false;
-	homes->hosts.progress++;
+	homes->hosts.change_count++;
 }
 
 static void merge_stability(struct hf_stability *stability, const struct hf_homes *pool)
@@ -183,13 +184,13 @@ static void update_backend_stability(struct hf_all_homes *homes)
 
 void hf_all_homes_update_stability(struct hf_all_homes *homes, struct hf_ms now)
 {
-	bool has_changed = homes->stability_progress != homes->hosts.progress;
+	bool has_changed = homes->changes_at_stability_update != homes->hosts.change_count;
 
 	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
 		if (!pool->is_stable && pool->agreement != HF_TABLES_DIFFER &&
 		    now.ms >= pool->stable_at.ms)
 			has_changed = pool->is_stable = true;
-	homes->stability_progress = homes->hosts.progress;
+	homes->changes_at_stability_update = homes->hosts.change_count;
 	if (has_changed)
 		update_backend_stability(homes);
 }
@@ -252,12 +253,12 @@ uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 
 		slots += hf_homes_move(pool, &homes->hosts) ? pool->size : 0;
 	}
-	if (slots || homes->seen_progress != homes->hosts.progress) {
+	if (slots || homes->changes_at_last_move != homes->hosts.change_count) {
 		write_unlisted(homes);
 		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
 					    homes->memberships, &homes->hosts);
 	}
-	homes->seen_progress = homes->hosts.progress;
+	homes->changes_at_last_move = homes->hosts.change_count;
 	for (uint32_t id = 0; id < homes->pool_end; id++)
 		pending_digest += hf_homes_digest(&homes->pool[id]);
 	return pending_digest;
@@ -284,6 +285,6 @@ bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
 		is_searched &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
-	return h->is_awaited && !h->is_lost && hf_hosts_is_stuck(&homes->hosts, backend) &&
+	return h->is_awaited && !h->is_lost && hf_hosts_cannot_reconcile(&homes->hosts, backend) &&
 	       !is_searched;
 }

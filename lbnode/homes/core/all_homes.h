@@ -37,9 +37,9 @@ struct hf_all_homes {
 	/* By id of a stateful TCP service: its pool's id plus 1. */
 	uint16_t pool_by_service[HF_MAX_SERVICES];
 	bool any_has_homes;
-	uint32_t seen_progress, generation, next_to_move;
+	uint32_t changes_at_last_move, generation, next_to_move;
 	/* hosts.progress when the backends' `stability` was last set. */
-	uint32_t stability_progress;
+	uint32_t changes_at_stability_update;
 	struct hf_range_use range_use[HF_MAX_POOLS];
 };
 

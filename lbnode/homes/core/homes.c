@@ -44,12 +44,12 @@ static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 {
 	if (!homes->slots ||
-	    (homes->is_up_to_date && homes->seen_losses == hosts->losses &&
-	     (!homes->has_pending_home || homes->seen_progress == hosts->progress)))
+	    (homes->is_up_to_date && homes->seen_loss_count == hosts->loss_count &&
+	     (!homes->has_pending_home || homes->seen_change_count == hosts->change_count)))
 		return false;
 	homes->is_up_to_date = true;
-	homes->seen_progress = hosts->progress;
-	homes->seen_losses = hosts->losses;
+	homes->seen_change_count = hosts->change_count;
+	homes->seen_loss_count = hosts->loss_count;
 	homes->has_pending_home = false;
 	homes->pending_digest = 0;
 	if (!homes->has_any_home && !hf_homes_are_active(homes))
@@ -62,7 +62,7 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 		if (slot->home != home)
 			slot->home = home;
 		homes->has_any_home |= home != HF_NO_BACKEND;
-		if (home && home != slot->backend && !hf_hosts_is_stuck(hosts, home))
+		if (home && home != slot->backend && !hf_hosts_cannot_reconcile(hosts, home))
 			homes->pending_digest += hf_hash_mix64(i + 1);
 	}
 	hf_summary_update(homes->summary, homes->slots, homes->size);

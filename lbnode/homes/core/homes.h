@@ -58,7 +58,7 @@ struct hf_homes {
 
 	/* The remaining fields are private to homes.c. */
 	bool has_pending_home; /* some home waits to be reconciled */
-	uint32_t seen_progress, seen_losses;
+	uint32_t seen_change_count, seen_loss_count;
 };
 
 /* Returns whether the pool's connections should rely on homes, and not on a pin each. */

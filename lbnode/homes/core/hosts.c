@@ -8,11 +8,12 @@
 #include <errno.h>
 #include <sys/param.h>
 
-#define PROBE_INTERVAL_MS 1000
-#define MAX_MISSED_PROBES 4
-#define LIST_INTERVAL_MS  5000
-#define SLOW_INTERVAL_MS  10000 /* for backends that have never sent a list */
-#define RETRY_MS_MAX	  30000 /* longest back-off after a fetch, as after one that failed late */
+#define PROBE_INTERVAL_MS     1000
+#define MAX_UNANSWERED_PROBES 4
+#define LIST_INTERVAL_MS      5000
+#define SLOW_INTERVAL_MS      10000 /* for backends that have never sent a list */
+/* Longest back-off after a fetch, as after one that failed late. */
+#define RETRY_MS_MAX 30000
 /* How long searches for connections wait for an unreachable backend. */
 #define SEARCH_WAIT_MS	  10000
 #define URGENT_MAX_AGE_MS 1000 /* maximum age of a cached list that is needed at once */
@@ -58,7 +59,7 @@ void hf_hosts_fetch_all_now(struct hf_hosts *hosts)
 {
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
 		if (hosts->host[id].can_list)
-			hosts->host[id].next_list.ms = 0;
+			hosts->host[id].list_due_at.ms = 0;
 }
 
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns return_level,
@@ -66,7 +67,7 @@ void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns return_
 {
 	struct hf_backend_host *h = &hosts->host[id];
 
-	hosts->progress += h->return_level || return_level;
+	hosts->change_count += h->return_level || return_level;
 	hf_hosts_free_lists(h);
 	*h = (struct hf_backend_host){ .return_level = return_level,
 				       .stability = h->stability,
@@ -93,7 +94,7 @@ void hf_hosts_set_member_state(struct hf_hosts *hosts, uint16_t id,
 	struct hf_backend_host *h = &hosts->host[id];
 
 	if (h->is_out_of_service && member_state == HF_IN_POOL_ACTIVE && !h->return_level)
-		h->next_probe.ms = 0;
+		h->probe_due_at.ms = 0;
 	h->is_out_of_service = member_state != HF_IN_POOL_ACTIVE;
 }
 
@@ -111,13 +112,13 @@ void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits)
 
 static void set_can_list(struct hf_hosts *hosts, struct hf_backend_host *h, bool can_list)
 {
-	hosts->progress += h->can_list != can_list;
+	hosts->change_count += h->can_list != can_list;
 	h->can_list = can_list;
 }
 
 static void mark_unresponsive(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
-	hosts->progress += h->return_level;
+	hosts->change_count += h->return_level;
 	/* If only a previous lbnode got answers, no port for lists is known, and no fetch can show
 	 * whether the backend is absent. */
 	h->is_absent |= h->return_level && !h->has_answered;
@@ -143,11 +144,11 @@ static void check_idle_timeout(struct hf_hosts *hosts, struct hf_backend_host *h
 		h->is_lost = true;
 		h->has_ever_listed = h->has_stopped = false;
 		hf_hosts_free_lists(h);
-		hosts->losses++;
+		hosts->loss_count++;
 	}
 	if (h->has_hidden_unpinned && now.ms - h->hidden_at.ms > hosts->idle_timeout.ms) {
 		h->has_hidden_unpinned = false;
-		hosts->progress++;
+		hosts->change_count++;
 	}
 }
 
@@ -160,37 +161,38 @@ static void update_unsearchable(struct hf_hosts *hosts, uint16_t id, struct hf_m
 	    (may_answer && now.ms - h->last_seen.ms < SEARCH_WAIT_MS))
 		return;
 	h->is_unsearchable = true;
-	hosts->progress++;
+	hosts->change_count++;
 }
 
 static bool is_lbhost_expected(const struct hf_backend_host *h)
 {
-	return h->missed_probes < MAX_MISSED_PROBES || h->return_level || h->has_ever_listed ||
-	       h->is_own || (h->is_absent && !h->is_lost);
+	return h->unanswered_probes < MAX_UNANSWERED_PROBES || h->return_level ||
+	       h->has_ever_listed || h->is_own || (h->is_absent && !h->is_lost);
 }
 
 bool hf_hosts_start_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
 
-	if (now.ms < h->next_probe.ms)
+	if (now.ms < h->probe_due_at.ms)
 		return false;
 	charge_budget(&hosts->probe_budget_at, MS_PER_PROBE, now);
 	/* After a missed probe, fetch a list: that shows sooner whether lbhost is gone. A backend
 	 * without lbhost would keep the packets that a search sends there. */
-	if (h->missed_probes == 1 && (h->can_list || !h->list_error))
-		h->next_list.ms = 0;
-	if (h->missed_probes > 1)
+	if (h->unanswered_probes == 1 && (h->can_list || !h->list_error))
+		h->list_due_at.ms = 0;
+	if (h->unanswered_probes > 1)
 		h->is_absent |= h->list_error == -ETIMEDOUT || h->list_error == -EHOSTUNREACH ||
 				h->list_error == -ENETUNREACH || (h->is_fetching && !h->list_error);
-	if (h->missed_probes <
-	    (h->list_error == -ECONNREFUSED && h->list_port ? 1 : MAX_MISSED_PROBES))
-		h->missed_probes++;
+	if (h->unanswered_probes <
+	    (h->list_error == -ECONNREFUSED && h->list_port ? 1 : MAX_UNANSWERED_PROBES))
+		h->unanswered_probes++;
 	else
 		mark_unresponsive(hosts, h);
 	check_idle_timeout(hosts, h, now);
 	update_unsearchable(hosts, id, now);
-	h->next_probe.ms = now.ms + (is_lbhost_expected(h) ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
+	h->probe_due_at.ms =
+		now.ms + (is_lbhost_expected(h) ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
 	return true;
 }
 
@@ -200,13 +202,13 @@ void hf_hosts_on_probe_unsent(struct hf_hosts *hosts, uint16_t id)
 
 	if (h->return_level || h->has_ever_listed)
 		return;
-	h->missed_probes = 0;
-	h->next_probe.ms = 0;
+	h->unanswered_probes = 0;
+	h->probe_due_at.ms = 0;
 }
 
 bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id)
 {
-	return !hosts->host[id].return_level && hosts->host[id].missed_probes < 2;
+	return !hosts->host[id].return_level && hosts->host[id].unanswered_probes < 2;
 }
 
 /* Probes that can't be sent are not counted as missed, so the elapsed time is checked as well. */
@@ -214,16 +216,16 @@ bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return h->missed_probes < MAX_MISSED_PROBES &&
+	return h->unanswered_probes < MAX_UNANSWERED_PROBES &&
 	       (!h->last_seen.ms ||
-		now.ms - h->last_seen.ms < (int64_t)MAX_MISSED_PROBES * PROBE_INTERVAL_MS);
+		now.ms - h->last_seen.ms < (int64_t)MAX_UNANSWERED_PROBES * PROBE_INTERVAL_MS);
 }
 
 bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id)
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return (h->is_absent && !h->is_lost) || (h->return_level && h->missed_probes);
+	return (h->is_absent && !h->is_lost) || (h->return_level && h->unanswered_probes);
 }
 
 void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_probe *probe,
@@ -231,18 +233,19 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 {
 	struct hf_backend_host *h = &hosts->host[probe->backend];
 	const uint32_t ticket = probe->host_version ? probe->ticket : 0;
-	const uint8_t changes = probe->host_version ? probe->changes : probe->sockets;
+	const uint8_t visibility_seq = probe->host_version ? probe->changes : probe->sockets;
 	const bool has_started = ticket != h->ticket || (probe->list_port && !h->list_port);
 
-	h->missed_probes = 0;
+	h->unanswered_probes = 0;
 	h->has_answered = true;
-	h->next_probe.ms = MIN(h->next_probe.ms, now.ms + PROBE_INTERVAL_MS);
+	h->probe_due_at.ms = MIN(h->probe_due_at.ms, now.ms + PROBE_INTERVAL_MS);
 	/* Sockets may have become hidden, and no list will arrive to show that. */
-	if (has_started || (changes != h->listed_changes && (h->list_error || !probe->list_port)))
+	if (has_started ||
+	    (visibility_seq != h->listed_visibility_seq && (h->list_error || !probe->list_port)))
 		h->visible = 0;
-	if (has_started || changes != h->changes)
-		h->next_list.ms = 0;
-	hosts->progress += !h->return_level;
+	if (has_started || visibility_seq != h->visibility_seq)
+		h->list_due_at.ms = 0;
+	hosts->change_count += !h->return_level;
 	h->return_level = probe->host_version ? MIN(probe->host_version, HF_RETURNS_FRAGMENTS_TOO)
 					      : HF_RETURNS_TCP;
 	/* If lists work, they report hidden sockets instead, together with the services that are
@@ -253,7 +256,7 @@ void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_p
 	if (!probe->list_port)
 		h->has_stopped = !has_started && (h->list_port || h->has_stopped);
 	h->ticket = ticket;
-	h->changes = changes;
+	h->visibility_seq = visibility_seq;
 	h->list_port = ntohs(probe->list_port);
 	h->has_report_pending = h->list_port && probe->offset & HF_HOST_SEEMS_FAILING;
 	if (h->list_port && h->wants_drain != !!(probe->offset & HF_HOST_SHUTS_DOWN)) {
@@ -271,27 +274,27 @@ bool hf_hosts_is_list_pending(const struct hf_hosts *hosts, uint16_t id)
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return h->list_port && (!h->next_list.ms || h->is_fetching);
+	return h->list_port && (!h->list_due_at.ms || h->is_fetching);
 }
 
 /* Returns when the next list is due. A count of 0 connections signals the end of a drain, so such a
  * list is refreshed early if it predates the last change. */
-static int64_t next_list_at(const struct hf_backend_host *h)
+static int64_t effective_list_due_ms(const struct hf_backend_host *h)
 {
 	if (h->can_list && !h->connections && !is_after_changes(h, h->requested_as_of))
-		return MIN(h->next_list.ms, h->backoff_until.ms + LIST_INTERVAL_MS);
-	return h->next_list.ms;
+		return MIN(h->list_due_at.ms, h->backoff_until.ms + LIST_INTERVAL_MS);
+	return h->list_due_at.ms;
 }
 
 bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_list_request *r,
 			  struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
-	const bool is_urgent = !h->next_list.ms ||
+	const bool is_urgent = !h->list_due_at.ms ||
 			       (h->is_awaited && h->requested_as_of.ms < h->stability.stable_at.ms);
 
 	if (!h->list_port || h->is_fetching || now.ms < h->backoff_until.ms ||
-	    (!is_urgent && now.ms < MAX(next_list_at(h), hosts->list_budget_at.ms)))
+	    (!is_urgent && now.ms < MAX(effective_list_due_ms(h), hosts->list_budget_at.ms)))
 		return false;
 	*r = (struct hf_conn_list_request){ .version = MIN(h->return_level, HF_RETURNS_ERRORS_TOO),
 					    .wants_cost = true,
@@ -299,12 +302,12 @@ bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_li
 	/* The maximum age of the list: old enough for lbhost to share it with other nodes, but
 	 * newer than the last one. */
 	r->max_age.ms = (now.ms - h->backoff_until.ms) / 2;
-	if (!h->next_list.ms)
+	if (!h->list_due_at.ms)
 		r->max_age.ms = MIN(r->max_age.ms, URGENT_MAX_AGE_MS);
 	r->max_age.ms = MIN(r->max_age.ms, now.ms - h->stability.stable_at.ms);
 	h->requested_as_of.ms = now.ms - r->max_age.ms;
 	h->is_fetching = true;
-	h->next_list = now;
+	h->list_due_at = now;
 	if (!is_urgent)
 		charge_budget(&hosts->list_budget_at, MS_PER_LIST + h->connections / ENTRIES_PER_MS,
 			      now);
@@ -340,14 +343,14 @@ static void update_visibility(struct hf_hosts *hosts, struct hf_backend_host *h,
 {
 	const bool is_version_1 = h->return_level == HF_RETURNS_TCP;
 	const uint32_t hidden =
-		is_version_1 && h->changes == HF_SOCKETS_HIDDEN ? UINT32_MAX : r->hidden;
+		is_version_1 && h->visibility_seq == HF_SOCKETS_HIDDEN ? UINT32_MAX : r->hidden;
 
 	if (hidden & ~h->hidden & (h->was_visible | r->mixed)) {
 		h->has_hidden_unpinned = true;
 		h->hidden_at = now;
-		hosts->progress++;
+		hosts->change_count++;
 	}
-	h->listed_changes = h->changes;
+	h->listed_visibility_seq = h->visibility_seq;
 	h->hidden = hidden;
 	h->has_hidden_sockets |= hidden != 0;
 	h->visible = (r->visible | (is_version_1 ? h->visible : 0)) & ~hidden;
@@ -371,7 +374,7 @@ static void update_reconciled(struct hf_hosts *hosts, struct hf_backend_host *h,
 		h->reconciled_as_of.ms = 0;
 	else
 		h->reconciled_as_of = r->is_disputed ? h->listed_as_of : h->requested_as_of;
-	hosts->progress += h->is_awaited || h->listed_as_of.ms < h->stability.stable_at.ms;
+	hosts->change_count += h->is_awaited || h->listed_as_of.ms < h->stability.stable_at.ms;
 	h->listed_as_of = h->requested_as_of;
 	h->is_awaited &= !is_after_changes(h, h->reconciled_as_of);
 }
@@ -387,11 +390,11 @@ void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
 	h->has_stopped =
 		r->error && (h->has_stopped || (h->has_ever_listed && r->error == -ECONNREFUSED));
 	h->backoff_until.ms = now.ms + MIN(r->entries / URGENT_ENTRIES_PER_MS, RETRY_MS_MAX);
-	if (h->next_list.ms && r->error)
-		h->next_list.ms = h->backoff_until.ms +
-				  (h->has_ever_listed ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
-	else if (h->next_list.ms)
-		h->next_list.ms = now.ms + time_to_next_list(r);
+	if (h->list_due_at.ms && r->error)
+		h->list_due_at.ms = h->backoff_until.ms +
+				    (h->has_ever_listed ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
+	else if (h->list_due_at.ms)
+		h->list_due_at.ms = now.ms + time_to_next_list(r);
 	set_can_list(hosts, h, !r->error && !request->only_services);
 	if (!r->error)
 		update_visibility(hosts, h, r, now);
@@ -457,7 +460,7 @@ uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
 	return h->return_level || h->is_absent ? h->was_visible : 0;
 }
 
-bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id)
+bool hf_hosts_cannot_reconcile(const struct hf_hosts *hosts, uint16_t id)
 {
 	return !hosts->host[id].can_list || hosts->host[id].has_hidden_unpinned;
 }

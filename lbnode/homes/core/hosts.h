@@ -78,21 +78,22 @@ struct hf_backend_host {
 	struct hf_removed_vips_usage removed_vips; /* what the last list shows about removed VIPs */
 
 	/* The remaining fields are private to hosts.c. */
-	uint8_t missed_probes, changes, listed_changes;
+	uint8_t unanswered_probes, visibility_seq, listed_visibility_seq;
 	bool is_fetching, is_out_of_service, has_answered;
 	/* The earliest times at which these lists may have been made: the last one requested, the
 	 * last complete one, and the one that reconciled the backend. 0: there is none. */
 	struct hf_ms requested_as_of, listed_as_of, reconciled_as_of;
-	struct hf_ms last_seen, next_probe, next_list, backoff_until, last_able_to_list, hidden_at;
+	struct hf_ms last_seen, probe_due_at, list_due_at, backoff_until, last_able_to_list,
+		hidden_at;
 };
 
 /* The lbhosts of all backends, by backend id. Zero-initialize it. */
 struct hf_hosts {
 	struct hf_backend_host host[HF_MAX_BACKENDS];
 	struct hf_ms idle_timeout; /* set by the caller: how long an idle flow's pin lives */
-	uint32_t progress;	   /* increases when the slots that wait must be checked again */
+	uint32_t change_count;	   /* increases when the slots that wait must be checked again */
 	bool has_drain_changed;	   /* `has_drain_changed` is set for some backend */
-	uint32_t losses; /* increases when a backend is lost, so all slots must be checked */
+	uint32_t loss_count; /* increases when a backend is lost, so all slots must be checked */
 
 	struct hf_ms list_budget_at, probe_budget_at;
 };
@@ -203,7 +204,7 @@ bool hf_hosts_has_listed_since(const struct hf_hosts *hosts, uint16_t id, struct
  * pools. */
 bool hf_hosts_is_list_stale(const struct hf_hosts *hosts, uint16_t id);
 /* Returns whether no list can reconcile the backend at present. */
-bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);
+bool hf_hosts_cannot_reconcile(const struct hf_hosts *hosts, uint16_t id);
 
 /* Returns the bitmap of once visible services for the data plane. It is 0 if the backend is
  * present, but no longer has an lbhost that returns packets. */
