@@ -53,9 +53,9 @@ HF_INLINE bool hf_drain_refuses_syn(const struct hf_service *service, __u64 pin)
 
 /* Decides for a flow whose pinned backend is gone. A TCP connection is searched for, since the pin
  * may be left from an earlier connection. */
-HF_INLINE enum hf_decision hf_decide_if_backend_gone(const struct hf_cached_flow *cached,
-						     const struct hf_service *service,
-						     __u8 tcp_flags)
+HF_INLINE enum hf_decision hf_decide_for_lost_backend(const struct hf_cached_flow *cached,
+						      const struct hf_service *service,
+						      __u8 tcp_flags)
 {
 	return (hf_is_syn(tcp_flags) ? service->has_server_ids : cached->protocol == IPPROTO_TCP)
 		       ? HF_START_SEARCH
@@ -153,7 +153,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 	enum hf_pool_member_state member_state;
 
 	if (!HF_LIKELY(backend))
-		return hf_decide_if_backend_gone(cached, service, tcp_flags);
+		return hf_decide_for_lost_backend(cached, service, tcp_flags);
 	member_state = hf_find_member_state(service, backend, cached->backend);
 	cached->ttl = hf_outer_ttl_for(service, backend, cached->backend);
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
@@ -174,7 +174,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 		return HF_START_SEARCH;
 	} else if (!HF_LIKELY(member_state < (cached->protocol == IPPROTO_TCP ? HF_IN_POOL_REMOVED
 									      : HF_IN_POOL_DOWN))) {
-		return hf_decide_if_backend_gone(cached, service, tcp_flags);
+		return hf_decide_for_lost_backend(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after_packet(cached->pin, tcp_flags) != cached->pin) {
 		/* An MPTCP connection's first packets carry its keys. For QUIC, the connection ID
@@ -186,8 +186,8 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 }
 
 /* Whether a packet of an unpinned flow can go to the slot's choice `id` without creating a pin. */
-HF_INLINE bool hf_needs_no_pin(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
-			       __u8 tcp_flags, __u8 family)
+HF_INLINE bool hf_can_go_unpinned(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
+				  __u8 tcp_flags, __u8 family)
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
 	const struct hf_service *service = f->service;
@@ -220,8 +220,8 @@ HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_fla
 
 /* Returns the slot's choice if the slot's unpinned flows are on that backend, or else
  * HF_NO_BACKEND. Stores the slot's state in `cached`. */
-HF_INLINE __u16 hf_choice_without_pin(struct hf_cached_flow *cached,
-				      const struct hf_service *service, __u8 tcp_flags, __u8 family)
+HF_INLINE __u16 hf_choice_if_home(struct hf_cached_flow *cached, const struct hf_service *service,
+				  __u8 tcp_flags, __u8 family)
 {
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 	const struct hf_slot *slot;
@@ -291,26 +291,27 @@ HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 ch
 HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
-	const __u16 choice = hf_choice_without_pin(cached, f->service, tcp_flags, family);
-	const bool needs_no_pin = choice && hf_needs_no_pin(cached, f, choice, tcp_flags, family);
+	const __u16 choice = hf_choice_if_home(cached, f->service, tcp_flags, family);
+	const bool can_go_unpinned =
+		choice && hf_can_go_unpinned(cached, f, choice, tcp_flags, family);
 
 	cached->service = f->service->id;
-	if ((needs_no_pin ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
-			  : !f->service->is_stateless) &&
+	if ((can_go_unpinned ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
+			     : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
 			   &cached->position) &&
-	    !(needs_no_pin && hf_syn_bypassed_pin(cached, choice, tcp_flags)))
+	    !(can_go_unpinned && hf_syn_bypassed_pin(cached, choice, tcp_flags)))
 		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
 	cached->bucket = HF_NO_BUCKET;
-	return needs_no_pin ? HF_USE_SLOT
-			    : hf_decide_unpinned(cached, f->service, tcp_flags, family);
+	return can_go_unpinned ? HF_USE_SLOT
+			       : hf_decide_unpinned(cached, f->service, tcp_flags, family);
 }
 
 /* A shortcut for hf_decide() that covers most packets: those without SYN, FIN or RST, in a settled
  * slot with no pins in their range of flow hashes. It depends on no earlier write to `cached`.
  * Returns true if the decision is HF_USE_SLOT. */
-HF_INLINE bool hf_decide_if_settled(struct hf_cached_flow *cached, const struct hf_flow *f,
-				    const struct hf_packet *p)
+HF_INLINE bool hf_try_settled_shortcut(struct hf_cached_flow *cached, const struct hf_flow *f,
+				       const struct hf_packet *p)
 {
 	const struct hf_service *service = f->service;
 	const struct hf_backend *home;

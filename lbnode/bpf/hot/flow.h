@@ -441,7 +441,7 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 /* Whether a connection on this backend may be impossible to find without its pin: the backend does
  * not return packets, or its slot may move to one that does not, or a penalty may have diverted the
  * connection from its slot's choice. */
-HF_INLINE bool hf_depends_on_pin(__u16 id)
+HF_INLINE bool hf_conns_depend_on_pin(__u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
@@ -452,12 +452,12 @@ HF_INLINE bool hf_depends_on_pin(__u16 id)
  * checks it only once. */
 __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 {
-	struct hf_early_export young = { .flow_hash = flow_hash };
+	struct hf_early_export request = { .flow_hash = flow_hash };
 	__u32 key = HF_CPU_YOUNG;
 
 	return !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
 				HF_LIMIT_YOUNG_BURST) &&
-	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
+	       !bpf_ringbuf_output(&questions, &request, sizeof(request), 0);
 }
 
 /* Updates the pin's state and idle count for a packet. A lost compare-and-swap is harmless: the CPU
@@ -479,7 +479,7 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 	if (!hf_pin_swap(cell, pin, next) || !events)
 		return;
 	hf_count_connection(f, hf_pin_backend(pin), events);
-	if (events == HF_CONN_ANSWERED && hf_depends_on_pin(hf_pin_backend(pin)))
+	if (events == HF_CONN_ANSWERED && hf_conns_depend_on_pin(hf_pin_backend(pin)))
 		hf_request_early_export(f->flow_hash);
 }
 

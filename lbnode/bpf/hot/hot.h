@@ -108,9 +108,9 @@ __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *ca
 /* Calls hf_decide() and applies the result. Returns HF_CONTINUE if the packet goes to
  * cached->backend. For packets without SYN, FIN or RST, `tcp_flags` is the constant 0, so that they
  * get shorter code of their own. */
-HF_INLINE struct hf_outcome hf_hot_apply_decision(struct hf_cached_flow *cached,
-						  struct hf_packed_fields fields, struct hf_flow *f,
-						  __u8 tcp_flags, __u8 family)
+HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached,
+						   struct hf_packed_fields fields,
+						   struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
 	if (hf_is_syn(tcp_flags) && hf_pool_mode_of(f->service) == HF_POOL_PINS_ALL &&
 	    !f->service->is_stateless)
@@ -167,8 +167,9 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 
 /* Decides where a packet of the flow in `cached` goes, and stores the decision there. Returns
  * HF_CONTINUE if the hot path can forward the packet. */
-HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
-					  struct hf_packed_fields fields, const struct hf_packet *p)
+HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
+					      struct hf_packed_fields fields,
+					      const struct hf_packet *p)
 {
 	const __u32 epoch = hf_read_epoch();
 	struct hf_flow f = { .table = hf_active_services() };
@@ -181,9 +182,9 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 	cached->epoch = epoch;
 	cached->flow_hash = f.flow_hash = hf_packet_flow_hash(p);
 	if (HF_UNLIKELY(hf_has_syn_fin_or_rst(fields)))
-		o = hf_hot_apply_decision(cached, fields, &f, fields.bits >> 24, p->family);
-	else if (!hf_decide_if_settled(cached, &f, p))
-		o = hf_hot_apply_decision(cached, fields, &f, 0, p->family);
+		o = hf_hot_resolve_backend(cached, fields, &f, fields.bits >> 24, p->family);
+	else if (!hf_try_settled_shortcut(cached, &f, p))
+		o = hf_hot_resolve_backend(cached, fields, &f, 0, p->family);
 	if (!hf_should_continue(o))
 		cached->epoch = 0;
 	return o;
@@ -191,9 +192,9 @@ HF_INLINE struct hf_outcome hf_hot_decide(struct hf_cached_flow *cached,
 
 /* Finds the packet's cache entry, and makes a new decision unless the cached one is still valid.
  * Each family gets its own copy of this code, in which the length of addresses is a constant. */
-HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const struct hf_packet *p,
-					  struct hf_cached_flow **cached,
-					  struct hf_packed_fields *fields)
+HF_INLINE struct hf_outcome hf_hot_get_entry(struct hf_flow_cache *cache, const struct hf_packet *p,
+					     struct hf_cached_flow **cached,
+					     struct hf_packed_fields *fields)
 {
 	*fields = hf_pack_fields(p);
 	*cached = hf_cache_entry_for(cache, p);
@@ -202,7 +203,7 @@ HF_INLINE struct hf_outcome hf_hot_lookup(struct hf_flow_cache *cache, const str
 		hf_cache_set_key(*cached, p);
 	else if (HF_LIKELY(!hf_has_syn_fin_or_rst(*fields) && hf_cache_is_valid(*cached)))
 		return hf_continue();
-	return hf_hot_decide(*cached, *fields, p);
+	return hf_hot_fill_entry(*cached, *fields, p);
 }
 
 /* Adds the tunnel and Ethernet headers. `encapsulation` must be a constant, so that all lengths are
@@ -322,11 +323,11 @@ HF_INLINE int hf_run_hot_path(hf_context *ctx)
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
 		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond_data_end(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_hot_lookup(cache, &p, &cached, &fields);
+			result = hf_hot_get_entry(cache, &p, &cached, &fields);
 	} else if (protocol == bpf_htons(ETH_P_IPV6)) {
 		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond_data_end(ctx)) ==
 			      HF_PARSED_FLOW))
-			result = hf_hot_lookup(cache, &p, &cached, &fields);
+			result = hf_hot_get_entry(cache, &p, &cached, &fields);
 	}
 	if (!HF_LIKELY(hf_should_continue(result)))
 		return hf_apply_outcome(ctx, result);
