@@ -64,7 +64,7 @@ static void set_next_turn(const struct limit *l, uint64_t to)
 /* Of this CPU, whoever sends them: the shortest of the limits. */
 static struct limit packets_of_all(void)
 {
-	return (struct limit){ h.bpf->maps.second_chances, HF_CPU_PACKETS, 65536 * 4 };
+	return (struct limit){ h.bpf->maps.second_chances, HF_CPU_PEER_PACKETS, 65536 * 4 };
 }
 
 static void a_new_flow(void)
@@ -115,7 +115,7 @@ static void floods_are_limited(void **state)
 static void sources_are_limited(void **state)
 {
 	struct limit limits[2] = {
-		{ h.bpf->maps.second_chances, HF_CPU_FLOWS, 16384 * 100 },
+		{ h.bpf->maps.second_chances, HF_CPU_UNKNOWN_FLOWS, 16384 * 100 },
 		{ h.bpf->maps.limits, 0, 16384 * 100 },
 	};
 

@@ -453,10 +453,10 @@ HF_INLINE bool hf_conns_depend_on_pin(__u16 id)
 __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 {
 	struct hf_early_export request = { .flow_hash = flow_hash };
-	__u32 key = HF_CPU_YOUNG;
+	__u32 key = HF_CPU_EARLY_EXPORTS;
 
-	return !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
-				HF_LIMIT_YOUNG_BURST) &&
+	return !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_EXPORTS_US,
+				HF_LIMIT_EXPORTS_BURST) &&
 	       !bpf_ringbuf_output(&questions, &request, sizeof(request), 0);
 }
 

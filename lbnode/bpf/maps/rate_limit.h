@@ -33,8 +33,8 @@
 /* Packets passed to other nodes: 250,000 per second and CPU, for all sources together, since these
  * may be forged. The ownership of flows is spread over all nodes. So a node receives no more than
  * that per CPU, and as many again on their second hop, however large the flood is. */
-#define HF_LIMIT_NODE_US    4
-#define HF_LIMIT_NODE_BURST 65536
+#define HF_LIMIT_PEER_US    4
+#define HF_LIMIT_PEER_BURST 65536
 
 /* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring, and
  * the fragments that queue behind them fill the rest. */
@@ -55,8 +55,8 @@
 #define HF_LIMIT_POOL_TRIES_BURST 262144
 
 /* Requests to lbnode to export a new connection early, per CPU. */
-#define HF_LIMIT_YOUNG_US    200
-#define HF_LIMIT_YOUNG_BURST 4096
+#define HF_LIMIT_EXPORTS_US    200
+#define HF_LIMIT_EXPORTS_BURST 4096
 
 /* Sampled connections, which get a pin (flow table entry) only for passive health checks and
  * metrics. */
@@ -149,10 +149,10 @@ HF_INLINE bool hf_exceeds_flow_icmp_rate(__u64 flow_hash)
  * those, whatever their sources. */
 HF_INLINE bool hf_exceeds_peer_rate(void)
 {
-	__u32 key = HF_CPU_PACKETS;
+	__u32 key = HF_CPU_PEER_PACKETS;
 
-	return hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_NODE_US,
-			       HF_LIMIT_NODE_BURST);
+	return hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_PEER_US,
+			       HF_LIMIT_PEER_BURST);
 }
 
 /* Counts an unknown flow, and returns true if the source has exceeded its rate. As long as all
@@ -160,7 +160,7 @@ HF_INLINE bool hf_exceeds_peer_rate(void)
  * read. */
 HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 {
-	__u32 key = HF_CPU_FLOWS;
+	__u32 key = HF_CPU_UNKNOWN_FLOWS;
 
 	return hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_UNKNOWN_US,
 			       HF_LIMIT_UNKNOWN_BURST) &&
@@ -231,11 +231,11 @@ HF_INLINE bool hf_is_dropping_strays(void)
  * each packet, while a real client retransmits. */
 HF_INLINE bool hf_exceeds_stray_rate(__u64 flow_hash, __u16 service)
 {
-	const bool is_known = hf_history_has(flow_hash, HF_NO_BACKEND);
+	const bool was_seen = hf_history_has(flow_hash, HF_NO_BACKEND);
 	__u32 key = HF_CPU_STRAYS + service;
 
 	hf_history_add(flow_hash, HF_NO_BACKEND);
-	if (is_known || !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key),
+	if (was_seen || !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key),
 					 HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
 		return false;
 	if (stray_drop_end_epoch != epoch + HF_STRAY_EPOCHS)
@@ -248,12 +248,12 @@ HF_INLINE __u64 *hf_sample_cell(__u32 key)
 	return bpf_map_lookup_elem(&watched, &key);
 }
 
-HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
+HF_INLINE bool hf_is_sample_due(__u32 key, bool is_throttled)
 {
 	const __u64 *cell = hf_sample_cell(key);
 
-	return is_costly ? cell && *cell + HF_SAMPLE_MAX_GAP_US < hf_coarse_us()
-			 : hf_rate_next_time(cell, HF_SAMPLE_US, HF_SAMPLE_BURST) != 0;
+	return is_throttled ? cell && *cell + HF_SAMPLE_MAX_GAP_US < hf_coarse_us()
+			    : hf_rate_next_time(cell, HF_SAMPLE_US, HF_SAMPLE_BURST) != 0;
 }
 
 /* Whether a new connection that needs no pin gets one anyway, as a sample. Pins show whether
@@ -261,13 +261,13 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
  * that reports its own health needs fewer. */
 HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bool reports_health)
 {
-	const bool is_costly =
+	const bool is_throttled =
 		reports_health && hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE &&
 		!hf_rate_next_time(hf_sample_cell(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
 				   HF_SAMPLE_ANY_RANGE_BURST);
 
-	return hf_is_sample_due(backend, is_costly) ||
-	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_costly);
+	return hf_is_sample_due(backend, is_throttled) ||
+	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_throttled);
 }
 
 HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 flow_hash)

@@ -22,8 +22,8 @@
 #define HF_LAYOUT_OLDEST 2
 
 #define HF_MAX_SERVICES 4096
-#define HF_MAX_POOLS \
-	8192 /* twice the configuration's limit: old and new ones overlap in a reload */
+/* Twice the configuration's limit: old and new ones overlap in a reload. */
+#define HF_MAX_POOLS	     8192
 #define HF_MAX_BACKENDS	     65536 /* number of ids; id 0 is never a backend, which leaves 65,535 */
 #define HF_NO_BACKEND	     0
 #define HF_MAX_MEMBER_STATES 262144
@@ -37,7 +37,12 @@
 /* Indexes of the per-CPU rate limiters, which cover all sources together: packets passed to other
  * nodes, unknown flows, early exports of new connections, and each service's stray packets
  * (unknown.h). */
-enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_YOUNG, HF_CPU_STRAYS };
+enum hf_cpu_limit {
+	HF_CPU_PEER_PACKETS,
+	HF_CPU_UNKNOWN_FLOWS,
+	HF_CPU_EARLY_EXPORTS,
+	HF_CPU_STRAYS
+};
 #define HF_CPU_LIMITS (HF_CPU_STRAYS + HF_MAX_SERVICES)
 
 /* Which outer header a backend's packets get. */
