@@ -43,7 +43,7 @@ HF_INLINE bool take_settled_steps(const struct hf_packet *p)
 	sink = digest;
 	if (steps == 1)
 		return true;
-	if (!(table = hf_active_services()) || !(service = hf_service_find_fast(table, p)))
+	if (!(table = hf_active_services()) || !(service = hf_service_find_tcp_udp(table, p)))
 		return false;
 	if (steps == 2)
 		return true;

@@ -168,7 +168,7 @@ static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 
 	for (uint32_t i = 0; i < drain->services.count; i++) {
 		const struct hf_service *s = &drain->services.all[i];
-		const struct hf_service *own_service = hf_service_lookup_slow(
+		const struct hf_service *own_service = hf_service_run_all_passes(
 			p->services, s->address, s->family, s->port, s->protocol);
 
 		if (own_service && own_service->pool != same_pool)

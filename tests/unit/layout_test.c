@@ -83,7 +83,7 @@ static void describe_services(void)
 	FIELD(hf_service, port);
 	FIELD(hf_service, last_port);
 	FIELD(hf_service, protocol);
-	NAMED_FIELD(hf_service, pass, "hf_service.look");
+	NAMED_FIELD(hf_service, pass_id, "hf_service.look");
 	FIELD(hf_service, client_bits);
 	FIELD(hf_service, family);
 	FIELD(hf_service, is_stateless);

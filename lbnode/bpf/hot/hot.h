@@ -151,12 +151,12 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 {
 	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
 		return hf_to_general_path();
-	f->service = hf_service_first_probe(f->table, p);
+	f->service = hf_service_in_first_cell(f->table, p);
 	if (!HF_LIKELY(f->service)) {
 		const struct hf_packet flow = hf_cached_tuple(cached, p->family);
 
 		if (hf_may_be_vip(f->table, flow.destination, flow.family))
-			f->service = hf_service_find_fast(f->table, &flow);
+			f->service = hf_service_find_tcp_udp(f->table, &flow);
 		if (!f->service)
 			return hf_is_tunnel(&flow, HF_PARSED_FLOW)
 				       ? hf_to_general_path()

@@ -63,11 +63,11 @@ static inline int hf_service_cell_index(const struct hf_service_table *table,
 	uint32_t at = hf_service_hash(table->seed, &wanted,
 				      key->port == key->last_port ? key->port : (__be16)0);
 
-	for (uint32_t i = 0; wanted.pass && i < HF_SERVICE_PROBES; i++) {
+	for (uint32_t i = 0; wanted.pass_id && i < HF_SERVICE_PROBES; i++) {
 		uint32_t index = (at + i) % HF_SERVICE_CELLS;
 		const struct hf_service *s = &table->cell[index];
 
-		if (!s->pass || (s->ports == key->ports && hf_service_matches(s, &wanted)))
+		if (!s->pass_id || (s->ports == key->ports && hf_service_matches(s, &wanted)))
 			return (int)index;
 	}
 	return -1;
@@ -79,7 +79,7 @@ static inline const struct hf_service *hf_service_find_key(const struct hf_servi
 {
 	int index = hf_service_cell_index(table, key);
 
-	return index >= 0 && table->cell[index].pass ? &table->cell[index] : NULL;
+	return index >= 0 && table->cell[index].pass_id ? &table->cell[index] : NULL;
 }
 
 #endif

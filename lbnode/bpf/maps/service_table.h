@@ -20,7 +20,7 @@ struct hf_service_query {
 	__u64 low, high; /* the two halves of the address */
 	__be16 port;
 	__u8 protocol;
-	__u8 pass;
+	__u8 pass_id;
 };
 
 /* Multiplicative hashing (Knuth, TAOCP 6.4) with odd constants from the fractions of primes' square
@@ -43,7 +43,7 @@ HF_INLINE bool hf_service_matches(const struct hf_service *s, const struct hf_se
 {
 	return hf_get_word_pair(s->address) == query->low &&
 	       hf_get_word_pair(s->address + 2) == query->high && s->protocol == query->protocol &&
-	       s->pass == query->pass;
+	       s->pass_id == query->pass_id;
 }
 
 HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
@@ -57,15 +57,16 @@ HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
 HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_table *table,
 						      const struct hf_service_query *query)
 {
-	__u32 at = hf_service_hash(table->seed, query, query->port), ports = query->port * 0x10001U;
+	__u32 at = hf_service_hash(table->seed, query, query->port),
+	      port_range = query->port * 0x10001U;
 
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
 		HF_OPAQUE(s); /* otherwise the compiler computes the address again for each field */
-		if (HF_LIKELY(s->ports == ports && hf_service_matches(s, query)))
+		if (HF_LIKELY(s->ports == port_range && hf_service_matches(s, query)))
 			return s;
-		if (!s->pass)
+		if (!s->pass_id)
 			return NULL;
 	}
 	return NULL;
@@ -81,7 +82,7 @@ HF_INLINE const struct hf_service *hf_service_on_range(const struct hf_service_t
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
-		if (!s->pass)
+		if (!s->pass_id)
 			return NULL;
 		if (hf_service_matches(s, query) && hf_service_has_port(s, query->port))
 			return s;
@@ -163,9 +164,9 @@ HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_servic
 	return found ? &table->cell[(found - 1) & (HF_SERVICE_CELLS - 1)] : NULL;
 }
 
-HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_service_table *table,
-							  const __u32 address[4], __u8 family,
-							  __be16 port, __u8 protocol)
+HF_INLINE const struct hf_service *hf_service_run_all_passes(const struct hf_service_table *table,
+							     const __u32 address[4], __u8 family,
+							     __be16 port, __u8 protocol)
 {
 	__u32 packed_key = hf_pack_service_key(family, port, protocol);
 	__u32 found = hf_service_run_pass(table, hf_get_word_pair(address),
@@ -179,8 +180,8 @@ HF_INLINE const struct hf_service *hf_service_lookup_slow(const struct hf_servic
 
 /* Checks only the first cell. That finds most services: those on one port of one address, unless
  * they have collided. */
-HF_INLINE const struct hf_service *hf_service_first_probe(const struct hf_service_table *table,
-							  const struct hf_packet *p)
+HF_INLINE const struct hf_service *hf_service_in_first_cell(const struct hf_service_table *table,
+							    const struct hf_packet *p)
 {
 	const struct hf_service_query query = { hf_get_word_pair(p->destination),
 						hf_get_word_pair(p->destination + 2),
@@ -200,14 +201,14 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 {
 	if (!p->protocol)
 		return NULL;
-	return hf_service_first_probe(table, p)
-		       ?: hf_service_lookup_slow(table, p->destination, p->family,
-						 p->destination_port, p->protocol);
+	return hf_service_in_first_cell(table, p)
+		       ?: hf_service_run_all_passes(table, p->destination, p->family,
+						    p->destination_port, p->protocol);
 }
 
 /* Like hf_service_find(), but for the hot path, which handles only TCP and UDP. */
-HF_INLINE const struct hf_service *hf_service_find_fast(const struct hf_service_table *table,
-							const struct hf_packet *p)
+HF_INLINE const struct hf_service *hf_service_find_tcp_udp(const struct hf_service_table *table,
+							   const struct hf_packet *p)
 {
 	const struct hf_service_query query = { hf_get_word_pair(p->destination),
 						hf_get_word_pair(p->destination + 2),
@@ -239,7 +240,8 @@ HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
 HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
 					      __u64 high)
 {
-	for (__u32 i = 0; table && i < HF_PASSES_MAX && table->passes[i].has_more_prefixes; i++) {
+	for (__u32 i = 0; table && i < HF_PASSES_MAX && table->passes[i].has_prefixes_from_here;
+	     i++) {
 		const struct hf_lookup_pass *pass = &table->passes[i];
 		const struct hf_service_query first = { .low = low & hf_get_word_pair(pass->mask),
 							.high = high &
@@ -272,14 +274,14 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 a
 	const struct hf_service_query widest = hf_widest_prefix_of(address, family);
 
 	return hf_test_vip_bit(table, &query) ||
-	       (table->passes[0].has_more_prefixes && hf_test_vip_bit(table, &widest) &&
+	       (table->passes[0].has_prefixes_from_here && hf_test_vip_bit(table, &widest) &&
 		hf_may_be_in_prefix(table, query.low, query.high));
 }
 
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
 	return HF_UNLIKELY(hf_may_be_vip(table, address, family)) &&
-	       hf_service_lookup_slow(table, address, family, 0, 0);
+	       hf_service_run_all_passes(table, address, family, 0, 0);
 }
 
 _Static_assert(HF_SERVICE_CELLS == 1 << 15, "hf_service_hash() gives 15 bits");

@@ -402,7 +402,7 @@ struct hf_service {
 	__u8 protocol; /* IANA's number, or HF_OTHER_PROTOCOLS */
 	/* Number of the look-up pass that finds the cell (struct hf_lookup_pass); 0: the cell is
 	 * empty. */
-	__u8 pass;
+	__u8 pass_id;
 	/* How many bits of the client's address select the slot; 0: the flow hash selects it. */
 	__u8 client_bits;
 	__u8 family : 3;       /* 4 or 6 */
@@ -430,7 +430,8 @@ struct hf_lookup_pass {
 	__u8 family; /* 0: the end of the list */
 	__u8 vip_bits;
 	__u8 is_draining;
-	__u8 has_more_prefixes; /* this pass or a later one is for services that are not draining */
+	/* This pass or a later one is for services that are not draining. */
+	__u8 has_prefixes_from_here;
 };
 
 /* The source addresses of this node's tunnels, in network order. An all-zero mask: there are

@@ -45,9 +45,9 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 	/* A service with several addresses or ports may overlap several services of the other
 	 * table. */
 	const struct hf_service *same =
-		is_single
-			? hf_service_lookup_slow(other, s->address, s->family, s->port, s->protocol)
-			: hf_service_find_key(other, s);
+		is_single ? hf_service_run_all_passes(other, s->address, s->family, s->port,
+						      s->protocol)
+			  : hf_service_find_key(other, s);
 	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
 	bool any = false;
 

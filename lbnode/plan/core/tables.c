@@ -26,9 +26,9 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 
 	if (index < 0)
 		return false;
-	if (!table->cell[index].pass) {
+	if (!table->cell[index].pass_id) {
 		table->cell[index] = *service;
-		table->cell[index].pass = hf_service_pass_of(table, service);
+		table->cell[index].pass_id = hf_service_pass_of(table, service);
 	}
 	return true;
 }
@@ -52,7 +52,7 @@ static bool add_lookup(struct hf_service_table *table, const struct hf_service *
 		lookup.mask[word] = hf_prefix_mask(lookup.vip_bits, word);
 	table->passes[i] = lookup;
 	for (uint32_t j = 0; j <= i && !lookup.is_draining; j++)
-		table->passes[j].has_more_prefixes = true;
+		table->passes[j].has_prefixes_from_here = true;
 	return true;
 }
 
