@@ -62,7 +62,7 @@ struct hf_changes {
 	/* The last request saved unloaded edits aside, but had no requester to warn. */
 	bool has_unreported_edits;
 	/* The change to the file that the journal on disk does not show yet. */
-	enum hf_unrecorded unrecorded;
+	enum hf_file_marker file_marker;
 	struct hf_staging staging;
 	struct hf_rollback_file rollback_file;
 	uv_work_t work;
@@ -137,18 +137,18 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 
 /* Stores on disk that lbnode has changed the file in a way that the saved journal does not show
  * yet. */
-static void set_unrecorded(struct hf_changes *c, enum hf_unrecorded action)
+static void set_file_marker(struct hf_changes *c, enum hf_file_marker marker)
 {
-	if (action != c->unrecorded)
-		hf_journal_file_save_unrecorded(c->deps.lbnode->instance, action);
-	c->unrecorded = action;
+	if (marker != c->file_marker)
+		hf_journal_file_save_marker(c->deps.lbnode->instance, marker);
+	c->file_marker = marker;
 }
 
-static void save_config_text(const struct hf_changes *c, bool was_unconfirmed)
+static void save_config_text(const struct hf_changes *c, bool replaces_unconfirmed)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
-	hf_saved_config_update(lbnode->instance, lbnode->config, was_unconfirmed);
+	hf_saved_config_update(lbnode->instance, lbnode->config, replaces_unconfirmed);
 	if (!hf_journal_find_bytes(&c->saved_journal, c->deps.reload->digest.bytes))
 		hf_journal_text_save(lbnode->instance, lbnode->config->text,
 				     lbnode->config->text_length);
@@ -190,7 +190,7 @@ static void commit_and_reload(struct hf_changes *c)
 	const char *error;
 
 	if (c->queue[0].reload.is_applied)
-		set_unrecorded(c, HF_UNRECORDED_WRITE);
+		set_file_marker(c, HF_MARKER_WRITE);
 	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
 	if (error[0])
 		finish_request(c, error, "");
@@ -246,8 +246,7 @@ static void restore_and_reload(struct hf_changes *c, struct request *q, bool res
 
 	q->restores_goal = restores_goal;
 	if (restores_goal)
-		set_unrecorded(c,
-			       q->kind == ROLLBACK ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE);
+		set_file_marker(c, q->kind == ROLLBACK ? HF_MARKER_ROLLBACK : HF_MARKER_WRITE);
 	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->restored)
 			    : hf_restore_previous(lbnode, &c->restored);
 	if (err) {
@@ -467,8 +466,8 @@ void hf_changes_tick(struct hf_changes *c)
 		poll_activity(c, now);
 	update_peers(c, now);
 	hf_messages_check_overrides(hf_health_last_conflict(c->deps.health), &c->lost_decision);
-	if (c->unrecorded && !c->is_busy && hf_state_write_status(hf_state_mark()) == 0)
-		set_unrecorded(c, HF_UNRECORDED_NONE);
+	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_mark()) == 0)
+		set_file_marker(c, HF_MARKER_NONE);
 	process_queue(c);
 	if (!c->is_busy) {
 		hf_compat_tick(&c->compat, &c->rollout, now);
@@ -516,14 +515,14 @@ void hf_changes_start(struct hf_changes *c)
 	char summary[HF_SUMMARY_SIZE];
 
 	c->saved_journal = hf_journal_file_load(instance);
-	c->unrecorded = hf_journal_file_load_unrecorded(instance);
+	c->file_marker = hf_journal_file_load_marker(instance);
 	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
 			hf_health_stamp(n->health, hf_now()), hf_now());
 	if (!c->saved_journal.count)
 		hf_journal_file_migrate(instance, &c->rollout);
 	summarize_start(n->lbnode, summary);
 	save_config_text(c, false);
-	hf_rollout_start(&c->rollout, &n->reload->digest, summary, c->unrecorded);
+	hf_rollout_start(&c->rollout, &n->reload->digest, summary, c->file_marker);
 	hf_file_watch_init(&c->watch, n->lbnode, &n->reload->digest);
 }
 

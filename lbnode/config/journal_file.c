@@ -184,22 +184,20 @@ void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
 	free(previous);
 }
 
-void hf_journal_file_save_unrecorded(const char *instance, enum hf_unrecorded action)
+void hf_journal_file_save_marker(const char *instance, enum hf_file_marker marker)
 {
-	if (action != HF_UNRECORDED_ROLLBACK)
+	if (marker != HF_MARKER_ROLLBACK)
 		hf_state_remove(instance, ROLLBACK_MARKER);
-	if (action != HF_UNRECORDED_WRITE)
+	if (marker != HF_MARKER_WRITE)
 		hf_state_remove(instance, WRITE_MARKER);
-	if (action != HF_UNRECORDED_NONE)
-		hf_state_save(instance,
-			      action == HF_UNRECORDED_WRITE ? WRITE_MARKER : ROLLBACK_MARKER, "",
-			      0);
+	if (marker != HF_MARKER_NONE)
+		hf_state_save(instance, marker == HF_MARKER_WRITE ? WRITE_MARKER : ROLLBACK_MARKER,
+			      "", 0);
 }
 
-enum hf_unrecorded hf_journal_file_load_unrecorded(const char *instance)
+enum hf_file_marker hf_journal_file_load_marker(const char *instance)
 {
 	if (hf_state_is_on_disk(instance, ROLLBACK_MARKER))
-		return HF_UNRECORDED_ROLLBACK;
-	return hf_state_is_on_disk(instance, WRITE_MARKER) ? HF_UNRECORDED_WRITE
-							   : HF_UNRECORDED_NONE;
+		return HF_MARKER_ROLLBACK;
+	return hf_state_is_on_disk(instance, WRITE_MARKER) ? HF_MARKER_WRITE : HF_MARKER_NONE;
 }

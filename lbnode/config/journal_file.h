@@ -22,8 +22,8 @@ void hf_journal_file_migrate(const char *instance, struct hf_rollout *rollout);
 /* Records that lbnode has changed the configuration file since it saved the journal. The marker is
  * the file INSTANCE.going-back or INSTANCE.applying. It is empty, so it can be created on a full
  * disk. */
-void hf_journal_file_save_unrecorded(const char *instance, enum hf_unrecorded action);
-enum hf_unrecorded hf_journal_file_load_unrecorded(const char *instance);
+void hf_journal_file_save_marker(const char *instance, enum hf_file_marker marker);
+enum hf_file_marker hf_journal_file_load_marker(const char *instance);
 
 void hf_journal_text_save(const char *instance, const char *text, size_t length);
 /* Loads the text whose hf_text_digest.bytes is `bytes_digest`. The caller frees it. Returns NULL if

@@ -113,7 +113,7 @@ static void start_node(void)
 	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
 	hf_compat_read_record(&rollout, &record, &last, &own, "");
-	hf_rollout_start(&rollout, &own, "", HF_UNRECORDED_NONE);
+	hf_rollout_start(&rollout, &own, "", HF_MARKER_NONE);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)

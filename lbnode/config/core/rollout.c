@@ -391,19 +391,19 @@ static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restor
 }
 
 static void record_text_at_start(struct hf_rollout *r, const struct hf_text_digest *text,
-				 const char *summary, enum hf_unrecorded unrecorded)
+				 const char *summary, enum hf_file_marker marker)
 {
 	const struct hf_journal_entry *known = hf_journal_find_values(&r->journal, text->shared);
 	const struct hf_reload_request start = { .author = "a start of lbnode" };
 
 	if (!is_change(r, &start, text)) {
 		update_active_text(r, text);
-	} else if (unrecorded == HF_UNRECORDED_ROLLBACK && known &&
+	} else if (marker == HF_MARKER_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
 		repeat_rollback(r, *known);
 		update_active_text(r, text);
 	} else {
-		if (unrecorded)
+		if (marker)
 			push_journal_entry(r, HF_REVISION_UNKNOWN, text, true);
 		else
 			record_change(r, start, text, summary);
@@ -421,11 +421,11 @@ static bool still_runs_unconfirmed(const struct hf_journal *j, const struct hf_t
 }
 
 void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, const char *summary,
-		      enum hf_unrecorded unrecorded)
+		      enum hf_file_marker marker)
 {
 	struct hf_journal *j = &r->journal;
 
-	if (hf_journal_is_unconfirmed(j) && !unrecorded && still_runs_unconfirmed(j, text)) {
+	if (hf_journal_is_unconfirmed(j) && !marker && still_runs_unconfirmed(j, text)) {
 		j->confirmed_locally = j->unconfirmed;
 	} else if (hf_journal_is_unconfirmed(j)) {
 		hf_journal_push(j, j->list[1]);
@@ -433,7 +433,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 	}
 	j->unconfirmed = 0;
 	if (j->count) {
-		record_text_at_start(r, text, summary, unrecorded);
+		record_text_at_start(r, text, summary, marker);
 	} else {
 		push_journal_entry(r, 0, text, false);
 		j->list[0].is_unmatched = true;

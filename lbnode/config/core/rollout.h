@@ -27,10 +27,10 @@
 /* What lbnode has done to the configuration file since it last saved its journal. The caller
  * records this in a way that works on a full disk. Without such a marker, a file that differs from
  * the journal was edited by hand. */
-enum hf_unrecorded {
-	HF_UNRECORDED_NONE,
-	HF_UNRECORDED_ROLLBACK, /* restored it for an operator's rollback */
-	HF_UNRECORDED_WRITE,	/* wrote it for any other reason */
+enum hf_file_marker {
+	HF_MARKER_NONE,
+	HF_MARKER_ROLLBACK, /* restored it for an operator's rollback */
+	HF_MARKER_WRITE,    /* wrote it for any other reason */
 };
 
 /* A request to load the configuration file. */
@@ -121,7 +121,7 @@ void hf_rollout_init(struct hf_rollout *rollout, const struct hf_rollout_calls *
  * has already restored the previous file. `summary` says how the text differs from the last active
  * one. */
 void hf_rollout_start(struct hf_rollout *rollout, const struct hf_text_digest *text,
-		      const char *summary, enum hf_unrecorded unrecorded);
+		      const char *summary, enum hf_file_marker marker);
 
 /* Call this several times a second. `staged_at` is the time since which an `lbctl apply` has been
  * staged on this node; 0: none is. */

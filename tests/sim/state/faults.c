@@ -109,7 +109,7 @@ static bool has_only_copy(const struct node *n)
 
 void reinstall(struct node *n)
 {
-	if (has_only_copy(n) || n->disk.unrecorded == HF_UNRECORDED_ROLLBACK)
+	if (has_only_copy(n) || n->disk.unrecorded == HF_MARKER_ROLLBACK)
 		return;
 	for (uint32_t i = 0; i < world.decision_count; i++)
 		if (n->disk.known.has[i] && !is_on_other_disk(n, i))

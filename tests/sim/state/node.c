@@ -85,7 +85,7 @@ bool node_flush(struct node *n)
 	if (n->is_full)
 		return false;
 	write_files(n, 4);
-	n->disk.unrecorded = HF_UNRECORDED_NONE;
+	n->disk.unrecorded = HF_MARKER_NONE;
 	n->is_dirty = false;
 	return true;
 }
@@ -300,7 +300,7 @@ bool node_reload(struct node *n, struct hf_reload_request request, uint64_t stag
 	if (secures)
 		n->rollback_file = n->saved.in_force;
 	if (request.is_applied)
-		n->disk.unrecorded = HF_UNRECORDED_WRITE;
+		n->disk.unrecorded = HF_MARKER_WRITE;
 	n->file.text = staged ?: n->file.text;
 	text = put_in_force(n, n->file);
 	hf_rollout_on_reloaded(&n->rollout, &request, &text, "", now_at(n));
@@ -315,7 +315,7 @@ static bool restore_goal(struct node *n, bool is_asked)
 
 	if (!n->rollout.restores_whole_file)
 		file.own = n->saved.in_force.own;
-	n->disk.unrecorded = is_asked ? HF_UNRECORDED_ROLLBACK : HF_UNRECORDED_WRITE;
+	n->disk.unrecorded = is_asked ? HF_MARKER_ROLLBACK : HF_MARKER_WRITE;
 	n->is_dirty = true;
 	if (n->is_etc_full && memcmp(&file, &n->rollback_file, sizeof(file)) != 0) {
 		sim_note(world.sim, "%s: can't write its file", n->host->name);

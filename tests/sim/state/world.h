@@ -86,7 +86,7 @@ struct layout {
 struct kept {
 	struct file in_force;
 	struct hf_journal journal;
-	enum hf_unrecorded unrecorded;
+	enum hf_file_marker unrecorded;
 	uint64_t rejected; /* an edit that a start does not load */
 	struct hf_kv_store *board;
 	struct decisions known;

@@ -60,7 +60,7 @@ static void upgrade_node(bool is_undone)
 	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
 			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
 	hf_compat_read_record(&rollout, &record, &before, &in_force, "");
-	hf_rollout_start(&rollout, &in_force, "", HF_UNRECORDED_NONE);
+	hf_rollout_start(&rollout, &in_force, "", HF_MARKER_NONE);
 }
 
 static uint64_t goal_values(void)
