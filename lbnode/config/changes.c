@@ -55,12 +55,12 @@ struct hf_changes {
 	struct hf_compat compat;
 	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
-	uint32_t count;
+	uint32_t queue_length;
 	bool is_busy;		     /* queue[0] is being executed */
-	bool has_rollback_file;	     /* queue[0] has written the rollback file */
+	bool needs_rollback_file;    /* queue[0] has written the rollback file */
 	struct hf_restored restored; /* what queue[0] has done to the file while restoring it */
 	/* The last request saved unloaded edits aside, but had no requester to warn. */
-	bool has_unreported_edits;
+	bool owes_edits_warning;
 	/* The change to the file that the journal on disk does not show yet. */
 	enum hf_file_marker file_marker;
 	struct hf_staging staging;
@@ -87,18 +87,18 @@ static void publish_entry(void *changes, struct hf_kv_entry entry)
 static void save_journal(void *changes, const struct hf_journal *journal)
 {
 	struct hf_changes *c = changes;
-	const struct hf_changes_deps *n = &c->deps;
+	const struct hf_changes_deps *deps = &c->deps;
 
-	hf_kv_file_save(n->lbnode->instance, hf_health_kv_store(n->health));
-	hf_journal_file_save(n->lbnode->instance, &c->rollout, &c->saved_journal);
+	hf_kv_file_save(deps->lbnode->instance, hf_health_kv_store(deps->health));
+	hf_journal_file_save(deps->lbnode->instance, &c->rollout, &c->saved_journal);
 	c->saved_journal = *journal;
 }
 
 static void drop_rollback_file(void *changes)
 {
-	const struct hf_changes_deps *n = &((struct hf_changes *)changes)->deps;
+	const struct hf_changes_deps *deps = &((struct hf_changes *)changes)->deps;
 
-	hf_rollback_file_drop(n->lbnode->instance, n->lbnode->config_path);
+	hf_rollback_file_drop(deps->lbnode->instance, deps->lbnode->config_path);
 }
 
 static void log_event(void *changes, enum hf_rollout_event event)
@@ -119,17 +119,16 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 	const struct request done = c->queue[0];
 	char warning[HF_WARNING_SIZE];
 
-	if (error[0] && c->has_rollback_file)
+	if (error[0] && c->needs_rollback_file)
 		drop_rollback_file(c);
 	if (done.is_staged)
 		c->restored.has_saved_edits = hf_staging_end(&c->staging, error[0]);
-	c->restored.has_saved_edits |=
-		c->has_unreported_edits && done.kind == ROLLBACK && !remark[0];
-	c->has_unreported_edits = c->restored.has_saved_edits && !done.requester.reply;
+	c->restored.has_saved_edits |= c->owes_edits_warning && done.kind == ROLLBACK && !remark[0];
+	c->owes_edits_warning = c->restored.has_saved_edits && !done.requester.reply;
 	hf_messages_warn_of_file(c->deps.lbnode->config_path, &c->restored, warning);
 	c->restored = (struct hf_restored){ .has_saved_edits = false };
-	c->is_busy = c->has_rollback_file = false;
-	memmove(c->queue, c->queue + 1, --c->count * sizeof(c->queue[0]));
+	c->is_busy = c->needs_rollback_file = false;
+	memmove(c->queue, c->queue + 1, --c->queue_length * sizeof(c->queue[0]));
 	if (done.requester.reply)
 		done.requester.reply(&done.requester,
 				     &(struct hf_outcome){ error, remark, warning });
@@ -155,22 +154,23 @@ static void save_config_text(const struct hf_changes *c, bool replaces_unconfirm
 }
 
 /* Records a successful reload in the saved texts, the file watch and the rollout. */
-static void record_reload(struct hf_changes *c, const struct request *q)
+static void record_reload(struct hf_changes *c, const struct request *request)
 {
 	const struct hf_reload *reload = c->deps.reload;
 
-	save_config_text(c, q->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
+	save_config_text(c,
+			 request->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
 	if (c->restored.copy_path[0])
 		hf_file_watch_reject(&c->watch, &reload->digest);
 	else
 		hf_file_watch_on_loaded(&c->watch, &reload->digest);
-	if (q->restores_goal)
+	if (request->restores_goal)
 		hf_rollout_on_restored(&c->rollout, &reload->digest);
 	else
-		hf_rollout_on_reloaded(&c->rollout, &q->reload, &reload->digest, reload->summary,
-				       hf_now());
+		hf_rollout_on_reloaded(&c->rollout, &request->reload, &reload->digest,
+				       reload->summary, hf_now());
 	/* An operator has made a new decision, so stop reporting the lost one. */
-	if (q->requester.reply && !q->reload.catches_up)
+	if (request->requester.reply && !request->reload.is_catch_up)
 		c->lost_decision.report_until.ms = 0;
 }
 
@@ -218,35 +218,36 @@ static void on_rollback_file_written(uv_work_t *work, int status)
 		commit_and_reload(c);
 }
 
-static void start_reload(struct hf_changes *c, struct request *q)
+static void start_reload(struct hf_changes *c, struct request *request)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
-	c->has_rollback_file =
-		hf_rollout_admit(&c->rollout, &q->reload, q->is_staged ? &c->staging.digest : NULL);
-	if (q->reload.is_fetched && !q->reload.catches_up) {
+	c->needs_rollback_file = hf_rollout_prepare_reload(
+		&c->rollout, &request->reload, request->is_staged ? &c->staging.digest : NULL);
+	if (request->reload.is_fetched && !request->reload.is_catch_up) {
 		finish_request(c, "this node no longer needs that configuration", "");
 		return;
 	}
-	if (!c->has_rollback_file) {
+	if (!c->needs_rollback_file) {
 		commit_and_reload(c);
 		return;
 	}
 	hf_rollback_file_prepare(&c->rollback_file, lbnode->instance, lbnode->config_path,
-				 lbnode->config, q->reload.confirm_s);
+				 lbnode->config, request->reload.confirm_s);
 	uv_queue_work(lbnode->loop, &c->work, write_rollback_file, on_rollback_file_written);
 }
 
 /* Writes the rollout's goal, or else the previous configuration, to the file, and reloads it. */
-static void restore_and_reload(struct hf_changes *c, struct request *q, bool restores_goal)
+static void restore_and_reload(struct hf_changes *c, struct request *request, bool restores_goal)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 	const uint64_t log_mark = hf_log_last_number();
 	int err;
 
-	q->restores_goal = restores_goal;
+	request->restores_goal = restores_goal;
 	if (restores_goal)
-		set_file_marker(c, q->kind == ROLLBACK ? HF_MARKER_ROLLBACK : HF_MARKER_WRITE);
+		set_file_marker(c,
+				request->kind == ROLLBACK ? HF_MARKER_ROLLBACK : HF_MARKER_WRITE);
 	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->restored)
 			    : hf_restore_previous(lbnode, &c->restored);
 	if (err) {
@@ -256,7 +257,8 @@ static void restore_and_reload(struct hf_changes *c, struct request *q, bool res
 		finish_request(c, hf_log_error_since(log_mark), "");
 		return;
 	}
-	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, q->reload.author, q->reason);
+	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, request->reload.author,
+				request->reason);
 	hf_daemon_reloads_start(&c->daemon_reloads, lbnode->loop, lbnode->instance);
 	hf_reload_schedule(c->deps.reload,
 			   c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
@@ -271,10 +273,10 @@ static struct hf_ms staged_at(const struct hf_changes *c)
 
 /* Runs a tick of the rollout, and starts or stops a catch-up. Returns whether this node must
  * restore its goal from a stored text. */
-static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
+static bool tick_rollout(struct hf_changes *c, struct hf_ms staged_since)
 {
 	struct hf_rollout *r = &c->rollout;
-	const enum hf_rollout_step step = hf_rollout_tick(r, staged, hf_now());
+	const enum hf_rollout_step step = hf_rollout_tick(r, staged_since, hf_now());
 
 	/* Stop fetching a configuration that is no longer the goal: loading it would count as a
 	 * change made by this node alone. */
@@ -288,42 +290,43 @@ static bool tick_rollout(struct hf_changes *c, struct hf_ms staged)
 
 /* Passes a rollback request to the rollout. Returns whether the rollback concerns this node, which
  * decides the reply if the node has nothing left to restore. */
-static bool publish_rollback(struct hf_changes *c, const struct request *q)
+static bool submit_rollback(struct hf_changes *c, const struct request *request)
 {
 	struct hf_rollout *r = &c->rollout;
-	const struct hf_rollback_request request = { q->reload.revision, q->parent,
-						     q->target,		 q->reload.author,
-						     q->reason,		 q->reload.reaches_others };
+	const struct hf_rollback_request rollback = {
+		request->reload.revision, request->parent, request->target,
+		request->reload.author,	  request->reason, request->reload.reaches_others
+	};
 
-	if (q->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
+	if (request->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN) {
 		hf_rollout_drop_unconfirmed(r);
 		return true;
 	}
-	if (q->aborts) {
-		hf_rollout_abort(r, q->reload.revision);
-		return hf_journal_find(&r->journal, q->reload.revision);
+	if (request->aborts) {
+		hf_rollout_abort(r, request->reload.revision);
+		return hf_journal_find(&r->journal, request->reload.revision);
 	}
-	if (q->rollback_mode != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
-		return hf_compat_roll_back(r, q->reload.revision, q->signature,
-					   q->rollback_mode ==
+	if (request->rollback_mode != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
+		return hf_compat_roll_back(r, request->reload.revision, request->signature,
+					   request->rollback_mode ==
 						   HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
-					   q->reload.author, q->reason);
-	hf_rollout_roll_back(r, &request);
-	return r->restored_at_head == request.revision;
+					   request->reload.author, request->reason);
+	hf_rollout_roll_back(r, &rollback);
+	return r->restored_at_head == rollback.revision;
 }
 
-static void start_rollback(struct hf_changes *c, struct request *q)
+static void start_rollback(struct hf_changes *c, struct request *request)
 {
 	bool is_affected;
 
-	if (q->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
+	if (request->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
 	    !hf_journal_is_unconfirmed(&c->rollout.journal)) {
-		restore_and_reload(c, q, false);
+		restore_and_reload(c, request, false);
 		return;
 	}
-	is_affected = publish_rollback(c, q);
+	is_affected = submit_rollback(c, request);
 	if (tick_rollout(c, HF_MS(0)))
-		restore_and_reload(c, q, true);
+		restore_and_reload(c, request, true);
 	else if (c->rollout.is_behind)
 		finish_request(c, "", "fetches the previous configuration from another node");
 	else
@@ -333,48 +336,49 @@ static void start_rollback(struct hf_changes *c, struct request *q)
 }
 
 /* Confirms a change. A node that has already rolled back on its own loads the change again. */
-static void start_confirm(struct hf_changes *c, struct request *q)
+static void start_confirm(struct hf_changes *c, struct request *request)
 {
-	if (!hf_rollout_confirm(&c->rollout, q->reload.revision)) {
+	if (!hf_rollout_confirm(&c->rollout, request->reload.revision)) {
 		finish_request(c, "there is nothing to confirm here", "");
 		return;
 	}
-	hf_notice("configuration confirmed by %s", q->reload.author);
+	hf_notice("configuration confirmed by %s", request->reload.author);
 	if (tick_rollout(c, HF_MS(0)))
-		restore_and_reload(c, q, true);
+		restore_and_reload(c, request, true);
 	else
 		finish_request(c, "", "");
 }
 
 static void process_queue(struct hf_changes *c)
 {
-	while (c->count && !c->is_busy) {
-		struct request *q = &c->queue[0];
+	while (c->queue_length && !c->is_busy) {
+		struct request *request = &c->queue[0];
 
 		c->is_busy = true;
-		if (q->kind == RELOAD)
-			start_reload(c, q);
-		else if (q->kind == CONFIRM)
-			start_confirm(c, q);
-		else if (q->kind == ROLLBACK)
-			start_rollback(c, q);
+		if (request->kind == RELOAD)
+			start_reload(c, request);
+		else if (request->kind == CONFIRM)
+			start_confirm(c, request);
+		else if (request->kind == ROLLBACK)
+			start_rollback(c, request);
 		else
-			restore_and_reload(c, q, true);
+			restore_and_reload(c, request, true);
 	}
 }
 
-static void enqueue_request(struct hf_changes *c, const struct request *q,
+static void enqueue_request(struct hf_changes *c, const struct request *request,
 			    const ProtobufCBinaryData *staged)
 {
-	const char *error = c->count == REQUESTS_MAX ? "too many reloads are waiting" : "";
+	const char *error = c->queue_length == REQUESTS_MAX ? "too many reloads are waiting" : "";
 
 	if (!error[0] && staged)
 		error = hf_staging_claim(&c->staging, *staged);
 	if (!error[0]) {
-		c->queue[c->count++] = *q;
+		c->queue[c->queue_length++] = *request;
 		process_queue(c);
-	} else if (q->requester.reply) {
-		q->requester.reply(&q->requester, &(struct hf_outcome){ error, "", "" });
+	} else if (request->requester.reply) {
+		request->requester.reply(&request->requester,
+					 &(struct hf_outcome){ error, "", "" });
 	}
 }
 
@@ -383,40 +387,40 @@ static void enqueue_request(struct hf_changes *c, const struct request *q,
 void hf_changes_reload(struct hf_changes *c, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_requester *requester)
 {
-	struct request q = { .kind = RELOAD, .reload = *request, .is_staged = staged };
+	struct request queued = { .kind = RELOAD, .reload = *request, .is_staged = staged };
 
 	if (requester)
-		q.requester = *requester;
-	else if (c->count > 1 && c->queue[c->count - 1].kind == RELOAD)
+		queued.requester = *requester;
+	else if (c->queue_length > 1 && c->queue[c->queue_length - 1].kind == RELOAD)
 		return;
-	enqueue_request(c, &q, staged);
+	enqueue_request(c, &queued, staged);
 }
 
 void hf_changes_confirm(struct hf_changes *c, const Holdfast__Confirm *request,
 			const struct hf_requester *requester)
 {
-	struct request q = { CONFIRM, *requester, .reload.revision = request->change };
+	struct request queued = { CONFIRM, *requester, .reload.revision = request->change };
 
-	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
-	enqueue_request(c, &q, NULL);
+	snprintf(queued.reload.author, sizeof(queued.reload.author), "%s", request->author);
+	enqueue_request(c, &queued, NULL);
 }
 
 void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *request,
 			  const struct hf_requester *requester)
 {
-	struct request q = { ROLLBACK,
-			     *requester,
-			     .reload.revision = request->change,
-			     .reload.reaches_others = request->reaches_others,
-			     .rollback_mode = request->way,
-			     .signature = request->signature,
-			     .target = request->target,
-			     .parent = request->parent,
-			     .aborts = request->aborts };
+	struct request queued = { ROLLBACK,
+				  *requester,
+				  .reload.revision = request->change,
+				  .reload.reaches_others = request->reaches_others,
+				  .rollback_mode = request->way,
+				  .signature = request->signature,
+				  .target = request->target,
+				  .parent = request->parent,
+				  .aborts = request->aborts };
 
-	snprintf(q.reload.author, sizeof(q.reload.author), "%s", request->author);
-	snprintf(q.reason, sizeof(q.reason), "%s", request->reason);
-	enqueue_request(c, &q, NULL);
+	snprintf(queued.reload.author, sizeof(queued.reload.author), "%s", request->author);
+	snprintf(queued.reason, sizeof(queued.reason), "%s", request->reason);
+	enqueue_request(c, &queued, NULL);
 }
 
 /* Polls the configuration file, and records whether a start may load its unloaded edits. */
@@ -446,16 +450,16 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 
 static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
-	const struct hf_changes_deps *n = &c->deps;
-	const struct hf_sync_status *sync = n->sync;
+	const struct hf_changes_deps *deps = &c->deps;
+	const struct hf_sync_status *sync = deps->sync;
 	const bool has_clients =
 		c->last_traffic_at.ms && now.ms - c->last_traffic_at.ms < CLIENTS_IDLE_MS;
 
-	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(n->health), sync->live_peers,
-				  sync->live_peer_count, now);
-	hf_node_membership_tick(&c->rollout.peers, n->lbnode->config->node.name,
-				has_clients || !hf_health_has_lost_cluster(n->health),
-				hf_health_stamp(n->health, now), now);
+	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(deps->health),
+				  sync->live_peers, sync->live_peer_count, now);
+	hf_node_membership_tick(&c->rollout.peers, deps->lbnode->config->node.name,
+				has_clients || !hf_health_has_lost_cluster(deps->health),
+				hf_health_stamp(deps->health, now), now);
 }
 
 void hf_changes_tick(struct hf_changes *c)
@@ -507,23 +511,24 @@ static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMM
 
 void hf_changes_start(struct hf_changes *c)
 {
-	const struct hf_changes_deps *n = &c->deps;
+	const struct hf_changes_deps *deps = &c->deps;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
-	const struct hf_publisher publisher = { hf_health_kv_store(n->health), publish_entry, c };
-	const char *instance = n->lbnode->instance;
+	const struct hf_publisher publisher = { hf_health_kv_store(deps->health), publish_entry,
+						c };
+	const char *instance = deps->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
 
 	c->saved_journal = hf_journal_file_load(instance);
 	c->file_marker = hf_journal_file_load_marker(instance);
 	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
-			hf_health_stamp(n->health, hf_now()), hf_now());
+			hf_health_stamp(deps->health, hf_now()), hf_now());
 	if (!c->saved_journal.count)
 		hf_journal_file_migrate(instance, &c->rollout);
-	summarize_start(n->lbnode, summary);
+	summarize_start(deps->lbnode, summary);
 	save_config_text(c, false);
-	hf_rollout_start(&c->rollout, &n->reload->digest, summary, c->file_marker);
-	hf_file_watch_init(&c->watch, n->lbnode, &n->reload->digest);
+	hf_rollout_start(&c->rollout, &deps->reload->digest, summary, c->file_marker);
+	hf_file_watch_init(&c->watch, deps->lbnode, &deps->reload->digest);
 }
 
 void hf_changes_stop(struct hf_changes *c)

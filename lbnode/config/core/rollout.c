@@ -78,21 +78,21 @@ struct hf_revision hf_rollout_make_revision(const struct hf_rollout *r, uint64_t
 	return created;
 }
 
-bool hf_rollout_admit(const struct hf_rollout *r, struct hf_reload_request *request,
-		      const struct hf_shared_digest *staged)
+bool hf_rollout_prepare_reload(const struct hf_rollout *r, struct hf_reload_request *request,
+			       const struct hf_shared_digest *staged)
 {
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 
-	request->catches_up = staged && !request->revision && !request->confirm_s &&
-			      !request->announces && r->is_behind &&
-			      hf_shared_digest_equal(*staged, r->goal.digest);
-	if (request->catches_up) {
+	request->is_catch_up = staged && !request->revision && !request->confirm_s &&
+			       !request->announces && r->is_behind &&
+			       hf_shared_digest_equal(*staged, r->goal.digest);
+	if (request->is_catch_up) {
 		request->revision = r->goal.revision;
 		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
 		    !hf_revisions_is_restored(&r->history, goal->id))
 			request->confirm_s = goal->confirm_s;
 	}
-	request->is_applied = request->catches_up || (staged && request->revision);
+	request->is_applied = request->is_catch_up || (staged && request->revision);
 	return request->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
 }
 
@@ -243,7 +243,7 @@ static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_reque
 {
 	uint64_t id;
 
-	if (request->catches_up) {
+	if (request->is_catch_up) {
 		if (request->confirm_s && hf_journal_is_unconfirmed(&r->journal))
 			hf_journal_pop(&r->journal);
 		push_journal_entry(r, request->revision, text, true);
@@ -276,7 +276,7 @@ void hf_rollout_on_reloaded(struct hf_rollout *r, const struct hf_reload_request
 		r->journal.unconfirmed = id;
 		r->confirm_deadline.ms = now.ms + request->confirm_s * INT64_C(1000);
 		r->calls.notify(r->calls.context, HF_CONFIG_EVENT_UNCONFIRMED);
-	} else if (id || request->catches_up) {
+	} else if (id || request->is_catch_up) {
 		hf_rollout_stop_timer(r);
 	}
 	hf_rollout_save(r);
@@ -375,7 +375,7 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 /* Publishes a copy of a rollback: the file was restored, but the rollback's revision may not have
  * reached any disk. A rollback that redid a change is not repeated, since its copy would precede
  * the rollbacks that undo it. */
-static void repeat_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
+static void republish_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
 		hf_change_id_next(hf_rollout_latest_id(r), HF_STAMP(0),
@@ -400,7 +400,7 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 		update_active_text(r, text);
 	} else if (marker == HF_MARKER_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
-		repeat_rollback(r, *known);
+		republish_rollback(r, *known);
 		update_active_text(r, text);
 	} else {
 		if (marker)

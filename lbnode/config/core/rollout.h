@@ -41,11 +41,11 @@ struct hf_reload_request {
 	bool is_canary;
 	/* The command also goes to other nodes, even if this lbnode has not reached them yet. */
 	bool reaches_others;
-	/* Results from HF_ROLLOUT_FETCH; the caller refuses it unless `catches_up` is set. */
+	/* Results from HF_ROLLOUT_FETCH; the caller refuses it unless `is_catch_up` is set. */
 	bool is_fetched;
 	char author[HF_AUTHOR_SIZE];
-	/* Set by hf_rollout_admit(): */
-	bool is_applied, catches_up;
+	/* Set by hf_rollout_prepare_reload(): */
+	bool is_applied, is_catch_up;
 };
 
 struct hf_rollback_request {
@@ -87,7 +87,7 @@ struct hf_rollout {
 	uint64_t history_digest;   /* digest of the KV entries that `history` was read from */
 	uint64_t legacy_latest_id; /* the greatest id that only an older release has published */
 	struct hf_ms changed_at;   /* when the history or the peers last changed */
-	uint64_t peer_changes;
+	uint64_t seen_peer_changes;
 	/* The confirmation deadlines of journal.unconfirmed, and of the head (latest revision) if
 	 * that is unconfirmed: */
 	struct hf_ms confirm_deadline, head_deadline;
@@ -128,11 +128,11 @@ void hf_rollout_start(struct hf_rollout *rollout, const struct hf_text_digest *t
 enum hf_rollout_step hf_rollout_tick(struct hf_rollout *rollout, struct hf_ms staged_at,
 				     struct hf_ms now);
 
-/* Sets the request's `is_applied` and `catches_up`. `staged` is the digest of the sections that it
+/* Sets the request's `is_applied` and `is_catch_up`. `staged` is the digest of the sections that it
  * brings, or NULL. Returns whether the caller must first save the active text for a rollback, and
  * refuse the request if that fails. */
-bool hf_rollout_admit(const struct hf_rollout *rollout, struct hf_reload_request *request,
-		      const struct hf_shared_digest *staged);
+bool hf_rollout_prepare_reload(const struct hf_rollout *rollout, struct hf_reload_request *request,
+			       const struct hf_shared_digest *staged);
 /* Call this when the request has made `text` the active configuration. */
 void hf_rollout_on_reloaded(struct hf_rollout *rollout, const struct hf_reload_request *request,
 			    const struct hf_text_digest *text, const char *summary,

@@ -35,10 +35,10 @@ static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
 /* When the history or the peers have changed, resets the retries and prunes the history. */
 static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 {
-	if (r->changed_at.ms && r->peer_changes == r->peers.change_count)
+	if (r->changed_at.ms && r->seen_peer_changes == r->peers.change_count)
 		return;
 	r->changed_at = now;
-	r->peer_changes = r->peers.change_count;
+	r->seen_peer_changes = r->peers.change_count;
 	r->attempts = r->retry_at.ms = 0;
 	hf_revisions_prune(&r->history, &r->peers.publisher, r->peers.cluster_time);
 }

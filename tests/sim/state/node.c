@@ -290,10 +290,11 @@ void node_shut_down(struct node *n)
 bool node_reload(struct node *n, struct hf_reload_request request, uint64_t staged)
 {
 	const struct hf_shared_digest digest = digest_file((struct file){ .text = staged }).shared;
-	const bool secures = hf_rollout_admit(&n->rollout, &request, staged ? &digest : NULL);
+	const bool secures =
+		hf_rollout_prepare_reload(&n->rollout, &request, staged ? &digest : NULL);
 	struct hf_text_digest text;
 
-	if (request.is_fetched && !request.catches_up)
+	if (request.is_fetched && !request.is_catch_up)
 		return false;
 	if ((n->is_etc_full && staged) || (secures && (n->is_etc_full || !node_flush(n))))
 		return false;

@@ -124,7 +124,7 @@ static void an_apply_becomes_an_order(void **state)
 
 	(void)state;
 	upgrade_node(false);
-	hf_rollout_admit(&rollout, &request, &next.shared);
+	hf_rollout_prepare_reload(&rollout, &request, &next.shared);
 	hf_rollout_on_reloaded(&rollout, &request, &next, "", HF_MS(2000));
 	order = hf_kv_find(board, (const uint8_t[]){ HF_KV_APPLIED }, 1);
 	assert_non_null(order);
