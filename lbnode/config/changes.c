@@ -470,7 +470,7 @@ void hf_changes_tick(struct hf_changes *c)
 		poll_activity(c, now);
 	update_peers(c, now);
 	hf_messages_check_overrides(hf_health_last_conflict(c->deps.health), &c->lost_decision);
-	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_mark()) == 0)
+	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_last_seq()) == 0)
 		set_file_marker(c, HF_MARKER_NONE);
 	process_queue(c);
 	if (!c->is_busy) {

@@ -81,7 +81,7 @@ static void write_files(struct hf_rollback_file *w, const char *suffix, const ch
 	}
 	hf_sync_directory_of(p->draft);
 	err = hf_state_save(w->instance, marker, seconds, strlen(seconds))
-		      ?: hf_state_await(hf_state_mark(), DISK_TIMEOUT_S);
+		      ?: hf_state_await(hf_state_last_seq(), DISK_TIMEOUT_S);
 	if (err)
 		set_write_error(w, HF_STATE_DIRECTORY, err);
 }

@@ -97,7 +97,7 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 	hf_kv_file_save(replies->lbnode->instance,
 			hf_health_kv_store(replies->check_runner->health));
 	reply->to = to;
-	reply->mark = hf_state_mark();
+	reply->mark = hf_state_last_seq();
 	reply->deadline.ms = hf_now().ms + timeout_ms;
 	TAILQ_INSERT_TAIL(&replies->pending, reply, link);
 	if (!uv_is_active((uv_handle_t *)&replies->timer))

@@ -32,8 +32,8 @@
 struct write_job {
 	struct write_job *next;
 	char name[NAME_MAX];
-	uint64_t mark; /* sequence number of the earliest save that this job covers */
-	int err;       /* error of the last attempt; 0: not tried yet */
+	uint64_t seq; /* sequence number of the earliest save that this job covers */
+	int err;      /* error of the last attempt; 0: not tried yet */
 	bool is_removal;
 	size_t length;
 	uint8_t bytes[];
@@ -146,7 +146,7 @@ static bool write_one(struct write_job *job)
 	update_error(job);
 	newer = find_queued(job->name);
 	if (err && newer)
-		newer->mark = job->mark;
+		newer->seq = job->seq;
 	if (err && !newer)
 		enqueue(job);
 	else
@@ -214,7 +214,7 @@ static int queue_write(const char *instance, const char *suffix, const void *byt
 	pthread_mutex_lock(&lock);
 	older = find_queued(job->name);
 	save_count++;
-	job->mark = older ? older->mark : save_count;
+	job->seq = older ? older->seq : save_count;
 	if (older)
 		dequeue(older);
 	free(older);
@@ -234,48 +234,48 @@ void hf_state_remove(const char *instance, const char *suffix)
 	queue_write(instance, suffix, "", 0, true);
 }
 
-uint64_t hf_state_mark(void)
+uint64_t hf_state_last_seq(void)
 {
-	uint64_t mark;
+	uint64_t seq;
 
 	pthread_mutex_lock(&lock);
-	mark = save_count;
+	seq = save_count;
 	pthread_mutex_unlock(&lock);
-	return mark;
+	return seq;
 }
 
 /* The caller holds the lock. */
-static int find_write_status(uint64_t mark)
+static int find_write_status(uint64_t seq)
 {
 	int err = 0;
 
-	if (writing && writing->mark <= mark)
+	if (writing && writing->seq <= seq)
 		return -EINPROGRESS;
 	for (const struct write_job *job = queue; job; job = job->next) {
-		if (job->mark <= mark && !job->err)
+		if (job->seq <= seq && !job->err)
 			return -EINPROGRESS;
-		if (job->mark <= mark)
+		if (job->seq <= seq)
 			err = job->err;
 	}
 	return err;
 }
 
-int hf_state_write_status(uint64_t mark)
+int hf_state_write_status(uint64_t seq)
 {
 	int err;
 
 	pthread_mutex_lock(&lock);
-	err = find_write_status(mark);
+	err = find_write_status(seq);
 	pthread_mutex_unlock(&lock);
 	return err;
 }
 
-int hf_state_await(uint64_t mark, int seconds)
+int hf_state_await(uint64_t seq, int seconds)
 {
 	const int64_t deadline = hf_now().ms + seconds * 1000LL;
 	int err;
 
-	while ((err = hf_state_write_status(mark)) == -EINPROGRESS && hf_now().ms < deadline)
+	while ((err = hf_state_write_status(seq)) == -EINPROGRESS && hf_now().ms < deadline)
 		usleep(POLL_US);
 	return err == -EINPROGRESS ? -ETIMEDOUT : err;
 }
@@ -341,10 +341,10 @@ void *hf_state_load(const char *instance, const char *suffix, size_t *length)
 	return bytes;
 }
 
-uint64_t hf_state_load_number(const char *instance, const char *name, int base)
+uint64_t hf_state_load_number(const char *instance, const char *suffix, int base)
 {
 	size_t length;
-	char *text = hf_state_load(instance, name, &length);
+	char *text = hf_state_load(instance, suffix, &length);
 	const uint64_t number = text ? strtoull(text, NULL, base) : 0;
 
 	free(text);

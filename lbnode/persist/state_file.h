@@ -31,13 +31,13 @@ int hf_state_save(const char *instance, const char *suffix, const void *bytes, s
 void hf_state_remove(const char *instance, const char *suffix);
 
 /* Returns a mark: a sequence number that covers everything saved so far. */
-uint64_t hf_state_mark(void);
+uint64_t hf_state_last_seq(void);
 /* Returns 0 if everything up to the mark is on disk, -EINPROGRESS if some of it has not been tried
  * yet, or else the negative errno of a failed write. */
-int hf_state_write_status(uint64_t mark);
+int hf_state_write_status(uint64_t seq);
 /* Like hf_state_write_status(), but blocks for up to `seconds`, and then returns -ETIMEDOUT. Must
  * not be called from the event loop. */
-int hf_state_await(uint64_t mark, int seconds);
+int hf_state_await(uint64_t seq, int seconds);
 
 /* Returns the negative errno of a write that is failing, or 0 if everything is on disk or soon will
  * be. */
@@ -50,6 +50,6 @@ bool hf_state_is_on_disk(const char *instance, const char *suffix);
  * The caller frees it. Returns NULL if the file is missing, empty or unreadable. */
 void *hf_state_load(const char *instance, const char *suffix, size_t *length);
 /* Returns the number that the file holds as text, or 0. */
-uint64_t hf_state_load_number(const char *instance, const char *name, int base);
+uint64_t hf_state_load_number(const char *instance, const char *suffix, int base);
 
 #endif
