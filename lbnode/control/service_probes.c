@@ -108,7 +108,7 @@ static void poll_probes(struct hf_service_probes *p)
 		const enum hf_connect_result result = hf_tunnel_probe_poll(&p->probe[i]);
 
 		best = MAX(best, result);
-		is_pending |= result == HF_CONNECT_SILENT;
+		is_pending |= result == HF_CONNECT_NO_ANSWER;
 	}
 	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < p->deadline.ms)
 		return;

@@ -88,5 +88,5 @@ enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *p)
 		return HF_CONNECT_ANSWERED;
 	if (p->error == ECONNREFUSED)
 		return HF_CONNECT_REFUSED;
-	return p->error == EINPROGRESS ? HF_CONNECT_SILENT : HF_CONNECT_NOT_SENT;
+	return p->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
 }

@@ -13,7 +13,7 @@
 const char *hf_connect_result_name(enum hf_connect_result result)
 {
 	static const char *const names[] = { [HF_CONNECT_NOT_SENT] = "not sent",
-					     [HF_CONNECT_SILENT] = "silent",
+					     [HF_CONNECT_NO_ANSWER] = "silent",
 					     [HF_CONNECT_REFUSED] = "refuses",
 					     [HF_CONNECT_ANSWERED] = "answers" };
 
@@ -23,26 +23,26 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 /* Services with a range of ports or addresses are not probed, since their backends need not serve
  * the one that a probe would use. */
 bool hf_service_is_suspect(const struct hf_config_service *service,
-			   const struct hf_arrival_history *arrival)
+			   const struct hf_arrival_history *activity)
 {
-	return arrival->unanswered && !hf_arrivals_has_answered(arrival) &&
+	return activity->unanswered && !hf_arrivals_has_answered(activity) &&
 	       service->protocol == IPPROTO_TCP && service->port &&
 	       service->port == service->last_port && hf_prefix_is_host(&service->vips);
 }
 
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
-				 const struct hf_arrival_history *arrival)
+				 const struct hf_arrival_history *activity)
 {
-	return arrival->unanswered && verdict->at.ms &&
-	       verdict->silent_since.ms == arrival->unanswered_since.ms;
+	return activity->unanswered && verdict->probed_at.ms &&
+	       verdict->unanswered_since.ms == activity->unanswered_since.ms;
 }
 
 bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival_history *arrival, struct hf_ms now)
+			       const struct hf_arrival_history *activity, struct hf_ms now)
 {
 	const int64_t interval = verdict->result == HF_CONNECT_ANSWERED ? RETRY_AFTER_ANSWER_MS
 									: RETRY_AFTER_FAILURE_MS;
 
-	return !hf_service_verdict_is_valid(verdict, arrival) ||
-	       now.ms - verdict->at.ms >= interval;
+	return !hf_service_verdict_is_valid(verdict, activity) ||
+	       now.ms - verdict->probed_at.ms >= interval;
 }

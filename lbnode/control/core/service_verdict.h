@@ -13,7 +13,7 @@
 /* The result of a probe. Among several backends, the greatest value counts. */
 enum hf_connect_result {
 	HF_CONNECT_NOT_SENT,
-	HF_CONNECT_SILENT,
+	HF_CONNECT_NO_ANSWER,
 	HF_CONNECT_REFUSED,
 	HF_CONNECT_ANSWERED,
 };
@@ -24,21 +24,21 @@ const char *hf_connect_result_name(enum hf_connect_result result);
 /* The result of a service's last probe. Zero-initialize before use. */
 struct hf_service_verdict {
 	enum hf_connect_result result;
-	struct hf_ms at;
-	/* hf_arrival_history.silent_since at the probe; the result is valid only for that
+	struct hf_ms probed_at;
+	/* hf_arrival_history.unanswered_since at the probe; the result is valid only for that
 	 * period. */
-	struct hf_ms silent_since;
+	struct hf_ms unanswered_since;
 };
 
 /* Whether the service has clients, has never answered one, and is of a kind that probes can test.
  */
 bool hf_service_is_suspect(const struct hf_config_service *service,
-			   const struct hf_arrival_history *arrival);
+			   const struct hf_arrival_history *activity);
 /* Whether a suspect service needs a probe now. */
 bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival_history *arrival, struct hf_ms now);
+			       const struct hf_arrival_history *activity, struct hf_ms now);
 /* Whether the verdict belongs to the current period in which clients get no answer. */
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
-				 const struct hf_arrival_history *arrival);
+				 const struct hf_arrival_history *activity);
 
 #endif

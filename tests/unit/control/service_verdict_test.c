@@ -55,7 +55,7 @@ static void a_failed_probe_is_repeated_sooner(void **state)
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
 	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 5000)));
-	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000),
+	v = (struct hf_service_verdict){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
 					 a.unanswered_since };
 	assert_false(hf_service_verdict_is_due(&v, &a, HF_MS(START + 7000)));
 	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 11000)));
@@ -72,7 +72,7 @@ static void a_verdict_ends_with_its_clients(void **state)
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
-	v = (struct hf_service_verdict){ HF_CONNECT_SILENT, HF_MS(START + 6000),
+	v = (struct hf_service_verdict){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
 					 a.unanswered_since };
 	update_arrival(&a, 9, 0, 10000);
 	assert_true(hf_service_verdict_is_valid(&v, &a));
