@@ -60,7 +60,7 @@ int hf_lbnode_detach(const char *instance)
 	if (!err) {
 		hf_reconcile_set_addresses(instance, NULL);
 		hf_own_backend_tear_down(instance, has_link);
-		hf_probe_tunnel_detach(instance);
+		hf_probe_tunnel_detach_all(instance);
 		hf_clsact_remove_added();
 	}
 	close(lock);

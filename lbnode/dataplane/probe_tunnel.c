@@ -136,7 +136,7 @@ void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
 	}
 }
 
-void hf_probe_tunnel_detach(const char *instance)
+void hf_probe_tunnel_detach_all(const char *instance)
 {
 	struct if_nameindex *all = if_nameindex();
 
@@ -153,7 +153,7 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 {
 	if (!t)
 		return;
-	hf_probe_tunnel_detach(t->instance);
+	hf_probe_tunnel_detach_all(t->instance);
 	hf_growing_map_close(&t->reply_map);
 	probe_bpf__destroy(t->bpf);
 	free(t);

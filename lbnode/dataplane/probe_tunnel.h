@@ -34,6 +34,6 @@ uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *tunnel, uint32_t target, u
 			      const struct hf_address *vip);
 
 /* Removes the programs from all interfaces, also those that a killed lbnode has left. */
-void hf_probe_tunnel_detach(const char *instance);
+void hf_probe_tunnel_detach_all(const char *instance);
 
 #endif
