@@ -18,7 +18,7 @@
 #include "lib/packet/flow_hash.h"
 
 #define CONTROL_PORT	 9    /* the discard port */
-#define ANY_PORT	 443  /* probed for a service that covers all ports */
+#define DEFAULT_PORT	 443  /* probed for a service that covers all ports */
 #define CONTROL_VALID_MS 2500 /* long enough for one control probe to get lost */
 /* Minimum time between two lookups, since routes may keep changing. */
 #define ROUTER_LOOKUP_MS 5000
@@ -34,13 +34,14 @@ const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes
 	return &v->routers[family == 6];
 }
 
-static void find_routers(struct hf_vip_probes *v, uint32_t family)
+static void update_routers(struct hf_vip_probes *v, uint32_t family)
 {
-	const struct hf_vip_probes_deps *n = &v->deps;
+	const struct hf_vip_probes_deps *deps = &v->deps;
 	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
 
-	found.count = hf_routers_find(n->netlink, &n->forwarding->network, n->interfaces->names,
-				      n->interfaces->count, family, found.route);
+	found.count =
+		hf_routers_find(deps->netlink, &deps->forwarding->network, deps->interfaces->names,
+				deps->interfaces->count, family, found.route);
 	if (memcmp(found.route, known->route, sizeof(found.route)) == 0)
 		return;
 	*known = found;
@@ -62,8 +63,8 @@ static struct hf_address select_source(const struct hf_config_node *node,
 bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_destination *destination,
 			const struct hf_vip_probe *payload)
 {
-	const struct hf_vip_probes_deps *n = &v->deps;
-	const struct hf_network *network = &n->forwarding->network;
+	const struct hf_vip_probes_deps *deps = &v->deps;
+	const struct hf_network *network = &deps->forwarding->network;
 	const struct hf_route *route =
 		&hf_vip_probes_routers(v, destination->address.family)->route[payload->router];
 	const struct hf_nexthop router = hf_network_nexthop(network, route);
@@ -74,11 +75,11 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_destinati
 	uint8_t frame[HF_VIP_PROBE_FRAME_MAX];
 
 	if (router.ifindex)
-		hf_resender_send(&n->dataplane->resender, &router, frame,
+		hf_resender_send(&deps->dataplane->resender, &router, frame,
 				 hf_vip_probe_write_frame(frame, &router, &packet, v->key));
 	else if (payload->kind == HF_VIP_PROBE_CONTROL &&
 		 !(neighbour && (neighbour->managed || neighbour->permanent)))
-		hf_netlink_manage_neighbour(n->netlink, route->ifindex, &route->via, neighbour);
+		hf_netlink_manage_neighbour(deps->netlink, route->ifindex, &route->via, neighbour);
 	return router.ifindex;
 }
 
@@ -130,20 +131,20 @@ static void send_service_probes(void *context, const struct hf_config_service *s
 	struct hf_vip_probes *v = context;
 	const struct hf_probe_destination destination = {
 		hf_prefix_address(&service->vips, !hf_prefix_is_host(&service->vips)),
-		service->port ? service->port : ANY_PORT, select_protocol(service)
+		service->port ? service->port : DEFAULT_PORT, select_protocol(service)
 	};
-	const uint32_t routers = hf_vip_probes_routers(v, destination.address.family)->count;
+	const uint32_t router_count = hf_vip_probes_routers(v, destination.address.family)->count;
 
 	/* One probe is enough with ARP only. Several are needed where routers spread them over the
 	 * nodes. */
 	if (hf_config_has_only_arp(config_in_force(v)))
 		count = 1;
-	for (uint32_t i = 0; destination.protocol && i < count * routers; i++)
+	for (uint32_t i = 0; destination.protocol && i < count * router_count; i++)
 		hf_vip_probes_send(v, &destination,
 				   &(struct hf_vip_probe){ .sender = v->sender,
 							   .session = v->detector.digest,
 							   .service = index,
-							   .router = i % routers });
+							   .router = i % router_count });
 }
 
 static void on_probe_received(void *context, const struct hf_vip_probe *probe)
@@ -263,19 +264,19 @@ void hf_vip_probes_tick(struct hf_vip_probes *v)
 	const struct hf_blackhole_callbacks callbacks = { inconclusive_reason, count_packets,
 							  send_service_probes, publish_entry,
 							  log_outage,	       v };
-	const uint64_t plans = hf_planner_generation(v->deps.planner);
+	const uint64_t generation = hf_planner_generation(v->deps.planner);
 	const struct hf_ms now = hf_now();
 
 	if (now.ms - v->last_round.ms < HF_BLACKHOLE_ROUND_MS)
 		return;
 	v->last_round = now;
-	if ((plans != v->plan_count || !v->detector.watched) &&
+	if ((generation != v->plan_generation || !v->detector.watched) &&
 	    hf_blackhole_configure(&v->detector, config_in_force(v),
 				   hf_flow_hash(&(struct hf_packet){ .family = 4 }, v->key)) == 0)
-		v->plan_count = plans;
+		v->plan_generation = generation;
 	if (!v->are_routers_current && now.ms - v->last_router_lookup.ms >= ROUTER_LOOKUP_MS) {
-		find_routers(v, 4);
-		find_routers(v, 6);
+		update_routers(v, 4);
+		update_routers(v, 6);
 		v->are_routers_current = true;
 		v->last_router_lookup = now;
 	}

@@ -50,7 +50,8 @@ struct hf_vip_probes {
 	struct hf_sip_key key; /* the key of the flow hash, as the data plane has it */
 	/* A random ID by which this node recognises its own probes. */
 	uint32_t sender;
-	uint64_t plan_count; /* the planner's count of plans when `detector` was last configured */
+	/* The planner's count of plans when `detector` was last configured. */
+	uint64_t plan_generation;
 	bool are_routers_current; /* no route has changed since the routers were looked up */
 	bool has_announcer;
 	struct hf_ms last_round, last_router_lookup;

@@ -40,11 +40,11 @@ const char *hf_reach_name(enum hf_reach reach)
 	return names[reach];
 }
 
-static void clear_bits(struct hf_blackhole_detector *s)
+static void clear_bits(struct hf_blackhole_detector *d)
 {
-	memset(s->arrived_here, 0, sizeof(s->arrived_here));
-	memset(s->arrived_anywhere, 0, sizeof(s->arrived_anywhere));
-	memset(s->filtered_elsewhere, 0, sizeof(s->filtered_elsewhere));
+	memset(d->arrived_here, 0, sizeof(d->arrived_here));
+	memset(d->arrived_anywhere, 0, sizeof(d->arrived_anywhere));
+	memset(d->filtered_elsewhere, 0, sizeof(d->filtered_elsewhere));
 }
 
 static uint64_t pack_ports(const struct hf_config_service *s)
@@ -61,12 +61,12 @@ static int compare_watched(const void *one, const void *other)
 	return result ? result : (pack_ports(a) > pack_ports(b)) - (pack_ports(a) < pack_ports(b));
 }
 
-const struct hf_watched_service *hf_blackhole_find(const struct hf_blackhole_detector *s,
+const struct hf_watched_service *hf_blackhole_find(const struct hf_blackhole_detector *d,
 						   const struct hf_config_service *service)
 {
 	const struct hf_watched_service needle = { .service = *service };
 
-	return s->count ? bsearch(&needle, s->watched, s->count, sizeof(needle), compare_watched)
+	return d->count ? bsearch(&needle, d->watched, d->count, sizeof(needle), compare_watched)
 			: NULL;
 }
 
@@ -82,81 +82,81 @@ static uint32_t digest_services(const struct hf_watched_service *watched, uint32
 	return (uint32_t)digest;
 }
 
-int hf_blackhole_configure(struct hf_blackhole_detector *s, const struct hf_config *config,
+int hf_blackhole_configure(struct hf_blackhole_detector *d, const struct hf_config *config,
 			   uint64_t salt)
 {
 	struct hf_watched_service *watched = calloc(config->service_count + 1, sizeof(*watched));
-	const uint32_t old_digest = s->digest;
+	const uint32_t old_digest = d->digest;
 
 	if (!watched)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_watched_service *known = hf_blackhole_find(s, &config->services[i]);
+		const struct hf_watched_service *known = hf_blackhole_find(d, &config->services[i]);
 
 		watched[i] = known ? *known
 				   : (struct hf_watched_service){ .unknown_reason = "it is new" };
 		watched[i].service = config->services[i];
 	}
 	qsort(watched, config->service_count, sizeof(*watched), compare_watched);
-	free(s->watched);
-	s->watched = watched;
-	s->count = config->service_count;
-	s->digest = digest_services(watched, s->count, salt);
-	if (s->digest == old_digest)
+	free(d->watched);
+	d->watched = watched;
+	d->count = config->service_count;
+	d->digest = digest_services(watched, d->count, salt);
+	if (d->digest == old_digest)
 		return 0;
-	clear_bits(s);
-	for (uint32_t i = 0; i < s->peer_count; i++)
-		s->peer[i].last_report.ms = 0;
+	clear_bits(d);
+	for (uint32_t i = 0; i < d->peer_count; i++)
+		d->peer[i].last_report.ms = 0;
 	return 0;
 }
 
-void hf_blackhole_free(struct hf_blackhole_detector *s)
+void hf_blackhole_free(struct hf_blackhole_detector *d)
 {
-	free(s->watched);
-	s->watched = NULL;
-	s->count = 0;
+	free(d->watched);
+	d->watched = NULL;
+	d->count = 0;
 }
 
-static struct hf_blackhole_peer *find_peer(struct hf_blackhole_detector *s, uint64_t id)
+static struct hf_blackhole_peer *find_peer(struct hf_blackhole_detector *d, uint64_t id)
 {
-	for (uint32_t i = 0; i < s->peer_count; i++)
-		if (s->peer[i].id == id)
-			return &s->peer[i];
+	for (uint32_t i = 0; i < d->peer_count; i++)
+		if (d->peer[i].id == id)
+			return &d->peer[i];
 	return NULL;
 }
 
-void hf_blackhole_set_nodes(struct hf_blackhole_detector *s, uint64_t self, const uint64_t *others,
+void hf_blackhole_set_nodes(struct hf_blackhole_detector *d, uint64_t self, const uint64_t *others,
 			    uint32_t count)
 {
 	struct hf_blackhole_peer peers[HF_MAX_PEERS];
 
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_blackhole_peer *known = find_peer(s, others[i]);
+		const struct hf_blackhole_peer *known = find_peer(d, others[i]);
 
 		peers[i] = known ? *known : (struct hf_blackhole_peer){ .id = others[i] };
 	}
-	memcpy(s->peer, peers, count * sizeof(*peers));
-	s->peer_count = count;
-	s->self = self;
+	memcpy(d->peer, peers, count * sizeof(*peers));
+	d->peer_count = count;
+	d->self_id = self;
 }
 
-void hf_blackhole_on_probe(struct hf_blackhole_detector *s, uint16_t index)
+void hf_blackhole_on_probe(struct hf_blackhole_detector *d, uint16_t index)
 {
-	setbit(s->arrived_here, index);
-	setbit(s->arrived_anywhere, index);
-	s->watched[index].share.is_hit = true;
-	s->watched[index].arrived_count++;
+	setbit(d->arrived_here, index);
+	setbit(d->arrived_anywhere, index);
+	d->watched[index].share.is_hit = true;
+	d->watched[index].arrived_count++;
 }
 
-void hf_blackhole_on_own_probe(struct hf_blackhole_detector *s, uint16_t index, uint32_t router)
+void hf_blackhole_on_own_probe(struct hf_blackhole_detector *d, uint16_t index, uint32_t router)
 {
-	s->watched[index].own_share[router].is_hit = true;
+	d->watched[index].own_share[router].is_hit = true;
 }
 
-void hf_blackhole_reset_routers(struct hf_blackhole_detector *s)
+void hf_blackhole_reset_routers(struct hf_blackhole_detector *d)
 {
-	for (uint32_t i = 0; i < s->count; i++)
-		memset(s->watched[i].own_share, 0, sizeof(s->watched[i].own_share));
+	for (uint32_t i = 0; i < d->count; i++)
+		memset(d->watched[i].own_share, 0, sizeof(d->watched[i].own_share));
 }
 
 static void write_entry_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
@@ -166,7 +166,7 @@ static void write_entry_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node,
 	memcpy(key + 1 + sizeof(node), &digest, sizeof(digest));
 }
 
-void hf_blackhole_handle_entry(struct hf_blackhole_detector *s, const struct hf_kv_entry *entry,
+void hf_blackhole_handle_entry(struct hf_blackhole_detector *d, const struct hf_kv_entry *entry,
 			       struct hf_ms now)
 {
 	const uint8_t kind = entry->key[0];
@@ -176,17 +176,17 @@ void hf_blackhole_handle_entry(struct hf_blackhole_detector *s, const struct hf_
 	if ((kind != HF_KV_PROBES_ARRIVED && kind != HF_KV_PROBES_FILTERED) ||
 	    entry->key_length != KEY_BYTES)
 		return;
-	write_entry_key(key, kind, entry->author, s->digest);
-	peer = find_peer(s, entry->author);
+	write_entry_key(key, kind, entry->author, d->digest);
+	peer = find_peer(d, entry->author);
 	if (!peer || memcmp(key, entry->key, KEY_BYTES) != 0)
 		return;
 	peer->last_report = now;
 	for (uint32_t i = 0; i < entry->body_length; i++)
-		(kind == HF_KV_PROBES_ARRIVED ? s->arrived_anywhere : s->filtered_elsewhere)[i] |=
+		(kind == HF_KV_PROBES_ARRIVED ? d->arrived_anywhere : d->filtered_elsewhere)[i] |=
 			entry->body[i];
 }
 
-static void publish_bitmap(const struct hf_blackhole_detector *s,
+static void publish_bitmap(const struct hf_blackhole_detector *d,
 			   const struct hf_blackhole_callbacks *callbacks, uint8_t kind,
 			   const uint8_t *bits, struct hf_stamp stamp)
 {
@@ -195,40 +195,40 @@ static void publish_bitmap(const struct hf_blackhole_detector *s,
 		.key = key,
 		.key_length = KEY_BYTES,
 		.body = bits,
-		.body_length = (s->count + 7) / 8,
+		.body_length = (d->count + 7) / 8,
 		.expires = { stamp.tenths + ENTRY_TTL },
 		.version =
 			HF_STAMP_EPOCH * 1000ULL + stamp.tenths * (1000ULL / HF_STAMPS_PER_SECOND),
-		.author = s->self,
+		.author = d->self_id,
 	};
 
-	write_entry_key(key, kind, s->self, s->digest);
+	write_entry_key(key, kind, d->self_id, d->digest);
 	callbacks->publish(callbacks->context, &entry);
 }
 
-static void publish_round(const struct hf_blackhole_detector *s,
+static void publish_round(const struct hf_blackhole_detector *d,
 			  const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp)
 {
 	uint8_t filtered[HF_KV_BODY_MAX] = { 0 };
 	bool has_filtered = false;
 
-	publish_bitmap(s, callbacks, HF_KV_PROBES_ARRIVED, s->arrived_here, stamp);
-	for (uint32_t i = 0; i < s->count; i++) {
-		if (s->watched[i].is_filtered)
+	publish_bitmap(d, callbacks, HF_KV_PROBES_ARRIVED, d->arrived_here, stamp);
+	for (uint32_t i = 0; i < d->count; i++) {
+		if (d->watched[i].is_filtered)
 			setbit(filtered, i);
-		has_filtered |= s->watched[i].is_filtered;
+		has_filtered |= d->watched[i].is_filtered;
 	}
 	if (has_filtered)
-		publish_bitmap(s, callbacks, HF_KV_PROBES_FILTERED, filtered, stamp);
+		publish_bitmap(d, callbacks, HF_KV_PROBES_FILTERED, filtered, stamp);
 }
 
-static bool have_all_nodes_reported(const struct hf_blackhole_detector *s, struct hf_ms now)
+static bool have_all_nodes_reported(const struct hf_blackhole_detector *d, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < s->peer_count; i++)
-		if (!s->peer[i].last_report.ms ||
-		    now.ms - s->peer[i].last_report.ms > REPORT_TIMEOUT_MS)
+	for (uint32_t i = 0; i < d->peer_count; i++)
+		if (!d->peer[i].last_report.ms ||
+		    now.ms - d->peer[i].last_report.ms > REPORT_TIMEOUT_MS)
 			return false;
-	return s->self;
+	return d->self_id;
 }
 
 static void set_reach(struct hf_watched_service *w, enum hf_reach reach, const char *unknown_reason)
@@ -242,7 +242,7 @@ static void set_reach(struct hf_watched_service *w, enum hf_reach reach, const c
 static void count_miss(struct hf_watched_service *w, const struct hf_blackhole_callbacks *callbacks,
 		       bool is_filtered_elsewhere, struct hf_ms now)
 {
-	if (!w->missed_rounds && !w->is_reported)
+	if (!w->missed_rounds && !w->is_in_outage)
 		w->lost_at = HF_MS(now.ms - HF_BLACKHOLE_ROUND_MS);
 	w->missed_rounds += w->missed_rounds < UINT8_MAX;
 	if (w->missed_rounds == SUSPECT_ROUNDS)
@@ -292,7 +292,7 @@ static void count_arrival(struct hf_watched_service *w)
 	set_reach(w, HF_REACH_ARRIVES, "");
 }
 
-static bool is_probed_in_part(const struct hf_config_service *service)
+static bool has_port_or_vip_range(const struct hf_config_service *service)
 {
 	return service->port != service->last_port || !hf_prefix_is_host(&service->vips);
 }
@@ -332,33 +332,34 @@ static void evaluate_service(struct hf_watched_service *w, const char *inconclus
 		return;
 	}
 	w->unknown_reason = "";
-	w->reach = !w->has_ever_arrived && (vip->has_ever_arrived || is_probed_in_part(&w->service))
+	w->reach = !w->has_ever_arrived &&
+				   (vip->has_ever_arrived || has_port_or_vip_range(&w->service))
 			   ? HF_REACH_NEVER
 			   : HF_REACH_LOST;
 }
 
 /* Evaluates the services of one VIP, which start at index `first`. `families` has the groups for
  * IPv4 and IPv6. Returns the index of the next VIP's first service. */
-static uint32_t evaluate_vip(struct hf_blackhole_detector *s,
+static uint32_t evaluate_vip(struct hf_blackhole_detector *d,
 			     const struct hf_blackhole_callbacks *callbacks, uint32_t first,
 			     const struct service_group families[2], struct hf_ms now)
 {
-	const struct hf_prefix *vips = &s->watched[first].service.vips;
+	const struct hf_prefix *vips = &d->watched[first].service.vips;
 	struct service_group vip = { false };
 	uint32_t end = first;
 
-	for (; end < s->count && hf_prefix_equal(&s->watched[end].service.vips, vips); end++)
-		add_to_group(&vip, &s->watched[end]);
+	for (; end < d->count && hf_prefix_equal(&d->watched[end].service.vips, vips); end++)
+		add_to_group(&vip, &d->watched[end]);
 	for (uint32_t i = first; i < end; i++) {
-		struct hf_watched_service *w = &s->watched[i];
+		struct hf_watched_service *w = &d->watched[i];
 
-		if (isset(s->arrived_anywhere, i)) {
+		if (isset(d->arrived_anywhere, i)) {
 			count_arrival(w);
 		} else {
 			if (w->was_probed)
-				count_miss(w, callbacks, isset(s->filtered_elsewhere, i), now);
+				count_miss(w, callbacks, isset(d->filtered_elsewhere, i), now);
 			evaluate_service(w,
-					 s->do_all_nodes_report
+					 d->do_all_nodes_report
 						 ? callbacks->inconclusive_reason(
 							   callbacks->context, &w->service)
 						 : NOT_ALL_NODES_REPORT,
@@ -371,18 +372,18 @@ static uint32_t evaluate_vip(struct hf_blackhole_detector *s,
 
 /* Reports the outages that have begun (`is_lost`) or ended. An outage lasts until a packet arrives,
  * even if probes are inconclusive for a while. */
-static void report_changes(struct hf_blackhole_detector *s,
+static void report_outages(struct hf_blackhole_detector *d,
 			   const struct hf_blackhole_callbacks *callbacks, bool is_lost)
 {
 	const struct hf_watched_service *first = NULL;
 	uint32_t count = 0;
 
-	for (struct hf_watched_service *w = s->watched; w < s->watched + s->count; w++) {
-		if (w->is_reported == is_lost ||
+	for (struct hf_watched_service *w = d->watched; w < d->watched + d->count; w++) {
+		if (w->is_in_outage == is_lost ||
 		    !(is_lost ? w->reach == HF_REACH_LOST
 			      : w->reach == HF_REACH_ARRIVES || w->is_filtered))
 			continue;
-		w->is_reported = is_lost;
+		w->is_in_outage = is_lost;
 		first = count++ ? first : w;
 	}
 	if (first)
@@ -391,20 +392,20 @@ static void report_changes(struct hf_blackhole_detector *s,
 
 /* Sends probes for the services whose probes are missing (`are_missed`), or for the others.
  * Continues where the last round had to stop, so that all services are probed eventually. */
-static void probe_services(struct hf_blackhole_detector *s,
+static void probe_services(struct hf_blackhole_detector *d,
 			   const struct hf_blackhole_callbacks *callbacks, bool are_missed)
 {
-	uint32_t *next = &s->next[are_missed];
+	uint32_t *cursor = &d->probe_cursor[are_missed];
 
-	for (uint32_t i = 0, sent = 0; i < s->count && sent < HF_BLACKHOLE_SERVICES_PER_ROUND;
+	for (uint32_t i = 0, sent = 0; i < d->count && sent < HF_BLACKHOLE_SERVICES_PER_ROUND;
 	     i++) {
 		struct hf_watched_service *w;
 
-		*next = (*next + 1) % s->count;
-		w = &s->watched[*next];
+		*cursor = (*cursor + 1) % d->count;
+		w = &d->watched[*cursor];
 		if ((w->missed_rounds > 0) != are_missed)
 			continue;
-		callbacks->send_probes(callbacks->context, &w->service, *next,
+		callbacks->send_probes(callbacks->context, &w->service, *cursor,
 				       w->missed_rounds >= SUSPECT_ROUNDS &&
 						       w->missed_rounds < HF_BLACKHOLE_NEW_ROUNDS
 					       ? PROBES_IF_SUSPECT
@@ -414,26 +415,26 @@ static void probe_services(struct hf_blackhole_detector *s,
 	}
 }
 
-void hf_blackhole_run_round(struct hf_blackhole_detector *s,
+void hf_blackhole_run_round(struct hf_blackhole_detector *d,
 			    const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp,
 			    struct hf_ms now)
 {
 	struct service_group families[2] = { { false } };
 
-	s->do_all_nodes_report = have_all_nodes_reported(s, now);
-	for (const struct hf_watched_service *w = s->watched; w < s->watched + s->count; w++)
+	d->do_all_nodes_report = have_all_nodes_reported(d, now);
+	for (const struct hf_watched_service *w = d->watched; w < d->watched + d->count; w++)
 		add_to_group(&families[w->service.vips.address.family == 6], w);
-	for (uint32_t i = 0; i < s->count;)
-		i = evaluate_vip(s, callbacks, i, families, now);
-	report_changes(s, callbacks, true);
-	report_changes(s, callbacks, false);
-	if (s->self)
-		publish_round(s, callbacks, stamp);
-	clear_bits(s);
+	for (uint32_t i = 0; i < d->count;)
+		i = evaluate_vip(d, callbacks, i, families, now);
+	report_outages(d, callbacks, true);
+	report_outages(d, callbacks, false);
+	if (d->self_id)
+		publish_round(d, callbacks, stamp);
+	clear_bits(d);
 	/* Send no probes unless all nodes report: a node of an older release would forward them to
 	 * backends. */
-	if (!s->do_all_nodes_report)
+	if (!d->do_all_nodes_report)
 		return;
-	probe_services(s, callbacks, true);
-	probe_services(s, callbacks, false);
+	probe_services(d, callbacks, true);
+	probe_services(d, callbacks, false);
 }

@@ -67,7 +67,7 @@ struct hf_watched_service {
 	struct hf_probe_share own_share[HF_ROUTERS_MAX];
 
 	/* The remaining fields are private to blackhole_detection.c. */
-	bool has_ever_arrived, was_probed, is_reported;
+	bool has_ever_arrived, was_probed, is_in_outage;
 	uint8_t missed_rounds;	   /* consecutive rounds in which no node got a probe */
 	uint64_t packets_baseline; /* count of clients' packets when probes began to go missing */
 };
@@ -96,7 +96,7 @@ struct hf_blackhole_detector {
 	uint32_t digest; /* digest of the services */
 
 	/* The remaining fields are private to blackhole_detection.c. */
-	uint64_t self;
+	uint64_t self_id;
 	struct hf_blackhole_peer {
 		uint64_t id;
 		struct hf_ms last_report;
@@ -108,7 +108,7 @@ struct hf_blackhole_detector {
 	uint8_t arrived_here[HF_KV_BODY_MAX], arrived_anywhere[HF_KV_BODY_MAX],
 		filtered_elsewhere[HF_KV_BODY_MAX];
 	/* round-robin positions: among the services whose probes arrive, and among the others. */
-	uint32_t next[2];
+	uint32_t probe_cursor[2];
 };
 
 /* Sets the services to watch; those that remain keep their state. `salt` must be the same on nodes
