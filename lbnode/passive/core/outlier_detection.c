@@ -11,8 +11,8 @@
 
 #define MIN_FAILURES 10 /* this many failures are not a coincidence */
 /* Enough if nothing passes here, and nearly everything passes at peers. */
-#define MIN_FAILURES_IF_TOTAL 5
-#define MIN_CONNECTIONS	      3 /* this many connections show more than an accident */
+#define MIN_FAILURES_IF_ALL_FAIL 5
+#define MIN_CONNECTIONS		 3 /* this many connections show more than an accident */
 /* Maximum probability that ordinary failures cluster like this. */
 #define MAX_P_VALUE 1e-8
 
@@ -35,35 +35,36 @@ static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_c
 
 /* Counts the connections of the last `seconds` that passed, failed or are pending at a step. `s`
  * may be NULL. */
-static struct hf_step_counts tally_of(const struct hf_service_report *s, enum hf_conn_step step,
-				      uint32_t seconds)
+static struct hf_step_counts count_step(const struct hf_service_report *s, enum hf_conn_step step,
+					uint32_t seconds)
 {
-	struct hf_step_counts tally = { 0 };
+	struct hf_step_counts counts = { 0 };
 
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++)
-		hf_step_counts_add(&tally, &s->second[i], step);
-	return tally;
+		hf_step_counts_add(&counts, &s->second[i], step);
+	return counts;
 }
 
 /* Counts of the peers' connections to the same service. */
-struct peer_tally {
+struct peer_counts {
 	uint64_t passed,
 		total; /* only at peers where any has passed; the others may have the same fault */
 	uint64_t failed; /* at all peers */
-	uint32_t serving;
+	uint32_t serving_peers;
 };
 
-static struct peer_tally tally_peers(const struct hf_evidence *e, const struct hf_report_key *key,
-				     enum hf_conn_step step, uint32_t seconds)
+static struct peer_counts count_at_peers(const struct hf_evidence *e,
+					 const struct hf_report_key *key, enum hf_conn_step step,
+					 uint32_t seconds)
 {
-	struct peer_tally sum = { 0 };
+	struct peer_counts sum = { 0 };
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_step_counts t =
-			tally_of(hf_report_find(e->peer[i], key), step, seconds);
+			count_step(hf_report_find(e->peer[i], key), step, seconds);
 
 		sum.failed += t.failed;
-		sum.serving += t.passed > 0;
+		sum.serving_peers += t.passed > 0;
 		sum.passed += t.passed;
 		/* Pending requests are included, because backends differ in how long a connection
 		 * may wait before it counts as failed. */
@@ -76,7 +77,7 @@ static struct peer_tally tally_peers(const struct hf_evidence *e, const struct h
 
 /* Returns how many of the backend's connections would have passed at its peers. Returns 0 if less
  * than half pass there, since clients may then be the cause. */
-static uint64_t expected_passes(const struct hf_step_counts *own, const struct peer_tally *peers)
+static uint64_t expected_passes(const struct hf_step_counts *own, const struct peer_counts *peers)
 {
 	if (peers->passed < MIN_CONNECTIONS || peers->passed * 2 < peers->total)
 		return 0;
@@ -86,7 +87,7 @@ static uint64_t expected_passes(const struct hf_step_counts *own, const struct p
 /* Whether the backend passes far fewer connections than its peers would. Many unanswered
  * connections are idle, or block by design, so a backend counts as hanging only if it answers
  * almost none. */
-static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_tally *peers,
+static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_counts *peers,
 				enum hf_conn_result failure)
 {
 	const uint64_t factor =
@@ -100,13 +101,13 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 	    (own->pending >= own->failed || (own->passed && own->failed < 2 * MIN_FAILURES)))
 		return false;
 	if (!own->passed && peers->passed * 10 >= peers->total * 9)
-		return expected >= MIN_FAILURES_IF_TOTAL;
+		return expected >= MIN_FAILURES_IF_ALL_FAIL;
 	return expected >= own->passed + MIN_FAILURES && expected > own->passed * factor;
 }
 
 /* The failures at one step, summed over the last seconds. */
 struct failure_sum {
-	uint32_t count[HF_RESULTS], repeated;
+	uint32_t count[HF_RESULTS], syn_retries;
 	enum hf_conn_result dominant;
 	uint32_t newest, oldest; /* ages of the newest and the oldest failure, in seconds */
 };
@@ -114,7 +115,7 @@ struct failure_sum {
 static void add_failures(struct failure_sum *sum, const struct hf_second_stats *second,
 			 enum hf_conn_step step, uint32_t ago)
 {
-	sum->repeated += second->syn_retries;
+	sum->syn_retries += second->syn_retries;
 	for (enum hf_conn_result r = 0; r < HF_RESULTS; r++) {
 		if (!hf_result_fails_step(r, step) || !second->count[r])
 			continue;
@@ -129,10 +130,11 @@ static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outl
 {
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
-		const struct hf_step_counts all = tally_of(s, f->step, HF_REPORT_SECONDS);
+		const struct hf_step_counts all = count_step(s, f->step, HF_REPORT_SECONDS);
 
 		if (s && !find_blocking_facts(s, f->result) && all.passed &&
-		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVING_WINDOW_S).failed))
+		    (s->facts & HF_HAD_LISTENER ||
+		     !count_step(s, f->step, SERVING_WINDOW_S).failed))
 			return true;
 	}
 	return false;
@@ -147,9 +149,9 @@ static double peer_failure_rate(const struct hf_evidence *e, const struct hf_out
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
-		const struct hf_step_counts usual = tally_of(s, f->step, HF_REPORT_SECONDS);
+		const struct hf_step_counts usual = count_step(s, f->step, HF_REPORT_SECONDS);
 
-		if (!tally_of(s, f->step, seconds).passed)
+		if (!count_step(s, f->step, seconds).passed)
 			continue;
 		failed += usual.failed;
 		all += usual.failed + usual.passed;
@@ -164,8 +166,8 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
-	const struct hf_step_counts all = tally_of(s, f->step, HF_REPORT_SECONDS),
-				    recent = tally_of(s, f->step, seconds);
+	const struct hf_step_counts all = count_step(s, f->step, HF_REPORT_SECONDS),
+				    recent = count_step(s, f->step, seconds);
 	const double failed = all.failed - recent.failed, passed = all.passed - recent.passed;
 
 	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
@@ -248,7 +250,8 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 		       const struct hf_step_counts *own, const struct failure_sum *failures)
 {
-	const struct peer_tally until_now = tally_peers(e, &f->key, f->step, failures->oldest + 1);
+	const struct peer_counts until_now =
+		count_at_peers(e, &f->key, f->step, failures->oldest + 1);
 
 	/* A missing route is not conclusive: one client without a route says little about the
 	 * others. */
@@ -256,8 +259,8 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 		return has_unblocked_peer(e, f);
 	return is_worse_than_peers(own, &until_now, f->result) &&
 	       !may_be_coincidence(e, f, own, failures->oldest) &&
-	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
-		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
+	       count_at_peers(e, &f->key, f->step, failures->oldest).passed >
+		       count_at_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }
 
 static bool is_healthy(const struct hf_step_counts *own)
@@ -289,7 +292,7 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 		return harm;
 	case HF_RESULT_DROPPED:
 	case HF_RESULT_UNCONFIRMED:
-		if (failures->repeated >= MIN_CONNECTIONS)
+		if (failures->syn_retries >= MIN_CONNECTIONS)
 			return harm;
 		return failures->dominant == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	case HF_RESULT_CUT:
@@ -305,10 +308,10 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 /* Whether the service is expected to answer requests. One that has never answered may not be meant
  * to. A single peer that does answer may then be the broken one, and be sending error messages. */
 static bool should_answer(const struct hf_service_report *s, enum hf_conn_result failure,
-			  const struct peer_tally *peers)
+			  const struct peer_counts *peers)
 {
 	return !hf_result_fails_step(failure, HF_CONN_STEP_ANSWER) || failure == HF_RESULT_CUT ||
-	       s->facts & HF_HAS_ANSWERED || peers->serving > 1;
+	       s->facts & HF_HAS_ANSWERED || peers->serving_peers > 1;
 }
 
 static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_finding other)
@@ -325,29 +328,29 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 {
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE },
 				  f = { .key = s->key, .step = step };
-	struct failure_sum failures = { .repeated = 0 };
+	struct failure_sum failures = { .syn_retries = 0 };
 	const uint32_t seconds = hf_evidence_seconds(e, &s->key);
 	struct hf_step_counts own = { 0 };
 
 	for (uint32_t ago = 0; ago < seconds && !is_healthy(&own); ago++) {
-		const uint32_t failed = own.failed;
-		struct peer_tally peers;
+		const uint32_t old_failed = own.failed;
+		struct peer_counts peers;
 
 		hf_step_counts_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.dominant;
 		f.blocking_facts = find_blocking_facts(s, f.result);
-		if (own.failed == failed || failures.newest > RECENT_S ||
+		if (own.failed == old_failed || failures.newest > RECENT_S ||
 		    (!f.blocking_facts && failures.oldest - failures.newest < MIN_DURATION_S))
 			continue;
 		if (!are_failures_meaningful(e, s, &f, ago + 1))
 			continue;
 		f.pass_rate = f.blocking_facts ? 0 : (double)own.passed / (own.passed + own.failed);
-		peers = tally_peers(e, &s->key, step, ago + 1);
+		peers = count_at_peers(e, &s->key, step, ago + 1);
 		if (is_outlier(e, &f, &own, &failures))
 			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 								    : HF_HARM_POSSIBLE;
-		else if (!own.passed && own.failed >= MIN_FAILURES_IF_TOTAL &&
+		else if (!own.passed && own.failed >= MIN_FAILURES_IF_ALL_FAIL &&
 			 peers.passed * 10 < peers.total + 10)
 			f.harm = classify_total_failure(e, s, &failures);
 		update_worst(&worst, f);
@@ -371,9 +374,9 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
  * since the nodes' health checks wait there too. */
 static bool are_clients_waiting(const struct hf_service_report *s)
 {
-	return s->unread ||
-	       tally_of(s, HF_CONN_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
-		       tally_of(s, HF_CONN_STEP_ANSWER, HF_REPORT_SECONDS).passed + MIN_CONNECTIONS;
+	return s->unread || count_step(s, HF_CONN_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
+				    count_step(s, HF_CONN_STEP_ANSWER, HF_REPORT_SECONDS).passed +
+					    MIN_CONNECTIONS;
 }
 
 /* Whether this backend stalls after TLS handshakes while a peer does not. If all backends send less
@@ -395,8 +398,8 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 						const struct hf_service_report *s)
 {
-	const struct peer_tally peers =
-		tally_peers(e, &s->key, HF_CONN_STEP_HANDSHAKE, SERVING_WINDOW_S);
+	const struct peer_counts peers =
+		count_at_peers(e, &s->key, HF_CONN_STEP_HANDSHAKE, SERVING_WINDOW_S);
 	struct hf_outlier_finding finding = { .key = s->key };
 
 	if (hf_service_is_stuck(s) && are_clients_waiting(s)) {
@@ -404,7 +407,7 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 		finding.step = HF_CONN_STEP_ANSWER;
 		finding.result = HF_RESULT_WAITING;
 	} else if (s->facts & VIP_FACTS && e->report->gets_other_vips &&
-		   !tally_of(s, HF_CONN_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
+		   !count_step(s, HF_CONN_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
 		   (peers.passed >= MIN_CONNECTIONS ||
 		    e->connections_started >= e->connections_answered + MIN_CONNECTIONS)) {
 		finding.harm = peers.passed >= MIN_CONNECTIONS	   ? HF_HARM_AVOIDABLE
@@ -448,8 +451,8 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 
 		if (!service)
 			continue;
-		sees_clients |= tally_of(s, HF_CONN_STEP_ACCEPT, RECENT_S).passed ||
-				tally_of(s, HF_CONN_STEP_ACCEPT, RECENT_S).failed ||
+		sees_clients |= count_step(s, HF_CONN_STEP_ACCEPT, RECENT_S).passed ||
+				count_step(s, HF_CONN_STEP_ACCEPT, RECENT_S).failed ||
 				s->facts & VIP_FACTS;
 		if (hf_evidence_seconds(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
@@ -460,7 +463,7 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 	    (e->returns_probes && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
 		return worst;
 	if (e->answers_no_client ||
-	    (lacks_tunnel && e->connections_started >= MIN_FAILURES_IF_TOTAL &&
+	    (lacks_tunnel && e->connections_started >= MIN_FAILURES_IF_ALL_FAIL &&
 	     !e->connections_answered))
 		update_worst(&worst, (struct hf_outlier_finding){
 					     .harm = e->answers_no_client ? HF_HARM_AVOIDABLE
@@ -488,13 +491,14 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 	const bool has_hung = f->step == HF_CONN_STEP_ANSWER && f->result != HF_RESULT_CUT;
 
 	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++) {
-		const struct hf_step_counts own = tally_of(s, step, e->seconds);
+		const struct hf_step_counts own = count_step(s, step, e->seconds);
 		const uint32_t slow =
 			step == HF_CONN_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
-		const struct peer_tally peers = tally_peers(e, &s->key, step, RECENT_S);
-		const bool is_rare = peers.passed * 10 >= peers.total * 9;
+		const struct peer_counts peers = count_at_peers(e, &s->key, step, RECENT_S);
+		const bool is_failure_rare = peers.passed * 10 >= peers.total * 9;
 
-		if (peers.passed * 2 > peers.total && own.failed > own.passed + slow + !is_rare)
+		if (peers.passed * 2 > peers.total &&
+		    own.failed > own.passed + slow + !is_failure_rare)
 			return true;
 	}
 	return false;
@@ -504,7 +508,7 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
  * can cause are left to capacity.h. */
 static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
-	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVING_WINDOW_S);
+	const struct peer_counts peers = count_at_peers(e, &f->key, f->step, SERVING_WINDOW_S);
 
 	return f->result == HF_RESULT_REFUSED && peers.failed >= MIN_FAILURES &&
 	       peers.failed > peers.passed;
@@ -514,8 +518,8 @@ static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_
  * answers. */
 static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_report *s)
 {
-	const struct hf_step_counts since = tally_of(s, HF_CONN_STEP_ANSWER, e->seconds);
-	const struct hf_step_counts all = tally_of(s, HF_CONN_STEP_ANSWER, e->seconds + RECENT_S);
+	const struct hf_step_counts since = count_step(s, HF_CONN_STEP_ANSWER, e->seconds);
+	const struct hf_step_counts all = count_step(s, HF_CONN_STEP_ANSWER, e->seconds + RECENT_S);
 
 	return all.passed - since.passed >= MIN_CONNECTIONS && !all.failed &&
 	       !hf_service_is_stuck(s);
@@ -525,7 +529,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 				       const struct hf_evidence *e)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
-	struct hf_step_counts own = tally_of(s, f->step, e->seconds);
+	struct hf_step_counts own = count_step(s, f->step, e->seconds);
 
 	if (f->lacks_tunnel)
 		return e->returns_probes ? HF_RECOVERY_DONE : HF_RECOVERY_BLOCKED;
@@ -543,7 +547,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 	/* Count an idle service as recovered: without clients, the half-open state can't show
 	 * anything. */
 	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
-	    !tally_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
+	    !count_at_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
 		return HF_RECOVERY_DONE;
 	/* Wait before using this node's own counts, which are up to 10 s old. */
 	if (e->seconds < SERVING_WINDOW_S || own.passed || own.pending)

@@ -13,9 +13,9 @@
 #include "lbnode/passive/core/diagnosis.h"
 
 /* All in seconds. */
-#define RESTART_S     4
-#define BACKOFF_MIN_S 10
-#define BACKOFF_MAX_S 60
+#define RESTART_PENALTY_S 4
+#define BACKOFF_MIN_S	  10
+#define BACKOFF_MAX_S	  60
 /* A half-open penalty without failures then ends, even if no client came. */
 #define HALF_OPEN_MAX_S 120
 #define UNDONE_MAX_S	600
@@ -130,7 +130,7 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 		return HF_PENALTY_UNDONE;
 	e.seconds = seconds_since(p->changed_at, stamp);
 	recovery = hf_outlier_reevaluate(&p->finding, &e);
-	if (recovery == HF_RECOVERY_DONE || (may_be_restart(p) && e.seconds >= RESTART_S))
+	if (recovery == HF_RECOVERY_DONE || (may_be_restart(p) && e.seconds >= RESTART_PENALTY_S))
 		return HF_PENALTY_ENDED;
 	if (recovery == HF_RECOVERY_BLOCKED)
 		return HF_PENALTY_EJECTED;
@@ -160,14 +160,14 @@ static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 	if (hf_penalty_is_active(p))
 		return may_have_penalty(s) ? next_state_of_active(p, s->evidence, stamp)
 					   : HF_PENALTY_ENDED;
-	if (seconds_since(p->last_troubled, stamp) >= QUIET_S ||
+	if (seconds_since(p->last_failing, stamp) >= QUIET_S ||
 	    seconds_since(p->changed_at, stamp) >= UNDONE_MAX_S)
 		return HF_PENALTY_ENDED;
 	return HF_PENALTY_UNDONE;
 }
 
-static uint32_t find_penalty_share(const struct hf_penalty *p, const struct hf_suspect *s,
-				   struct hf_stamp stamp)
+static uint32_t compute_share(const struct hf_penalty *p, const struct hf_suspect *s,
+			      struct hf_stamp stamp)
 {
 	const uint64_t elapsed_ms = seconds_since(p->changed_at, stamp) * 1000ULL;
 
@@ -187,7 +187,7 @@ static void update_penalty(const struct hf_penalties *penalties, struct hf_penal
 	const enum hf_penalty_state old_state = p->state;
 
 	if (hf_penalty_is_active(p) || !report || hf_service_seems_failing(report))
-		p->last_troubled = stamp;
+		p->last_failing = stamp;
 	if (hf_penalty_is_active(p))
 		p->last_active = stamp;
 	p->state = next_penalty_state(p, s, stamp);
@@ -195,9 +195,9 @@ static void update_penalty(const struct hf_penalties *penalties, struct hf_penal
 		p->changed_at = stamp;
 		penalties->on_change(s, p, old_state);
 	}
-	p->share = find_penalty_share(p, s, stamp);
-	p->is_renewed = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
-			seconds_since(p->changed_at, stamp) < QUIET_S;
+	p->share = compute_share(p, s, stamp);
+	p->is_retained = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
+			 seconds_since(p->changed_at, stamp) < QUIET_S;
 }
 
 static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *b)
@@ -211,7 +211,7 @@ static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *
 static bool can_pool_afford(const struct hf_penalties *penalties, const struct hf_suspect *s,
 			    const struct hf_penalty *candidate)
 {
-	uint64_t counted = candidate->member_key;
+	uint64_t last_counted = candidate->member_key;
 	uint32_t ejected = 1;
 
 	for (const struct hf_penalty *p = penalties->items; p < penalties->items + penalties->count;
@@ -221,8 +221,8 @@ static bool can_pool_afford(const struct hf_penalties *penalties, const struct h
 		if (p->state == HF_PENALTY_UNDONE)
 			return false;
 		if (hf_penalty_is_active(p) && is_overlapping(p, candidate) &&
-		    p->member_key != counted && p->member_key != candidate->member_key) {
-			counted = p->member_key;
+		    p->member_key != last_counted && p->member_key != candidate->member_key) {
+			last_counted = p->member_key;
 			ejected++;
 		}
 	}
@@ -277,7 +277,7 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 		.started_at = stamp,
 		.changed_at = stamp,
 		.baseline_failure_rate = hf_pool_failing_share(&s->evidence, f, share_of_pool(s)),
-		.is_renewed = true,
+		.is_retained = true,
 	};
 
 	if (can_pool_afford(penalties, s, &candidate) && insert_penalty(penalties, &candidate))
@@ -309,10 +309,10 @@ void hf_penalties_end_round(struct hf_penalties *p)
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < p->count; i++) {
-		if (!p->items[i].is_renewed)
+		if (!p->items[i].is_retained)
 			continue;
 		p->items[kept] = p->items[i];
-		p->items[kept++].is_renewed = false;
+		p->items[kept++].is_retained = false;
 	}
 	p->count = kept;
 }

@@ -38,14 +38,14 @@ struct hf_penalty {
 	/* The backend's share of its usual new connections, out of HF_PENALTY_PARTS. */
 	uint32_t share;
 	struct hf_stamp started_at, changed_at;
-	struct hf_stamp last_active;   /* when the penalty last kept connections from the backend */
-	struct hf_stamp last_troubled; /* when the report last showed failures */
+	struct hf_stamp last_active;  /* when the penalty last kept connections from the backend */
+	struct hf_stamp last_failing; /* when the report last showed failures */
 	/* The fraction of the pool's connections that failed without the penalty. */
 	double baseline_failure_rate;
 	/* The penalty has replaced an earlier one of the same backend. */
 	bool is_repeat;
 	/* The penalty was evaluated and retained since the last hf_penalties_end_round(). */
-	bool is_renewed;
+	bool is_retained;
 };
 
 /* A pool member under evaluation, and the evidence about it. */
