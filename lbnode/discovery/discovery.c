@@ -188,7 +188,7 @@ void hf_discovery_delete(struct hf_discovery *d)
 			hf_file_source_delete(d->sources[i].file);
 		if (d->sources[i].dns)
 			hf_dns_source_delete(d->sources[i].dns);
-		hf_endpoint_list_clear(&d->sources[i].applied);
+		hf_endpoint_list_clear(&d->sources[i].in_force);
 		if (d->lists)
 			hf_endpoint_list_clear(&d->lists[i]);
 	}
@@ -216,7 +216,7 @@ void hf_discovery_commit(struct hf_discovery *d)
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
 		if (!hf_config_has_discovery(&s->pool->discover))
 			continue;
-		hf_endpoint_list_clear(&s->applied);
+		hf_endpoint_list_clear(&s->in_force);
 		s->is_changed = false;
 		s->history.state.has_gap =
 			s->history.state.is_unconfirmed || s->history.is_inherited;

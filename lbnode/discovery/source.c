@@ -63,7 +63,7 @@ static void replace_list(struct hf_source *source, struct hf_endpoint_list *next
 	if (source->is_changed)
 		hf_endpoint_list_clear(source->list);
 	else
-		source->applied = *source->list;
+		source->in_force = *source->list;
 	source->is_changed = true;
 	*source->list = *next;
 }
@@ -124,8 +124,8 @@ void hf_source_fail(struct hf_source *source, const char *reason)
 void hf_source_rollback(struct hf_source *source, const char *reason)
 {
 	hf_endpoint_list_clear(source->list);
-	*source->list = source->applied;
-	source->applied = (struct hf_endpoint_list){ NULL, 0 };
+	*source->list = source->in_force;
+	source->in_force = (struct hf_endpoint_list){ NULL, 0 };
 	source->is_changed = false;
 	hf_source_fail(source, reason);
 }

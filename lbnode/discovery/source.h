@@ -24,7 +24,7 @@ struct hf_source {
 	const struct hf_config_node *node;
 	struct hf_endpoint_list *list; /* the source's last good list */
 	/* The list that is still in force, valid while `is_changed`. */
-	struct hf_endpoint_list applied;
+	struct hf_endpoint_list in_force;
 	bool is_changed;
 	struct hf_source_history history;
 	struct hf_file_source *file; /* watcher of the file, or NULL */
