@@ -453,7 +453,7 @@ void harness_open(struct harness *h, const char *yaml, uint32_t buckets)
 	MUST(h->backends && h->memberships &&
 		     hf_backends_apply(h->backends, h->plan, HF_MS(0)) == 0,
 	     "backends");
-	h->bpf = load(buckets, h->backends->end);
+	h->bpf = load(buckets, h->backends->id_end);
 	h->more_counts = HF_GROWING_MAP_OF(h->bpf, more_counts, HF_MAX_BACKENDS);
 	h->fragments = HF_GROWING_MAP_OF(h->bpf, fragments, HF_MAX_DATAGRAMS);
 	h->flows = mmap(NULL, sizeof(*h->flows) * buckets, PROT_READ | PROT_WRITE, MAP_SHARED,
@@ -585,10 +585,10 @@ void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 {
 	harness_set_host_facts(
 		h, id,
-		(struct hf_lbhost_flags){ .visible = lists ? UINT32_MAX : 0,
-					  .returns = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
-					  .lists = lists,
-					  .reports = lists });
+		(struct hf_lbhost_flags){ .visible_services = lists ? UINT32_MAX : 0,
+					  .return_support = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
+					  .has_conn_list = lists,
+					  .reports_health = lists });
 }
 
 void harness_settle(struct harness *h)
@@ -603,7 +603,7 @@ void harness_settle(struct harness *h)
 		munmap(slots, size * sizeof(*slots));
 		h->bpf->bss->pool_modes[pool] = HF_POOL_SETTLES;
 	}
-	for (uint32_t id = 1; id < h->backends->end; id++)
+	for (uint32_t id = 1; id < h->backends->id_end; id++)
 		harness_set_host(h, id, true, true);
 }
 

@@ -48,7 +48,7 @@ static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwa
 {
 	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
 
-	for (uint32_t id = 1; id < f->backends->end && !backend->is_direct; id++) {
+	for (uint32_t id = 1; id < f->backends->id_end && !backend->is_direct; id++) {
 		if (!hf_is_direct(f->written[id].encapsulation) ||
 		    !hf_address_equal(&hf_backends_get(f->backends, id)->address,
 				      &backend->address))

@@ -58,7 +58,7 @@ void hf_find_direct_backend(const struct hf_forwarding *f, const uint8_t *frame,
 {
 	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
 
-	for (uint32_t id = 1; id < f->backends->end; id++)
+	for (uint32_t id = 1; id < f->backends->id_end; id++)
 		if (hf_is_direct(f->written[id].encapsulation) &&
 		    memcmp(hops[f->written[id].nexthop].macs, frame, sizeof(hops->macs)) == 0)
 			*to = hf_backends_get(f->backends, id)->address;

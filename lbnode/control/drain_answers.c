@@ -22,7 +22,7 @@
 static const char *find_backend_at_risk(const struct hf_drain_answers_deps *n,
 					char name[HF_BACKEND_NAME_SIZE])
 {
-	for (uint32_t id = 1; id < n->backends->end; id++)
+	for (uint32_t id = 1; id < n->backends->id_end; id++)
 		if (hf_home_updater_is_at_risk(n->home_updater, id,
 					       hf_path_probes_has_replied(n->path_probes, id)))
 			return hf_backend_display_name(hf_planner_plan(n->planner), n->backends, id,

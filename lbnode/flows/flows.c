@@ -51,7 +51,7 @@ static uint16_t find_backend(void *context, uint32_t name)
 {
 	const struct hf_flows *f = context;
 
-	return hf_backends_find_by_name(f->backends, name);
+	return hf_backends_find_by_short_identity(f->backends, name);
 }
 
 static bool export_record(void *context, const struct hf_record *record, struct hf_age age)
@@ -287,7 +287,7 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	/* A backend that returns packets marks a wrong tentative pin as silent, and one without a
 	 * tunnel resets the connection. Any other backend may be passing the packets on to a second
 	 * one (the last chance), so packets prove nothing. */
-	return !info->host.returns && info->encapsulation != HF_CONFIG_DIRECT &&
+	return !info->host.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
 
@@ -372,7 +372,7 @@ static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_conn_counters count;
 
-	if (id >= f->backends->end || hf_backends_get(f->backends, id)->state == HF_BACKEND_FREE)
+	if (id >= f->backends->id_end || hf_backends_get(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
 	count = hf_dataplane_backend_connections(f->dataplane, id);
 	hf_answer_rates_update(&f->answer_rates, id, &count);

@@ -167,7 +167,7 @@ int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address 
  * and otherwise those not queried yet. */
 static int query_routes(struct hf_forwarding *f, bool all)
 {
-	for (uint32_t id = 1; id < f->backends->end; id++) {
+	for (uint32_t id = 1; id < f->backends->id_end; id++) {
 		const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 		int err;
 
@@ -187,7 +187,7 @@ static int for_each_backend(struct hf_forwarding *f,
 {
 	int err = 0;
 
-	for (uint32_t id = 1; id < f->backends->end && !err; id++)
+	for (uint32_t id = 1; id < f->backends->id_end && !err; id++)
 		if (hf_backend_exists(hf_backends_get(f->backends, id)))
 			err = visit(f, id);
 	return err;
@@ -486,7 +486,7 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 		; /* finish first, or ids that Maglev slots still refer to would be freed */
 	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
 				  f);
-	for (uint32_t id = 1; id < f->backends->end; id++) {
+	for (uint32_t id = 1; id < f->backends->id_end; id++) {
 		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
 			continue;
 		f->path[id].mtu = 0;

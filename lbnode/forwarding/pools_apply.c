@@ -371,7 +371,7 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		err = hf_memberships_apply(&p->memberships, plan, staged.pool_ids, p->backends,
 					   successors, count, now);
-	p->homes.backend_end = p->backends->end;
+	p->homes.backend_end = p->backends->id_end;
 	hf_all_homes_update_stability(&p->homes, now);
 	free_staged(&staged);
 	return err;

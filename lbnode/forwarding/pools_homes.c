@@ -95,7 +95,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
-	p->homes.backend_end = p->backends->end;
+	p->homes.backend_end = p->backends->id_end;
 	if (hf_all_homes_release_old_services(&p->homes) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, -1)) {
 		free(p->homes.old_services);

@@ -58,7 +58,7 @@ static uint32_t build_detours(const struct hf_forwarding *f,
 		next += f->cluster.peer[i].encapsulation != HF_ENCAP_NONE &&
 			find_other_path(f, &next->to, &next->path);
 	}
-	for (uint32_t id = 1; id < f->backends->end && next < detours + HF_DETOURS_MAX; id++) {
+	for (uint32_t id = 1; id < f->backends->id_end && next < detours + HF_DETOURS_MAX; id++) {
 		const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 
 		next->to = info->address;

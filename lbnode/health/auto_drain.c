@@ -90,5 +90,5 @@ void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *
 			if (hosts->host[id].has_drain_changed)
 				update_shutdown_drain(drainer, pool, u, &hosts->host[id]);
 		}
-	hf_hosts_clear_drain_changes(hosts, f->backends->end);
+	hf_hosts_clear_drain_changes(hosts, f->backends->id_end);
 }

@@ -130,13 +130,13 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 	struct hf_forwarding *f = u->deps.forwarding;
 	const struct hf_backend_host *h = &u->hosts->host[id];
 	const struct hf_lbhost_flags flags = {
-		.visible = h->visible,
-		.returns = h->return_level,
-		.lists = h->can_list,
-		.hides = h->has_hidden_sockets,
-		.reports = h->report_port,
+		.visible_services = h->visible,
+		.return_support = h->return_level,
+		.has_conn_list = h->can_list,
+		.has_hidden_sockets = h->has_hidden_sockets,
+		.reports_health = h->report_port,
 		.has_stopped = h->has_stopped,
-		.is_absent = h->is_absent && !h->is_lost,
+		.is_unresponsive = h->is_absent && !h->is_lost,
 	};
 	/* A backend that has switched to direct routing returns no packets, but is not absent. */
 	const bool is_direct = hf_is_direct(f->written[id].encapsulation);
@@ -190,8 +190,9 @@ static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms
 
 	if (exists != (u->secret[id] != 0)) {
 		u->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
-		hf_hosts_reset(u->hosts, id, exists ? info->host.returns : HF_RETURNS_NOTHING, now);
-		if (exists && info->host.is_absent)
+		hf_hosts_reset(u->hosts, id,
+			       exists ? info->host.return_support : HF_RETURNS_NOTHING, now);
+		if (exists && info->host.is_unresponsive)
 			hf_hosts_set_absent(u->hosts, id);
 	}
 	return exists;
@@ -324,7 +325,7 @@ static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 void hf_home_updater_tick(struct hf_home_updater *u)
 {
 	HF_TIMED_STEP("updating the homes of slots");
-	const uint32_t end = u->backends->end;
+	const uint32_t end = u->backends->id_end;
 
 	check_table_changes(u);
 	for (int i = 0; i < PARALLEL_FETCHES; i++)
@@ -410,7 +411,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 			.import = { &u->pools->homes, &deps->flows->sharing,
 				    .sweeper = &deps->flows->sweeper },
 		};
-	for (uint32_t id = 1; id < u->backends->end; id++)
+	for (uint32_t id = 1; id < u->backends->id_end; id++)
 		sync_backend_id(u, id, hf_now());
 	return u;
 }

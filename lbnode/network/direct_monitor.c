@@ -106,7 +106,7 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 		hf_backends_id(f->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
 
 	monitor->backend[sender].unanswered = false;
-	for (uint32_t id = 1; monitor->count && !sender && id < f->backends->end; id++) {
+	for (uint32_t id = 1; monitor->count && !sender && id < f->backends->id_end; id++) {
 		const bool was_queried =
 			address->family == 4 && monitor->backend[id].vip == address->word[0];
 		const uint8_t *known = was_queried ? find_mac(f, id) : NULL;

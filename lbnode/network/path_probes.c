@@ -115,7 +115,7 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 static void on_tick(uv_timer_t *timer)
 {
 	struct hf_path_probes *probes = timer->data;
-	uint32_t end = probes->deps.backends->end;
+	uint32_t end = probes->deps.backends->id_end;
 
 	for (uint32_t id = 1 + probes->tick; id < end; id += TICKS_PER_ROUND)
 		probe_backend(probes, id);

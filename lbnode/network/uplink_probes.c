@@ -168,14 +168,15 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 static void probe_backends(struct hf_uplink_probes *probes, bool are_down)
 {
 	const struct hf_backends *backends = probes->forwarding->backends;
-	const uint32_t first = randombytes_uniform(backends->end);
+	const uint32_t first = randombytes_uniform(backends->id_end);
 
-	for (uint32_t i = 0; i < backends->end; i++) {
-		const uint16_t id = (first + i) % backends->end;
+	for (uint32_t i = 0; i < backends->id_end; i++) {
+		const uint16_t id = (first + i) % backends->id_end;
 		const struct hf_backend_info *record = hf_backends_get(backends, id);
 
-		probes->has_had_lbhost[id] = hf_backend_exists(record) &&
-					     (probes->has_had_lbhost[id] || record->host.returns);
+		probes->has_had_lbhost[id] =
+			hf_backend_exists(record) &&
+			(probes->has_had_lbhost[id] || record->host.return_support);
 		if (record->is_down == are_down)
 			probe_backend(probes, id);
 	}

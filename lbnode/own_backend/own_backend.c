@@ -129,7 +129,7 @@ static void write_allow_options(FILE *out, const struct hf_own_backend *o)
 		if (own[i]->address.family)
 			fprintf(out, " --allow=%s", hf_prefix_format(own[i], text));
 	getifaddrs(&all);
-	for (uint32_t id = 1; id < deps->backends->end; id++) {
+	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
 		const struct ifaddrs *entry =
 			hf_forwarding_is_own_backend(deps->forwarding, id)
 				? hf_ifaddr_find(all, &hf_backends_get(deps->backends, id)->address)
@@ -300,7 +300,7 @@ static bool lacks_own_address(struct hf_own_backend *o)
 	const struct hf_own_backend_deps *deps = &o->deps;
 	bool is_backend = false;
 
-	for (uint32_t id = 1; id < deps->backends->end; id++) {
+	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
 		const struct hf_backend_info *record = hf_backends_get(deps->backends, id);
 
 		if (!hf_backend_exists(record))
@@ -320,7 +320,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 
-	for (uint32_t id = 1; id < deps->backends->end; id++)
+	for (uint32_t id = 1; id < deps->backends->id_end; id++)
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_home_updater_host(deps->home_updater, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(deps->forwarding->pools, id) &&
@@ -418,7 +418,7 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 
-	for (uint32_t id = 1; id < deps->backends->end; id++) {
+	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
 		const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, id);
 
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&

@@ -232,9 +232,9 @@ static void add_peer(void)
 /* It would keep the fragments, and reset a connection whose record another node has. */
 static void an_older_lbhost_is_not_tried(void **state)
 {
-	const struct hf_lbhost_flags older = { .visible = UINT32_MAX,
-					       .returns = HF_RETURNS_ERRORS_TOO,
-					       .lists = true };
+	const struct hf_lbhost_flags older = { .visible_services = UINT32_MAX,
+					       .return_support = HF_RETURNS_ERRORS_TOO,
+					       .has_conn_list = true };
 
 	(void)state;
 	add_peer();

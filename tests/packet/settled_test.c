@@ -179,9 +179,9 @@ static void samples_leave_most_ranges_alone(void **state)
 	send_syns_to_many(9000, 500, 13000000);
 	assert_int_equal(count_pins(), pins + 500);
 	harness_set_host_facts(&h, A,
-			       (struct hf_lbhost_flags){ .visible = UINT32_MAX,
-							 .returns = HF_RETURNS_TCP,
-							 .lists = true });
+			       (struct hf_lbhost_flags){ .visible_services = UINT32_MAX,
+							 .return_support = HF_RETURNS_TCP,
+							 .has_conn_list = true });
 	send_syns_to_many(10000, 1000, 3000000);
 	assert_int_equal(count_pins(), pins + 1500);
 }
@@ -274,8 +274,9 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
 	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
-	harness_set_host_facts(
-		&h, D, (struct hf_lbhost_flags){ .returns = HF_RETURNS_ERRORS_TOO, .hides = true });
+	harness_set_host_facts(&h, D,
+			       (struct hf_lbhost_flags){ .return_support = HF_RETURNS_ERRORS_TOO,
+							 .has_hidden_sockets = true });
 	assert_string_equal(path_of(&ack), "d");
 	h.bpf->bss->ever_visible_services[D] = UINT32_MAX;
 	harness_end_turn(&h);
@@ -346,9 +347,9 @@ static void a_lost_return_leaves_no_guess_that_cannot_be_denied(void **state)
 	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TRIES), 1);
 	assert_int_equal(count_pins(), 0);
-	harness_set_host_facts(
-		&h, A,
-		(struct hf_lbhost_flags){ .visible = UINT32_MAX, .returns = HF_RETURNS_TCP });
+	harness_set_host_facts(&h, A,
+			       (struct hf_lbhost_flags){ .visible_services = UINT32_MAX,
+							 .return_support = HF_RETURNS_TCP });
 	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
 	assert_int_equal(count_pins(), 1);
 }

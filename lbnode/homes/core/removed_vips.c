@@ -136,7 +136,7 @@ uint64_t hf_removed_vips_find_unused(const struct hf_all_homes *homes,
 	for (uint32_t id = 0; id < homes->pool_end && unused; id++)
 		if (homes->pool[id].agreement == HF_TABLES_DIFFER)
 			unused &= ~homes->removed_vips.by_pool[id];
-	for (uint32_t id = 1; id < backends->end && unused; id++)
+	for (uint32_t id = 1; id < backends->id_end && unused; id++)
 		if (hf_backend_exists(hf_backends_get(backends, id)))
 			unused &= ~find_used_at_backend(homes, id, pin_counts[id]);
 	return unused;

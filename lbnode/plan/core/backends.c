@@ -36,14 +36,14 @@ static void index_add(struct hf_backends *b, uint16_t id)
 	while (b->index[at] != HF_NO_BACKEND)
 		at = (at + 1) % INDEX_CELLS;
 	b->index[at] = id;
-	if (id >= b->end)
-		b->end = id + 1;
+	if (id >= b->id_end)
+		b->id_end = id + 1;
 }
 
 static void index_rebuild(struct hf_backends *b)
 {
 	memset(b->index, 0, sizeof(b->index));
-	for (uint32_t id = 1; id < b->end; id++)
+	for (uint32_t id = 1; id < b->id_end; id++)
 		if (hf_backend_exists(&b->info[id]))
 			index_add(b, id);
 }
@@ -57,12 +57,12 @@ uint16_t hf_backends_id(const struct hf_backends *b, uint64_t identity)
 	return b->index[at];
 }
 
-uint16_t hf_backends_find_by_name(const struct hf_backends *b, uint32_t name)
+uint16_t hf_backends_find_by_short_identity(const struct hf_backends *b, uint32_t short_identity)
 {
-	uint32_t at = name % INDEX_CELLS;
+	uint32_t at = short_identity % INDEX_CELLS;
 
 	while (b->index[at] != HF_NO_BACKEND &&
-	       hf_backend_short_identity(b->info[b->index[at]].identity) != name)
+	       hf_backend_short_identity(b->info[b->index[at]].identity) != short_identity)
 		at = (at + 1) % INDEX_CELLS;
 	return b->index[at];
 }
@@ -79,7 +79,8 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain_timeout.ms),
 		.encapsulation = hf_backend_entry_encapsulation(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.host = { .returns = entry->return_support, .is_absent = entry->is_unresponsive },
+		.host = { .return_support = entry->return_support,
+			  .is_unresponsive = entry->is_unresponsive },
 	};
 	info->address = hf_backend_entry_address(entry);
 	index_add(b, id);
@@ -204,7 +205,7 @@ static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *
 
 /* The passes in which members are applied. The order ensures that a backend that serves one pool
  * does not change its identity for another pool, and does not drain, whatever its state there. */
-enum pass { PASS_KNOWN, PASS_NEW, PASS_OUT_OF_SERVICE, PASS_REMOVED, PASS_COUNT };
+enum pass { PASS_SERVING_WITH_ID, PASS_ALL_SERVING, PASS_OUT_OF_SERVICE, PASS_REMOVED, PASS_COUNT };
 
 static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum pass pass,
 		      struct hf_ms now)
@@ -216,8 +217,8 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 		if (hf_usable_is_out_of_service(u))
 			err = pass == PASS_OUT_OF_SERVICE ? drain_backend(b, pool->config, u, now)
 							  : 0;
-		else if (pass == PASS_NEW ||
-			 (pass == PASS_KNOWN && hf_backends_id(b, u->member.identity)))
+		else if (pass == PASS_ALL_SERVING ||
+			 (pass == PASS_SERVING_WITH_ID && hf_backends_id(b, u->member.identity)))
 			err = mark_serving(b, pool->config, u);
 	for (; pass == PASS_REMOVED && u < pool->backends + hf_plan_total_backends(pool); u++)
 		if (u->can_be_fallback)
@@ -231,7 +232,7 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 {
 	const struct hf_ms end = HF_MS(now.ms + drain_timeout.ms);
 
-	for (uint32_t id = 1; id < b->end; id++) {
+	for (uint32_t id = 1; id < b->id_end; id++) {
 		struct hf_backend_info *info = &b->info[id];
 
 		info->is_reserved = false;
@@ -248,22 +249,22 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 
 int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct hf_ms now)
 {
-	struct hf_backends *backup = malloc(sizeof(*backup));
+	struct hf_backends *saved = malloc(sizeof(*saved));
 	int err = 0;
 
-	if (!backup)
+	if (!saved)
 		return -ENOMEM;
-	memcpy(backup, b, sizeof(*backup));
+	memcpy(saved, b, sizeof(*saved));
 	drain_all(b, now, HF_MS(plan->config->timeouts.drain_ms));
 	b->has_cookies = false;
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
 		b->has_cookies |= plan->config->pools[p].cookie_bits > 0;
-	for (enum pass pass = PASS_KNOWN; pass < PASS_COUNT; pass++)
+	for (enum pass pass = PASS_SERVING_WITH_ID; pass < PASS_COUNT; pass++)
 		for (uint32_t p = 0; p < plan->config->pool_count && !err; p++)
 			err = apply_pool(b, &plan->pools[p], pass, now);
 	if (err)
-		memcpy(b, backup, sizeof(*b));
-	free(backup);
+		memcpy(b, saved, sizeof(*b));
+	free(saved);
 	return err;
 }
 
@@ -278,12 +279,12 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 	return hf_backends_id(b, hf_backend_identity(address, encapsulation, gue_port));
 }
 
-uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t member,
+uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t member_id,
 				     const struct hf_address *address, uint16_t gue_port)
 {
 	/* The member's identity reflects its pool's encapsulation, which may differ from its
 	 * own. */
-	const struct hf_backend_info *known = &b->info[member];
+	const struct hf_backend_info *known = &b->info[member_id];
 	const bool is_gue =
 		known->identity != hf_backend_identity(&known->address, HF_CONFIG_IPIP, 0);
 
@@ -332,7 +333,7 @@ void hf_backends_on_sweep_done(struct hf_backends *b, const uint32_t *pin_counts
 {
 	bool changed = false;
 
-	for (uint32_t id = 1; id < b->end; id++) {
+	for (uint32_t id = 1; id < b->id_end; id++) {
 		struct hf_backend_info *info = &b->info[id];
 
 		if (info->state == HF_BACKEND_GONE && pin_counts[id] == 0) {

@@ -41,9 +41,9 @@ enum hf_backend_state {
 /* The capabilities and state of lbhost, the agent on a backend. The fields are copied into struct
  * hf_backend, which describes them. */
 struct hf_lbhost_flags {
-	uint32_t visible;
-	uint8_t returns;
-	bool lists, hides, reports, has_stopped, is_absent;
+	uint32_t visible_services;
+	uint8_t return_support;
+	bool has_conn_list, has_hidden_sockets, reports_health, has_stopped, is_unresponsive;
 };
 
 struct hf_backend_info {
@@ -68,7 +68,7 @@ struct hf_backends {
 	/* Hash table from identity to id, with open addressing. Rebuilt when a backend is gone. */
 	uint16_t index[2 * HF_MAX_BACKENDS];
 	uint16_t last_assigned;
-	uint32_t end; /* one more than the highest id assigned so far */
+	uint32_t id_end; /* one more than the highest id assigned so far */
 	/* Whether flows may have no pin on this node, and whether any pool puts server IDs into TCP
 	 * cookies. In both cases a drain lasts its full time, even if this node has no pins for the
 	 * backend. */
@@ -114,12 +114,13 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *backends,
 				     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
 /* Like hf_backends_find_by_address(), but prefers the id that the address has in the pool of the
  * backend `member`. */
-uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t member,
+uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t member_id,
 				     const struct hf_address *address, uint16_t gue_port);
 
 /* Returns the id of a backend, or HF_NO_BACKEND. `name` is the 32-bit form of its identity that
  * replicated pins carry. */
-uint16_t hf_backends_find_by_name(const struct hf_backends *backends, uint32_t name);
+uint16_t hf_backends_find_by_short_identity(const struct hf_backends *backends,
+					    uint32_t short_identity);
 
 /* Returns whether the id stands for a backend: it is SERVING or DRAINING. */
 bool hf_backend_exists(const struct hf_backend_info *info);

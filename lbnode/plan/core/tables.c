@@ -64,22 +64,22 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_service_query 
 }
 
 /* Adds a cell without protocol and ports, which says that the service's addresses are VIPs. */
-static bool add_vips(struct hf_service_table *table, const struct hf_service *service)
+static bool add_vip_marker(struct hf_service_table *table, const struct hf_service *service)
 {
 	const struct hf_service_query key = { hf_get_word_pair(service->address),
 					      hf_get_word_pair(service->address + 2), 0, 0, 0 };
-	struct hf_service vip = *service;
+	struct hf_service marker = *service;
 
-	vip.ports = vip.protocol = vip.is_draining = 0;
+	marker.ports = marker.protocol = marker.is_draining = 0;
 	set_vip_bit(table, key);
 	if (service->vip_bits < 8 * hf_address_length(service->family))
 		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
-	return add_lookup(table, &vip) && add_service(table, &vip);
+	return add_lookup(table, &marker) && add_service(table, &marker);
 }
 
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service)
 {
-	return add_vips(table, service) && add_lookup(table, service) &&
+	return add_vip_marker(table, service) && add_lookup(table, service) &&
 	       add_service(table, service);
 }
 
@@ -142,7 +142,7 @@ static bool add_all_services(struct hf_service_table *table, const struct hf_con
 		struct hf_service cell = build_service_cell(
 			config, s, service_ids[s - config->services], pool_ids[s->pool]);
 
-		if (!add_vips(table, &cell) ||
+		if (!add_vip_marker(table, &cell) ||
 		    !add_protocols(table, cell, config->pools[s->pool].quic_count))
 			return false;
 	}
@@ -250,14 +250,14 @@ void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct 
 	}
 }
 
-static uint8_t encapsulation_of(const struct hf_backend_info *record)
+static uint8_t encapsulation_of(const struct hf_backend_info *info)
 {
-	if (record->encapsulation == HF_CONFIG_DIRECT)
-		return record->address.family == 4 ? HF_ENCAP_DIRECT_IPV4 : HF_ENCAP_DIRECT_IPV6;
-	if (record->encapsulation == HF_CONFIG_IPIP)
-		return record->address.family == 4 ? HF_ENCAP_IPIP_OVER_IPV4
-						   : HF_ENCAP_IPIP_OVER_IPV6;
-	return record->address.family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
+	if (info->encapsulation == HF_CONFIG_DIRECT)
+		return info->address.family == 4 ? HF_ENCAP_DIRECT_IPV4 : HF_ENCAP_DIRECT_IPV6;
+	if (info->encapsulation == HF_CONFIG_IPIP)
+		return info->address.family == 4 ? HF_ENCAP_IPIP_OVER_IPV4
+						 : HF_ENCAP_IPIP_OVER_IPV6;
+	return info->address.family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
 }
 
 static uint32_t entropy_mask(const struct hf_prefix *source)
@@ -277,35 +277,35 @@ static uint32_t partial_ip_checksum(uint32_t address)
 	       (address & 0xffff) + (address >> 16);
 }
 
-void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *record)
+void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info)
 {
-	entry->has_per_pool_state = record->has_per_pool_state;
-	entry->supports_claims = record->accepts_queries;
-	entry->return_support = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
-	entry->has_conn_list = record->host.lists;
-	entry->has_hidden_sockets = record->host.hides;
-	entry->has_stopped = record->host.has_stopped;
-	entry->is_unresponsive = record->host.is_absent;
-	entry->reports_health = record->host.reports;
-	entry->visible_services = record->host.visible;
+	entry->has_per_pool_state = info->has_per_pool_state;
+	entry->supports_claims = info->accepts_queries;
+	entry->return_support = hf_is_direct(entry->encapsulation) ? 0 : info->host.return_support;
+	entry->has_conn_list = info->host.has_conn_list;
+	entry->has_hidden_sockets = info->host.has_hidden_sockets;
+	entry->has_stopped = info->host.has_stopped;
+	entry->is_unresponsive = info->host.is_unresponsive;
+	entry->reports_health = info->host.reports_health;
+	entry->visible_services = info->host.visible_services;
 }
 
-struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
+struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
 	struct hf_backend entry = {
 		.entropy_mask = entropy_mask(source),
 		.nexthop = nexthop,
-		.gue_port = htons(record->gue_port),
-		.encapsulation = encapsulation_of(record),
-		.member_state = hf_backend_member_state(record),
-		.identity = record->identity,
+		.gue_port = htons(info->gue_port),
+		.encapsulation = encapsulation_of(info),
+		.member_state = hf_backend_member_state(info),
+		.identity = info->identity,
 	};
 
-	hf_backend_entry_update(&entry, record);
-	memcpy(entry.address, record->address.word, sizeof(entry.address));
+	hf_backend_entry_update(&entry, info);
+	memcpy(entry.address, info->address.word, sizeof(entry.address));
 	memcpy(entry.source, source->address.word, sizeof(entry.source));
-	if (record->address.family == 4)
+	if (info->address.family == 4)
 		entry.checksum = partial_ip_checksum(entry.address[0]);
 	return entry;
 }

@@ -55,10 +55,10 @@ void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct 
  * Returns the data plane's entry for a backend. Its tunnel comes from `source`, and leaves by next
  * hop `nexthop`. Flows are spread over the source's bits beyond its prefix, the last 32 at most.
  */
-struct hf_backend hf_backend_entry(const struct hf_backend_info *record,
+struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
 				   const struct hf_prefix *source, uint32_t nexthop);
 /* Updates the entry's fields that may change without a new plan. */
-void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *record);
+void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info);
 
 /* Returns the number of buckets of a flow table for `flows` flows. */
 uint32_t hf_flow_buckets(uint32_t flows);

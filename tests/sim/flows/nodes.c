@@ -224,11 +224,11 @@ static void follow_ids(struct node *n)
 	struct hf_all_homes *settled = &n->pools->homes;
 	struct hf_flows *flows = n->flows;
 
-	for (; n->backend_end < n->backends->end; n->backend_end++) {
+	for (; n->backend_end < n->backends->id_end; n->backend_end++) {
 		const uint16_t id = n->backend_end;
 
 		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].return_level, NOW);
-		if (hf_backends_get(n->backends, id)->host.is_absent)
+		if (hf_backends_get(n->backends, id)->host.is_unresponsive)
 			hf_hosts_set_absent(&settled->hosts, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
 							    .sweeper = &flows->sweeper } };
@@ -378,7 +378,7 @@ void run_node(struct node *n)
 	if (w.way != BY_HASH && hf_flows_tick(n->flows))
 		share_on_board(n);
 	follow_ids(n);
-	for (uint32_t id = 1; id < n->backends->end; id++) {
+	for (uint32_t id = 1; id < n->backends->id_end; id++) {
 		if (w.way != BY_HASH)
 			ask_backend(n, id);
 		write_backend(n, id);

@@ -77,7 +77,7 @@ static int set_up(void **state)
 	n.now = HF_MS(100000);
 	n.settled.memberships = &n.memberships;
 	n.settled.pool_end = 2;
-	n.settled.backend_end = n.backends.end = BACKEND_END;
+	n.settled.backend_end = n.backends.id_end = BACKEND_END;
 	for (int id = ONE; id < BACKEND_END; id++) {
 		const struct hf_return_probe probe = { .backend = id,
 						       .list_port = HF_CONN_LIST_PORT,
