@@ -195,7 +195,7 @@ static void on_syncd_connected(void *context, bool connected)
 		hf_presences_update(&p->presences, NULL);
 		hf_l2_announcer_on_nodes_change(&p->l2_announcer);
 	}
-	hf_health_set_connected(p->health, connected, hf_now());
+	hf_health_set_syncd_connected(p->health, connected, hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 

@@ -40,11 +40,12 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 {
 	const struct hf_health_setup *setup = context;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
-	const bool is_probed = hf_pools_vip_to_probe(setup->forwarding->pools, id);
+	const bool expects_returns = hf_pools_vip_to_probe(setup->forwarding->pools, id);
 
 	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
 		return HF_HOST_OTHER;
-	return is_probed && !hf_backends_get(setup->forwarding->backends, id)->host.return_support
+	return expects_returns && !hf_backends_get(setup->forwarding->backends, id)
+					   ->host.return_support
 		       ? HF_HOST_OWN_UNREADY
 		       : HF_HOST_OWN;
 }

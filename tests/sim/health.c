@@ -137,7 +137,7 @@ static void begin(struct checker *c)
 	if (!c->health)
 		abort();
 	hf_health_configure(c->health, &all_members, HF_MS(ms()));
-	hf_health_set_connected(c->health, true, HF_MS(ms()));
+	hf_health_set_syncd_connected(c->health, true, HF_MS(ms()));
 	c->life = c->node->life;
 	c->node_count = 0;
 	c->news = true;

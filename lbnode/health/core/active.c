@@ -34,10 +34,10 @@ static struct preference make_preference(const struct hf_pool_member *member, bo
 static void build_preference_entry(struct hf_health_kv_buf *out, const char *pool,
 				   const struct preference *preference, uint64_t version)
 {
-	const uint64_t key = hash_name(pool);
+	const uint64_t pool_hash = hash_name(pool);
 
 	*out = (struct hf_health_kv_buf){ .key = { HF_KV_PREFERRED_BACKEND } };
-	memcpy(out->key + 1, &key, sizeof(key));
+	memcpy(out->key + 1, &pool_hash, sizeof(pool_hash));
 	memcpy(out->body, preference, sizeof(*preference));
 	out->entry = (struct hf_kv_entry){ .key = out->key,
 					   .key_length = KEY_LENGTH,
@@ -115,8 +115,8 @@ static const struct hf_pool_member *find_matching_member(const struct preference
 	return found;
 }
 
-static const struct hf_usable *find_matching_usable(const struct preference *p,
-						    const struct hf_usable *usable, uint32_t count)
+static const struct hf_usable *find_matching_state(const struct preference *p,
+						   const struct hf_usable *usable, uint32_t count)
 {
 	const struct hf_usable *found = NULL;
 
@@ -141,7 +141,7 @@ bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_conf
 }
 
 /* Whether the pool's active backend stays active when a preferred one returns. */
-static bool has_sticky_active(const struct hf_config_pool *pool)
+static bool has_no_preemption(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active && !pool->preempts;
 }
@@ -151,10 +151,10 @@ bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry, const struc
 	if (!hf_is_active_entry(entry))
 		return false;
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		const uint64_t key = hash_name(config->pools[i].name);
+		const uint64_t pool_hash = hash_name(config->pools[i].name);
 
-		if (memcmp(&key, entry->key + 1, sizeof(key)) == 0)
-			return has_sticky_active(&config->pools[i]);
+		if (memcmp(&pool_hash, entry->key + 1, sizeof(pool_hash)) == 0)
+			return has_no_preemption(&config->pools[i]);
 	}
 	return true;
 }
@@ -165,7 +165,7 @@ bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_st
 	const uint64_t version = read_version(store, pool->name);
 	const struct preference preference = read_preference(store, pool);
 
-	if (!has_sticky_active(pool) || version >= HF_STAMP_EPOCH_MS)
+	if (!has_no_preemption(pool) || version >= HF_STAMP_EPOCH_MS)
 		return false;
 	build_preference_entry(out, pool->name, &preference, HF_STAMP_EPOCH_MS + version);
 	return true;
@@ -186,10 +186,10 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 				 uint32_t count)
 {
 	struct preference preference = read_preference(store, pool);
-	const struct hf_usable *preferred = find_matching_usable(&preference, usable, count);
+	const struct hf_usable *preferred = find_matching_state(&preference, usable, count);
 	const struct hf_usable *active = find_active(usable, count);
 
-	if (!has_sticky_active(pool) || !active || active != (preferred ?: usable) ||
+	if (!has_no_preemption(pool) || !active || active != (preferred ?: usable) ||
 	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
 	preference = make_preference(&active->member, !preferred || preference.is_default);
@@ -210,8 +210,9 @@ static uint64_t version_above(uint64_t a, uint64_t b)
 
 /* Whether another node has already adapted the entry to the edit, or has published a later
  * preference. */
-static bool is_up_to_date(const struct hf_kv_store *store, const struct hf_config_pool *old,
-			  const struct hf_pool_members *next)
+static bool is_edit_already_applied(const struct hf_kv_store *store,
+				    const struct hf_config_pool *old,
+				    const struct hf_pool_members *next)
 {
 	const struct preference current = read_preference(store, next->config);
 	const struct hf_pool_member *member = find_matching_member(&current, next);
@@ -233,7 +234,7 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 	const struct hf_pool_member *member = find_matching_member(&preference, old);
 
 	if (!old->config->has_one_active || !next->config->has_one_active ||
-	    is_up_to_date(store, old->config, next))
+	    is_edit_already_applied(store, old->config, next))
 		return false;
 	if (member)
 		preference = make_preference(member, preference.is_default);
@@ -259,10 +260,10 @@ const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store
 {
 	const struct preference preference = read_preference(store, pool);
 	const struct hf_usable *preferred =
-		find_matching_usable(&preference, usable, count) ?: usable;
+		find_matching_state(&preference, usable, count) ?: usable;
 	const struct hf_usable *active = find_active(usable, count);
 
-	if (!has_sticky_active(pool) || !active || hf_usable_is_up(preferred) ||
+	if (!has_no_preemption(pool) || !active || hf_usable_is_up(preferred) ||
 	    preferred->is_local_verdict)
 		return NULL;
 	/* A preferred backend that has just joined may be about to pass its check, so wait. That

@@ -18,10 +18,10 @@ struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_i
 	/* If no other backend is up, a new backend counts as down, and `fail_open` decides whether
 	 * it serves. */
 	if (hf_verdict_awaits_first_result(in->verdict))
-		return in->has_alternative ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
+		return in->is_another_up ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
 	if (!hf_verdict_is_up(in->verdict))
 		return STATE(DOWN, CHECK);
-	if (in->is_undrained && in->has_alternative)
+	if (in->is_undrained && in->is_another_up)
 		return STATE(PENDING, RETURNED);
 	return STATE(UP, NONE);
 }

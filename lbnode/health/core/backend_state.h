@@ -47,9 +47,9 @@ struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
-	bool is_undrained;    /* the backend's drain has ended, and no check has passed since */
-	bool has_alternative; /* another backend of its pool is up */
-	bool is_fallback;     /* removed from the list, but serving as a fallback (fallback.h) */
+	bool is_undrained;  /* the backend's drain has ended, and no check has passed since */
+	bool is_another_up; /* another backend of its pool is up */
+	bool is_fallback;   /* removed from the list, but serving as a fallback (fallback.h) */
 };
 
 struct hf_backend_status {

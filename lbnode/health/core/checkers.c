@@ -40,7 +40,7 @@ uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t count = 0;
 
-	if (!h->has_requests || !hf_checkers_are_requested(h, member_key))
+	if (!h->has_checker_requests || !hf_checkers_are_requested(h, member_key))
 		return hf_checkers_by_score(h->nodes, h->node_count, member_key, checkers);
 	for (uint32_t i = 0; i < h->node_count; i++)
 		if (h->nodes[i] == h->self || !find_refusal(h, member_key, h->nodes[i]))
@@ -124,7 +124,7 @@ void hf_checkers_tick(struct hf_health *h, struct hf_ms now)
 	uint64_t keys[2 * MEMBER_ENTRIES_MAX];
 	const uint32_t count = list_requests(h, keys);
 
-	h->has_requests = count;
+	h->has_checker_requests = count;
 	for (uint32_t i = 0; i < count; i++)
 		answer_request(h, keys[i], now);
 	publish_requests(h, count, now);

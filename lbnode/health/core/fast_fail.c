@@ -73,7 +73,7 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	shorten_probe(t, now);
 }
 
-static bool is_unreachable(const char *cause)
+static bool is_refused_or_silent(const char *cause)
 {
 	return strstr(cause, HF_CAUSE_REFUSED) ||
 	       strncmp(cause, HF_CAUSE_SILENT, strlen(HF_CAUSE_SILENT)) == 0;
@@ -85,7 +85,7 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
 
 	if (now.ms >= t->fast_fail_until.ms)
 		return rules;
-	if (t->has_node_died || (begins_with_handshake(t) && is_unreachable(t->cause)))
+	if (t->has_node_died || (begins_with_handshake(t) && is_refused_or_silent(t->cause)))
 		rules.fall = 1;
 	return rules;
 }

@@ -28,7 +28,7 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 	h->context = context;
 	h->rand_state = seed;
 	h->stamp_base = h->overrides_reviewed_at = stamp;
-	h->stamp_at = h->started_at = h->clock_jumped_at = now;
+	h->stamp_base_at = h->started_at = h->clock_jumped_at = now;
 	h->next_weight_change.tenths = UINT32_MAX;
 	h->self = h->nodes[0] = HF_KV_UNKNOWN_AUTHOR;
 	h->node_count = 1;
@@ -59,13 +59,13 @@ uint32_t hf_health_random(struct hf_health *h)
 
 struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
 {
-	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_at.ms) / STAMP_MS);
+	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_base_at.ms) / STAMP_MS);
 }
 
 /* Returns the version for a KV entry created now: ms since 1970 on the cluster's clock. */
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 {
-	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
+	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_base_at.ms) % STAMP_MS;
 }
 
 enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry)
@@ -148,7 +148,7 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 	if (!clock.tenths)
 		return;
 	h->stamp_base = clock;
-	h->stamp_at = now;
+	h->stamp_base_at = now;
 	h->has_cluster_clock = true;
 	if (llabs((int64_t)clock.tenths - old.tenths) <= HF_HEALTH_CLOCK_JUMP)
 		return;
@@ -320,10 +320,11 @@ static bool fails_only_locally(const struct hf_health *h, uint64_t key, const st
 }
 
 enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
-					     const struct hf_all_members *members, uint32_t p,
-					     struct hf_usable *usable, struct hf_ms now)
+					     const struct hf_all_members *members,
+					     uint32_t pool_index, struct hf_usable *usable,
+					     struct hf_ms now)
 {
-	const struct hf_pool_members *pool = &members->pools[p];
+	const struct hf_pool_members *pool = &members->pools[pool_index];
 	const struct hf_pool_member *preferred =
 		pool->config->has_one_active ? hf_active_find_preferred(h->store, pool) : NULL;
 	enum hf_pool_state state;

@@ -51,7 +51,7 @@ struct hf_pool_health {
 	bool has_unchecked;	  /* the pool has members without a health check */
 	struct hf_ms last_answer; /* when any member last answered this node */
 	bool awaits_answer;	  /* a probe that started after `last_answer` has got no answer */
-	struct hf_ms next_reference_poll;
+	struct hf_ms next_reference_probe;
 };
 
 /* Why this node gives a backend no new clients yet, although its verdict is up (pending.c). */
@@ -89,7 +89,7 @@ struct hf_health_target {
 	bool is_local;	      /* the backend is this machine */
 	bool has_passed;      /* a probe has passed since this node started checking it */
 	bool is_result_stale; /* this node does not vote until its next probe has finished */
-	bool has_joined;      /* the backend has just joined a pool that has other live backends */
+	bool has_just_joined; /* the backend has just joined a pool that has other live backends */
 	/* An edit has just changed the backend's address, or its pool's name or tunnel. */
 	bool has_new_key;
 	uint32_t probe_id;	     /* ID of the running probe; 0: none is running */
@@ -227,7 +227,7 @@ void hf_health_on_client_traffic(struct hf_health *health, bool is_backend, stru
 bool hf_health_needs_neighbour_probes(const struct hf_health *health);
 void hf_health_on_neighbour_reply(struct hf_health *health, struct hf_ms now);
 /* Sets whether syncd is connected. */
-void hf_health_set_connected(struct hf_health *health, bool connected, struct hf_ms now);
+void hf_health_set_syncd_connected(struct hf_health *health, bool connected, struct hf_ms now);
 
 /* Sets the cluster's clock, by which KV entries expire and slow starts begin. 0 is ignored. */
 void hf_health_set_clock(struct hf_health *health, struct hf_stamp clock, struct hf_ms now);

@@ -57,10 +57,10 @@ struct hf_health {
 	struct hf_self_isolation isolation;
 	/* When a failure that waits for proof of connectivity may count. */
 	struct hf_ms withheld_deadline;
-	bool has_failover_delay; /* a silent target is waiting out its `failover_delay` */
-	bool awaits_clients;	 /* some target may be waiting for clients (split_brain.c) */
+	bool is_failover_delay_running; /* a silent target is waiting out its `failover_delay` */
+	bool awaits_clients;		/* some target may be waiting for clients (split_brain.c) */
 	struct hf_ms last_client_traffic; /* when clients' packets last arrived */
-	bool has_requests;		  /* the store had requests for checkers at the last tick */
+	bool has_checker_requests;	  /* the store had requests for checkers at the last tick */
 	bool is_syncd_connected;
 	/* When this node counts as alone if syncd stays away; HF_NEVER: not due. */
 	struct hf_ms alone_at;
@@ -72,8 +72,8 @@ struct hf_health {
 	uint32_t next_target; /* index of the target at which the next tick starts */
 	struct departure departures[DEPARTURES_MAX]; /* ring of the most recent departures */
 	uint32_t next_departure;
-	struct hf_stamp stamp_base; /* the cluster's clock at stamp_at */
-	struct hf_ms stamp_at;
+	struct hf_stamp stamp_base; /* the cluster's clock at stamp_base_at */
+	struct hf_ms stamp_base_at;
 	bool has_cluster_clock; /* false: stamps come from this node's own wall clock */
 	/* When this node started, and when the cluster's clock last jumped. */
 	struct hf_ms started_at, clock_jumped_at;

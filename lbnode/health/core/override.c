@@ -26,12 +26,12 @@ const char *hf_override_action_name(enum hf_override_action action)
 
 bool hf_override_target_is_valid(const char *target)
 {
-	size_t pool = strcspn(target, "/");
+	size_t pool_length = strcspn(target, "/");
 
-	if (strlen(target) > HF_OVERRIDE_TARGET_MAX || !target[pool])
+	if (strlen(target) > HF_OVERRIDE_TARGET_MAX || !target[pool_length])
 		return false;
-	return (strncmp(target, ALL_POOLS "/", 2) == 0 || hf_text_is_name(target, pool)) &&
-	       hf_text_is_name(target + pool + 1, strlen(target + pool + 1));
+	return (strncmp(target, ALL_POOLS "/", 2) == 0 || hf_text_is_name(target, pool_length)) &&
+	       hf_text_is_name(target + pool_length + 1, strlen(target + pool_length + 1));
 }
 
 static bool is_printable_ascii(const char *text)
@@ -149,8 +149,8 @@ static const struct hf_override *find_effective_part(const struct hf_override_pa
 	return is_decision_current && decision->version ? decision : NULL;
 }
 
-static struct hf_stamp find_expiry(const struct hf_override_parts *p,
-				   const struct hf_override *effective)
+static struct hf_stamp entry_expiry(const struct hf_override_parts *p,
+				    const struct hf_override *effective)
 {
 	const uint64_t drain_began = (p->drain.set_at - HF_STAMP_EPOCH_MS) / 1000;
 
@@ -259,7 +259,7 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 		.key_length = write_override_key(out->key, any->target, any->hold),
 		.body = out->body,
 		.body_length = holdfast__override__pack(body, out->body),
-		.expires = find_expiry(parts, effective),
+		.expires = entry_expiry(parts, effective),
 	};
 	return true;
 }

@@ -34,7 +34,7 @@
 #define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_CLOCK_JUMP * STAMP_MS)
 
 /* Returns when the override expired or, if it has not, when it was set. */
-static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_stamp stamp)
+static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_stamp stamp)
 {
 	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
 		return o->expires;
@@ -48,8 +48,8 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	const struct hf_stamp changed =
-		HF_STAMP(MAX(find_last_change(&parts->decision, stamp).tenths,
-			     find_last_change(&parts->drain, stamp).tenths));
+		HF_STAMP(MAX(last_change_time(&parts->decision, stamp).tenths,
+			     last_change_time(&parts->drain, stamp).tenths));
 	const struct hf_override *any = hf_override_any_part(parts);
 	const int err =
 		any->hold[0] ? hf_holds_update(&h->holds, h->store, any->target, any->hold) : 0;
@@ -70,7 +70,7 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (hf_override_decode_parts(entry, &parts) &&
 		    !hf_override_any_part(&parts)->action &&
-		    hf_stamp_age(find_last_change(hf_override_any_part(&parts), stamp), stamp)
+		    hf_stamp_age(last_change_time(hf_override_any_part(&parts), stamp), stamp)
 				    .tenths < HF_JOINED_VERDICT_TTL)
 			on_override_changed(h, &parts, now);
 }
@@ -97,10 +97,11 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
  * or one from before a configuration edit and one from after it. */
 static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
 {
-	const char *x = strchr(a->target, '/'), *y = strchr(b->target, '/');
+	const char *backend_a = strchr(a->target, '/'), *backend_b = strchr(b->target, '/');
 
-	return strcmp(a->hold, b->hold) == 0 && (strcmp(x ?: a->target, y ?: b->target) == 0 ||
-						 (a->server && a->server == b->server));
+	return strcmp(a->hold, b->hold) == 0 &&
+	       (strcmp(backend_a ?: a->target, backend_b ?: b->target) == 0 ||
+		(a->server && a->server == b->server));
 }
 
 static uint64_t stored_version(const struct hf_kv_store *store, const char *target,
@@ -114,7 +115,7 @@ static uint64_t stored_version(const struct hf_kv_store *store, const char *targ
 /* Returns the highest version among the entries that this override must supersede. Its timestamp
  * alone supersedes entries from the past, so the whole store is searched only if some version lies
  * ahead of it. */
-static uint64_t find_last_version(const struct hf_health *h, const struct hf_override *o)
+static uint64_t find_version_to_supersede(const struct hf_health *h, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
 	uint64_t last = stored_version(h->store, o->target, o->hold);
@@ -149,7 +150,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 		h->members ? hf_config_target_address_hash(h->members->config, dated.target) : 0;
 	dated.is_moved = false;
 	dated.set_at = hf_health_version_now(h, now);
-	dated.version = hf_kv_version_after(find_last_version(h, &dated), dated.set_at);
+	dated.version = hf_kv_version_after(find_version_to_supersede(h, &dated), dated.set_at);
 	/* Setting an active hold again continues it, so its flows get no extra drain time. */
 	if (dated.hold[0] && dated.action &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
@@ -168,8 +169,8 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 }
 
 /* Whether the entry's effective part, or its expiry, differs from what it should be at `stamp`. */
-static bool is_outdated(const struct hf_kv_entry *entry, const struct hf_override_parts *parts,
-			struct hf_stamp stamp)
+static bool needs_reencoding(const struct hf_kv_entry *entry, const struct hf_override_parts *parts,
+			     struct hf_stamp stamp)
 {
 	struct hf_override_kv_buf expected;
 	struct hf_override effective, expected_part;
@@ -184,7 +185,7 @@ static bool is_outdated(const struct hf_kv_entry *entry, const struct hf_overrid
 
 /* Whether `later` replaces `own` with a different effect, although its author did not know
  * `own`. */
-static bool is_overwritten_unseen(const struct hf_override *own, const struct hf_override *later)
+static bool is_conflicting_write(const struct hf_override *own, const struct hf_override *later)
 {
 	return later->replaces && later->replaces + HF_KV_VERSION_STEP <= own->version &&
 	       later->version >= own->version + HF_KV_VERSION_STEP &&
@@ -205,7 +206,7 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 	if (!stored || !hf_override_decode_parts(stored, &local))
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
-	    is_overwritten_unseen(&local.decision, &received.decision))
+	    is_conflicting_write(&local.decision, &received.decision))
 		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
 							     received.decision };
 	is_new = hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
@@ -217,7 +218,7 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 		newer->displaced = older->displaced;
 		hf_overrides_publish(h, newer, stored, stored->author, now);
 	} else if (stored && !hf_kv_entry_is_current(stored, stamp) &&
-		   is_outdated(stored, newer, stamp)) {
+		   needs_reencoding(stored, newer, stamp)) {
 		hf_overrides_publish(h, newer, stored, stored->author, now);
 	} else if (is_new) {
 		on_override_changed(h, newer, now);
@@ -255,7 +256,7 @@ static void redate(struct hf_override *o, int64_t by_stamps)
 }
 
 /* How the cluster's clock has moved since this node last reviewed the overrides. */
-struct step {
+struct clock_change {
 	struct hf_stamp from, to;
 	bool is_jump;	       /* the clock was set; no real time has passed */
 	bool is_clock_trusted; /* the clock is no longer likely to be corrected */
@@ -263,28 +264,28 @@ struct step {
 
 /* Shifts the override's times by the clock jump, and returns whether it did. An override that was
  * in the future of the old clock was dated by another clock, so it is left unchanged. */
-static bool adjust_for_jump(struct hf_override *o, const struct step *step)
+static bool adjust_for_jump(struct hf_override *o, const struct clock_change *clock_change)
 {
-	const bool is_affected = step->to.tenths > step->from.tenths
-					 ? hf_override_is_in_force(o, step->from)
-					 : is_dated_in_future(o, step->to);
+	const bool is_affected = clock_change->to.tenths > clock_change->from.tenths
+					 ? hf_override_is_in_force(o, clock_change->from)
+					 : is_dated_in_future(o, clock_change->to);
 
-	if (!is_affected || is_dated_in_future(o, step->from))
+	if (!is_affected || is_dated_in_future(o, clock_change->from))
 		return false;
-	redate(o, (int64_t)step->to.tenths - step->from.tenths);
+	redate(o, (int64_t)clock_change->to.tenths - clock_change->from.tenths);
 	return true;
 }
 
 /* Ends an override that has expired, or redates one from the future. Returns whether it changed the
  * override. */
-static bool adjust_for_elapsed_time(struct hf_override *o, const struct step *step)
+static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_change *clock_change)
 {
-	if (step->is_clock_trusted && is_dated_in_future(o, step->to)) {
-		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(step->to)) / STAMP_MS);
+	if (clock_change->is_clock_trusted && is_dated_in_future(o, clock_change->to)) {
+		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(clock_change->to)) / STAMP_MS);
 		return true;
 	}
-	if (o->action == HF_OVERRIDE_NONE || hf_override_is_in_force(o, step->to) ||
-	    !(step->is_clock_trusted || hf_override_is_in_force(o, step->from)))
+	if (o->action == HF_OVERRIDE_NONE || hf_override_is_in_force(o, clock_change->to) ||
+	    !(clock_change->is_clock_trusted || hf_override_is_in_force(o, clock_change->from)))
 		return false;
 	o->action = HF_OVERRIDE_NONE;
 	o->version += VERSION_BUMP_EXPIRED;
@@ -298,21 +299,24 @@ static bool is_ended_hold(const struct hf_override *o)
 
 /* Sets the expiry of an old hold's tombstone, and returns whether it did. The tombstone stays a
  * little longer, so that this change reaches all nodes. */
-static bool schedule_tombstone_removal(struct hf_override *o, const struct step *step)
+static bool schedule_tombstone_removal(struct hf_override *o,
+				       const struct clock_change *clock_change)
 {
-	if (!is_ended_hold(o) || !step->is_clock_trusted ||
-	    hf_stamp_age(find_last_change(o, step->to), step->to).tenths < ENDED_HOLD_TTL)
+	if (!is_ended_hold(o) || !clock_change->is_clock_trusted ||
+	    hf_stamp_age(last_change_time(o, clock_change->to), clock_change->to).tenths <
+		    ENDED_HOLD_TTL)
 		return false;
-	o->forget_at.tenths = step->to.tenths + TOMBSTONE_GRACE;
+	o->forget_at.tenths = clock_change->to.tenths + TOMBSTONE_GRACE;
 	o->version += VERSION_BUMP_REDATED;
 	return true;
 }
 
 /* Adjusts all overrides to the clock, and publishes those that have changed. */
-static void review_overrides(struct hf_health *h, const struct step *step, struct hf_ms now)
+static void review_overrides(struct hf_health *h, const struct clock_change *clock_change,
+			     struct hf_ms now)
 {
-	bool (*adjust)(struct hf_override *, const struct step *) =
-		step->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
+	bool (*adjust)(struct hf_override *, const struct clock_change *) =
+		clock_change->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
 	struct hf_override_parts parts;
 	const struct hf_kv_entry *entry;
 	uint32_t ended_holds = 0;
@@ -323,32 +327,33 @@ static void review_overrides(struct hf_health *h, const struct step *step, struc
 
 		if (!hf_override_decode_parts(entry, &parts))
 			continue;
-		has_changed = adjust(&parts.decision, step);
-		has_changed |= adjust(&parts.drain, step);
-		has_changed |= adjust(&parts.displaced, step);
+		has_changed = adjust(&parts.decision, clock_change);
+		has_changed |= adjust(&parts.drain, clock_change);
+		has_changed |= adjust(&parts.displaced, clock_change);
 		if (h->ended_holds > ENDED_HOLDS_MAX)
-			has_changed |= schedule_tombstone_removal(&parts.decision, step);
+			has_changed |= schedule_tombstone_removal(&parts.decision, clock_change);
 		ended_holds += is_ended_hold(&parts.decision);
-		if (has_changed || is_outdated(entry, &parts, step->to))
+		if (has_changed || needs_reencoding(entry, &parts, clock_change->to))
 			hf_overrides_publish(h, &parts, entry, entry->author, now);
 	}
-	h->overrides_reviewed_at = step->to;
+	h->overrides_reviewed_at = clock_change->to;
 	h->ended_holds = ended_holds;
 }
 
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
 {
-	const struct step step = {
+	const struct clock_change clock_change = {
 		.from = h->overrides_reviewed_at,
 		.to = hf_health_stamp(h, now),
 		.is_clock_trusted = now.ms - h->clock_jumped_at.ms >= HF_HEALTH_CLOCK_TRUST_MS &&
 				    !hf_health_has_lost_cluster(h),
 	};
 
-	review_overrides(h, &step, now);
+	review_overrides(h, &clock_change, now);
 }
 
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
-	review_overrides(h, &(struct step){ from, hf_health_stamp(h, now), .is_jump = true }, now);
+	review_overrides(
+		h, &(struct clock_change){ from, hf_health_stamp(h, now), .is_jump = true }, now);
 }

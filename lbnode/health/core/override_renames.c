@@ -42,7 +42,7 @@ struct rename_context {
 	int err;
 	/* The override that is being processed, and what happens to it: */
 	const struct hf_override *source;
-	bool keeps_target, is_copied;
+	bool server_keeps_target, is_copied;
 };
 
 /* Reads the target's KV entry into `parts`, and returns the part that `pattern` would replace. */
@@ -95,7 +95,7 @@ static void copy_to_target(void *context, const char *target)
 	struct hf_override_parts parts;
 
 	if (strcmp(target, r->source->target) == 0) {
-		r->keeps_target = true;
+		r->server_keeps_target = true;
 		return;
 	}
 	r->is_copied = true;
@@ -112,8 +112,8 @@ static void copy_to_target(void *context, const char *target)
 /* Whether an override whose target first exists after this edit is meant for the server that gets
  * this target. That is always true for an override that was never moved: it was waiting for a
  * backend of that name. */
-static bool is_for_new_target(const struct rename_context *r, const struct hf_override *o,
-			      uint64_t server)
+static bool is_meant_for_new_server(const struct rename_context *r, const struct hf_override *o,
+				    uint64_t server)
 {
 	const struct hf_config_backend *origin = hf_config_edit_origin(r->edit, o->target);
 
@@ -150,11 +150,11 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 		return;
 	r->source = o;
 	r->is_copied = false;
-	r->keeps_target = !old_server && is_for_new_target(r, o, new_server);
+	r->server_keeps_target = !old_server && is_meant_for_new_server(r, o, new_server);
 	hf_config_edit_map_target(r->edit, o->target, copy_to_target, r);
-	if (new_server && !r->keeps_target)
+	if (new_server && !r->server_keeps_target)
 		update.override = override_for_new_server(r, o, displaced, new_server);
-	update.is_reassigned = !r->keeps_target;
+	update.is_reassigned = !r->server_keeps_target;
 	update.override.server = new_server ?: o->server;
 	update.override.is_moved = !new_server && (o->is_moved || r->is_copied);
 	if (update.override.action != o->action || update.override.is_moved != o->is_moved ||

@@ -74,8 +74,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 
 /* Updates whether the target is drained or disabled. If that has just ended, makes it pending until
  * a check from `since` on passes. */
-static void update_service_state(struct hf_health *h, struct hf_health_target *t,
-				 struct hf_stamp since, struct hf_ms now)
+static void update_out_of_service(struct hf_health *h, struct hf_health_target *t,
+				  struct hf_stamp since, struct hf_ms now)
 {
 	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
 	const bool was_out_of_service = t->is_out_of_service;
@@ -113,7 +113,7 @@ void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o
 		if (strcmp(t->member->name, backend) != 0)
 			continue;
 		t->is_out_of_service |= was_end_missed && !t->has_passed;
-		update_service_state(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+		update_out_of_service(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
 	}
 }
 
@@ -122,13 +122,13 @@ void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, 
 	const struct hf_stamp since =
 		hf_stamp_before(hf_health_stamp(h, now), HF_AGE(LIST_LOAD_SKEW));
 
-	update_service_state(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
-			     now);
+	update_out_of_service(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
+			      now);
 }
 
 /* Whether the checkers would have found the backend down by now. This ends the wait of a node that
  * can't check the backend, if the checkers run an older release that does not publish passes. */
-static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp stamp)
+static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);
 
@@ -145,7 +145,7 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 		return;
 	verdict = hf_verdict_read(h->store, t->key);
 	if (hf_verdict_is_up(&verdict) && !is_verdict_recent(&verdict, t->pending.since, stamp) &&
-	    ((t->is_checked_here && t->check.failures) || !is_verdict_due(t, stamp)))
+	    ((t->is_checked_here && t->check.failures) || !is_down_verdict_overdue(t, stamp)))
 		return;
 	t->pending.reason = HF_REASON_NONE;
 	h->callbacks.on_change(h->context);

@@ -78,9 +78,9 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 {
 	struct hf_health_target *references[REFERENCES_MAX];
 
-	if (!hf_pool_silence_is_suspected(t) || now.ms < t->pool_health->next_reference_poll.ms)
+	if (!hf_pool_silence_is_suspected(t) || now.ms < t->pool_health->next_reference_probe.ms)
 		return;
-	t->pool_health->next_reference_poll.ms = now.ms + REFERENCE_INTERVAL_MS;
+	t->pool_health->next_reference_probe.ms = now.ms + REFERENCE_INTERVAL_MS;
 	for (uint32_t i = find_references(h, t, references); i-- > 0;) {
 		struct hf_health_target *reference = references[i];
 

@@ -111,7 +111,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	snprintf(t->cause, sizeof(t->cause), "%s", cause);
 	hf_failover_delay_on_failure(t, &h->isolation, now);
 	hf_pool_silence_handle_failure(h, t, now);
-	h->has_failover_delay |= hf_failover_delay_is_running(t);
+	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
 
 	rules = hf_fast_fail_rules(t, now);
 	if (needs_full_intervals(t))
@@ -271,7 +271,7 @@ static void tick_target(struct hf_health *h, struct hf_health_target *t, bool ma
 		start_probe(h, t, false, now);
 		hf_pool_silence_probe_references(h, t, now);
 	}
-	h->has_failover_delay |= hf_failover_delay_is_running(t);
+	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
 	hf_schedule_wake_at(h, t->probe_id && !has_extra_probe(t)
 				       ? t->probe_deadline
 				       : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
@@ -354,7 +354,7 @@ void hf_health_tick(struct hf_health *h, struct hf_ms now)
 
 	extend_deadlines_if_late(h, now);
 	h->deadline.ms = HF_NEVER;
-	h->has_failover_delay = false;
+	h->is_failover_delay_running = false;
 	if (now.ms >= h->alone_at.ms)
 		hf_voting_set_alone(h, now);
 	hf_schedule_wake_at(h, h->alone_at);

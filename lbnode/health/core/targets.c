@@ -195,7 +195,7 @@ static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 	if (t->has_new_key && t->member->is_removed)
 		t->fallback_until = is_verdict_up(h, old->key) ? t->fallback_until : HF_MS(0);
 	else if (t->has_new_key)
-		t->has_joined = !is_verdict_up(h, old->key) || !is_verdict_up(h, t->key);
+		t->has_just_joined = !is_verdict_up(h, old->key) || !is_verdict_up(h, t->key);
 	else if (old->is_checked_here)
 		inherit_check_state(h, t, old, now);
 }
@@ -222,8 +222,8 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 		return;
 	}
 	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);
-	t->has_joined = has_other_backend || must_pass_first(h, pool, i) ||
-			((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
+	t->has_just_joined = has_other_backend || must_pass_first(h, pool, i) ||
+			     ((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
 }
 
 /* Creates the targets of one pool, and returns their number. */

@@ -122,7 +122,8 @@ static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t dra
 static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
 				 struct hf_stamp stamp, struct hf_stamp *next_change)
 {
-	uint32_t step = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age, tenths;
+	uint32_t step_length = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age,
+		 steps;
 	const struct hf_stamp start = HF_STAMP(
 		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
 
@@ -130,27 +131,27 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 	if (!slow_start_ms || !start.tenths ||
 	    start.tenths > stamp.tenths + 60 * HF_STAMPS_PER_SECOND)
 		return weight;
-	if (!step)
-		step = 1;
+	if (!step_length)
+		step_length = 1;
 	age = hf_stamp_age(start, stamp).tenths;
-	tenths = age / step + 1;
-	if (tenths >= SLOW_START_STEPS)
+	steps = age / step_length + 1;
+	if (steps >= SLOW_START_STEPS)
 		return weight;
-	if (start.tenths + tenths * step < next_change->tenths)
-		next_change->tenths = start.tenths + tenths * step;
+	if (start.tenths + steps * step_length < next_change->tenths)
+		next_change->tenths = start.tenths + steps * step_length;
 	u->state = HF_USABLE_STARTING;
-	return (weight * tenths + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
+	return (weight * steps + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
 /* Sets each backend's state and reason. Returns whether any backend is up. */
-static bool set_states(struct hf_usable *usable, uint32_t count, bool has_alternative)
+static bool set_states(struct hf_usable *usable, uint32_t count, bool is_another_up)
 {
 	bool is_any_up = false;
 
 	for (struct hf_usable *u = usable; u < usable + count; u++) {
-		const struct hf_backend_state_inputs inputs = { &u->member,	 &u->override,
-								&u->verdict,	 u->is_undrained,
-								has_alternative, u->is_fallback };
+		const struct hf_backend_state_inputs inputs = { &u->member,    &u->override,
+								&u->verdict,   u->is_undrained,
+								is_another_up, u->is_fallback };
 		const struct hf_backend_status status = hf_backend_derive_state(&inputs);
 
 		u->state = status.state;

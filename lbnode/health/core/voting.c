@@ -315,9 +315,9 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	publish_self_checker(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
-	if (t->has_joined)
+	if (t->has_just_joined)
 		hf_pending_on_join(h, t, is_checker, now);
-	t->has_joined = false;
+	t->has_just_joined = false;
 	hf_pending_update(h, t, now);
 	hf_slow_start_update(h, t, now);
 	should_check = is_checker || needs_probe_as_non_checker(h, t, now);
@@ -497,7 +497,7 @@ static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct h
 
 bool hf_health_needs_neighbour_probes(const struct hf_health *h)
 {
-	return h->has_failover_delay && hf_self_isolation_is_alone(&h->isolation);
+	return h->is_failover_delay_running && hf_self_isolation_is_alone(&h->isolation);
 }
 
 void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, struct hf_ms now)
@@ -556,7 +556,7 @@ void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf
 		hf_voting_update_all(h, now);
 }
 
-void hf_health_set_connected(struct hf_health *h, bool connected, struct hf_ms now)
+void hf_health_set_syncd_connected(struct hf_health *h, bool connected, struct hf_ms now)
 {
 	if (connected == h->is_syncd_connected)
 		return;

@@ -110,20 +110,20 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 	const struct hf_probe_kind *kind =
 		target->known_failure ? &hf_probe_lbhost : kind_of(target->check->type);
 	int fd = kind->socket_type ? open_probe_socket(target, kind->socket_type) : -1,
-	    connection = -1;
+	    socket_copy = -1;
 	struct hf_probe *probe;
 
 	if (kind->socket_type && fd < 0)
 		return NULL;
 	if (kind->reads_answers && kind->socket_type == SOCK_STREAM)
-		connection = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+		socket_copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (prober->program && kind->reads_answers)
 		kind = &hf_probe_in_child;
 	probe = start_kind(kind, prober, target, fd, done, context);
 	if (probe)
-		probe->socket_copy = connection;
-	else if (connection >= 0)
-		close(connection);
+		probe->socket_copy = socket_copy;
+	else if (socket_copy >= 0)
+		close(socket_copy);
 	return probe;
 }
 

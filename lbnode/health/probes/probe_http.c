@@ -21,7 +21,7 @@
 
 #define DISCARDED_MAX (1 << 20) /* bytes; a response may be endless */
 
-struct http {
+struct http_probe {
 	struct hf_probe probe;
 	struct hf_curl_loop *curl;
 	CURL *easy;
@@ -34,7 +34,7 @@ struct http {
 	bool is_reported;	  /* the result was reported, although the response continues */
 	size_t discarded;	  /* bytes discarded since the result was reported */
 	uv_timer_t discard_timer; /* limits the time for reading the rest of the response */
-	LIST_ENTRY(http) link;
+	LIST_ENTRY(http_probe) link;
 	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
 };
@@ -42,7 +42,7 @@ struct http {
 /* Whether the response is complete. A response without a length or chunks ends when its connection
  * does. That end may be a reset, if the server has not read the request, as with a script under
  * inetd. */
-static bool is_complete(const struct http *h, CURLcode result)
+static bool is_complete(const struct http_probe *h, CURLcode result)
 {
 	curl_off_t length = -1;
 
@@ -52,7 +52,7 @@ static bool is_complete(const struct http *h, CURLcode result)
 }
 
 /* Returns whether the response passes the check. If not, `cause` says why. */
-static bool check_response(const struct http *h, CURLcode result, char *cause, size_t size)
+static bool check_response(const struct http_probe *h, CURLcode result, char *cause, size_t size)
 {
 	const struct hf_config_check *check = h->probe.target->check;
 	long status = 0, err = 0;
@@ -81,7 +81,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 	return !check->body || memmem(h->body, h->body_length, check->body, strlen(check->body));
 }
 
-static void report_response(struct http *h, CURLcode result)
+static void report_response(struct http_probe *h, CURLcode result)
 {
 	char cause[CURL_ERROR_SIZE];
 	const bool passed = check_response(h, result, cause, sizeof(cause));
@@ -93,7 +93,7 @@ static void report_response(struct http *h, CURLcode result)
 	hf_probe_complete(&h->probe, passed, cause);
 }
 
-static void close_http(struct http *h)
+static void close_http(struct http_probe *h)
 {
 	if (h->easy) {
 		hf_curl_loop_remove(h->curl, h->easy);
@@ -113,7 +113,7 @@ static void on_discard_timeout(uv_timer_t *timer)
 }
 
 /* Reports the result before the response has ended. The probe's target is invalid afterwards. */
-static void report_early(struct http *h)
+static void report_early(struct http_probe *h)
 {
 	h->is_reported = true;
 	uv_timer_start(&h->discard_timer, on_discard_timeout, h->probe.target->check->timeout_ms,
@@ -123,7 +123,7 @@ static void report_early(struct http *h)
 
 static void on_transfer_done(CURL *easy, CURLcode result)
 {
-	struct http *h;
+	struct http_probe *h;
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
 	if (h->is_reported)
@@ -136,7 +136,7 @@ static void on_transfer_done(CURL *easy, CURLcode result)
  * don't support HEAD. Returning 0 aborts the transfer. */
 static size_t on_body_data(char *bytes, size_t size, size_t count, void *context)
 {
-	struct http *h = context;
+	struct http_probe *h = context;
 	size_t space = HF_PROBE_ANSWER_MAX - h->body_length, length = size * count;
 	size_t stored = length < space ? length : space;
 
@@ -156,7 +156,7 @@ static size_t on_body_data(char *bytes, size_t size, size_t count, void *context
  * another header follows. Returning 0 aborts the transfer. */
 static size_t on_header_line(char *bytes, size_t size, size_t count, void *context)
 {
-	struct http *h = context;
+	struct http_probe *h = context;
 	long status = 0;
 
 	h->header_length += size * count;
@@ -173,7 +173,7 @@ static size_t on_header_line(char *bytes, size_t size, size_t count, void *conte
 static curl_socket_t provide_socket(void *context, curlsocktype purpose,
 				    struct curl_sockaddr *address)
 {
-	struct http *h = context;
+	struct http_probe *h = context;
 	int fd = h->socket;
 
 	(void)purpose;
@@ -192,7 +192,7 @@ static void format_url_host(const struct hf_address *address, char out[HF_ADDRES
 
 /* Sets the URL, such as https://HOST:PORT/PATH. libcurl connects to the target's address, whatever
  * HOST is. */
-static bool set_target(struct http *h, const struct hf_probe_target *t)
+static bool set_target(struct http_probe *h, const struct hf_probe_target *t)
 {
 	const struct hf_config_check *check = t->check;
 	char name[HF_ADDRESS_TEXT + 2], address[HF_ADDRESS_TEXT + 2],
@@ -214,7 +214,7 @@ static bool set_target(struct http *h, const struct hf_probe_target *t)
 	       curl_easy_setopt(h->easy, CURLOPT_CONNECT_TO, h->connect_to) == CURLE_OK;
 }
 
-static void set_options(struct http *h)
+static void set_options(struct http_probe *h)
 {
 	CURL *easy = h->easy;
 
@@ -233,7 +233,7 @@ static void set_options(struct http *h)
 
 static void end_http(struct hf_probe *probe)
 {
-	struct http *h = (struct http *)probe;
+	struct http_probe *h = (struct http_probe *)probe;
 
 	if (!h->is_reported)
 		close_http(h);
@@ -256,7 +256,7 @@ bool hf_probe_http_init(struct hf_prober *prober)
 static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_probe_target *target,
 				   int socket)
 {
-	struct http *h = hf_probe_http_init(prober) ? calloc(1, sizeof(*h)) : NULL;
+	struct http_probe *h = hf_probe_http_init(prober) ? calloc(1, sizeof(*h)) : NULL;
 
 	if (!h) {
 		close(socket);

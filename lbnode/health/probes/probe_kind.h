@@ -15,9 +15,9 @@
 
 struct hf_prober {
 	uv_loop_t *loop;
-	struct hf_curl_loop *curl;   /* NULL until HTTP is first needed */
-	LIST_HEAD(, http) transfers; /* HTTP transfers; some outlive their probes */
-	const char *program;	     /* see hf_prober_new() */
+	struct hf_curl_loop *curl;	   /* NULL until HTTP is first needed */
+	LIST_HEAD(, http_probe) transfers; /* HTTP transfers; some outlive their probes */
+	const char *program;		   /* see hf_prober_new() */
 	/* The unprivileged child process, which reads backends' answers: */
 	struct hf_child *child;		     /* NULL: the process is not running */
 	struct hf_ms child_started_at;	     /* when the process was last started */

@@ -78,7 +78,7 @@ void node_boot(struct node *n)
 	n->health = hf_health_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
 	if (!n->health)
 		abort();
-	hf_health_set_connected(n->health, true, now_ms());
+	hf_health_set_syncd_connected(n->health, true, now_ms());
 	node_reload(n, &world.files[0]);
 
 	hf_l2_election_init(&n->steady, &segment, n);

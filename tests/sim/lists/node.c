@@ -165,7 +165,7 @@ void node_start(struct node *n)
 	for (uint32_t i = 0; i < world.sim->count; i++)
 		ids[i] = world.sim->nodes[i].id;
 	make_members(n, true);
-	hf_health_set_connected(n->health, true, now_ms());
+	hf_health_set_syncd_connected(n->health, true, now_ms());
 	hf_health_set_nodes(n->health, n->gossip->id, ids, world.sim->count, now_ms());
 	n->has_news = true;
 }

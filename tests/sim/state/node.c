@@ -201,7 +201,7 @@ static void start_health(struct node *n, struct file file)
 	n->layout = n->disk.in_force.text ? layout_new(n->disk.in_force.text) : NULL;
 	hf_health_restore_members(n->health, n->layout ? n->layout->members : NULL);
 	put_in_force(n, file);
-	hf_health_set_connected(n->health, true, now_at(n));
+	hf_health_set_syncd_connected(n->health, true, now_at(n));
 	for (uint64_t cursor = 0; (notice = hf_kv_next(hf_health_kv_store(n->health), &cursor));)
 		post_to_syncd(n, notice);
 }

@@ -226,7 +226,7 @@ static void create_health(int i)
 
 static void join_cluster(int i)
 {
-	hf_health_set_connected(nodes[i].health, true, now);
+	hf_health_set_syncd_connected(nodes[i].health, true, now);
 	hf_health_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
 }
 

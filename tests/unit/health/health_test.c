@@ -402,7 +402,7 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 	(void)state;
 	checked.check.through = HF_CONFIG_THROUGH_LOCAL;
 	for (int i = 0; i < 2; i++) {
-		hf_health_set_connected(i ? other : own, true, now);
+		hf_health_set_syncd_connected(i ? other : own, true, now);
 		hf_health_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
 		assert_int_equal(hf_health_configure(i ? other : own, &all, now), 0);
 	}
