@@ -98,17 +98,17 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const struct hf_all_homes *settled = &f->pools->homes;
-	const uint64_t unused = hf_removed_vips_find_unused(settled, f->backends,
-							    drains->flows->sweeper.last.backend);
+	const struct hf_all_homes *homes = &f->pools->homes;
+	const uint64_t unused_vips = hf_removed_vips_find_unused(
+		homes, f->backends, drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
 
-	if (!unused)
+	if (!unused_vips)
 		return;
 	for (uint32_t i = 0; i < HF_REMOVED_VIPS_MAX; i++) {
-		const struct hf_prefix *vips = &settled->removed_vips.vips[i];
+		const struct hf_prefix *vips = &homes->removed_vips.vips[i];
 
-		if (!(unused >> i & 1))
+		if (!(unused_vips >> i & 1))
 			continue;
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));

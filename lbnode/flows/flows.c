@@ -306,7 +306,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
 	       !hf_hosts_has_connection(&f->forwarding->pools->homes.hosts, hf_pin_backend(pin),
-					hf_pin_flow_hash(pin, bucket, f->sharing.count));
+					hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
 
 /* Queries the owners about a UDP flow that expires after a single datagram. An old flow that has
@@ -314,7 +314,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
  * becomes established here, and no node would keep its record alive. */
 static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
-	const struct hf_flow_query query = { hf_pin_flow_hash(pin, bucket, f->sharing.count),
+	const struct hf_flow_query query = { hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
 					     .state = HF_PIN_NONE };
 
 	if (f->expired_udp_new++ < UDP_QUERIES_PER_TICK)
@@ -339,7 +339,7 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
 		hf_pools_count_udp_pin(f->forwarding->pools,
-				       hf_pin_flow_hash(pin, bucket, f->sharing.count),
+				       hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
 				       hf_pin_backend(pin));
 	hf_exceptions_visit(&f->forwarding->pools->homes, &f->sharing, bucket, position,
 			    f->tick_began);

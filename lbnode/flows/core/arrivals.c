@@ -26,9 +26,10 @@ static void update_unanswered(struct hf_arrival_history *a, struct hf_ms now)
 /* Saves the traffic from before a pause in `last_busy`. The last packets may be few, because the
  * pause began between two updates, or because stragglers arrive later. So a much lower count only
  * halves the saved number, and doesn't replace it. */
-static void update_busy_traffic(struct hf_arrival_history *a, bool was_busy, struct hf_ms now)
+static void update_busy_traffic(struct hf_arrival_history *a, bool had_packets_before,
+				struct hf_ms now)
 {
-	if (!was_busy)
+	if (!had_packets_before)
 		a->busy_since = now;
 	if (a->last_two.packets * 4 >= a->last_busy.packets)
 		a->last_busy = a->last_two;

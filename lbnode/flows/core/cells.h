@@ -20,7 +20,7 @@ struct hf_cell {
 
 static inline struct hf_flow_table hf_sharing_table(const struct hf_sharing *s)
 {
-	return (struct hf_flow_table){ s->buckets, s->count };
+	return (struct hf_flow_table){ s->buckets, s->bucket_count };
 }
 
 static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t flow_hash)

@@ -77,7 +77,7 @@ static uint32_t count_replicas(const struct hf_sharing *s, uint32_t bucket)
 
 static bool has_space_for_replica(const struct hf_sharing *s, uint64_t flow_hash)
 {
-	uint32_t primary = hf_primary_bucket(flow_hash, s->count);
+	uint32_t primary = hf_primary_bucket(flow_hash, s->bucket_count);
 	uint64_t tag = hf_pin_tag(hf_pin(flow_hash, 0, HF_PIN_NONE));
 
 	return count_replicas(s, primary) + count_replicas(s, hf_alternate_bucket(primary, tag)) <
@@ -230,19 +230,20 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 
 /* Imports a deferred record if its backend is known by now. A pin for another backend is newer than
  * the record, so it stays. */
-static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_record *early)
+static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_record *deferred)
 {
-	const int64_t age_ms = s->now.ms - early->created.ms;
+	const int64_t age_ms = s->now.ms - deferred->created.ms;
 	const uint16_t recorded_backend =
-		s->output->backend_by_name(s->context, early->record.backend);
+		s->output->backend_by_name(s->context, deferred->record.backend);
 	uint64_t pin;
 
 	if (!recorded_backend)
 		return;
-	pin = hf_sharing_lookup_pin(s, hf_record_flow_hash(&early->record));
+	pin = hf_sharing_lookup_pin(s, hf_record_flow_hash(&deferred->record));
 	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
-		hf_sharing_import(s, &early->record, HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
-	early->record.backend = 0;
+		hf_sharing_import(s, &deferred->record,
+				  HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
+	deferred->record.backend = 0;
 }
 
 void hf_sharing_import_deferred(struct hf_sharing *s, struct hf_ms now)

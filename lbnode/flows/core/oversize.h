@@ -17,8 +17,8 @@
 struct hf_oversize {
 	struct hf_oversize_sender {
 		/* `longest` and `seconds` count from the sender's last pause. */
-		uint32_t sender, longest, seconds;
-		struct hf_ms last;
+		uint32_t address_hash, longest, seconds;
+		struct hf_ms last_seen;
 	} recent[HF_OVERSIZE_SENDERS], persistent;
 };
 
@@ -28,11 +28,11 @@ static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, ui
 {
 	struct hf_oversize_sender *s = &o->recent[hf_hash_mix64(sender) % HF_OVERSIZE_SENDERS];
 
-	if (s->sender != sender || now.ms - s->last.ms > HF_OVERSIZE_PAUSE_MS)
-		*s = (struct hf_oversize_sender){ .sender = sender };
+	if (s->address_hash != sender || now.ms - s->last_seen.ms > HF_OVERSIZE_PAUSE_MS)
+		*s = (struct hf_oversize_sender){ .address_hash = sender };
 	if (longest > s->longest)
 		s->longest = longest;
-	s->last = now;
+	s->last_seen = now;
 	if (++s->seconds >= HF_OVERSIZE_THRESHOLD)
 		o->persistent = *s;
 }
@@ -41,7 +41,8 @@ static inline void hf_oversize_record(struct hf_oversize *o, uint32_t sender, ui
  * there is none. */
 static inline uint32_t hf_oversize_persistent_length(const struct hf_oversize *o, struct hf_ms now)
 {
-	return now.ms - o->persistent.last.ms <= HF_OVERSIZE_PAUSE_MS ? o->persistent.longest : 0;
+	return now.ms - o->persistent.last_seen.ms <= HF_OVERSIZE_PAUSE_MS ? o->persistent.longest
+									   : 0;
 }
 
 #endif

@@ -33,7 +33,7 @@ static struct hf_cell read_cell(const struct hf_sharing *s, uint32_t bucket, uin
 static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cell)
 {
 	return hf_pin_flow_hash(cell.pin, (cell.address - &s->buckets[0].pin[0]) / HF_BUCKET_PINS,
-				s->count);
+				s->bucket_count);
 }
 
 static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
@@ -71,7 +71,7 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 		return false;
 	return !is_known_to_owners(s, cell) ||
 	       !hf_shard_set_has(&s->counted_elsewhere,
-				 hf_shard_of(hf_pin_flow_hash(pin, bucket, s->count)));
+				 hf_shard_of(hf_pin_flow_hash(pin, bucket, s->bucket_count)));
 }
 
 static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
@@ -278,7 +278,7 @@ bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 	s->now = now;
 	if (!s->can_export)
 		return true;
-	for (; s->is_scan_pending && s->scan_bucket < s->count; s->scan_bucket++)
+	for (; s->is_scan_pending && s->scan_bucket < s->bucket_count; s->scan_bucket++)
 		for (uint32_t position = 0; position < HF_BUCKET_PINS; position++)
 			if (export_exception(s, s->scan_bucket, position))
 				return false;
@@ -289,7 +289,7 @@ bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 /* Returns the shard of the lowest flow hash that has this primary bucket. */
 static uint32_t shard_of_bucket(const struct hf_sharing *s, uint32_t bucket)
 {
-	return hf_shard_of(hf_bucket_first_hash(bucket, s->count) << 32);
+	return hf_shard_of(hf_bucket_first_hash(bucket, s->bucket_count) << 32);
 }
 
 static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
@@ -307,11 +307,11 @@ static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
  * page. So pages without any of the shards can be skipped. */
 void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards)
 {
-	for (uint32_t bucket = 0; bucket < s->count; bucket++) {
+	for (uint32_t bucket = 0; bucket < s->bucket_count; bucket++) {
 		uint32_t page_end = bucket | (HF_PAGE_BUCKETS - 1);
 		uint32_t first = shard_of_bucket(s, bucket & ~(HF_PAGE_BUCKETS - 1));
-		uint32_t last =
-			hf_shard_of((hf_bucket_first_hash(page_end + 1, s->count) - 1) << 32);
+		uint32_t last = hf_shard_of(
+			(hf_bucket_first_hash(page_end + 1, s->bucket_count) - 1) << 32);
 
 		while (first <= last && !hf_shard_set_has(shards, first))
 			first++;

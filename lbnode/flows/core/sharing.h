@@ -76,8 +76,8 @@ struct hf_deferred_record {
 struct hf_sharing {
 	struct hf_bucket *buckets;
 	struct hf_bucket_export_state *export_states;
-	uint64_t *counters; /* an array of HF_SHARING_COUNTER_END counters */
-	uint32_t count;	    /* number of elements in `buckets` and `export_states` */
+	uint64_t *counters;    /* an array of HF_SHARING_COUNTER_END counters */
+	uint32_t bucket_count; /* number of elements in `buckets` and `export_states` */
 	const struct hf_sharing_output *output;
 	void *context;
 	struct hf_ms now; /* the time of the current call */

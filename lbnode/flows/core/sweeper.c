@@ -11,8 +11,8 @@
 /* The number of idle steps that make up a timeout. Ageing starts at HF_PIN_IDLE_SILENT. From there
  * to the end are 13 steps, and the first may come at once. In states that can be assured, assured
  * pins have 6 of them, and unassured ones 7 (bpf/maps/pin.h). */
-#define STEPS_IN_TIMEOUT 12
-#define STEPS_IF_SPLIT	 5
+#define STEPS_IN_TIMEOUT    12
+#define STEPS_IN_HALF_RANGE 5
 
 /* Even in a full table, a quota is at least 1/256 of the planned size. */
 #define MIN_QUOTA_DIVISOR 256
@@ -25,14 +25,14 @@ void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t c
 		     struct hf_ms now)
 {
 	s->buckets = buckets;
-	s->count = count;
-	s->next = 0;
+	s->bucket_count = count;
+	s->next_bucket = 0;
 	s->pass_began = HF_MS(now.ms - HF_SWEEP_PASS_MS);
 }
 
 uint64_t hf_sweeper_capacity(const struct hf_sweeper *s)
 {
-	return (uint64_t)s->count * HF_BUCKET_PINS;
+	return (uint64_t)s->bucket_count * HF_BUCKET_PINS;
 }
 
 bool hf_sweeper_is_under_pressure(const struct hf_sweeper *s)
@@ -73,7 +73,7 @@ static int64_t steps_in_timeout(int kind)
 {
 	if (kind == HF_SWEEP_REPLICA)
 		return HF_SWEEP_REPLICA_STEPS;
-	return has_split_idle_counts(kind) ? STEPS_IF_SPLIT : STEPS_IN_TIMEOUT;
+	return has_split_idle_counts(kind) ? STEPS_IN_HALF_RANGE : STEPS_IN_TIMEOUT;
 }
 
 /* Moves the counts and clears `from`. Touches only the used part of the arrays: they have most of a
@@ -120,7 +120,7 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 				const struct hf_sweep_callbacks *callbacks, struct pin_position at,
 				uint64_t pin)
 {
-	uint64_t flow_hash = hf_pin_flow_hash(pin, at.bucket, s->count);
+	uint64_t flow_hash = hf_pin_flow_hash(pin, at.bucket, s->bucket_count);
 
 	return hf_pin_state(pin) == HF_PIN_TENTATIVE && callbacks->must_stay_tentative &&
 	       callbacks->must_stay_tentative(callbacks->context, flow_hash, hf_pin_backend(pin));
@@ -240,12 +240,12 @@ static bool is_empty(const struct hf_bucket *bucket)
 
 static uint32_t slice_size(const struct hf_sweeper *s)
 {
-	return (s->count + HF_SWEEP_SLICES - 1) / HF_SWEEP_SLICES;
+	return (s->bucket_count + HF_SWEEP_SLICES - 1) / HF_SWEEP_SLICES;
 }
 
 static bool is_slice_due(const struct hf_sweeper *s, struct hf_ms now)
 {
-	uint32_t number = s->next ? s->next / slice_size(s) : HF_SWEEP_SLICES;
+	uint32_t number = s->next_bucket ? s->next_bucket / slice_size(s) : HF_SWEEP_SLICES;
 
 	return now.ms - s->pass_began.ms >= (int64_t)number * HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
 }
@@ -262,18 +262,18 @@ bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
 bool hf_sweeper_sweep_slice(struct hf_sweeper *s, struct hf_ms now,
 			    const struct hf_sweep_callbacks *callbacks)
 {
-	const uint32_t end = MIN(s->next + slice_size(s), s->count);
+	const uint32_t end = MIN(s->next_bucket + slice_size(s), s->bucket_count);
 
-	if (s->next == 0)
+	if (s->next_bucket == 0)
 		begin_pass(s, now);
-	for (uint32_t i = s->next; i < end; i++) {
+	for (uint32_t i = s->next_bucket; i < end; i++) {
 		if (is_empty(&s->buckets[i]))
 			continue;
 		for (uint32_t cell = 0; cell < HF_BUCKET_PINS; cell++)
 			sweep_pin(s, (struct pin_position){ i, cell }, callbacks);
 	}
-	s->next = end == s->count ? 0 : end;
-	if (s->next == 0)
+	s->next_bucket = end == s->bucket_count ? 0 : end;
+	if (s->next_bucket == 0)
 		move_counts(&s->last, &s->running);
-	return s->next == 0;
+	return s->next_bucket == 0;
 }

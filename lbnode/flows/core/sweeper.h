@@ -80,8 +80,8 @@ struct hf_sweep_counts {
 
 struct hf_sweeper {
 	struct hf_bucket *buckets;
-	uint32_t count;
-	uint32_t next; /* the bucket at which the next slice starts */
+	uint32_t bucket_count;
+	uint32_t next_bucket; /* the bucket at which the next slice starts */
 	/* Set by the caller. Indexed by pin state, HF_SWEEP_REPLICA and HF_SWEEP_PRESSURE; 0: no
 	 * timeout. */
 	struct hf_ms timeout[HF_SWEEP_TIMEOUT_KINDS];

@@ -177,7 +177,7 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 	bool is_listed = false; /* the backend's list has the connection, if it is still open */
 
 	if (may_need_mark(homes, pin)) {
-		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->count);
+		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->bucket_count);
 		const enum pin_kind kind = classify_pin(homes, flow_hash, hf_pin_backend(pin));
 
 		if (kind == PIN_IS_EXCEPTION ||

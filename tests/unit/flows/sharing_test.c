@@ -254,12 +254,12 @@ static void a_starved_node_shares_in_time(void **state)
 	/* And one that is on time does no more than before. */
 	began = sweeper.pass_began.ms;
 	for (int i = 0; i < 200; i++) {
-		uint32_t next = sweeper.next;
+		uint32_t next = sweeper.next_bucket;
 
 		now += HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
 		hf_sweeper_tick(&sweeper, HF_MS(now), &view);
-		assert_true(i < 10 || !next || !sweeper.next ||
-			    sweeper.next - next <= BUCKETS / HF_SWEEP_SLICES + 1);
+		assert_true(i < 10 || !next || !sweeper.next_bucket ||
+			    sweeper.next_bucket - next <= BUCKETS / HF_SWEEP_SLICES + 1);
 	}
 	assert_in_range(sweeper.pass_began.ms - began, 9 * HF_SWEEP_PASS_MS, 11 * HF_SWEEP_PASS_MS);
 }

@@ -10,13 +10,13 @@ static bool is_looked_for(uint32_t client, uint16_t pool)
 /* Only pins in a table of a real size tell their ranges. */
 static void use_whole_table(void)
 {
-	n.sharing.count = HF_BUCKETS_MIN;
+	n.sharing.bucket_count = HF_BUCKETS_MIN;
 }
 
 static void sweep(int passes)
 {
 	for (int pass = 0; pass < passes; pass++) {
-		for (uint32_t i = 0; i < n.sharing.count * HF_BUCKET_PINS; i++)
+		for (uint32_t i = 0; i < n.sharing.bucket_count * HF_BUCKET_PINS; i++)
 			hf_exceptions_visit(&n.settled, &n.sharing, i / HF_BUCKET_PINS,
 					    i % HF_BUCKET_PINS, n.now);
 		hf_exceptions_end_pass(&n.settled);
