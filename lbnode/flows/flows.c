@@ -453,7 +453,7 @@ bool hf_flows_tick(struct hf_flows *f)
 	export_urgent_pins(f);
 	hf_backends_set_may_lack_pins(f->backends,
 				      f->sync->status.connected ||
-					      f->forwarding->pools->homes.any_has_homes);
+					      f->forwarding->pools->homes.any_pool_has_homes);
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);

@@ -46,7 +46,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	*homes = (struct hf_homes){ .slots = slots, .size = installed->size };
 	for (uint32_t i = 0; i < installed->size && !homes->has_any_home; i++)
 		homes->has_any_home = slots[i].home != HF_NO_BACKEND;
-	p->homes.any_has_homes |= homes->has_any_home;
+	p->homes.any_pool_has_homes |= homes->has_any_home;
 	/* A backend that has a slot serves the pool, or did. */
 	for (uint32_t i = 0; i < installed->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)

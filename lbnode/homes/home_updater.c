@@ -53,10 +53,10 @@ struct hf_home_updater {
 	uint32_t secret[HF_MAX_BACKENDS];
 	bool has_probe_returned[HF_MAX_BACKENDS];
 	struct list_fetch fetch[PARALLEL_FETCHES];
-	uint64_t plan_count;	  /* hf_planner_generation() at the last tick */
+	uint64_t plan_generation; /* hf_planner_generation() at the last tick */
 	uint64_t gossiped_digest; /* the digest of homes that syncd last got */
 	struct hf_ms gossiped_at;
-	uint32_t next_probe, next_list, startup_ticks;
+	uint32_t probe_cursor, fetch_cursor, startup_ticks;
 	bool did_all_settle; /* sync->all_settle at the last tick */
 	bool awaits_probe;   /* as of this tick, some backend's first probe may still come back */
 	struct hf_node_rank rank;
@@ -83,13 +83,13 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 }
 
 /* While some node can't use homes, fetches all connection lists at once after each new plan. */
-static void check_table_changes(struct hf_home_updater *u)
+static void check_plan_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
-	    (u->did_all_settle || u->plan_count != hf_planner_generation(u->deps.planner)))
+	    (u->did_all_settle || u->plan_generation != hf_planner_generation(u->deps.planner)))
 		hf_hosts_fetch_all_now(u->hosts);
 	u->did_all_settle = u->sync->all_settle;
-	u->plan_count = hf_planner_generation(u->deps.planner);
+	u->plan_generation = hf_planner_generation(u->deps.planner);
 	u->hosts->idle_timeout =
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }
@@ -127,7 +127,7 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 /* Copies what is known of the backend's lbhost into the backend's map entry. */
 static void write_host_state(struct hf_home_updater *u, uint16_t id)
 {
-	struct hf_forwarding *f = u->deps.forwarding;
+	struct hf_forwarding *forwarding = u->deps.forwarding;
 	const struct hf_backend_host *h = &u->hosts->host[id];
 	const struct hf_lbhost_flags flags = {
 		.visible_services = h->visible,
@@ -139,11 +139,12 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 		.is_unresponsive = h->is_absent && !h->is_lost,
 	};
 	/* A backend that has switched to direct routing returns no packets, but is not absent. */
-	const bool is_direct = hf_is_direct(f->written[id].encapsulation);
+	const bool is_direct = hf_is_direct(forwarding->written[id].encapsulation);
 
-	hf_dataplane_set_ever_visible(f->dataplane, id, is_direct ? 0 : hf_hosts_was_visible(h));
+	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
+				      is_direct ? 0 : hf_hosts_was_visible(h));
 	hf_backends_set_host(u->backends, id, flags);
-	hf_forwarding_update_backend(f, id);
+	hf_forwarding_update_backend(forwarding, id);
 }
 
 /* Probes. */
@@ -234,9 +235,9 @@ static int on_list_data(void *context, const uint8_t *bytes, size_t length)
 				       [HF_CONN_LIST_COMPLETE] = 0,
 				       [HF_CONN_LIST_INVALID] = -EPROTO,
 				       [HF_CONN_LIST_TOO_LONG] = -EDQUOT };
-	struct list_fetch *f = context;
+	struct list_fetch *fetch = context;
 
-	return results[hf_conn_list_read(&f->reader, bytes, length, on_list_entry, f)];
+	return results[hf_conn_list_read(&fetch->reader, bytes, length, on_list_entry, fetch)];
 }
 
 static const char *list_error_text(const struct hf_backend_host *h)
@@ -250,18 +251,18 @@ static const char *list_error_text(const struct hf_backend_host *h)
 
 static void on_list_done(void *context, int err)
 {
-	struct list_fetch *f = context;
-	struct hf_home_updater *u = f->updater;
-	const uint16_t id = f->backend;
+	struct list_fetch *fetch = context;
+	struct hf_home_updater *u = fetch->updater;
+	const uint16_t id = fetch->backend;
 	const struct hf_backend_host *h = &u->hosts->host[id];
 	const int old_error = h->list_error;
 	char text[HF_ADDRESS_TEXT];
 
-	f->backend = HF_NO_BACKEND;
-	hf_list_import_finish(&f->import, err, hf_now());
+	fetch->backend = HF_NO_BACKEND;
+	hf_list_import_finish(&fetch->import, err, hf_now());
 	if (err == -ECANCELED)
 		return;
-	if (h->list_error && !old_error && h->list_port && !f->import.request.only_services)
+	if (h->list_error && !old_error && h->list_port && !fetch->import.request.only_services)
 		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
 			  hf_endpoint_format(&hf_backends_get(u->backends, id)->address,
 					     h->list_port, text),
@@ -284,27 +285,27 @@ static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_m
 {
 	for (uint32_t i = 0; i < end && i < BACKENDS_PER_TICK && hf_hosts_may_probe(u->hosts, now);
 	     i++) {
-		u->next_probe = (u->next_probe + 1) % end;
-		if (sync_backend_id(u, u->next_probe, now))
-			probe_if_due(u, u->next_probe, now);
+		u->probe_cursor = (u->probe_cursor + 1) % end;
+		if (sync_backend_id(u, u->probe_cursor, now))
+			probe_if_due(u, u->probe_cursor, now);
 	}
 }
 
 static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
 {
-	struct list_fetch *f = find_free_fetch(u);
+	struct list_fetch *fetch = find_free_fetch(u);
 
-	for (uint32_t i = 0, id = u->next_list; f && i < end; i++) {
+	for (uint32_t i = 0, id = u->fetch_cursor; fetch && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!u->hosts->host[id].list_port || !hf_list_import_begin(&f->import, id, now))
+		if (!u->hosts->host[id].list_port || !hf_list_import_begin(&fetch->import, id, now))
 			continue;
-		f->backend = id;
-		f->reader = (struct hf_conn_list_reader){ .count = 0 };
-		hf_conn_list_write_request(f->client.request, &f->import.request);
-		f->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
-		hf_home_updater_connect(u, &f->client, id, u->hosts->host[id].list_port);
-		u->next_list = id;
-		f = find_free_fetch(u);
+		fetch->backend = id;
+		fetch->reader = (struct hf_conn_list_reader){ .count = 0 };
+		hf_conn_list_write_request(fetch->client.request, &fetch->import.request);
+		fetch->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
+		hf_home_updater_connect(u, &fetch->client, id, u->hosts->host[id].list_port);
+		u->fetch_cursor = id;
+		fetch = find_free_fetch(u);
 	}
 }
 
@@ -327,7 +328,7 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 	HF_TIMED_STEP("updating the homes of slots");
 	const uint32_t end = u->backends->id_end;
 
-	check_table_changes(u);
+	check_plan_changes(u);
 	for (int i = 0; i < PARALLEL_FETCHES; i++)
 		if (u->fetch[i].backend)
 			hf_host_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));

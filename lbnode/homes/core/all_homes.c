@@ -38,25 +38,27 @@ static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
 /* Marks the pools whose flows may get other slots because of the service `s`. `s` is in the new
  * table if `is_new`, and otherwise in the old one. Returns whether it marked any. */
 static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s, bool is_new,
-				const struct hf_service_table *other)
+				const struct hf_service_table *other_table)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
 	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
 	/* A service with several addresses or ports may overlap several services of the other
 	 * table. */
-	const struct hf_service *same =
-		is_single ? hf_service_run_all_passes(other, s->address, s->family, s->port,
+	const struct hf_service *match =
+		is_single ? hf_service_run_all_passes(other_table, s->address, s->family, s->port,
 						      s->protocol)
-			  : hf_service_find_key(other, s);
-	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
+			  : hf_service_find_key(other_table, s);
+	const struct hf_service *end = match ? match + 1 : other_table->cell + HF_SERVICE_CELLS;
 	bool any = false;
 
-	if (is_single && !same)
+	if (is_single && !match)
 		return false;
-	for (const struct hf_service *o = same ? same : other->cell; o < end; o++)
-		if (o->protocol && remaps_flows(homes, is_new ? o : s, is_new ? s : o) &&
-		    may_overlap(s, o))
-			any = homes->pool[(is_new ? o : s)->pool].has_remapped_flows = true;
+	for (const struct hf_service *candidate = match ? match : other_table->cell;
+	     candidate < end; candidate++)
+		if (candidate->protocol &&
+		    remaps_flows(homes, is_new ? candidate : s, is_new ? s : candidate) &&
+		    may_overlap(s, candidate))
+			any = homes->pool[(is_new ? candidate : s)->pool].has_remapped_flows = true;
 	return any;
 }
 
@@ -65,7 +67,7 @@ bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf
 {
 	bool any = false;
 
-	for (uint32_t i = 0; homes->any_has_homes && i < HF_SERVICE_CELLS; i++) {
+	for (uint32_t i = 0; homes->any_pool_has_homes && i < HF_SERVICE_CELLS; i++) {
 		if (hf_is_stateful_tcp(&old->cell[i]))
 			any |= mark_remapped_pools(homes, &old->cell[i], false, next);
 		if (hf_is_stateful_tcp(&next->cell[i]))
@@ -102,14 +104,14 @@ bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 
 void hf_all_homes_write_modes(struct hf_all_homes *homes)
 {
-	homes->any_has_homes = false;
+	homes->any_pool_has_homes = false;
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		const enum hf_pool_mode mode =
 			homes->old_services ? HF_POOL_HAS_HOMES : hf_homes_mode(&homes->pool[id]);
 
 		if (homes->modes[id] != mode)
 			homes->modes[id] = mode;
-		homes->any_has_homes |= homes->pool[id].has_any_home;
+		homes->any_pool_has_homes |= homes->pool[id].has_any_home;
 	}
 }
 
@@ -121,12 +123,12 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 
 	homes->services = services;
 	hf_removed_vips_configure(&homes->removed_vips, services);
-	memset(homes->pool_by_service, 0, sizeof(homes->pool_by_service));
+	memset(homes->pool_plus_1_by_service, 0, sizeof(homes->pool_plus_1_by_service));
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++)
 		if (hf_is_stateful_tcp(s)) {
 			if (!s->is_draining)
-				homes->pool_by_service[s->id] = s->pool + 1;
+				homes->pool_plus_1_by_service[s->id] = s->pool + 1;
 			service_bits[s->pool] |= 1U << hf_listed_service(s);
 			has_server_ids[s->pool] |= s->has_server_ids;
 		}
@@ -134,9 +136,9 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 		struct hf_homes *pool = &homes->pool[id];
 		const bool are_enabled = may_settle[id] && service_bits[id] && !has_server_ids[id];
 
-		if (pool->are_enabled != are_enabled)
+		if (pool->allows_homes != are_enabled)
 			pool->is_up_to_date = false;
-		pool->are_enabled = are_enabled;
+		pool->allows_homes = are_enabled;
 		pool->has_tcp = service_bits[id];
 		pool->service_bits = service_bits[id];
 	}
@@ -215,7 +217,7 @@ static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends
 		struct hf_homes *pool = &homes->pool[member->pool];
 
 		if (member->member_state == HF_IN_POOL_REMOVED ||
-		    !(pool->are_enabled || pool->has_any_home) ||
+		    !(pool->allows_homes || pool->has_any_home) ||
 		    (can_list && hf_homes_is_reconciled(pool, &homes->hosts, id)))
 			continue;
 		if (pool->unlisted_count < HF_UNLISTED_MAX)
@@ -245,15 +247,15 @@ static void write_unlisted(struct hf_all_homes *homes)
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 {
 	uint64_t pending_digest = homes->old_services != NULL;
-	uint32_t slots = 0;
+	uint32_t visited_slots = 0;
 
 	hf_all_homes_update_stability(homes, now);
-	for (uint32_t i = 0; i < homes->pool_end && slots < SLOTS_PER_TICK; i++) {
+	for (uint32_t i = 0; i < homes->pool_end && visited_slots < SLOTS_PER_TICK; i++) {
 		struct hf_homes *pool = &homes->pool[homes->next_to_move++ % homes->pool_end];
 
-		slots += hf_homes_move(pool, &homes->hosts) ? pool->size : 0;
+		visited_slots += hf_homes_move(pool, &homes->hosts) ? pool->size : 0;
 	}
-	if (slots || homes->changes_at_last_move != homes->hosts.change_count) {
+	if (visited_slots || homes->changes_at_last_move != homes->hosts.change_count) {
 		write_unlisted(homes);
 		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
 					    homes->memberships, &homes->hosts);
@@ -280,11 +282,11 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
 	const struct hf_backend_host *h = &homes->hosts.host[backend];
-	bool is_searched = h->return_level && !h->has_hidden_unpinned;
+	bool is_found_by_search = h->return_level && !h->has_hidden_unpinned;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
-		is_searched &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
+		is_found_by_search &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
 	return h->is_awaited && !h->is_lost && hf_hosts_cannot_reconcile(&homes->hosts, backend) &&
-	       !is_searched;
+	       !is_found_by_search;
 }

@@ -35,8 +35,8 @@ struct hf_all_homes {
 	struct hf_removed_vips removed_vips;
 	const struct hf_service_table *services;
 	/* By id of a stateful TCP service: its pool's id plus 1. */
-	uint16_t pool_by_service[HF_MAX_SERVICES];
-	bool any_has_homes;
+	uint16_t pool_plus_1_by_service[HF_MAX_SERVICES];
+	bool any_pool_has_homes;
 	uint32_t changes_at_last_move, generation, next_to_move;
 	/* hosts.progress when the backends' `stability` was last set. */
 	uint32_t changes_at_stability_update;

@@ -73,13 +73,13 @@ static uint32_t find_pool(const struct hf_pool_digest *digests, uint32_t count, 
 }
 
 /* Returns false if `d` is full. */
-static bool add_if_missing(struct hf_differences *d, struct hf_pool_digest digest)
+static bool add_if_missing(struct hf_digest_set *diffs, struct hf_pool_digest digest)
 {
-	if (find_pool(d->digest, d->count, digest.name_hash) < d->count)
+	if (find_pool(diffs->digest, diffs->count, digest.name_hash) < diffs->count)
 		return true;
-	if (d->count == HF_DIFFERENCES_MAX)
+	if (diffs->count == HF_DIFFERENCES_MAX)
 		return false;
-	d->digest[d->count++] = digest;
+	diffs->digest[diffs->count++] = digest;
 	return true;
 }
 
@@ -87,10 +87,10 @@ static void record_change(struct hf_comparison *c, uint64_t name_hash, struct hf
 {
 	uint32_t last = 0;
 
-	while (last < HF_REPORTED_MAX - 1 && c->changed[last].name_hash != name_hash)
+	while (last < HF_REPORTED_MAX - 1 && c->recent_changes[last].name_hash != name_hash)
 		last++;
-	memmove(c->changed + 1, c->changed, last * sizeof(*c->changed));
-	c->changed[0] = (struct hf_changed_pool){ name_hash, now };
+	memmove(c->recent_changes + 1, c->recent_changes, last * sizeof(*c->recent_changes));
+	c->recent_changes[0] = (struct hf_changed_pool){ name_hash, now };
 }
 
 void hf_comparison_set(struct hf_comparison *c, struct hf_pool_digest digest, struct hf_ms now)
@@ -100,117 +100,121 @@ void hf_comparison_set(struct hf_comparison *c, struct hf_pool_digest digest, st
 	if (old.value == digest.value || (!old.value && c->own_count == HF_MAX_POOLS))
 		return;
 	/* A node that agreed until now still has the old digest, so it now differs. */
-	for (uint32_t i = 0; i < c->other_count; i++)
-		add_if_missing(&c->other[i].differences, old);
+	for (uint32_t i = 0; i < c->peer_count; i++)
+		add_if_missing(&c->peer[i].differences, old);
 	replace_own(c, old, digest);
 	record_change(c, digest.name_hash, now);
 }
 
-static void add_to_report(const struct hf_comparison *c, struct hf_digest_report *r,
+static void add_to_report(const struct hf_comparison *c, struct hf_digest_report *report,
 			  uint64_t name_hash)
 {
-	if (r->count < HF_REPORTED_MAX && find_pool(r->digest, r->count, name_hash) == r->count)
-		r->digest[r->count++] = find_own(c, name_hash);
+	if (report->count < HF_REPORTED_MAX &&
+	    find_pool(report->digest, report->count, name_hash) == report->count)
+		report->digest[report->count++] = find_own(c, name_hash);
 }
 
 /* The report has the recent changes, and then the pools that still differ. The latter inform nodes
  * that started after the change. */
-void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report *r,
+void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report *report,
 			  struct hf_ms now)
 {
-	*r = (struct hf_digest_report){ .sum = c->sum };
-	for (const struct hf_changed_pool *p = c->changed; p < c->changed + HF_REPORTED_MAX; p++)
-		if (p->at.ms && now.ms - p->at.ms < RECENT_MS)
-			add_to_report(c, r, p->name_hash);
-	for (uint32_t i = 0; i < c->differing.count; i++)
-		add_to_report(c, r, c->differing.digest[i].name_hash);
+	*report = (struct hf_digest_report){ .sum = c->sum };
+	for (const struct hf_changed_pool *change = c->recent_changes;
+	     change < c->recent_changes + HF_REPORTED_MAX; change++)
+		if (change->at.ms && now.ms - change->at.ms < RECENT_MS)
+			add_to_report(c, report, change->name_hash);
+	for (uint32_t i = 0; i < c->all_differences.count; i++)
+		add_to_report(c, report, c->all_differences.digest[i].name_hash);
 }
 
 /* Merges a report's digests into `d`, and drops those that equal this node's. */
-static void apply_report(const struct hf_comparison *c, struct hf_differences *d,
-			 const struct hf_digest_report *r)
+static void merge_report(const struct hf_comparison *c, struct hf_digest_set *diffs,
+			 const struct hf_digest_report *report)
 {
 	uint32_t kept = 0;
 
-	for (uint32_t i = 0; i < d->count; i++)
-		if (find_pool(r->digest, r->count, d->digest[i].name_hash) == r->count &&
-		    find_own(c, d->digest[i].name_hash).value != d->digest[i].value)
-			d->digest[kept++] = d->digest[i];
-	d->count = kept;
-	for (uint32_t i = 0; i < r->count; i++)
-		if (find_own(c, r->digest[i].name_hash).value != r->digest[i].value)
-			add_if_missing(d, r->digest[i]);
+	for (uint32_t i = 0; i < diffs->count; i++)
+		if (find_pool(report->digest, report->count, diffs->digest[i].name_hash) ==
+			    report->count &&
+		    find_own(c, diffs->digest[i].name_hash).value != diffs->digest[i].value)
+			diffs->digest[kept++] = diffs->digest[i];
+	diffs->count = kept;
+	for (uint32_t i = 0; i < report->count; i++)
+		if (find_own(c, report->digest[i].name_hash).value != report->digest[i].value)
+			add_if_missing(diffs, report->digest[i]);
 }
 
 /* Returns whether the differences `d` account for the gap between another node's `sum` and this
  * node's. */
-static bool explains_sum(const struct hf_comparison *c, const struct hf_differences *d,
+static bool explains_sum(const struct hf_comparison *c, const struct hf_digest_set *diffs,
 			 uint64_t sum)
 {
-	for (uint32_t i = 0; i < d->count; i++)
-		sum += sum_term(find_own(c, d->digest[i].name_hash)) - sum_term(d->digest[i]);
+	for (uint32_t i = 0; i < diffs->count; i++)
+		sum += sum_term(find_own(c, diffs->digest[i].name_hash)) -
+		       sum_term(diffs->digest[i]);
 	return sum == c->sum;
 }
 
 /* Updates `d` from a node's report. Returns whether `d` now has all differences to that node. */
-static bool update_differences(const struct hf_comparison *c, struct hf_differences *d,
-			       const struct hf_digest_report *r)
+static bool update_differences(const struct hf_comparison *c, struct hf_digest_set *diffs,
+			       const struct hf_digest_report *report)
 {
-	struct hf_differences reported;
+	struct hf_digest_set from_report_only;
 
-	apply_report(c, d, r);
-	if (explains_sum(c, d, r->sum))
+	merge_report(c, diffs, report);
+	if (explains_sum(c, diffs, report->sum))
 		return true;
-	reported.count = 0;
-	apply_report(c, &reported, r);
-	if (!explains_sum(c, &reported, r->sum))
+	from_report_only.count = 0;
+	merge_report(c, &from_report_only, report);
+	if (!explains_sum(c, &from_report_only, report->sum))
 		return false;
-	d->count = 0;
-	apply_report(c, d, r);
+	diffs->count = 0;
+	merge_report(c, diffs, report);
 	return true;
 }
 
 void hf_comparison_begin(struct hf_comparison *c)
 {
-	c->other_count = c->differing.count = 0;
+	c->peer_count = c->all_differences.count = 0;
 	c->is_conclusive = true;
 }
 
 void hf_comparison_add_node(struct hf_comparison *c, uint64_t node,
-			    const struct hf_digest_report *r)
+			    const struct hf_digest_report *report)
 {
-	struct hf_compared_node *other = &c->other[c->other_count++];
-	struct hf_differences *d = &other->differences;
+	struct hf_compared_node *peer = &c->peer[c->peer_count++];
+	struct hf_digest_set *diffs = &peer->differences;
 
-	if (other->id != node)
-		d->count = 0;
-	other->id = node;
-	if (!r || !update_differences(c, d, r)) {
+	if (peer->id != node)
+		diffs->count = 0;
+	peer->id = node;
+	if (!report || !update_differences(c, diffs, report)) {
 		c->is_conclusive = false;
 		return;
 	}
-	for (uint32_t i = 0; i < d->count; i++)
-		c->is_conclusive &= add_if_missing(&c->differing, d->digest[i]);
+	for (uint32_t i = 0; i < diffs->count; i++)
+		c->is_conclusive &= add_if_missing(&c->all_differences, diffs->digest[i]);
 }
 
 bool hf_comparison_agrees(const struct hf_comparison *c, uint64_t name_hash)
 {
-	return c->is_conclusive &&
-	       find_pool(c->differing.digest, c->differing.count, name_hash) == c->differing.count;
+	return c->is_conclusive && find_pool(c->all_differences.digest, c->all_differences.count,
+					     name_hash) == c->all_differences.count;
 }
 
-size_t hf_digest_report_size(const struct hf_digest_report *r)
+size_t hf_digest_report_size(const struct hf_digest_report *report)
 {
-	return REPORT_HEADER_SIZE + r->count * sizeof(*r->digest);
+	return REPORT_HEADER_SIZE + report->count * sizeof(*report->digest);
 }
 
-size_t hf_digest_report_read(struct hf_digest_report *r, const uint8_t *bytes, size_t length)
+size_t hf_digest_report_read(struct hf_digest_report *report, const uint8_t *bytes, size_t length)
 {
 	if (length < REPORT_HEADER_SIZE)
 		return 0;
-	memcpy(r, bytes, REPORT_HEADER_SIZE);
-	if (r->count > HF_REPORTED_MAX || length < hf_digest_report_size(r))
+	memcpy(report, bytes, REPORT_HEADER_SIZE);
+	if (report->count > HF_REPORTED_MAX || length < hf_digest_report_size(report))
 		return 0;
-	memcpy(r, bytes, hf_digest_report_size(r));
-	return hf_digest_report_size(r);
+	memcpy(report, bytes, hf_digest_report_size(report));
+	return hf_digest_report_size(report);
 }

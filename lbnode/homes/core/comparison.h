@@ -30,7 +30,7 @@ struct hf_digest_report {
 	struct hf_pool_digest digest[HF_REPORTED_MAX];
 } __attribute__((packed));
 
-struct hf_differences {
+struct hf_digest_set {
 	uint32_t count;
 	struct hf_pool_digest digest[HF_DIFFERENCES_MAX];
 };
@@ -38,18 +38,18 @@ struct hf_differences {
 /* Zero-initialize it. All fields are private to comparison.c. */
 struct hf_comparison {
 	uint64_t sum;
-	uint32_t own_count, other_count;
+	uint32_t own_count, peer_count;
 	bool is_conclusive;
-	struct hf_differences differing; /* pools that differ on any node */
+	struct hf_digest_set all_differences; /* pools that differ on any node */
 	struct hf_changed_pool {
 		uint64_t name_hash;
 		struct hf_ms at;
-	} changed[HF_REPORTED_MAX];		 /* recently changed pools, the latest first */
+	} recent_changes[HF_REPORTED_MAX];	 /* recently changed pools, the latest first */
 	struct hf_pool_digest own[HF_MAX_POOLS]; /* this node's digests, sorted by name hash */
 	struct hf_compared_node {
 		uint64_t id;
-		struct hf_differences differences;
-	} other[HF_MAX_PEERS];
+		struct hf_digest_set differences;
+	} peer[HF_MAX_PEERS];
 };
 
 /* Sets one of this node's digests. */

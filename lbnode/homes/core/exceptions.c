@@ -56,9 +56,9 @@ static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t p
 {
 	struct hf_range_use *use = &homes->range_use[pool];
 
-	if (!homes->pool[pool].has_any_home && !homes->pool[pool].are_enabled)
+	if (!homes->pool[pool].has_any_home && !homes->pool[pool].allows_homes)
 		return;
-	use->marks++;
+	use->mark_count++;
 	hf_mark_pin_range(homes->pin_ranges, flow_hash,
 			  hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
 }
@@ -67,19 +67,19 @@ static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t p
  * whether it marked any. While a service changes its pool, its flows may be on backends of any
  * pool, so all pools are marked. */
 static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t backend,
-			  uint32_t services)
+			  uint32_t service_bits)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
-	bool has_any = !member || homes->old_services;
+	bool has_marked = !member || homes->old_services;
 
-	if (has_any)
+	if (has_marked)
 		hf_mark_pin_range(homes->pin_ranges, flow_hash, HF_ALL_POOLS);
 	for (; member; member = hf_memberships_next(homes->memberships, member))
-		if (homes->pool[member->pool].service_bits & services) {
+		if (homes->pool[member->pool].service_bits & service_bits) {
 			mark_pool(homes, flow_hash, member->pool);
-			has_any = true;
+			has_marked = true;
 		}
-	return has_any;
+	return has_marked;
 }
 
 /* The service may have got another id since the list was made. If no pool matches, all of the
@@ -120,7 +120,7 @@ static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t 
  * for the list, or has ended. The data plane itself marks the pins that it makes, for their own
  * pool. So if another pool may have made the pin, a pool with settled slots only renews an existing
  * mark, which the pin may need as a sampled connection. */
-static void mark_unlisted(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
+static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
 	const bool is_open = !hf_pin_is_closed(pin);
@@ -153,12 +153,12 @@ static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pi
 	if (entry)
 		hf_exceptions_mark_listed(homes, entry, backend);
 	else
-		mark_unlisted(homes, flow_hash, pin);
+		mark_unlisted_pin(homes, flow_hash, pin);
 }
 
 static bool may_need_mark(const struct hf_all_homes *homes, uint64_t pin)
 {
-	return homes->any_has_homes && pin && hf_pin_state(pin) != HF_PIN_UDP &&
+	return homes->any_pool_has_homes && pin && hf_pin_state(pin) != HF_PIN_UDP &&
 	       hf_pin_state(pin) != HF_PIN_UDP_NEW;
 }
 
@@ -195,12 +195,12 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 	hf_sharing_visit(sharing, bucket, index, now);
 }
 
-static uint32_t find_emptiest_bit(const uint32_t marks[HF_POOL_BITS])
+static uint32_t find_emptiest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
 {
 	uint32_t best = 0;
 
 	for (uint32_t i = 1; i < HF_POOL_BITS; i++)
-		if (marks[i] < marks[best])
+		if (marks_by_bit[i] < marks_by_bit[best])
 			best = i;
 	return best;
 }
@@ -208,23 +208,23 @@ static uint32_t find_emptiest_bit(const uint32_t marks[HF_POOL_BITS])
 /* Moves the pool to the least used bit if other pools set its bit too often. `marks` has the marks
  * of all pools, by bit number. */
 static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
-			       uint32_t marks[HF_POOL_BITS])
+			       uint32_t marks_by_bit[HF_POOL_BITS])
 {
 	struct hf_range_use *use = &homes->range_use[pool];
 	const uint32_t own_bit = hf_pool_bit_number(homes->pin_ranges, pool);
-	const uint32_t foreign_marks = marks[own_bit] - use->marks;
-	const uint32_t best = find_emptiest_bit(marks);
+	const uint32_t foreign_marks = marks_by_bit[own_bit] - use->mark_count;
+	const uint32_t best = find_emptiest_bit(marks_by_bit);
 
-	if (foreign_marks < MAX_FOREIGN_MARKS || marks[best] >= foreign_marks / 2)
+	if (foreign_marks < MAX_FOREIGN_MARKS || marks_by_bit[best] >= foreign_marks / 2)
 		return;
 	use->next_bit = 1U << best;
-	marks[own_bit] -= use->marks;
-	marks[best] += use->marks;
+	marks_by_bit[own_bit] -= use->mark_count;
+	marks_by_bit[best] += use->mark_count;
 }
 
 void hf_exceptions_end_pass(struct hf_all_homes *homes)
 {
-	uint32_t marks[HF_POOL_BITS] = { 0 };
+	uint32_t marks_by_bit[HF_POOL_BITS] = { 0 };
 
 	hf_age_pin_ranges(homes->pin_ranges);
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
@@ -233,11 +233,11 @@ void hf_exceptions_end_pass(struct hf_all_homes *homes)
 		if (use->next_bit)
 			hf_set_pool_bit(homes->pin_ranges, id, use->next_bit);
 		use->next_bit = 0;
-		marks[hf_pool_bit_number(homes->pin_ranges, id)] += use->marks;
+		marks_by_bit[hf_pool_bit_number(homes->pin_ranges, id)] += use->mark_count;
 	}
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		if (homes->pool[id].has_any_home)
-			rebalance_pool_bit(homes, id, marks);
-		homes->range_use[id].marks = 0;
+			rebalance_pool_bit(homes, id, marks_by_bit);
+		homes->range_use[id].mark_count = 0;
 	}
 }

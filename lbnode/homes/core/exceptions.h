@@ -19,7 +19,7 @@ struct hf_all_homes;
 
 /* One pool's use of the marks. Zero-initialize it. */
 struct hf_range_use {
-	uint32_t marks; /* marks set in the current pass of the flow table sweeper */
+	uint32_t mark_count; /* marks set in the current pass of the flow table sweeper */
 	/* Bit that is also set, and becomes the pool's after this pass; 0: none. */
 	uint8_t next_bit;
 };

@@ -12,7 +12,7 @@
 
 bool hf_homes_are_active(const struct hf_homes *homes)
 {
-	return homes->are_enabled && homes->agreement != HF_NODES_OUTDATED;
+	return homes->allows_homes && homes->agreement != HF_NODES_OUTDATED;
 }
 
 bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
@@ -73,7 +73,7 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 {
 	if (!homes->has_any_home)
 		return HF_POOL_PINS_ALL;
-	return homes->are_enabled && homes->agreement == HF_TABLES_AGREE && homes->do_homes_agree
+	return homes->allows_homes && homes->agreement == HF_TABLES_AGREE && homes->do_homes_agree
 		       ? HF_POOL_SETTLES
 		       : HF_POOL_HAS_HOMES;
 }
@@ -82,7 +82,7 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
  * all flows pinned and replicated. */
 uint64_t hf_homes_digest(const struct hf_homes *homes)
 {
-	return homes->are_enabled ? homes->pending_digest + !homes->has_any_home : 0;
+	return homes->allows_homes ? homes->pending_digest + !homes->has_any_home : 0;
 }
 
 const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_hosts *hosts,
@@ -90,7 +90,7 @@ const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_ho
 {
 	const struct hf_backend_host *h = &hosts->host[backend];
 
-	if (!homes->are_enabled)
+	if (!homes->allows_homes)
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
 	if (homes->agreement == HF_TABLES_DIFFER)
 		return "nodes have different tables, or syncd does not run";

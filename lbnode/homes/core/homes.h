@@ -38,7 +38,7 @@ struct hf_homes {
 	uint32_t size;
 	bool is_by_client; /* clients' addresses select the slots, not flows */
 	bool has_tcp;	   /* the pool has a stateful TCP service */
-	bool are_enabled;  /* the pool's configuration allows homes */
+	bool allows_homes; /* the pool's configuration allows homes */
 	bool has_any_home;
 	struct hf_summary *summary; /* the installed summary (summary.h); NULL: none */
 	uint64_t pending_digest;    /* digest of the slots that wait for a connection list */

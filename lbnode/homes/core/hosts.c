@@ -13,7 +13,7 @@
 #define LIST_INTERVAL_MS      5000
 #define SLOW_INTERVAL_MS      10000 /* for backends that have never sent a list */
 /* Longest back-off after a fetch, as after one that failed late. */
-#define RETRY_MS_MAX 30000
+#define BACKOFF_MS_MAX 30000
 /* How long searches for connections wait for an unreachable backend. */
 #define SEARCH_WAIT_MS	  10000
 #define URGENT_MAX_AGE_MS 1000 /* maximum age of a cached list that is needed at once */
@@ -286,7 +286,7 @@ static int64_t effective_list_due_ms(const struct hf_backend_host *h)
 	return h->list_due_at.ms;
 }
 
-bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_list_request *r,
+bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_list_request *request,
 			  struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
@@ -296,16 +296,17 @@ bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_li
 	if (!h->list_port || h->is_fetching || now.ms < h->backoff_until.ms ||
 	    (!is_urgent && now.ms < MAX(effective_list_due_ms(h), hosts->list_budget_at.ms)))
 		return false;
-	*r = (struct hf_conn_list_request){ .version = MIN(h->return_level, HF_RETURNS_ERRORS_TOO),
-					    .wants_cost = true,
-					    .ticket = h->ticket };
+	*request = (struct hf_conn_list_request){ .version = MIN(h->return_level,
+								 HF_RETURNS_ERRORS_TOO),
+						  .wants_cost = true,
+						  .ticket = h->ticket };
 	/* The maximum age of the list: old enough for lbhost to share it with other nodes, but
 	 * newer than the last one. */
-	r->max_age.ms = (now.ms - h->backoff_until.ms) / 2;
+	request->max_age.ms = (now.ms - h->backoff_until.ms) / 2;
 	if (!h->list_due_at.ms)
-		r->max_age.ms = MIN(r->max_age.ms, URGENT_MAX_AGE_MS);
-	r->max_age.ms = MIN(r->max_age.ms, now.ms - h->stability.stable_at.ms);
-	h->requested_as_of.ms = now.ms - r->max_age.ms;
+		request->max_age.ms = MIN(request->max_age.ms, URGENT_MAX_AGE_MS);
+	request->max_age.ms = MIN(request->max_age.ms, now.ms - h->stability.stable_at.ms);
+	h->requested_as_of.ms = now.ms - request->max_age.ms;
 	h->is_fetching = true;
 	h->list_due_at = now;
 	if (!is_urgent)
@@ -330,22 +331,23 @@ bool hf_hosts_switch_to_records(struct hf_hosts *hosts, uint16_t id, struct hf_m
 }
 
 bool hf_hosts_is_same_lbhost(const struct hf_hosts *hosts, uint16_t id,
-			     const struct hf_conn_list_request *r)
+			     const struct hf_conn_list_request *request)
 {
-	return hosts->host[id].list_port && hosts->host[id].ticket == r->ticket;
+	return hosts->host[id].list_port && hosts->host[id].ticket == request->ticket;
 }
 
 /* Updates which services' sockets lbhost can see. Lists of protocol version 1 name no services.
  * There, the services of the listed connections count as visible, unless the probes report that
  * anything is hidden. */
 static void update_visibility(struct hf_hosts *hosts, struct hf_backend_host *h,
-			      const struct hf_fetch_result *r, struct hf_ms now)
+			      const struct hf_fetch_result *result, struct hf_ms now)
 {
 	const bool is_version_1 = h->return_level == HF_RETURNS_TCP;
-	const uint32_t hidden =
-		is_version_1 && h->visibility_seq == HF_SOCKETS_HIDDEN ? UINT32_MAX : r->hidden;
+	const uint32_t hidden = is_version_1 && h->visibility_seq == HF_SOCKETS_HIDDEN
+					? UINT32_MAX
+					: result->hidden;
 
-	if (hidden & ~h->hidden & (h->was_visible | r->mixed)) {
+	if (hidden & ~h->hidden & (h->was_visible | result->mixed)) {
 		h->has_hidden_unpinned = true;
 		h->hidden_at = now;
 		hosts->change_count++;
@@ -353,14 +355,14 @@ static void update_visibility(struct hf_hosts *hosts, struct hf_backend_host *h,
 	h->listed_visibility_seq = h->visibility_seq;
 	h->hidden = hidden;
 	h->has_hidden_sockets |= hidden != 0;
-	h->visible = (r->visible | (is_version_1 ? h->visible : 0)) & ~hidden;
+	h->visible = (result->visible | (is_version_1 ? h->visible : 0)) & ~hidden;
 	h->was_visible = (h->was_visible | h->visible) & ~hidden;
 }
 
-static int64_t time_to_next_list(const struct hf_fetch_result *r)
+static int64_t time_to_next_list(const struct hf_fetch_result *result)
 {
-	const int64_t for_entries = r->entries / NORMAL_ENTRIES_PER_MS;
-	const int64_t for_cost = (int64_t)MIN(r->cost_ms, COST_MS_MAX) * INTERVAL_PER_COST_MS;
+	const int64_t for_entries = result->entries / NORMAL_ENTRIES_PER_MS;
+	const int64_t for_cost = (int64_t)MIN(result->cost_ms, COST_MS_MAX) * INTERVAL_PER_COST_MS;
 
 	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
 }
@@ -368,12 +370,12 @@ static int64_t time_to_next_list(const struct hf_fetch_result *r)
 /* Records as of when the backend is reconciled. If a pin is disputed, only the next list decides,
  * so this list counts only as of the time of the previous one. */
 static void update_reconciled(struct hf_hosts *hosts, struct hf_backend_host *h,
-			      const struct hf_fetch_result *r)
+			      const struct hf_fetch_result *result)
 {
-	if (r->lacks_pin)
+	if (result->lacks_pin)
 		h->reconciled_as_of.ms = 0;
 	else
-		h->reconciled_as_of = r->is_disputed ? h->listed_as_of : h->requested_as_of;
+		h->reconciled_as_of = result->is_disputed ? h->listed_as_of : h->requested_as_of;
 	hosts->change_count += h->is_awaited || h->listed_as_of.ms < h->stability.stable_at.ms;
 	h->listed_as_of = h->requested_as_of;
 	h->is_awaited &= !is_after_changes(h, h->reconciled_as_of);
@@ -381,30 +383,30 @@ static void update_reconciled(struct hf_hosts *hosts, struct hf_backend_host *h,
 
 void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
 			    const struct hf_conn_list_request *request,
-			    const struct hf_fetch_result *r, struct hf_ms now)
+			    const struct hf_fetch_result *result, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
 
 	h->is_fetching = false;
-	h->list_error = r->error;
-	h->has_stopped =
-		r->error && (h->has_stopped || (h->has_ever_listed && r->error == -ECONNREFUSED));
-	h->backoff_until.ms = now.ms + MIN(r->entries / URGENT_ENTRIES_PER_MS, RETRY_MS_MAX);
-	if (h->list_due_at.ms && r->error)
+	h->list_error = result->error;
+	h->has_stopped = result->error &&
+			 (h->has_stopped || (h->has_ever_listed && result->error == -ECONNREFUSED));
+	h->backoff_until.ms = now.ms + MIN(result->entries / URGENT_ENTRIES_PER_MS, BACKOFF_MS_MAX);
+	if (h->list_due_at.ms && result->error)
 		h->list_due_at.ms = h->backoff_until.ms +
 				    (h->has_ever_listed ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
 	else if (h->list_due_at.ms)
-		h->list_due_at.ms = now.ms + time_to_next_list(r);
-	set_can_list(hosts, h, !r->error && !request->only_services);
-	if (!r->error)
-		update_visibility(hosts, h, r, now);
+		h->list_due_at.ms = now.ms + time_to_next_list(result);
+	set_can_list(hosts, h, !result->error && !request->only_services);
+	if (!result->error)
+		update_visibility(hosts, h, result, now);
 	if (!h->can_list)
 		return;
 	h->has_ever_listed = true;
-	h->connections = r->connections;
-	h->unpinned = r->unpinned;
-	hf_removed_vips_merge_usage(&h->removed_vips, &r->removed_vips);
-	update_reconciled(hosts, h, r);
+	h->connections = result->connections;
+	h->unpinned = result->unpinned;
+	hf_removed_vips_merge_usage(&h->removed_vips, &result->removed_vips);
+	update_reconciled(hosts, h, result);
 }
 
 bool hf_hosts_has_connection(const struct hf_hosts *hosts, uint16_t id, uint64_t flow_hash)

@@ -16,9 +16,9 @@ static bool needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 	       hf_homes_are_active(&homes->pool[pool]);
 }
 
-bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_ms now)
+bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
 {
-	struct hf_all_homes *homes = l->homes;
+	struct hf_all_homes *homes = import->homes;
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	struct hf_conn_list_request request;
 
@@ -27,43 +27,44 @@ bool hf_list_import_begin(struct hf_list_import *l, uint16_t backend, struct hf_
 	request.only_services = member;
 	for (; member; member = hf_memberships_next(homes->memberships, member))
 		request.only_services &= !needs_lists(homes, member->pool);
-	*l = (struct hf_list_import){ homes,
-				      l->sharing,
-				      l->sweeper,
-				      backend,
-				      request,
-				      .result.removed_vips.generation =
-					      homes->removed_vips.generation,
-				      .list = { .as_of = now, .ticket = request.ticket },
-				      .generation = homes->hosts.host[backend].stability.generation,
-				      .quota = hf_sweeper_list_quota(l->sweeper, backend) };
+	*import = (struct hf_list_import){
+		homes,
+		import->sharing,
+		import->sweeper,
+		backend,
+		request,
+		.result.removed_vips.generation = homes->removed_vips.generation,
+		.list = { .as_of = now, .ticket = request.ticket },
+		.pools_generation = homes->hosts.host[backend].stability.generation,
+		.quota = hf_sweeper_list_quota(import->sweeper, backend)
+	};
 	return true;
 }
 
-static void add_service_visibility(struct hf_list_import *l, const struct hf_service *s,
+static void add_service_visibility(struct hf_list_import *import, const struct hf_service *s,
 				   uint32_t sockets)
 {
 	if (sockets & HF_SOCKETS_VISIBLE && !s->is_draining)
-		l->visible[s->id / 64] |= 1ULL << s->id % 64;
+		import->visible_services[s->id / 64] |= 1ULL << s->id % 64;
 	if (sockets & HF_SOCKETS_HIDDEN)
-		l->result.hidden |= hf_service_bit(s->id);
+		import->result.hidden |= hf_service_bit(s->id);
 	if (sockets == (HF_SOCKETS_VISIBLE | HF_SOCKETS_HIDDEN))
-		l->result.mixed |= hf_service_bit(s->id);
+		import->result.mixed |= hf_service_bit(s->id);
 }
 
 /* Returns which kind of pin the connection needs. `is_remapped`: the backend is the connection's
  * home only by the old service table, in another slot. That home ends with this list, and the
  * current one would not outlast a further change. */
-static enum hf_offer_kind classify_connection(const struct hf_list_import *l, uint16_t pool,
+static enum hf_offer_kind classify_connection(const struct hf_list_import *import, uint16_t pool,
 					      const struct hf_slot *slot, bool is_remapped)
 {
-	const struct hf_all_homes *homes = l->homes;
+	const struct hf_all_homes *homes = import->homes;
 
 	if (!hf_homes_are_active(&homes->pool[pool]) || (is_remapped && !slot->home))
 		return HF_OFFER_TO_EXPORT;
-	if (l->backend != slot->backend || is_remapped)
+	if (import->backend != slot->backend || is_remapped)
 		return HF_OFFER_EXCEPTION;
-	return l->backend == slot->home && homes->modes[pool] == HF_POOL_SETTLES
+	return import->backend == slot->home && homes->modes[pool] == HF_POOL_SETTLES
 		       ? HF_OFFER_AT_HOME
 		       : HF_OFFER_AT_CHOICE;
 }
@@ -71,114 +72,120 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *l, ui
 /* Adds the connection to the list that is being built. Connections that need no pin are stored only
  * as far as the quota would let them get one. Returns false if the quota or the memory is
  * exhausted. */
-static bool store_connection(struct hf_list_import *l, struct hf_listed_conn entry, uint16_t home)
+static bool store_connection(struct hf_list_import *import, struct hf_listed_conn entry,
+			     uint16_t home)
 {
 	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
 	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT;
-	const uint32_t old_count = l->list.count;
+	const uint32_t old_count = import->list.count;
 
 	/* Skip a stale connection: its client has since opened one with the same ports at the
 	 * slot's home. */
-	if (home != l->backend &&
-	    l->homes->hosts.host[home].return_level >= HF_RETURNS_ERRORS_TOO &&
-	    hf_conn_list_compare(&l->list, &entry, &l->homes->hosts.host[home].list) ==
+	if (home != import->backend &&
+	    import->homes->hosts.host[home].return_level >= HF_RETURNS_ERRORS_TOO &&
+	    hf_conn_list_compare(&import->list, &entry, &import->homes->hosts.host[home].list) ==
 		    HF_PINNED_LIST_NEWER)
-		return ++l->quota_used <= l->quota;
-	if (!needs_pin && l->list.count >= l->quota + l->quota_used) {
-		l->result.unpinned++;
+		return ++import->quota_used <= import->quota;
+	if (!needs_pin && import->list.count >= import->quota + import->quota_used) {
+		import->result.unpinned++;
 		return true;
 	}
-	if (!hf_conn_list_add(&l->list, entry))
+	if (!hf_conn_list_add(&import->list, entry))
 		return false;
-	l->quota_used += needs_pin || l->list.count == old_count;
-	return l->quota_used <= l->quota;
+	import->quota_used += needs_pin || import->list.count == old_count;
+	return import->quota_used <= import->quota;
 }
 
 /* Stores a pinned connection of a pool without homes. The entry only shows that the pin is not for
  * another pool of the backend (exceptions.h). */
-static void store_without_homes(struct hf_list_import *l, struct hf_listed_conn entry)
+static void store_without_homes(struct hf_list_import *import, struct hf_listed_conn entry)
 {
-	if (hf_memberships_has_several(l->homes->memberships, l->backend) &&
-	    hf_sharing_lookup_pin(l->sharing, (uint64_t)entry.flow_hash << 8))
-		hf_conn_list_add(&l->pinned_without_homes, entry);
+	if (hf_memberships_has_several(import->homes->memberships, import->backend) &&
+	    hf_sharing_lookup_pin(import->sharing, (uint64_t)entry.flow_hash << 8))
+		hf_conn_list_add(&import->pinned_without_homes, entry);
 }
 
-static bool add_connection(struct hf_list_import *l, const struct hf_service *s,
-			   const struct hf_conn_list_entry *e)
+static bool add_connection(struct hf_list_import *import, const struct hf_service *s,
+			   const struct hf_conn_list_entry *reported)
 {
-	const struct hf_all_homes *homes = l->homes;
-	const uint64_t flow_hash = hf_flow_hash(&e->flow, homes->flow_key);
-	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &e->flow, flow_hash),
+	const struct hf_all_homes *homes = import->homes;
+	const uint64_t flow_hash = hf_flow_hash(&reported->flow, homes->flow_key);
+	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &reported->flow, flow_hash),
 			     *old_slot = NULL;
 	struct hf_listed_conn entry = { flow_hash >> 8, hf_listed_service(s),
-					.idle_ms = e->kind ? e->value : HF_IDLE_UNKNOWN };
+					.idle_ms = reported->kind ? reported->value
+								  : HF_IDLE_UNKNOWN };
 	uint16_t old_home;
 
 	if (homes->old_services)
-		old_slot = hf_all_homes_slot(homes, hf_service_find(homes->old_services, &e->flow),
-					     &e->flow, flow_hash);
+		old_slot = hf_all_homes_slot(homes,
+					     hf_service_find(homes->old_services, &reported->flow),
+					     &reported->flow, flow_hash);
 	old_home = old_slot ? old_slot->home : HF_NO_BACKEND;
-	if (!slot || (l->backend != slot->home && l->backend != old_home &&
-		      !hf_all_homes_is_member(homes, s->pool, l->backend)))
+	if (!slot || (import->backend != slot->home && import->backend != old_home &&
+		      !hf_all_homes_is_member(homes, s->pool, import->backend)))
 		return true;
-	l->result.connections++;
-	if (e->kind == HF_CONN_ENTRY_V1)
-		add_service_visibility(l, s, HF_SOCKETS_VISIBLE);
-	if (l->backend != old_home && !homes->pool[s->pool].has_any_home &&
+	import->result.connections++;
+	if (reported->kind == HF_CONN_ENTRY_V1)
+		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
+	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
 	    !hf_homes_are_active(&homes->pool[s->pool])) {
-		store_without_homes(l, entry);
+		store_without_homes(import, entry);
 		return true;
 	}
-	entry.offer =
-		classify_connection(l, s->pool, slot, l->backend == old_home && old_slot != slot) -
-		HF_OFFER_EXCEPTION;
-	return store_connection(l, entry, slot->home);
+	entry.offer = classify_connection(import, s->pool, slot,
+					  import->backend == old_home && old_slot != slot) -
+		      HF_OFFER_EXCEPTION;
+	return store_connection(import, entry, slot->home);
 }
 
-bool hf_list_import_add(struct hf_list_import *l, const struct hf_conn_list_entry *e)
+bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list_entry *reported)
 {
 	const struct hf_service *s;
 
-	if (l->result.entries++ == 0 && e->kind == HF_CONN_ENTRY_AGE)
-		l->list.as_of.ms -=
-			e->value < l->request.max_age.ms ? e->value : l->request.max_age.ms;
-	if (e->kind == HF_CONN_ENTRY_COST)
-		l->result.cost_ms = e->value;
-	if (e->kind == HF_CONN_ENTRY_AGE || e->kind == HF_CONN_ENTRY_COST)
+	if (import->result.entries++ == 0 && reported->kind == HF_CONN_ENTRY_AGE)
+		import->list.as_of.ms -= reported->value < import->request.max_age.ms ? reported->value
+			: import->request.max_age.ms;
+	if (reported->kind == HF_CONN_ENTRY_COST)
+		import->result.cost_ms = reported->value;
+	if (reported->kind == HF_CONN_ENTRY_AGE || reported->kind == HF_CONN_ENTRY_COST)
 		return true;
-	hf_removed_vips_add_entry(&l->homes->removed_vips, e, &l->result.removed_vips);
-	s = hf_service_find(l->homes->services, &e->flow);
+	hf_removed_vips_add_entry(&import->homes->removed_vips, reported,
+				  &import->result.removed_vips);
+	s = hf_service_find(import->homes->services, &reported->flow);
 	if (!s || !hf_is_stateful_tcp(s))
 		return true;
-	if (e->kind != HF_CONN_ENTRY_SERVICE)
-		return add_connection(l, s, e);
+	if (reported->kind != HF_CONN_ENTRY_SERVICE)
+		return add_connection(import, s, reported);
 	/* Visible sockets count even if the backend is not in the service's pool: a replicated pin
 	 * may refer to the host by its address in another pool, and the host can deny having that
 	 * flow, too. */
-	if (e->value == HF_SOCKETS_VISIBLE || hf_all_homes_is_member(l->homes, s->pool, l->backend))
-		add_service_visibility(l, s, e->value);
+	if (reported->value == HF_SOCKETS_VISIBLE ||
+	    hf_all_homes_is_member(import->homes, s->pool, import->backend))
+		add_service_visibility(import, s, reported->value);
 	return true;
 }
 
-bool hf_list_import_refutes(const struct hf_backend_host *own, const struct hf_backend_host *other,
-			    uint64_t flow_hash, struct hf_ms as_of)
+bool hf_list_import_refutes(const struct hf_backend_host *pinned,
+			    const struct hf_backend_host *other, uint64_t flow_hash,
+			    struct hf_ms as_of)
 {
-	const struct hf_listed_conn *entry = hf_conn_list_find(&own->list, flow_hash >> 8);
-	enum hf_pinned_list rival;
+	const struct hf_listed_conn *entry = hf_conn_list_find(&pinned->list, flow_hash >> 8);
+	enum hf_pinned_list other_result;
 
 	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
 	    (!other->can_list && !other->list_error) || other->has_hidden_sockets ||
 	    other->list.as_of.ms <= as_of.ms)
 		return false;
-	rival = hf_conn_list_compare(&own->list, entry, &other->list);
-	return rival == HF_PINNED_LIST_LACKS || rival == HF_PINNED_LIST_OLDER;
+	other_result = hf_conn_list_compare(&pinned->list, entry, &other->list);
+	return other_result == HF_PINNED_LIST_LACKS || other_result == HF_PINNED_LIST_OLDER;
 }
 
 /* Returns whether the latest connection with the entry's ports began after `list` was made. */
-static bool is_younger_than(const struct hf_list_import *l, const struct hf_listed_conn *entry,
+static bool has_begun_after(const struct hf_list_import *import, const struct hf_listed_conn *entry,
 			    const struct hf_conn_list *list)
 {
-	return hf_has_begun_since(&l->sharing->start_times, (uint64_t)entry->flow_hash << 8,
+	return hf_has_begun_since(&import->sharing->start_times, (uint64_t)entry->flow_hash << 8,
 				  list->as_of);
 }
 
@@ -205,103 +212,108 @@ static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 
 /* Returns what the last list of `pinned_backend`, to which the flow is pinned, says about an entry
  * of another backend's list. */
-static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_import *l,
+static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_import *import,
 						       uint16_t pinned_backend,
 						       const struct hf_conn_list *list,
 						       const struct hf_listed_conn *entry)
 {
-	const struct hf_backend_host *rival = &l->homes->hosts.host[pinned_backend];
+	const struct hf_backend_host *rival = &import->homes->hosts.host[pinned_backend];
 	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &rival->list);
 
-	if (result != HF_PINNED_LIST_NEWER && is_younger_than(l, entry, &rival->list))
+	if (result != HF_PINNED_LIST_NEWER && has_begun_after(import, entry, &rival->list))
 		return HF_PINNED_LIST_UNKNOWN;
 	/* A list that lacks the connection proves nothing if it may be incomplete, or predates the
 	 * last change and so perhaps the connection. */
 	if (result == HF_PINNED_LIST_LACKS &&
 	    !(rival->can_list && rival->was_visible >> entry->service & 1 &&
-	      !rival->has_hidden_unpinned && !is_list_stale(l->homes, pinned_backend, entry)))
+	      !rival->has_hidden_unpinned && !is_list_stale(import->homes, pinned_backend, entry)))
 		return HF_PINNED_LIST_UNKNOWN;
 	return result;
 }
 
 /* Offers the arbiter a pin for an entry of the backend's `list`. Returns the backend to which the
  * flow is pinned afterwards. */
-static uint16_t offer_pin(const struct hf_list_import *l, uint16_t backend,
+static uint16_t offer_pin(const struct hf_list_import *import, uint16_t backend,
 			  const struct hf_conn_list *list, const struct hf_listed_conn *entry,
 			  enum hf_offer_kind kind)
 {
-	struct hf_offer o = { kind, (uint64_t)entry->flow_hash << 8, backend, HF_PIN_ESTABLISHED,
-			      HF_PINNED_LIST_UNKNOWN };
+	struct hf_offer offer = { kind, (uint64_t)entry->flow_hash << 8, backend,
+				  HF_PIN_ESTABLISHED, HF_PINNED_LIST_UNKNOWN };
 	const uint16_t pinned_backend =
-		hf_pin_backend(hf_sharing_lookup_pin(l->sharing, o.flow_hash));
+		hf_pin_backend(hf_sharing_lookup_pin(import->sharing, offer.flow_hash));
 
 	if (pinned_backend && pinned_backend != backend)
-		o.pinned_list = compare_with_pinned_backend(l, pinned_backend, list, entry);
-	if (!hf_sharing_offer(l->sharing, &o))
-		return pinned_backend
-			       ? hf_pin_backend(hf_sharing_lookup_pin(l->sharing, o.flow_hash))
-			       : pinned_backend;
-	hf_exceptions_mark_listed(l->homes, entry, backend);
-	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;
-	hf_sweeper_count_added(l->sweeper, !pinned_backend);
+		offer.pinned_list =
+			compare_with_pinned_backend(import, pinned_backend, list, entry);
+	if (!hf_sharing_offer(import->sharing, &offer))
+		return pinned_backend ? hf_pin_backend(hf_sharing_lookup_pin(import->sharing,
+									     offer.flow_hash))
+				      : pinned_backend;
+	hf_exceptions_mark_listed(import->homes, entry, backend);
+	import->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;
+	hf_sweeper_count_added(import->sweeper, !pinned_backend);
 	return backend;
 }
 
-static void offer_all_listed(struct hf_list_import *l)
+static void offer_all_listed(struct hf_list_import *import)
 {
-	for (const struct hf_listed_conn *e = l->list.cell; e < l->list.cell + l->list.size; e++) {
+	for (const struct hf_listed_conn *e = import->list.cell;
+	     e < import->list.cell + import->list.size; e++) {
 		enum hf_offer_kind kind = HF_OFFER_EXCEPTION + e->offer;
-		uint16_t pinned;
+		uint16_t pinned_backend;
 
 		if (!e->flow_hash)
 			continue;
 		if (kind == HF_OFFER_AT_HOME &&
-		    l->generation != l->homes->hosts.host[l->backend].stability.generation)
+		    import->pools_generation !=
+			    import->homes->hosts.host[import->backend].stability.generation)
 			kind = HF_OFFER_AT_CHOICE;
-		pinned = offer_pin(l, l->backend, &l->list, e, kind);
-		l->result.unpinned += !pinned;
+		pinned_backend = offer_pin(import, import->backend, &import->list, e, kind);
+		import->result.unpinned += !pinned_backend;
 		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT) {
-			l->result.lacks_pin |= !pinned || (pinned != l->backend &&
-							   is_list_stale(l->homes, pinned, e));
-			l->result.is_disputed |= pinned != l->backend;
+			import->result.lacks_pin |=
+				!pinned_backend ||
+				(pinned_backend != import->backend &&
+				 is_list_stale(import->homes, pinned_backend, e));
+			import->result.is_disputed |= pinned_backend != import->backend;
 		}
 	}
 }
 
 /* Handles the pins of connections that `old_list` had, and the new list lacks. If lbhost has
  * restarted in between, the new process may just not see them, so they keep their pins. */
-static void offer_missing(struct hf_list_import *l, const struct hf_conn_list *old_list)
+static void offer_missing(struct hf_list_import *import, const struct hf_conn_list *old_list)
 {
 	for (const struct hf_listed_conn *e = old_list->cell; e < old_list->cell + old_list->size;
 	     e++) {
 		struct hf_listed_conn missing = *e;
 
-		if (!e->flow_hash || hf_conn_list_find(&l->list, e->flow_hash) ||
-		    hf_pin_backend(hf_sharing_lookup_pin(l->sharing, (uint64_t)e->flow_hash
-									     << 8)) != l->backend)
+		if (!e->flow_hash || hf_conn_list_find(&import->list, e->flow_hash) ||
+		    hf_pin_backend(hf_sharing_lookup_pin(
+			    import->sharing, (uint64_t)e->flow_hash << 8)) != import->backend)
 			continue;
 		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
-		if (old_list->ticket != l->list.ticket || l->request.only_services)
-			offer_pin(l, l->backend, old_list, e, HF_OFFER_TO_EXPORT);
-		else if (e->offer == missing.offer && !is_younger_than(l, e, old_list))
-			offer_pin(l, l->backend, old_list, e, HF_OFFER_ENDED);
-		else if (offer_pin(l, l->backend, old_list, e, HF_OFFER_MISSING))
-			hf_conn_list_add(&l->list, missing);
+		if (old_list->ticket != import->list.ticket || import->request.only_services)
+			offer_pin(import, import->backend, old_list, e, HF_OFFER_TO_EXPORT);
+		else if (e->offer == missing.offer && !has_begun_after(import, e, old_list))
+			offer_pin(import, import->backend, old_list, e, HF_OFFER_ENDED);
+		else if (offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING))
+			hf_conn_list_add(&import->list, missing);
 	}
 }
 
 /* Returns the service bits for which all of this backend's services are visible. Several services
  * share each bit. */
-static uint32_t find_visible_bits(const struct hf_list_import *l)
+static uint32_t find_visible_bits(const struct hf_list_import *import)
 {
 	uint32_t any_visible = 0, any_not_visible = 0;
 
 	for (uint32_t id = 0; id < HF_MAX_SERVICES; id++) {
-		const uint16_t pool = l->homes->pool_by_service[id];
+		const uint16_t pool = import->homes->pool_plus_1_by_service[id];
 
-		if (l->visible[id / 64] >> id % 64 & 1)
+		if (import->visible_services[id / 64] >> id % 64 & 1)
 			any_visible |= hf_service_bit(id);
-		else if (pool && hf_all_homes_is_member(l->homes, pool - 1, l->backend))
+		else if (pool && hf_all_homes_is_member(import->homes, pool - 1, import->backend))
 			any_not_visible |= hf_service_bit(id);
 	}
 	return any_visible & ~any_not_visible;
@@ -315,49 +327,51 @@ static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
 		homes->pool[member->pool].is_up_to_date = false;
 }
 
-void hf_list_import_finish(struct hf_list_import *l, int error, struct hf_ms now)
+void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now)
 {
-	struct hf_hosts *hosts = &l->homes->hosts;
-	struct hf_backend_host *h = &hosts->host[l->backend];
+	struct hf_hosts *hosts = &import->homes->hosts;
+	struct hf_backend_host *h = &hosts->host[import->backend];
 	const bool had_listed = h->has_ever_listed;
 
-	if (!error && !hf_hosts_is_same_lbhost(hosts, l->backend, &l->request))
+	if (!error && !hf_hosts_is_same_lbhost(hosts, import->backend, &import->request))
 		error = -ESTALE;
-	if (!error && l->quota_used > hf_sweeper_list_quota(l->sweeper, l->backend))
+	if (!error && import->quota_used > hf_sweeper_list_quota(import->sweeper, import->backend))
 		error = -EDQUOT;
 	if (!error) {
-		offer_all_listed(l);
-		offer_missing(l, &h->list);
-		l->result.visible = find_visible_bits(l);
+		offer_all_listed(import);
+		offer_missing(import, &h->list);
+		import->result.visible = find_visible_bits(import);
 		hf_hosts_free_lists(h);
-		h->list = l->list;
-		h->pinned_without_homes = l->pinned_without_homes;
-		l->list.cell = l->pinned_without_homes.cell = NULL;
+		h->list = import->list;
+		h->pinned_without_homes = import->pinned_without_homes;
+		import->list.cell = import->pinned_without_homes.cell = NULL;
 	}
-	hf_conn_list_free(&l->list);
-	hf_conn_list_free(&l->pinned_without_homes);
-	l->result.error = error;
-	hf_hosts_on_fetch_done(hosts, l->backend, &l->request, &l->result, now);
+	hf_conn_list_free(&import->list);
+	hf_conn_list_free(&import->pinned_without_homes);
+	import->result.error = error;
+	hf_hosts_on_fetch_done(hosts, import->backend, &import->request, &import->result, now);
 	if (h->has_ever_listed && !had_listed)
-		invalidate_pools(l->homes, l->backend);
+		invalidate_pools(import->homes, import->backend);
 }
 
-void hf_list_import_fall_back(const struct hf_list_import *l, uint16_t backend, struct hf_ms now)
+void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t backend,
+			      struct hf_ms now)
 {
-	struct hf_backend_host *h = &l->homes->hosts.host[backend];
+	struct hf_backend_host *h = &import->homes->hosts.host[backend];
 	uint32_t quota;
 
-	if (!hf_hosts_switch_to_records(&l->homes->hosts, backend, now))
+	if (!hf_hosts_switch_to_records(&import->homes->hosts, backend, now))
 		return;
-	quota = hf_sweeper_list_quota(l->sweeper, backend);
+	quota = hf_sweeper_list_quota(import->sweeper, backend);
 	for (const struct hf_listed_conn *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
-		const bool has_pin = e->flow_hash &&
-				     hf_sharing_lookup_pin(l->sharing, (uint64_t)e->flow_hash << 8);
+		const bool has_pin =
+			e->flow_hash &&
+			hf_sharing_lookup_pin(import->sharing, (uint64_t)e->flow_hash << 8);
 
 		if (!e->flow_hash || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))
 			continue;
-		if (offer_pin(l, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
+		if (offer_pin(import, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
 			quota--;
 			h->unpinned -= h->unpinned > 0;
 		}

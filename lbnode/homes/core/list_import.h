@@ -21,9 +21,9 @@ struct hf_list_import {
 	struct hf_conn_list_request request;
 	struct hf_fetch_result result;
 	struct hf_conn_list list, pinned_without_homes;
-	uint32_t generation, quota;
+	uint32_t pools_generation, quota;
 	uint32_t quota_used; /* entries that need a pin, or are duplicates */
-	uint64_t visible[HF_MAX_SERVICES / 64];
+	uint64_t visible_services[HF_MAX_SERVICES / 64];
 };
 
 /* Starts an import if the backend's list is due, and returns whether it is. The caller then fetches
@@ -43,7 +43,8 @@ void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t back
 
 /* Returns whether their last lists show that the backend `own` has the connection, and that `other`
  * does not, although it had one with the same ports at the time `as_of`. */
-bool hf_list_import_refutes(const struct hf_backend_host *own, const struct hf_backend_host *other,
-			    uint64_t flow_hash, struct hf_ms as_of);
+bool hf_list_import_refutes(const struct hf_backend_host *pinned,
+			    const struct hf_backend_host *other, uint64_t flow_hash,
+			    struct hf_ms as_of);
 
 #endif

@@ -14,15 +14,15 @@
 #define PROBE_SOURCE_IPV6 0x01000000
 
 /* Writes the inner packet, a TCP reset that carries the probe's fields. Returns its length. */
-static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_params *p)
+static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_params *params)
 {
-	const bool is_ipv4 = p->vip.family == 4;
+	const bool is_ipv4 = params->vip.family == 4;
 	const size_t ip_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	struct hf_outer_header ip = { .source = { htonl(is_ipv4 ? PROBE_SOURCE_IPV4
 								: PROBE_SOURCE_IPV6) },
 				      .protocol = IPPROTO_TCP };
-	struct hf_return_probe tcp = { .backend = p->id,
-				       .secret = p->secret,
+	struct hf_return_probe tcp = { .backend = params->id,
+				       .secret = params->secret,
 				       .offset = 5 << 4,
 				       .flags = HF_TCP_RST,
 				       .node_version = HF_RETURNS_ERRORS_TOO };
@@ -31,7 +31,7 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 		       htons(tcp.node_version << 8);
 
 	for (int i = 0; i < 4; i++)
-		sum += ip.destination[i] = p->vip.word[i];
+		sum += ip.destination[i] = params->vip.word[i];
 	tcp.checksum = hf_checksum_fold(sum);
 	if (is_ipv4)
 		hf_write_ipv4((void *)out, &ip, ip_length + sizeof(tcp));
@@ -47,23 +47,24 @@ static void use_privileged_port(struct udphdr *udp, uint32_t entropy)
 }
 
 size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
-			    const struct hf_return_probe_params *p)
+			    const struct hf_return_probe_params *params)
 {
-	const uint8_t encapsulation = p->backend->encapsulation;
+	const uint8_t encapsulation = params->backend->encapsulation;
 	const uint32_t outer_length = hf_outer_length(encapsulation);
 	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], packet[HF_PROBE_FRAME_MAX / 4];
-	const struct hf_inner_info inner = { .entropy = p->entropy,
+	const struct hf_inner_info inner = { .entropy = params->entropy,
 					     .length = write_reset_packet(packet + outer_length / 4,
-									  p),
-					     .family = p->vip.family,
+									  params),
+					     .family = params->vip.family,
 					     .ttl = HF_RETURN_TTL };
 	const uint16_t type = hf_ethertype_of(encapsulation, &inner);
-	const size_t l2_length = hf_write_ethernet(ethernet, p->nexthop, type) - (void *)ethernet;
+	const size_t l2_length =
+		hf_write_ethernet(ethernet, params->nexthop, type) - (void *)ethernet;
 
-	hf_write_outer(packet, (void *)packet + sizeof(packet), p->backend, encapsulation, &inner,
-		       outer_length);
-	if (encapsulation == hf_as_gue(encapsulation) && !p->is_unprivileged)
-		use_privileged_port((void *)packet + outer_length - HF_GUE_BYTES, p->entropy);
+	hf_write_outer(packet, (void *)packet + sizeof(packet), params->backend, encapsulation,
+		       &inner, outer_length);
+	if (encapsulation == hf_as_gue(encapsulation) && !params->is_unprivileged)
+		use_privileged_port((void *)packet + outer_length - HF_GUE_BYTES, params->entropy);
 	memcpy(frame, ethernet, l2_length);
 	memcpy(frame + l2_length, packet, outer_length + inner.length);
 	return l2_length + outer_length + inner.length;

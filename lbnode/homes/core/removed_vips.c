@@ -6,15 +6,16 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/homes/core/all_homes.h"
 
-static uint64_t find_overlapping(const struct hf_removed_vips *r, const struct hf_prefix *vips)
+static uint64_t find_overlapping(const struct hf_removed_vips *removed,
+				 const struct hf_prefix *vips)
 {
 	uint64_t found = 0;
 
-	for (uint32_t i = 0; i < HF_REMOVED_VIPS_MAX && r->valid >> i; i++)
-		if (hf_prefix_contains(&r->vips[i], &vips->address) ||
-		    hf_prefix_contains(vips, &r->vips[i].address))
+	for (uint32_t i = 0; i < HF_REMOVED_VIPS_MAX && removed->tracked >> i; i++)
+		if (hf_prefix_contains(&removed->vips[i], &vips->address) ||
+		    hf_prefix_contains(vips, &removed->vips[i].address))
 			found |= 1ULL << i;
-	return found & r->valid;
+	return found & removed->tracked;
 }
 
 static bool is_removed_tcp(const struct hf_service *s)
@@ -22,7 +23,7 @@ static bool is_removed_tcp(const struct hf_service *s)
 	return s->is_draining && hf_is_stateful_tcp(s);
 }
 
-static void find_removed(struct hf_removed_vips *r, const struct hf_service_table *services)
+static void find_removed(struct hf_removed_vips *removed, const struct hf_service_table *services)
 {
 	const struct hf_service *const end = services->cell + HF_SERVICE_CELLS;
 	struct hf_prefix vips;
@@ -32,25 +33,25 @@ static void find_removed(struct hf_removed_vips *r, const struct hf_service_tabl
 	     s++) {
 		if (!is_removed_tcp(s))
 			continue;
-		r->vips[count] = hf_service_vips(s);
-		if (!find_overlapping(r, &r->vips[count]))
-			r->valid |= 1ULL << count++;
+		removed->vips[count] = hf_service_vips(s);
+		if (!find_overlapping(removed, &removed->vips[count]))
+			removed->tracked |= 1ULL << count++;
 	}
-	for (const struct hf_service *s = services->cell; s < end && r->valid; s++) {
+	for (const struct hf_service *s = services->cell; s < end && removed->tracked; s++) {
 		if (!s->protocol)
 			continue;
 		vips = hf_service_vips(s);
-		r->service_count += is_removed_tcp(s);
+		removed->service_count += is_removed_tcp(s);
 		if (is_removed_tcp(s))
-			r->by_pool[s->pool] |= find_overlapping(r, &vips);
+			removed->by_pool[s->pool] |= find_overlapping(removed, &vips);
 		else
-			r->valid &= ~find_overlapping(r, &vips);
+			removed->tracked &= ~find_overlapping(removed, &vips);
 	}
 }
 
 static bool are_equal(const struct hf_removed_vips *a, const struct hf_removed_vips *b)
 {
-	bool is_same = a->valid == b->valid && a->service_count == b->service_count &&
+	bool is_same = a->tracked == b->tracked && a->service_count == b->service_count &&
 		       !memcmp(a->by_pool, b->by_pool, sizeof(a->by_pool));
 
 	for (uint32_t i = 0; is_same && i < HF_REMOVED_VIPS_MAX; i++)
@@ -61,30 +62,31 @@ static bool are_equal(const struct hf_removed_vips *a, const struct hf_removed_v
 
 /* An unchanged set keeps its generation, so that the usage from earlier lists outlasts changes of
  * other pools. */
-void hf_removed_vips_configure(struct hf_removed_vips *r, const struct hf_service_table *services)
+void hf_removed_vips_configure(struct hf_removed_vips *removed,
+			       const struct hf_service_table *services)
 {
-	struct hf_removed_vips next = { .generation = r->generation + 1 };
+	struct hf_removed_vips next = { .generation = removed->generation + 1 };
 
 	find_removed(&next, services);
-	if (!are_equal(r, &next))
-		*r = next;
+	if (!are_equal(removed, &next))
+		*removed = next;
 }
 
-void hf_removed_vips_add_entry(const struct hf_removed_vips *r,
+void hf_removed_vips_add_entry(const struct hf_removed_vips *removed,
 			       const struct hf_conn_list_entry *entry,
 			       struct hf_removed_vips_usage *usage)
 {
 	struct hf_address address = { .family = entry->flow.family };
 	struct hf_prefix vip;
 
-	if (!r->valid)
+	if (!removed->tracked)
 		return;
 	memcpy(address.word, entry->flow.destination, hf_address_length(address.family));
 	vip = hf_prefix_of_host(&address);
 	if (entry->kind != HF_CONN_ENTRY_SERVICE)
-		usage->connected |= find_overlapping(r, &vip);
+		usage->with_connections |= find_overlapping(removed, &vip);
 	else if (entry->value == HF_SOCKETS_VISIBLE)
-		usage->visible |= find_overlapping(r, &vip);
+		usage->visible |= find_overlapping(removed, &vip);
 }
 
 void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
@@ -99,20 +101,22 @@ void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 /* Returns the VIPs for which the backend's last list shows no connection. If its lbhost has never
  * seen a connection to a VIP begin, it may be unable to see them. But such connections would have
  * pins (flow table entries). */
-static uint64_t find_unconnected(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
+static uint64_t find_without_connections(const struct hf_all_homes *homes, uint16_t id,
+					 bool has_pins)
 {
 	const struct hf_backend_host *h = &homes->hosts.host[id];
 
 	if (h->has_hidden_sockets || h->removed_vips.generation != homes->removed_vips.generation)
 		return 0;
-	return ~h->removed_vips.connected & (has_pins ? h->removed_vips.visible : UINT64_MAX);
+	return ~h->removed_vips.with_connections &
+	       (has_pins ? h->removed_vips.visible : UINT64_MAX);
 }
 
 /* Returns the VIPs that may have connections at the backend. */
 static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
-	const uint64_t unconnected = find_unconnected(homes, id, has_pins);
+	const uint64_t unconnected = find_without_connections(homes, id, has_pins);
 	uint64_t used = 0;
 
 	if (!member) /* a backend without pools was already draining when this lbnode took over */
@@ -131,7 +135,7 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 uint64_t hf_removed_vips_find_unused(const struct hf_all_homes *homes,
 				     const struct hf_backends *backends, const uint32_t *pin_counts)
 {
-	uint64_t unused = homes->removed_vips.valid;
+	uint64_t unused = homes->removed_vips.tracked;
 
 	for (uint32_t id = 0; id < homes->pool_end && unused; id++)
 		if (homes->pool[id].agreement == HF_TABLES_DIFFER)

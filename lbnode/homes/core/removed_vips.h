@@ -22,7 +22,7 @@ struct hf_all_homes;
 /* The VIPs whose only services are removed TCP services. Zero-initialize it. */
 struct hf_removed_vips {
 	struct hf_prefix vips[HF_REMOVED_VIPS_MAX];
-	uint64_t valid; /* bitmap of the entries of `vips` that are in use */
+	uint64_t tracked; /* bitmap of the entries of `vips` that are in use */
 	uint64_t by_pool[HF_MAX_POOLS];
 	uint32_t service_count; /* number of removed TCP services */
 	uint32_t generation;	/* increases when the bits are assigned to other VIPs */
@@ -32,7 +32,7 @@ struct hf_removed_vips {
  * which have sockets that its lbhost agent can see. */
 struct hf_removed_vips_usage {
 	uint32_t generation;
-	uint64_t connected, visible;
+	uint64_t with_connections, visible;
 };
 
 /* Finds the removed VIPs in the installed service table. */

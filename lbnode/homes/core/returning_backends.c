@@ -15,15 +15,16 @@ static bool may_return_packets(const struct hf_membership *member, const struct 
 }
 
 void hf_returning_backends_write(struct hf_returning_backends *returning, uint32_t pool_end,
-				 const struct hf_memberships *m, const struct hf_hosts *hosts)
+				 const struct hf_memberships *memberships,
+				 const struct hf_hosts *hosts)
 {
 	union hf_span spans[HF_MAX_POOLS] = { { .bits = 0 } };
 	uint16_t counts[HF_MAX_POOLS] = { 0 };
 	uint32_t used = 0;
 
 	returning->active_half ^= 1;
-	for (uint32_t i = 1; i <= m->count; i++)
-		counts[m->all[i].pool] += may_return_packets(&m->all[i], hosts);
+	for (uint32_t i = 1; i <= memberships->count; i++)
+		counts[memberships->all[i].pool] += may_return_packets(&memberships->all[i], hosts);
 	for (uint32_t pool = 0; pool < pool_end; pool++) {
 		if (counts[pool] > HF_RETURNING_PER_POOL ||
 		    used + counts[pool] > HF_RETURNING_TOTAL)
@@ -31,8 +32,8 @@ void hf_returning_backends_write(struct hf_returning_backends *returning, uint32
 		spans[pool].first = returning->active_half * HF_RETURNING_TOTAL + used;
 		used += counts[pool];
 	}
-	for (uint32_t i = 1; i <= m->count; i++) {
-		const struct hf_membership *member = &m->all[i];
+	for (uint32_t i = 1; i <= memberships->count; i++) {
+		const struct hf_membership *member = &memberships->all[i];
 		union hf_span *span = &spans[member->pool];
 
 		if (member->pool < pool_end && counts[member->pool] &&

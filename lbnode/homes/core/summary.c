@@ -9,46 +9,46 @@
 
 /* Clears whole 16-bit entries, not bytes: a reader would mistake a half-cleared id for another
  * backend's. */
-void hf_summary_clear(struct hf_summary *s, uint32_t size)
+void hf_summary_clear(struct hf_summary *summary, uint32_t size)
 {
-	for (uint32_t i = 0; s && i < size && i < HF_SUMMARY_SLOTS; i++)
-		((volatile uint16_t *)s->wide)[i] = HF_NO_BACKEND;
+	for (uint32_t i = 0; summary && i < size && i < HF_SUMMARY_SLOTS; i++)
+		((volatile uint16_t *)summary->wide)[i] = HF_NO_BACKEND;
 }
 
-void hf_summary_set_members(struct hf_summary *s, const struct hf_slot *slots, uint32_t size)
+void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size)
 {
 	bool is_member[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
 	uint32_t count = 1;
 
-	if (!s)
+	if (!summary)
 		return;
-	memset(s->member, 0, sizeof(s->member));
+	memset(summary->member, 0, sizeof(summary->member));
 	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
 		if (is_member[slots[i].backend])
 			continue;
 		is_member[slots[i].backend] = true;
 		if (count < HF_SUMMARY_MEMBERS)
-			s->member[count] = slots[i].backend;
+			summary->member[count] = slots[i].backend;
 		count++;
 	}
-	s->is_wide = count > HF_SUMMARY_MEMBERS;
+	summary->is_wide = count > HF_SUMMARY_MEMBERS;
 }
 
-void hf_summary_update(struct hf_summary *s, const struct hf_slot *slots, uint32_t size)
+void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size)
 {
 	uint8_t index_of[HF_MAX_BACKENDS] = { 0 };
 
-	if (!s)
+	if (!summary)
 		return;
-	for (uint32_t i = 1; i < HF_SUMMARY_MEMBERS && s->member[i]; i++)
-		index_of[s->member[i]] = i;
+	for (uint32_t i = 1; i < HF_SUMMARY_MEMBERS && summary->member[i]; i++)
+		index_of[summary->member[i]] = i;
 	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
 		const uint16_t home = slots[i].home == slots[i].backend ? slots[i].home : 0;
 
 		/* Write only changes: a write evicts the cache line from all other CPUs. */
-		if (s->is_wide && s->wide[i] != home)
-			s->wide[i] = home;
-		else if (!s->is_wide && s->narrow[i] != index_of[home])
-			s->narrow[i] = index_of[home];
+		if (summary->is_wide && summary->wide[i] != home)
+			summary->wide[i] = home;
+		else if (!summary->is_wide && summary->narrow[i] != index_of[home])
+			summary->narrow[i] = index_of[home];
 	}
 }

@@ -198,7 +198,7 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	(void)state;
 	hf_memberships_remove_backend(n.memberships, THIRD);
 	hf_memberships_add(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
-	n.settled.pool[1].are_enabled = true;
+	n.settled.pool[1].allows_homes = true;
 	give_list(THIRD, 0, 0);
 	assert_int_equal(n.settled.hosts.host[THIRD].visible, hf_service_bit(0));
 }

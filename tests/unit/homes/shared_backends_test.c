@@ -70,7 +70,7 @@ static void pins_of_a_pool_without_homes_cost_its_twin_nothing(void **state)
 	(void)state;
 	use_whole_table();
 	add_twin_pool(1);
-	n.settled.pool[0].are_enabled = n.settled.pool[0].has_any_home = false;
+	n.settled.pool[0].allows_homes = n.settled.pool[0].has_any_home = false;
 	hf_all_homes_write_modes(&n.settled);
 	pin_silent_flow(1, HOME);
 	pin_silent_flow(2, HOME);
