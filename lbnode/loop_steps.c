@@ -92,16 +92,16 @@ static void stop_changes(struct hf_parts *p)
 static int start_l2_announcer(struct hf_parts *p)
 {
 	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
-						       &p->l2_announcer.segment };
+						       &p->l2_announcer.socket };
 	const struct hf_l2_announcer_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.interfaces = &p->interfaces,
 		.presences = &p->presences,
-		.lease = &p->lease,
+		.lease_client = &p->lease,
 		.readiness = &p->readiness,
-		.checking = &p->checks.runner,
-		.direct = &p->direct_monitor,
+		.check_runner = &p->checks.runner,
+		.direct_monitor = &p->direct_monitor,
 	};
 
 	hf_direct_monitor_init(&p->direct_monitor, &direct);
@@ -125,7 +125,7 @@ static int start_announcer(struct hf_parts *p)
 		.health = p->health,
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
-		.lease = &p->lease,
+		.lease_client = &p->lease,
 		.l2_announcer = &p->l2_announcer,
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,

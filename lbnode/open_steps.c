@@ -245,7 +245,7 @@ static int open_readiness(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,
-		.lease = &p->lease,
+		.lease_client = &p->lease,
 		.health = p->health,
 	};
 

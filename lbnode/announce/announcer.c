@@ -52,9 +52,9 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 		.passes_checks =
 			!is_checked || !hf_health_fails_only_here(deps->health, target, hf_now()),
 		.is_silent = is_path_silent(deps, id, is_checked ? target : NULL),
-		.node = pool->has_one_active
-				? hf_self_checker_read(hf_health_kv_store(deps->health), key)
-				: 0,
+		.node_id = pool->has_one_active
+				   ? hf_self_checker_read(hf_health_kv_store(deps->health), key)
+				   : 0,
 	};
 }
 
@@ -98,12 +98,12 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 {
 	const struct hf_announcer_deps *deps = context;
 
-	for (size_t i = 0; i < reply.open_link_count; i++)
+	for (size_t i = 0; i < reply.uncovered_link_count; i++)
 		hf_auto_interfaces_offer(deps->interfaces,
-					 hf_netlink_get_ifindex(reply.open_links[i]));
+					 hf_netlink_get_ifindex(reply.uncovered_links[i]));
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
-		reply.lacks);
+		reply.missing_vips);
 	hf_l2_announcer_reassign(deps->l2_announcer);
 }
 
@@ -111,7 +111,8 @@ void hf_announcer_configure(struct hf_announcer *a)
 {
 	const struct hf_config_bgp *bgp = &a->deps.lbnode->config->bgp;
 
-	hf_lease_client_set_lease_time(a->deps.lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
+	hf_lease_client_set_lease_time(a->deps.lease_client, HF_MS(bgp->lease_time_ms),
+				       bgp->local_as);
 	if (!bgp->lease_time_ms)
 		on_lbbgp_reply(&a->deps, (struct hf_lease_reply){ .can_announce = false });
 }
@@ -119,12 +120,12 @@ void hf_announcer_configure(struct hf_announcer *a)
 void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *deps)
 {
 	a->deps = *deps;
-	hf_lease_client_start(deps->lease, deps->lbnode->loop, deps->lbnode->instance, fill_lease,
-			      on_lbbgp_reply, &a->deps);
+	hf_lease_client_start(deps->lease_client, deps->lbnode->loop, deps->lbnode->instance,
+			      fill_lease, on_lbbgp_reply, &a->deps);
 	hf_announcer_configure(a);
 }
 
 void hf_announcer_stop(struct hf_announcer *a)
 {
-	hf_lease_client_stop(a->deps.lease);
+	hf_lease_client_stop(a->deps.lease_client);
 }

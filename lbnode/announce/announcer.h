@@ -21,7 +21,7 @@ struct hf_announcer_deps {
 	const struct hf_path_probes *path_probes;
 	struct hf_readiness *readiness;
 	/* Modules that get the result, or lbbgp's reply: */
-	struct hf_lease_client *lease;
+	struct hf_lease_client *lease_client;
 	struct hf_l2_announcer *l2_announcer;
 	struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;

@@ -57,7 +57,7 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	const struct hf_l2_announcer *l2 = context;
 
 	if (is_answered_by_lbnode(l2, addr))
-		return hf_l2_socket_subscribe(&l2->segment, addr->ifindex, &addr->address,
+		return hf_l2_socket_subscribe(&l2->socket, addr->ifindex, &addr->address,
 					      lifetime.ms);
 	return hf_netlink_hold_address(l2->deps.forwarding->netlink, addr->ifindex, &addr->address,
 				       (uint32_t)((lifetime.ms + 999) / 1000));
@@ -80,7 +80,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 	if (!link)
 		return;
 	if (!addr->is_held)
-		hf_l2_socket_join_dad_group(&l2->segment, addr->ifindex, &addr->address);
+		hf_l2_socket_join_dad_group(&l2->socket, addr->ifindex, &addr->address);
 	/* RFC 5227 allows ARP probes only before an address is in use, so routine queries are sent
 	 * as ordinary requests. */
 	if (kind == HF_NEIGHBOUR_PROBE && addr->host_address.family == 4 &&
@@ -91,7 +91,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 		length = hf_neighbour_write(frame, kind, &addr->address, link->mac);
 	if (is_unicast)
 		memcpy(frame, addr->claimant_mac, sizeof(addr->claimant_mac));
-	hf_l2_socket_send(&l2->segment, addr->ifindex, frame, length);
+	hf_l2_socket_send(&l2->socket, addr->ifindex, frame, length);
 }
 
 static const struct hf_l2_election_ops election_ops = {
@@ -109,9 +109,9 @@ static void run_election(void *context)
 	struct hf_l2_announcer *l2 = context;
 	struct hf_ms next;
 
-	if (!l2->segment.is_listening)
+	if (!l2->socket.is_listening)
 		return;
-	hf_l2_socket_read(&l2->segment);
+	hf_l2_socket_read(&l2->socket);
 	next = hf_l2_election_tick(&l2->election, hf_now());
 	if (next.ms != HF_NEVER)
 		uv_timer_start(&l2->timer, on_election_timer,
@@ -192,7 +192,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		hf_l2_election_on_frame(&l2->election, kind, ifindex, address, mac, hf_now());
 	if (kind != HF_NEIGHBOUR_CLAIM)
 		return;
-	hf_direct_monitor_on_frame(l2->deps.direct, address, mac);
+	hf_direct_monitor_on_frame(l2->deps.direct_monitor, address, mac);
 	if (!addr && hf_presences_find(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
@@ -277,15 +277,15 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
  * added the held address, or if the host's own was added again. */
 static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifaddrs *held)
 {
-	bool has_passed = false;
+	bool has_seen_held = false;
 	struct hf_address own;
 
 	for (const struct ifaddrs *a = ifaddrs; a; a = a->ifa_next) {
-		has_passed |= a == held;
+		has_seen_held |= a == held;
 		if (strcmp(a->ifa_name, held->ifa_name) == 0 &&
 		    hf_address_from_sockaddr(a->ifa_addr, &own) && own.family == 4 &&
 		    !hf_ifaddr_has_no_subnet(a))
-			return has_passed;
+			return has_seen_held;
 	}
 	return false;
 }
@@ -375,18 +375,18 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
-	const uint32_t old_count = l2->other_nics;
+	const uint32_t old_count = l2->other_nic_count;
 
 	/* The kernel does not report changes of the NICs' settings, so poll while there are other
 	 * NICs. */
-	if ((l2->are_nics_current && !l2->other_nics) || !l2->election.count ||
+	if ((l2->are_nics_current && !l2->other_nic_count) || !l2->election.count ||
 	    !get_config(l2)->node.sets_up)
 		return;
 	l2->are_nics_current = true;
-	l2->other_nics = hf_other_nics_suppress_arp(l2->deps.lbnode->instance,
-						    (const char *const *)interfaces->names,
-						    interfaces->nic_count);
-	if (l2->other_nics > old_count)
+	l2->other_nic_count = hf_other_nics_suppress_arp(l2->deps.lbnode->instance,
+							 (const char *const *)interfaces->names,
+							 interfaces->nic_count);
+	if (l2->other_nic_count > old_count)
 		announce_own_addresses(l2);
 }
 
@@ -414,7 +414,8 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 
 	return ((has_next_hops || get_config(l2)->by_arp) &&
 		(l2->deps.readiness->draining || l2->is_cut_off)) ||
-	       (has_next_hops && l2->deps.lease->has_reply && l2->deps.lease->withdrawn);
+	       (has_next_hops && l2->deps.lease_client->has_reply &&
+		l2->deps.lease_client->withdrawn);
 }
 
 /* A node that can't announce by BGP, but could serve, keeps the next hops that it holds, since
@@ -422,7 +423,7 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
  * address. */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 {
-	const struct hf_speakers *speakers = &l2->deps.lease->speakers, unknown = { 0 };
+	const struct hf_speakers *speakers = &l2->deps.lease_client->speakers, unknown = { 0 };
 	const bool should_yield = hf_l2_announcer_should_yield(l2);
 
 	if (!l2->election.count)
@@ -441,12 +442,12 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 
 	if (!config->by_arp)
 		l2->vip_count = 0;
-	hf_l2_socket_leave_dad_groups(&l2->segment);
+	hf_l2_socket_leave_dad_groups(&l2->socket);
 	hf_l2_election_configure(&l2->election, &config->bgp.steady, l2->vips, l2->vip_count,
 				 HF_MS(config->bgp.lease_time_ms), hf_now());
 	if (l2->election.count) {
 		hf_rx_probes_find_routers(l2);
-		hf_l2_socket_listen(&l2->segment, l2->deps.lbnode->loop);
+		hf_l2_socket_listen(&l2->socket, l2->deps.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
 	suppress_arp_on_other_nics(l2);
@@ -458,7 +459,7 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
 			       uint32_t count)
 {
-	bool has_switched = false;
+	bool has_active_node_changed = false;
 
 	for (uint32_t i = 0; i < count; i++) {
 		struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, &vips[i].vips.address);
@@ -466,10 +467,10 @@ static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease
 		if (!addr || !hf_prefix_is_host(&vips[i].vips))
 			continue;
 		addr->is_draining = vips[i].is_removed;
-		has_switched |= addr->active_node != vips[i].active_node;
+		has_active_node_changed |= addr->active_node != vips[i].active_node;
 		addr->active_node = vips[i].active_node;
 	}
-	return has_switched;
+	return has_active_node_changed;
 }
 
 void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
@@ -494,7 +495,7 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_
 
 void hf_l2_announcer_open(struct hf_l2_announcer *l2, const struct hf_config *config)
 {
-	int err = hf_l2_socket_open(&l2->segment);
+	int err = hf_l2_socket_open(&l2->socket);
 
 	if (err && (config->bgp.steady.next_hops || config->by_arp))
 		hf_error("can't open a packet socket: %s; next hops and ARP need one, so grant "
@@ -504,16 +505,16 @@ void hf_l2_announcer_open(struct hf_l2_announcer *l2, const struct hf_config *co
 
 void hf_l2_announcer_close(struct hf_l2_announcer *l2)
 {
-	hf_l2_socket_close(&l2->segment);
+	hf_l2_socket_close(&l2->socket);
 }
 
 void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announcer_deps *deps)
 {
 	l2->deps = *deps;
-	l2->segment.on_neighbour = on_neighbour_frame;
-	l2->segment.resolve = get_reply_mac;
-	l2->segment.on_batch_end = run_election;
-	l2->segment.context = l2;
+	l2->socket.on_neighbour = on_neighbour_frame;
+	l2->socket.resolve = get_reply_mac;
+	l2->socket.on_batch_end = run_election;
+	l2->socket.context = l2;
 	hf_l2_election_init(&l2->election, &election_ops, l2);
 	hf_rx_probes_init(l2);
 	uv_timer_init(l2->deps.lbnode->loop, &l2->timer);
@@ -523,7 +524,7 @@ void hf_l2_announcer_start(struct hf_l2_announcer *l2, const struct hf_l2_announ
 
 void hf_l2_announcer_stop(struct hf_l2_announcer *l2)
 {
-	hf_l2_socket_stop(&l2->segment);
+	hf_l2_socket_stop(&l2->socket);
 	uv_close((uv_handle_t *)&l2->timer, NULL);
 }
 

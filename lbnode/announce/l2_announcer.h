@@ -18,24 +18,24 @@ struct hf_l2_announcer_deps {
 	const struct hf_forwarding *forwarding;
 	const struct hf_interfaces *interfaces;
 	const struct hf_presences *presences;
-	const struct hf_lease_client *lease;
+	const struct hf_lease_client *lease_client;
 	struct hf_readiness *readiness;
-	struct hf_check_runner *checking;
-	struct hf_direct_monitor *direct; /* shares the segment's socket */
+	struct hf_check_runner *check_runner;
+	struct hf_direct_monitor *direct_monitor; /* shares the segment's socket */
 };
 
 struct hf_l2_announcer {
 	struct hf_l2_announcer_deps deps;
 	uv_timer_t timer;
-	struct hf_l2_socket segment;
+	struct hf_l2_socket socket;
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
 	bool is_cut_off;	  /* this node can't reach backends that other nodes reach */
 	bool is_subnet_missing;	  /* no interface is on the next hops' subnet; logged once */
 	bool was_address_removed; /* another program has removed an address that this node holds */
-	bool are_nics_current;	  /* no link has changed since `other_nics` was counted */
+	bool are_nics_current;	  /* no link has changed since `other_nic_count` was counted */
 	bool are_routers_current; /* no route has changed since the routers were looked up */
-	uint32_t other_nics;	  /* number of NICs without the data plane (lib/nic/other_nics.h) */
+	uint32_t other_nic_count; /* number of NICs without the data plane (lib/nic/other_nics.h) */
 	struct hf_l2_election election;
 };
 

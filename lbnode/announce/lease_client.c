@@ -55,7 +55,7 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->usable = vip->usable;
 	to->reachable = vip->reachable;
 	to->needed = vip->needed;
-	to->nodes = vip->nodes;
+	to->nodes = vip->node_count;
 	to->leaving = vip->is_removed;
 	to->is_cut_off = vip->is_cut_off;
 	to->open = vip->enabled;
@@ -164,7 +164,7 @@ static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 		return;
 	}
 	c->withdrawn = m->taken->withdrawn;
-	c->is_needed = m->taken->is_needed;
+	c->is_last_announcer = m->taken->is_needed;
 	c->on_reply(c->context,
 		    (struct hf_lease_reply){ m->taken->can_announce, m->taken->lacks,
 					     m->taken->open_links, m->taken->n_open_links });

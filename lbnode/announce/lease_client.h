@@ -25,9 +25,11 @@ struct hf_lease {
 /* lbbgp's reply to a lease. */
 struct hf_lease_reply {
 	bool can_announce; /* a router receives VIP routes from this node */
-	uint64_t lacks;	   /* bitmap of the VIPs that it can't announce (lib/cluster/speakers.h) */
-	char *const *open_links; /* interfaces with a BGP session, but without the data plane */
-	size_t open_link_count;
+	/* Bitmap of the VIPs that it can't announce (lib/cluster/speakers.h). */
+	uint64_t missing_vips;
+	/* Interfaces with a BGP session, but without the data plane. */
+	char *const *uncovered_links;
+	size_t uncovered_link_count;
 };
 
 /* Callback for lbbgp's reply. It is also called, with can_announce false, when the connection to
@@ -45,7 +47,7 @@ struct hf_lease_client {
 	bool connected;
 	/* Whether lbbgp has replied on this connection, and two flags of its last reply: BIRD
 	 * announces no VIP; a VIP stays announced because no other node takes over. */
-	bool has_reply, withdrawn, is_needed;
+	bool has_reply, withdrawn, is_last_announcer;
 	struct hf_ms lease_time; /* how long a lease lasts */
 	/* When the last lease expires, even if lbbgp is down; monotonic clock. */
 	struct hf_ms lease_expires;

@@ -51,7 +51,7 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
-	hf_lease_client_renew_soon(r->deps.lease);
+	hf_lease_client_renew_soon(r->deps.lease_client);
 }
 
 /* Returns whether all service files have been read. A node that was already serving stays ready if
@@ -94,7 +94,8 @@ static const char *find_awaited_source(struct hf_readiness *r)
 	const struct hf_config_pool *pool = NULL;
 
 	if (!r->has_pool_sources && !r->deps.dataplane->took_over &&
-	    r->deps.lease->speakers.count && hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
+	    r->deps.lease_client->speakers.count &&
+	    hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
 		pool = find_unconfirmed_pool(r->deps.forwarding);
 	r->has_pool_sources = !pool;
 	if (!pool)
@@ -128,7 +129,7 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 void hf_readiness_set_synced(struct hf_readiness *r)
 {
 	r->is_synced = true;
-	hf_lease_client_renew_soon(r->deps.lease);
+	hf_lease_client_renew_soon(r->deps.lease_client);
 }
 
 void hf_readiness_set_config_outdated(struct hf_readiness *r, bool is_config_outdated)
@@ -169,7 +170,7 @@ static bool update_drain(struct hf_readiness *r, const char *author, const char 
 	r->draining = draining;
 	r->idle_since = hf_now();
 	hf_sync_client_set_draining(r->deps.sync, draining);
-	hf_lease_client_renew_soon(r->deps.lease);
+	hf_lease_client_renew_soon(r->deps.lease_client);
 	log_drain(draining, draining ? r->drain.author : author,
 		  draining ? r->drain.reason : reason);
 	return true;

@@ -16,7 +16,7 @@ struct hf_readiness_deps {
 	const struct hf_dataplane *dataplane;
 	const struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;
-	struct hf_lease_client *lease;
+	struct hf_lease_client *lease_client;
 	const struct hf_health *health;
 };
 

@@ -46,8 +46,8 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
 		length = hf_neighbour_write(frame, HF_NEIGHBOUR_PROBE, neighbour, link->mac);
-	hf_l2_socket_listen(&announcer->segment, announcer->deps.lbnode->loop);
-	hf_l2_socket_send(&announcer->segment, ifindex, frame, length);
+	hf_l2_socket_listen(&announcer->socket, announcer->deps.lbnode->loop);
+	hf_l2_socket_send(&announcer->socket, ifindex, frame, length);
 }
 
 static void ping_all_hosts(void *context, uint32_t ifindex)
@@ -59,7 +59,7 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 	struct hf_address source;
 
 	if (link && find_source_address(ifindex, &link_local, &source))
-		hf_l2_socket_send(&announcer->segment, ifindex, frame,
+		hf_l2_socket_send(&announcer->socket, ifindex, frame,
 				  hf_neighbour_write_ping(frame, &source, link->mac));
 }
 
@@ -76,19 +76,19 @@ static bool may_carry_client_traffic(const struct hf_l2_election *election, uint
 static void on_frame_received(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
-	struct hf_check_runner *checking = announcer->deps.checking;
+	struct hf_check_runner *check_runner = announcer->deps.check_runner;
 
 	if (!hf_rx_check_on_frame(&announcer->election.rx_check, ifindex, hf_now()) ||
-	    !hf_health_needs_neighbour_probes(checking->health) ||
+	    !hf_health_needs_neighbour_probes(check_runner->health) ||
 	    !may_carry_client_traffic(&announcer->election, ifindex))
 		return;
-	hf_health_on_neighbour_reply(checking->health, hf_now());
-	hf_check_runner_reschedule(checking);
+	hf_health_on_neighbour_reply(check_runner->health, hf_now());
+	hf_check_runner_reschedule(check_runner);
 }
 
 void hf_rx_probes_init(struct hf_l2_announcer *announcer)
 {
-	announcer->segment.on_any_frame = on_frame_received;
+	announcer->socket.on_any_frame = on_frame_received;
 	announcer->election.rx_check.send_request = send_neighbour_request;
 	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
 	announcer->election.rx_check.context = announcer;
@@ -126,13 +126,13 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing)
 {
 	const bool health_needs_probes =
-		hf_health_needs_neighbour_probes(announcer->deps.checking->health);
+		hf_health_needs_neighbour_probes(announcer->deps.check_runner->health);
 	struct hf_rx_check *rx_check = &announcer->election.rx_check;
 
 	rx_check->is_node_missing = is_node_missing;
 	if (health_needs_probes || announcer->election.count)
 		hf_rx_probes_find_routers(announcer);
-	for (uint32_t i = 0; health_needs_probes && i < rx_check->count; i++)
+	for (uint32_t i = 0; health_needs_probes && i < rx_check->segment_count; i++)
 		if (may_carry_client_traffic(&announcer->election, rx_check->segment[i].ifindex))
 			hf_rx_check_probe(rx_check, rx_check->segment[i].ifindex, hf_now());
 }

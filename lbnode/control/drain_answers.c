@@ -44,7 +44,7 @@ bool hf_answer_state(const struct hf_drain_answers_deps *n, struct hf_connection
 	body.others = sync->has_other_owners;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(n->lease);
-	body.is_needed = n->lease->has_reply && n->lease->is_needed;
+	body.is_needed = n->lease->has_reply && n->lease->is_last_announcer;
 	body.held = hf_l2_election_count_held(n->l2_election, true) +
 		    hf_l2_election_count_held(n->l2_election, false);
 	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);

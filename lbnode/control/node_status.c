@@ -217,7 +217,7 @@ static void fill_hop(const struct hf_node_status_deps *n, const struct hf_l2_add
 	out->address = HF_TEXT_BY(hf_address_format, &hop->address);
 	out->held = hop->is_held;
 	out->own = hop->role == HF_L2_ROLE_PRIMARY;
-	out->since_ms = hf_now().ms - hop->held_changed.ms;
+	out->since_ms = hf_now().ms - hop->held_changed_at.ms;
 	if (link)
 		out->mac = format_mac(link->mac);
 	if (!hop->claimed_at.ms)

@@ -84,7 +84,7 @@ static void release_address(struct hf_l2_election *e, struct hf_l2_addr *addr, c
 	log_move(addr, "released", reason);
 	e->ops->release(e->context, addr);
 	addr->is_held = false;
-	addr->held_changed = addr->due = now;
+	addr->held_changed_at = addr->due = now;
 	addr->unanswered = 0;
 }
 
@@ -107,7 +107,7 @@ void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struc
 	static const uint8_t unknown[6];
 
 	if (addr->is_held && memcmp(addr->mac, mac, 6) != 0 && memcmp(addr->mac, unknown, 6) != 0) {
-		addr->announcements = 0;
+		addr->announcement_count = 0;
 		addr->due = now;
 	}
 	memcpy(addr->mac, mac, 6);
@@ -116,10 +116,10 @@ void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struc
 void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence presence,
 				 struct hf_ms now)
 {
-	const bool is_waiting =
+	const bool polls_slowly =
 		addr->is_sentinel || (addr->role == HF_L2_ROLE_OTHER && !addr->is_held);
 
-	if (is_waiting && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
+	if (polls_slowly && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
 	    presence != HF_PRESENCE_ALIVE)
 		addr->due = now;
 	addr->claimant_presence = presence;
@@ -129,7 +129,7 @@ static void add_address(struct hf_l2_election *e, struct hf_l2_election *old,
 			struct hf_address address, bool is_vip, struct hf_ms now)
 {
 	const struct hf_l2_addr *existing = hf_l2_election_find(old, &address);
-	const struct hf_l2_addr fresh = { .address = address, .due = now, .held_changed = now };
+	const struct hf_l2_addr fresh = { .address = address, .due = now, .held_changed_at = now };
 
 	e->addrs[e->count] = existing ? *existing : fresh;
 	e->addrs[e->count++].is_vip = is_vip;
@@ -316,17 +316,17 @@ static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr
 	addr->claimed_at = now;
 	memcpy(addr->claimant_mac, mac, 6);
 	if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY &&
-	    (!addr->is_vip || addr->suspect_since.ms ||
+	    (!addr->is_vip || addr->stale_replies_since.ms ||
 	     (!is_holder_lost(addr) && addr->claims_seen++ < MAX_FAST_RETRIES))) {
 		addr->due = HF_MS(now.ms + MAX(GAP_AFTER_REPLY.ms, e->vip_count * GAP_PER_VIP.ms));
 	} else if (!addr->is_held && addr->is_vip) {
 		addr->due.ms =
 			now.ms + (is_ready_to_acquire(e, addr) ? update_sentinel(e, addr)
 							       : other_node_query_gap(e, addr));
-	} else if (addr->is_held && addr->announcements >= ANNOUNCE_COUNT) {
+	} else if (addr->is_held && addr->announcement_count >= ANNOUNCE_COUNT) {
 		/* Announce the address once more, after a moment in which the other host may
 		 * release it. */
-		addr->announcements = ANNOUNCE_COUNT - 1;
+		addr->announcement_count = ANNOUNCE_COUNT - 1;
 		addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	}
 }
@@ -362,7 +362,7 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 	 * that. */
 	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, addr->mac, sizeof(addr->mac)) == 0)
 		return;
-	addr->suspect_since.ms = 0;
+	addr->stale_replies_since.ms = 0;
 	handle_claim(e, addr, mac, now);
 }
 
@@ -385,9 +385,10 @@ void hf_l2_election_on_stale_reply(struct hf_l2_election *e, uint32_t ifindex,
 		hf_l2_election_on_frame(e, HF_NEIGHBOUR_CLAIM, ifindex, address, mac, now);
 		return;
 	}
-	if (!addr->suspect_since.ms)
-		addr->suspect_since = now;
-	if (addr->ifindex == ifindex && now.ms - addr->suspect_since.ms < liveness_timeout(e, addr))
+	if (!addr->stale_replies_since.ms)
+		addr->stale_replies_since = now;
+	if (addr->ifindex == ifindex &&
+	    now.ms - addr->stale_replies_since.ms < liveness_timeout(e, addr))
 		handle_claim(e, addr, mac, now);
 }
 
@@ -401,7 +402,7 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 		return;
 	addr->claimant_kind = HF_CLAIMANT_UNKNOWN;
 	addr->claimant_presence = HF_PRESENCE_UNKNOWN;
-	addr->suspect_since.ms = 0;
+	addr->stale_replies_since.ms = 0;
 	addr->is_sentinel = false;
 	err = e->ops->hold(e->context, addr, e->lifetime);
 	if (err) {
@@ -413,8 +414,8 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 		 addr->role == HF_L2_ROLE_PRIMARY ? "it is this node's"
 						  : "no other host answers for it");
 	addr->is_held = true;
-	addr->held_changed = now;
-	addr->announcements = 1;
+	addr->held_changed_at = now;
+	addr->announcement_count = 1;
 	send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
 }
 
@@ -426,7 +427,7 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
 		if (has_same_holder(addr, silent) && is_ready_to_acquire(e, addr) &&
 		    addr->unanswered < silent->unanswered) {
 			addr->unanswered = silent->unanswered;
-			addr->first_query = silent->first_query;
+			addr->first_query_at = silent->first_query_at;
 			addr->due = now;
 		}
 }
@@ -440,20 +441,22 @@ static bool should_propagate(const struct hf_l2_addr *addr)
 				    : addr->is_sentinel && addr->unanswered == 1;
 }
 
-static bool is_being_probed(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+static bool is_takeover_in_progress(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return is_ready_to_acquire(e, addr) &&
-	       (addr->unanswered || (addr->suspect_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
+	       (addr->unanswered ||
+		(addr->stale_replies_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
 }
 
 /* Returns whether another VIP of the same lost holder is being probed, which will decide for this
  * one. */
 static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
-	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) || is_being_probed(e, addr))
+	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) ||
+	    is_takeover_in_progress(e, addr))
 		return false;
 	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
-		if (has_same_holder(other, addr) && is_being_probed(e, other))
+		if (has_same_holder(other, addr) && is_takeover_in_progress(e, other))
 			return true;
 	return false;
 }
@@ -462,12 +465,13 @@ static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_
 static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	if (addr->is_held)
-		return !addr->announcements;
+		return !addr->announcement_count;
 	if (!is_ready_to_acquire(e, addr))
 		return false;
 	if (!addr->claimed_at.ms && should_keep(addr))
 		return true;
-	return is_being_probed(e, addr) || (addr->is_sentinel && !is_holder_monitored(addr)) ||
+	return is_takeover_in_progress(e, addr) ||
+	       (addr->is_sentinel && !is_holder_monitored(addr)) ||
 	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));
 }
 
@@ -496,7 +500,7 @@ static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *ad
 			   struct hf_ms now)
 {
 	if (!addr->unanswered || !hf_rx_check_is_failing(&e->rx_check, addr->ifindex,
-							 addr->claimant_mac, addr->first_query))
+							 addr->claimant_mac, addr->first_query_at))
 		return true;
 	hf_rx_check_probe(&e->rx_check, addr->ifindex, now);
 	return addr->unanswered < MAX_UNANSWERED - 1;
@@ -517,7 +521,7 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
 	if (!may_send_query(e, addr, now))
 		return;
 	if (!addr->unanswered++)
-		addr->first_query = now;
+		addr->first_query_at = now;
 	send_frame(e, is_primary ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE, addr, now);
 }
 
@@ -527,9 +531,9 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
  * reach this node alone. */
 static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
 {
-	if (addr->announcements < ANNOUNCE_COUNT) {
+	if (addr->announcement_count < ANNOUNCE_COUNT) {
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
-		addr->due = HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcements++));
+		addr->due = HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcement_count++));
 	} else {
 		send_frame(e, should_keep(addr) ? HF_NEIGHBOUR_PROBE : HF_NEIGHBOUR_CLAIM, addr,
 			   now);

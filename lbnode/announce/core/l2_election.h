@@ -59,17 +59,17 @@ struct hf_l2_addr {
 	uint8_t mac[6];	  /* MAC address of that interface; all 0: not known yet */
 	enum hf_l2_role role;
 	bool is_vip, is_held;
-	struct hf_ms held_changed; /* when is_held last changed */
-	uint32_t unanswered;	   /* consecutive queries without a reply */
-	struct hf_ms first_query;  /* when the first unanswered query was sent */
-	uint32_t announcements;	   /* announcements sent since this node acquired the address */
-	struct hf_ms due;	   /* when the next query or announcement is due */
+	struct hf_ms held_changed_at; /* when is_held last changed */
+	uint32_t unanswered;	      /* consecutive queries without a reply */
+	struct hf_ms first_query_at;  /* when the first unanswered query was sent */
+	uint32_t announcement_count;  /* announcements sent since this node acquired the address */
+	struct hf_ms due;	      /* when the next query or announcement is due */
 	/* Send time that the rate limiter has reserved (arp_rate_limit.h); 0: none. */
 	struct hf_ms reserved_time;
 	uint32_t claims_seen; /* claims by other hosts since `role` last changed */
 	bool is_sentinel;     /* this VIP is polled on behalf of all VIPs with the same holder */
 	/* Since when only a dead node's MAC address has replied; 0: not the case. */
-	struct hf_ms suspect_since;
+	struct hf_ms stale_replies_since;
 	uint8_t claimant_mac[6]; /* MAC address of the last other host that claimed the address */
 	struct hf_ms claimed_at; /* time of the last claim; 0: never */
 	/* The claimant's gossip state, if it is a node that gossips on this segment. */
@@ -102,7 +102,7 @@ static inline bool hf_l2_addr_is_abandoned(const struct hf_l2_addr *addr)
 static inline bool hf_l2_addr_is_query_unicast(const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && addr->address.family == 4 && !addr->is_held &&
-	       addr->unanswered == 1 && addr->claimed_at.ms >= addr->held_changed.ms;
+	       addr->unanswered == 1 && addr->claimed_at.ms >= addr->held_changed_at.ms;
 }
 
 struct hf_l2_election_ops {

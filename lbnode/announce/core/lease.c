@@ -31,7 +31,7 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 			continue;
 		path = get_path(context, pool->config, &pool->backends[b].member);
 		if (pool->config->has_one_active && pool->backends[b].weight)
-			counts->active_node = path.node;
+			counts->active_node = path.node_id;
 		counts->enabled++;
 		counts->resolved += path.is_resolved;
 		has_silent_path |= path.is_silent;
@@ -101,7 +101,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		vips[i] = counts[config->services[i].pool];
 		vips[i].vips = config->services[i].vips;
-		vips[i].nodes = config->services[i].vip_nodes;
+		vips[i].node_count = config->services[i].vip_nodes;
 		vips[i].spare = count_spare_backends(
 			&vips[i], config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_ANNOUNCE);
 		format_service_name(&config->services[i], vips[i].service, sizeof(vips[i].service));
@@ -111,7 +111,8 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
 			vips[count++] = vips[i];
-		vips[count - 1].nodes = max_node_count(vips[count - 1].nodes, vips[i].nodes);
+		vips[count - 1].node_count =
+			max_node_count(vips[count - 1].node_count, vips[i].node_count);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
 		/* The VIP's services may have different active nodes. All nodes must choose the
 		 * same one. */
@@ -137,7 +138,7 @@ static bool contains_vip(const struct hf_lease_vip *vips, int count, const struc
 }
 
 int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
-			  const struct hf_service_drains *draining, uint32_t nodes)
+			  const struct hf_service_drains *draining, uint32_t node_count)
 {
 	for (uint32_t i = 0; i < draining->count; i++) {
 		const struct hf_service *s = &draining->all[i].service;
@@ -149,7 +150,7 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 			.reachable = 1,
 			.enabled = 1,
 			.resolved = 1,
-			.nodes = nodes,
+			.node_count = node_count,
 			.is_removed = true,
 			.service = "draining",
 		};

@@ -23,7 +23,7 @@ struct hf_lease_vip {
 	uint32_t enabled;     /* backends that are not disabled */
 	uint32_t resolved;    /* enabled backends whose next hop is known */
 	int64_t spare;	      /* backends beyond `needed` */
-	uint32_t nodes;	      /* how many nodes announce the VIP; 0: all */
+	uint32_t node_count;  /* how many nodes announce the VIP; 0: all */
 	bool is_removed;      /* the VIP has no service any more, and only drains */
 	bool is_cut_off;      /* nothing comes back on this node's paths to the backends */
 	uint64_t active_node; /* id of the node that is the VIP's only active backend; 0: none */
@@ -40,7 +40,7 @@ struct hf_lease_path {
 	bool is_resolved;   /* the backend's next hop is known */
 	bool passes_checks; /* this node's own health checks of the backend succeed */
 	bool is_silent;	    /* nothing comes back, and this node seems to be at fault */
-	uint64_t node;	    /* id of the node that is also this backend; 0: none has said so */
+	uint64_t node_id;   /* id of the node that is also this backend; 0: none has said so */
 };
 
 typedef struct hf_lease_path (*hf_lease_path_fn)(void *context, const struct hf_config_pool *pool,
@@ -57,6 +57,6 @@ bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count);
 /* Adds the VIPs that have no service any more, but whose flows still drain. `nodes`: how many nodes
  * announce each of them. Returns the new number of VIPs, at most count + draining->count. */
 int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
-			  const struct hf_service_drains *draining, uint32_t nodes);
+			  const struct hf_service_drains *draining, uint32_t node_count);
 
 #endif

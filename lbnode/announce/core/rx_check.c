@@ -17,7 +17,7 @@
 
 static struct hf_rx_segment *find_segment(struct hf_rx_check *check, uint32_t ifindex)
 {
-	for (uint32_t i = 0; i < check->count; i++)
+	for (uint32_t i = 0; i < check->segment_count; i++)
 		if (check->segment[i].ifindex == ifindex)
 			return &check->segment[i];
 	return NULL;
@@ -37,8 +37,8 @@ void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
 {
 	struct hf_rx_segment *s = find_segment(check, ifindex);
 
-	if (!s && check->count < HF_RX_CHECK_SEGMENTS_MAX) {
-		s = &check->segment[check->count++];
+	if (!s && check->segment_count < HF_RX_CHECK_SEGMENTS_MAX) {
+		s = &check->segment[check->segment_count++];
 		s->ifindex = ifindex;
 	}
 	if (s && router && !hf_address_equal(&s->router.address, router))
@@ -81,7 +81,7 @@ void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
 	memcpy(host.mac, mac, sizeof(host.mac));
 	if (hf_address_equal(&s->router.address, address)) {
 		s->router = host;
-		s->requests_since_router = 0;
+		s->requests_since_router_reply = 0;
 	} else {
 		move_host_to_front(s, &host);
 	}
@@ -97,7 +97,7 @@ static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms no
 static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
 				 struct hf_ms now)
 {
-	const bool skips_router = s->requests_since_router++ % 2 || !s->router.address.family;
+	const bool skips_router = s->requests_since_router_reply++ % 2 || !s->router.address.family;
 
 	s->last_request = now;
 	if (skips_router && s->host_count)
@@ -130,14 +130,14 @@ void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, st
 }
 
 bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
-			    const uint8_t ignored_mac[6], struct hf_ms since)
+			    const uint8_t holder_mac[6], struct hf_ms query_time)
 {
 	const struct hf_rx_segment *s = find_segment(check, ifindex);
 
-	if (!s || s->last_rx.ms >= since.ms)
+	if (!s || s->last_rx.ms >= query_time.ms)
 		return false;
 	if (!s->last_rx.ms) /* reception may have been broken since the start */
 		return s->router.address.family && check->is_node_missing;
 	return is_reply_expected(s, &s->router) &&
-	       memcmp(s->router.mac, ignored_mac, sizeof(s->router.mac)) != 0;
+	       memcmp(s->router.mac, holder_mac, sizeof(s->router.mac)) != 0;
 }

@@ -35,14 +35,14 @@ struct hf_rx_segment {
 	/* When a frame last arrived, a request was last sent, and all hosts were last pinged; 0:
 	 * never. */
 	struct hf_ms last_rx, last_request, last_ping_all;
-	uint32_t requests_since_router; /* requests sent since the router was last seen */
+	uint32_t requests_since_router_reply; /* requests sent since the router was last seen */
 	uint32_t next_host;
 };
 
 /* Zero-initialize it, and set the last four fields. */
 struct hf_rx_check {
 	struct hf_rx_segment segment[HF_RX_CHECK_SEGMENTS_MAX];
-	uint32_t count;
+	uint32_t segment_count;
 	/* Set by the caller. send_request() sends an ARP or neighbour discovery request.
 	 * ping_all_hosts() sends a request that any host may answer. */
 	void (*send_request)(void *context, uint32_t ifindex, const struct hf_address *neighbour);
@@ -71,6 +71,6 @@ void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, st
 /* Returns whether no frame has arrived after `since`, although the router should reply. A router
  * with the MAC address `ignored_mac` is not expected to reply. */
 bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
-			    const uint8_t ignored_mac[6], struct hf_ms since);
+			    const uint8_t holder_mac[6], struct hf_ms query_time);
 
 #endif

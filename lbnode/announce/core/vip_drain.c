@@ -22,10 +22,10 @@ void hf_vip_drain_encode(struct hf_vip_drain_entry *out, const struct hf_prefix 
 const struct hf_kv_entry *hf_vip_drain_find_entry(const struct hf_kv_store *store,
 						  const struct hf_prefix *vips)
 {
-	struct hf_vip_drain_entry probe;
+	struct hf_vip_drain_entry lookup;
 
-	hf_vip_drain_encode(&probe, vips, false);
-	return hf_kv_find(store, probe.key, probe.entry.key_length);
+	hf_vip_drain_encode(&lookup, vips, false);
+	return hf_kv_find(store, lookup.key, lookup.entry.key_length);
 }
 
 struct hf_vip_drain hf_vip_drain_read(const struct hf_kv_store *store, const struct hf_prefix *vips)

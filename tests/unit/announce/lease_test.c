@@ -155,7 +155,7 @@ static void nodes_of_a_vip(void **state)
 		services[2].vip_nodes = 5;
 		assert_int_equal(fill(""), 2);
 		for (int k = 0; k < 2; k++)
-			assert_int_equal(vips[k].nodes,
+			assert_int_equal(vips[k].node_count,
 					 vips[k].vips.address.family == 4 ? numbers[i][2] : 5);
 	}
 }
