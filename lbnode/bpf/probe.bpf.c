@@ -27,20 +27,20 @@ HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_peer,
 	       HF_PROBES_INITIAL);
 
-#define L2 sizeof(struct ethhdr)
+#define L2_LENGTH sizeof(struct ethhdr)
 
 /* Header offsets and fields of a probe or its reply. Neither has IP options or extension
  * headers. */
 struct packet_layout {
-	__u32 source, destination; /* offsets of the addresses */
-	__u32 l4;
+	__u32 source_offset, destination_offset; /* offsets of the addresses */
+	__u32 l4_offset;
 	__u8 family, protocol, tos;
 	__be16 source_port, destination_port;
 };
 
 static __always_inline bool parse_ports(void *data, void *end, struct packet_layout *p)
 {
-	const __be16 *ports = hf_bytes_at(data + p->l4, 2 * sizeof(*ports), end);
+	const __be16 *ports = hf_bytes_at(data + p->l4_offset, 2 * sizeof(*ports), end);
 
 	if (!ports)
 		return false;
@@ -55,7 +55,7 @@ static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_la
 	 * refuses. */
 	const __be16 protocol = skb->protocol;
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
-	const struct iphdr *ip = hf_bytes_at(data + L2, sizeof(*ip), end);
+	const struct iphdr *ip = hf_bytes_at(data + L2_LENGTH, sizeof(*ip), end);
 	const struct ipv6hdr *ip6;
 
 	if (protocol == bpf_htons(ETH_P_IP)) {
@@ -64,20 +64,20 @@ static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_la
 		p->family = 4;
 		p->protocol = ip->protocol;
 		p->tos = ip->tos;
-		p->source = L2 + offsetof(struct iphdr, saddr);
-		p->destination = L2 + offsetof(struct iphdr, daddr);
-		p->l4 = L2 + sizeof(*ip);
+		p->source_offset = L2_LENGTH + offsetof(struct iphdr, saddr);
+		p->destination_offset = L2_LENGTH + offsetof(struct iphdr, daddr);
+		p->l4_offset = L2_LENGTH + sizeof(*ip);
 		return parse_ports(data, end, p);
 	}
-	ip6 = hf_bytes_at(data + L2, sizeof(*ip6), end);
+	ip6 = hf_bytes_at(data + L2_LENGTH, sizeof(*ip6), end);
 	if (protocol != bpf_htons(ETH_P_IPV6) || !ip6)
 		return false;
 	p->family = 6;
 	p->protocol = ip6->nexthdr;
 	p->tos = 0;
-	p->source = L2 + offsetof(struct ipv6hdr, saddr);
-	p->destination = L2 + offsetof(struct ipv6hdr, daddr);
-	p->l4 = L2 + sizeof(*ip6);
+	p->source_offset = L2_LENGTH + offsetof(struct ipv6hdr, saddr);
+	p->destination_offset = L2_LENGTH + offsetof(struct ipv6hdr, daddr);
+	p->l4_offset = L2_LENGTH + sizeof(*ip6);
 	return parse_ports(data, end, p);
 }
 
@@ -86,13 +86,14 @@ static __always_inline int rewrite_address(struct __sk_buff *skb, const struct p
 					   __u32 at, __u32 *old, const __u32 *new)
 {
 	__u32 length = p->family == 4 ? 4 : 16;
-	__u32 sum = p->l4 + (p->protocol == IPPROTO_TCP ? 16 : 6);
+	__u32 checksum_offset = p->l4_offset + (p->protocol == IPPROTO_TCP ? 16 : 6);
 	__u64 flags = BPF_F_PSEUDO_HDR | (p->protocol == IPPROTO_UDP ? BPF_F_MARK_MANGLED_0 : 0);
 	__s64 difference;
 
 	if (p->family == 4) {
 		if (bpf_skb_load_bytes(skb, at, old, 4) ||
-		    bpf_l3_csum_replace(skb, L2 + offsetof(struct iphdr, check), old[0], new[0], 4))
+		    bpf_l3_csum_replace(skb, L2_LENGTH + offsetof(struct iphdr, check), old[0],
+					new[0], 4))
 			return -1;
 		difference = bpf_csum_diff(old, 4, (__be32 *)new, 4, 0);
 	} else {
@@ -100,7 +101,7 @@ static __always_inline int rewrite_address(struct __sk_buff *skb, const struct p
 			return -1;
 		difference = bpf_csum_diff(old, 16, (__be32 *)new, 16, 0);
 	}
-	if (bpf_l4_csum_replace(skb, sum, 0, difference, flags))
+	if (bpf_l4_csum_replace(skb, checksum_offset, 0, difference, flags))
 		return -1;
 	/* bpf_l4_csum_replace() assumes that the packet checksum reported by the NIC changes, as it
 	 * does with IPv4's header checksum. IPv6 has no header checksum, so storing the new address
@@ -114,23 +115,23 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 				       const struct hf_nexthop *nexthop)
 {
 	__u8 encapsulation = backend->encapsulation;
-	__u32 outer = hf_outer_length(encapsulation);
+	__u32 outer_len = hf_outer_length(encapsulation);
 	const struct hf_inner_info in = {
 		.entropy = bpf_ntohs(p->source_port),
-		.length = skb->len - L2,
+		.length = skb->len - L2_LENGTH,
 		.tos = p->tos,
 		.family = p->family,
 	};
 	struct ethhdr *eth;
 	void *data, *end;
 
-	if (outer &&
-	    bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, hf_adjust_room_flags(encapsulation)))
+	if (outer_len && bpf_skb_adjust_room(skb, outer_len, BPF_ADJ_ROOM_MAC,
+					     hf_adjust_room_flags(encapsulation)))
 		return TC_ACT_SHOT;
 	data = (void *)(long)skb->data;
 	end = (void *)(long)skb->data_end;
 	eth = hf_bytes_at(data, sizeof(*eth), end);
-	if (!eth || !hf_write_outer(data + L2, end, backend, encapsulation, &in, outer))
+	if (!eth || !hf_write_outer(data + L2_LENGTH, end, backend, encapsulation, &in, outer_len))
 		return TC_ACT_SHOT;
 	if (nexthop->ifindex & HF_BY_KERNEL) {
 		__builtin_memcpy(eth, nexthop->real_macs, sizeof(nexthop->real_macs));
@@ -151,7 +152,7 @@ SEC("tc")
 int holdfast_probe_out(struct __sk_buff *skb)
 {
 	__u32 key = skb->mark & 0xffff;
-	struct hf_probe_reply_key answer = { 0 };
+	struct hf_probe_reply_key reply_key = { 0 };
 	struct hf_probe_peer peer = { 0 };
 	const struct hf_tunnel_target *target;
 	const struct hf_backend *backend;
@@ -171,13 +172,13 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	nexthop = bpf_map_lookup_elem(&nexthops, &key);
 	if (!nexthop || !nexthop->ifindex)
 		return TC_ACT_SHOT;
-	__builtin_memcpy(answer.vip, target->vip, sizeof(answer.vip));
-	answer.vip_port = p.destination_port;
-	answer.own_port = p.source_port;
-	answer.family = p.family;
-	answer.protocol = p.protocol;
-	if (rewrite_address(skb, &p, p.destination, peer.address, answer.vip) ||
-	    hf_growing_update(answers, &answer, &peer))
+	__builtin_memcpy(reply_key.vip, target->vip, sizeof(reply_key.vip));
+	reply_key.vip_port = p.destination_port;
+	reply_key.own_port = p.source_port;
+	reply_key.family = p.family;
+	reply_key.protocol = p.protocol;
+	if (rewrite_address(skb, &p, p.destination_offset, peer.address, reply_key.vip) ||
+	    hf_growing_update(answers, &reply_key, &peer))
 		return TC_ACT_SHOT;
 	return encapsulate(skb, &p, backend, nexthop);
 }
@@ -186,24 +187,25 @@ int holdfast_probe_out(struct __sk_buff *skb)
 SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
 {
-	struct hf_probe_reply_key answer = { 0 };
+	struct hf_probe_reply_key reply_key = { 0 };
 	const struct hf_probe_peer *peer;
-	struct hf_probe_peer to;
+	struct hf_probe_peer placeholder;
 	__u32 vip[4];
 	struct packet_layout p;
 
 	if (!parse_layout(skb, &p))
 		return TC_ACT_UNSPEC;
-	if (p.family == 4 ? bpf_skb_load_bytes(skb, p.source, answer.vip, 4)
-			  : bpf_skb_load_bytes(skb, p.source, answer.vip, 16))
+	if (p.family == 4 ? bpf_skb_load_bytes(skb, p.source_offset, reply_key.vip, 4)
+			  : bpf_skb_load_bytes(skb, p.source_offset, reply_key.vip, 16))
 		return TC_ACT_UNSPEC;
-	answer.vip_port = p.source_port;
-	answer.own_port = p.destination_port;
-	answer.family = p.family;
-	answer.protocol = p.protocol;
-	peer = hf_growing_lookup(answers, &answer);
+	reply_key.vip_port = p.source_port;
+	reply_key.own_port = p.destination_port;
+	reply_key.family = p.family;
+	reply_key.protocol = p.protocol;
+	peer = hf_growing_lookup(answers, &reply_key);
 	if (!peer)
 		return TC_ACT_UNSPEC;
-	to = *peer;
-	return rewrite_address(skb, &p, p.source, vip, to.address) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
+	placeholder = *peer;
+	return rewrite_address(skb, &p, p.source_offset, vip, placeholder.address) ? TC_ACT_SHOT
+										   : TC_ACT_UNSPEC;
 }

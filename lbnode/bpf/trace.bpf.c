@@ -97,7 +97,7 @@ HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 }
 
 /* Parses the frame into *t. Returns false if the filter excludes it. */
-HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struct hf_outcome o)
+HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *event, struct hf_outcome o)
 {
 	struct hf_summary_parser inner = { .is_tunnel =
 						   hf_outcome_counter(o) == HF_COUNT_FORWARDED },
@@ -112,28 +112,28 @@ HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *t, struc
 	if (!hf_summary_parse_ip(ctx, &outer, is_ipv6))
 		return false;
 	has_ports = hf_summary_parse(ctx, &inner, is_ipv6);
-	__builtin_memcpy(t->outer_destination, outer.packet.destination,
-			 sizeof(t->outer_destination));
-	t->packet = inner.packet;
-	t->summary = inner.summary;
+	__builtin_memcpy(event->outer_destination, outer.packet.destination,
+			 sizeof(event->outer_destination));
+	event->packet = inner.packet;
+	event->summary = inner.summary;
 	return matches_filter(&inner.packet, has_ports);
 }
 
 /* Copies the start of the frame into *t. Linux 6.1's verifier needs two separate comparisons of the
  * length (bpf/other/fragment.h). */
-HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *t)
+HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *event)
 {
-	__u64 length = t->length;
+	__u64 length = event->length;
 
-	t->head_length = 0;
+	event->head_length = 0;
 	if (length > HF_TRACE_HEAD)
 		length = HF_TRACE_HEAD;
 	HF_OPAQUE(length);
 	if (length > HF_TRACE_HEAD)
 		return;
 	HF_OPAQUE(length);
-	if (length >= ETH_HLEN && hf_load_bytes(ctx, 0, t->head, length) == 0)
-		t->head_length = length;
+	if (length >= ETH_HLEN && hf_load_bytes(ctx, 0, event->head, length) == 0)
+		event->head_length = length;
 }
 
 /* Whether the trace omits packets with this outcome. Packets for no service go to the kernel, where
@@ -154,7 +154,7 @@ HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 	__u64 incremented = find_incremented_counters(o);
 	__u64 now = bpf_ktime_get_ns();
 	const struct hf_quic_id *id;
-	struct hf_trace_event *t;
+	struct hf_trace_event *event;
 	__u32 zero = 0;
 
 	/* lbnode has stopped reading the results. */
@@ -162,19 +162,19 @@ HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 		tracing.is_on = false;
 		return;
 	}
-	t = bpf_map_lookup_elem(&scratch, &zero);
-	if (!t || is_outcome_excluded(o) || !parse_and_filter(ctx, t, o))
+	event = bpf_map_lookup_elem(&scratch, &zero);
+	if (!event || is_outcome_excluded(o) || !parse_and_filter(ctx, event, o))
 		return;
-	t->time = now;
-	t->counters = incremented;
-	t->outcome = o.bits;
-	t->ifindex = hf_ingress_ifindex(ctx);
-	t->length = hf_frame_length(ctx);
-	copy_head(ctx, t);
+	event->time = now;
+	event->counters = incremented;
+	event->outcome = o.bits;
+	event->ifindex = hf_ingress_ifindex(ctx);
+	event->length = hf_frame_length(ctx);
+	copy_head(ctx, event);
 	id = bpf_map_lookup_elem(&quic_id, &zero);
 	if (id)
-		__builtin_memcpy(t->quic_id, id->byte, sizeof(t->quic_id));
-	if (bpf_ringbuf_output(&traced, t, sizeof(*t), BPF_RB_NO_WAKEUP))
+		__builtin_memcpy(event->quic_id, id->byte, sizeof(event->quic_id));
+	if (bpf_ringbuf_output(&traced, event, sizeof(*event), BPF_RB_NO_WAKEUP))
 		__sync_fetch_and_add(&missed, 1);
 }
 

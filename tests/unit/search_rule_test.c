@@ -150,7 +150,7 @@ static void choose_tcp_packet(void)
 	next = hf_tries_next(&f.tries, f.returned_by);
 	f.is_return_unexpected = next == HF_NEVER_TRIED && f.returned_by != OF_REST;
 	if (next > 0)
-		f.next = backend_with(next);
+		f.next_try = backend_with(next);
 }
 
 static void choose_other_packet(void)
@@ -169,7 +169,7 @@ static void choose_other_packet(void)
 
 static void choose_node(void)
 {
-	const bool has_rest = f.continues_tcp && !f.next.id;
+	const bool has_rest = f.continues_tcp && !f.next_try.id;
 
 	f.peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
 	f.origin = f.origin_wants_back && !f.peer && (!f.pin || hf_pin_is_obsolete(f.pin)) ? ORIGIN
@@ -182,7 +182,7 @@ static void choose_node(void)
 	f.has_older_peers = !f.hops && hf_pin_is_obsolete(f.pin) && choose(&of_node, 2);
 	f.pin_was_returned = f.pin && f.returned_by && choose(&of_node, 2);
 	f.fits_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
-	f.scan.next = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
+	f.scan.next_backend = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
 	f.scan.is_incomplete = (has_rest || f.hops) && f.continues_tcp && choose(&of_node, 2);
 }
 
@@ -215,7 +215,8 @@ static void check_try(void)
 {
 	require(f.continues_tcp && !f.is_back_at_origin,
 		"only TCP is tried, and not after its round trip");
-	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host : f.scan.next,
+	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host
+					     : f.scan.next_backend,
 		"only backends that return packets are tried");
 	require(step.backend != f.returned_by, "no backend is tried twice in a row");
 	require(!f.hops || !f.has_search_just_failed,
@@ -237,7 +238,7 @@ static void check_for_good(void)
 	if (!is_segment())
 		return;
 	if (f.returned_by) {
-		require(!f.next.id && (!f.scan.next || cannot_tell),
+		require(!f.next_try.id && (!f.scan.next_backend || cannot_tell),
 			"all backends are asked first");
 		require(!f.peer || !to.host || !to.are_sockets_visible,
 			"other nodes come before a backend that has denied it");
@@ -251,7 +252,7 @@ static void check_envelope(void)
 	require(step.action == HF_SEARCH_TO_PEER ? f.peer : f.origin, "the node exists");
 	require(!step.has_tried_backends || f.was_returned, "only returns count as denials");
 	if (step.has_tried_backends && !f.hops && is_segment())
-		require(!f.next.id && !f.scan.is_incomplete && !f.is_lbnode_stalled,
+		require(!f.next_try.id && !f.scan.is_incomplete && !f.is_lbnode_stalled,
 			"a node vouches only for backends that it could ask");
 }
 

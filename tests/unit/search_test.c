@@ -42,7 +42,7 @@ static enum hf_search_action take_step(void)
 	hf_tries_fill(&f.tries, f.pin, &f.slot, &(struct hf_extra_candidates){ 0 }, false);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = hosts[f.tries.backend[i]];
-	f.next = with_lbhost(hf_tries_next(&f.tries, f.returned_by));
+	f.next_try = with_lbhost(hf_tries_next(&f.tries, f.returned_by));
 	hf_search(&f, &step);
 	return step.action;
 }
@@ -165,7 +165,7 @@ static void a_hiding_home_does_not_end_the_search_in_a_fresh_slot(void **state)
 	(void)state;
 	f.home.are_sockets_visible = false;
 	f.home.has_hidden_sockets = true;
-	f.scan.next = WEB2;
+	f.scan.next_backend = WEB2;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
 	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
@@ -191,7 +191,7 @@ static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **s
 	f.pin = hf_pin_as_silent(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
 	f.fits_tunnel = true;
-	f.scan.next = WEB3 + 1;
+	f.scan.next_backend = WEB3 + 1;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
 	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);

@@ -49,17 +49,17 @@ HF_INLINE bool hf_pin_has_tag(__u64 pin, __u64 tag)
  * each exit. */
 HF_INLINE __u32 hf_bucket_search(const struct hf_bucket *bucket, __u64 tag)
 {
-	__u64 found = 0;
+	__u64 matches = 0;
 
 	HF_UNROLL
 	for (int i = HF_BUCKET_PINS - 1; i >= 0; i--) {
-		__u64 below = (hf_pin_tag(hf_pin_read(&bucket->pin[i])) ^ tag) - 1;
+		__u64 difference = (hf_pin_tag(hf_pin_read(&bucket->pin[i])) ^ tag) - 1;
 
-		HF_OPAQUE(below); /* otherwise the compiler would turn this into branches */
-		found += found + (below >> 63);
+		HF_OPAQUE(difference); /* otherwise the compiler would turn this into branches */
+		matches += matches + (difference >> 63);
 	}
 	/* Find the index of the lowest set bit, using the de Bruijn sequence 00011101. */
-	return 0x34572610 >> ((found & -found) * 0x1d >> 3 & 0x1c) & 7;
+	return 0x34572610 >> ((matches & -matches) * 0x1d >> 3 & 0x1c) & 7;
 }
 
 /* Starts to fetch the bucket from memory. */

@@ -63,22 +63,22 @@ HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_pack
 					   enum hf_counter drop_counter)
 {
 	__u64 length = hf_frame_length(ctx);
-	struct hf_held_packet *h;
+	struct hf_held_packet *copy;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_FRAGMENTS))
 		return hf_drop(drop_counter);
-	h = bpf_ringbuf_reserve(&held, sizeof(*h), 0);
-	if (!h)
+	copy = bpf_ringbuf_reserve(&held, sizeof(*copy), 0);
+	if (!copy)
 		return hf_drop(drop_counter);
-	h->datagram_key = meta->datagram_key;
-	h->ifindex = hf_ingress_ifindex(ctx);
-	h->length = length;
-	if (!hf_copy_frame(ctx, h->frame, sizeof(h->frame), length)) {
-		bpf_ringbuf_discard(h, 0);
+	copy->datagram_key = meta->datagram_key;
+	copy->ifindex = hf_ingress_ifindex(ctx);
+	copy->length = length;
+	if (!hf_copy_frame(ctx, copy->frame, sizeof(copy->frame), length)) {
+		bpf_ringbuf_discard(copy, 0);
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	}
-	bpf_ringbuf_submit(h, 0);
+	bpf_ringbuf_submit(copy, 0);
 	return hf_final_outcome(XDP_DROP, held_counter);
 }
 

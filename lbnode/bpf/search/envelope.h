@@ -18,14 +18,14 @@
  * node understands. */
 HF_INLINE __be16 hf_envelope_ethertype(const struct hf_gue_header *gue, const struct hf_envelope *e)
 {
-	__u16 words_protocol = bpf_ntohs(gue->version_length_protocol);
+	__u16 length_and_protocol = bpf_ntohs(gue->version_length_protocol);
 
 	if (gue->flags || e->version != HF_ENVELOPE_VERSION ||
 	    e->kind != HF_ENVELOPE_SECOND_CHANCE || e->hops > HF_HOPS_MAX)
 		return 0;
-	if (words_protocol == (HF_ENVELOPE_WORDS << 8 | IPPROTO_IPIP))
+	if (length_and_protocol == (HF_ENVELOPE_WORDS << 8 | IPPROTO_IPIP))
 		return bpf_htons(ETH_P_IP);
-	if (words_protocol == (HF_ENVELOPE_WORDS << 8 | IPPROTO_IPV6))
+	if (length_and_protocol == (HF_ENVELOPE_WORDS << 8 | IPPROTO_IPV6))
 		return bpf_htons(ETH_P_IPV6);
 	return 0;
 }
@@ -43,9 +43,9 @@ HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 
 /* Removes the envelope, and stores its header in *e. Returns HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_packet *p,
-					       struct hf_envelope *e)
+					       struct hf_envelope *envelope)
 {
-	const __u32 bytes = HF_GUE_BYTES + sizeof(*e);
+	const __u32 bytes = HF_GUE_BYTES + sizeof(*envelope);
 	const void *udp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data), bytes,
 				      (void *)(long)ctx->data_end);
 	__be16 ethertype;
@@ -54,8 +54,8 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 	HF_OPAQUE(udp);
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	*e = *(const struct hf_envelope *)(udp + HF_GUE_BYTES);
-	ethertype = hf_envelope_ethertype(udp + sizeof(struct udphdr), e);
+	*envelope = *(const struct hf_envelope *)(udp + HF_GUE_BYTES);
+	ethertype = hf_envelope_ethertype(udp + sizeof(struct udphdr), envelope);
 	if (!ethertype)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, ethertype))
@@ -104,23 +104,23 @@ HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_cluster *c)
 {
-	struct hf_envelope e;
+	struct hf_envelope envelope;
 	const bool was_returned =
 		hf_has_return_ttl(hf_l3_header(&meta->packet, (void *)(long)ctx->data),
 				  meta->packet.family, (void *)(long)ctx->data_end);
-	struct hf_outcome removed = hf_remove_envelope(ctx, &meta->packet, &e);
+	struct hf_outcome removed = hf_remove_envelope(ctx, &meta->packet, &envelope);
 
 	if (!hf_should_continue(removed))
 		return removed;
-	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != e.flags ||
-	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
+	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != envelope.flags ||
+	    (envelope.hops == HF_HOPS_MAX && bpf_ntohl(envelope.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_is_tag_valid(c, &e, meta->flow_hash))
+	if (!hf_is_tag_valid(c, &envelope, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
-	meta->hops = e.hops + 1;
-	meta->origin_wants_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
+	meta->hops = envelope.hops + 1;
+	meta->origin_wants_back = bpf_ntohl(envelope.epoch) & HF_ENVELOPE_SEND_BACK;
 	meta->was_returned = was_returned;
-	meta->origin = bpf_ntohl(e.origin);
+	meta->origin = bpf_ntohl(envelope.origin);
 	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 

@@ -85,9 +85,9 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 }
 
 /* Gives a probe to lbnode, which checks its secret. */
-HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
+HF_INLINE bool hf_report_probe(const struct hf_return_probe *in_packet, __u32 host)
 {
-	struct hf_return_probe probe = *at;
+	struct hf_return_probe probe = *in_packet;
 	const struct hf_backend *backend = hf_find_backend(probe.backend);
 
 	return backend && hf_address_hash(backend->address) == host &&

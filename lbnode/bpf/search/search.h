@@ -62,8 +62,8 @@
 struct hf_backend_facts {
 	__u32 host; /* hf_address_hash() of the backend; 0: it can't return the packet */
 	__u16 id;
-	__u8 member_state; /* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such
-			      backend */
+	/* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such backend. */
+	__u8 member_state;
 	bool has_next_hop;
 	/* The backend's lbhost can see whether it has a connection of the service. */
 	bool are_sockets_visible;
@@ -78,7 +78,7 @@ struct hf_backend_facts {
 struct hf_pool_scan {
 	/* The host that was tried last, or 0; and the host to try next. */
 	__u32 last_host, next_host;
-	__u16 last, next;   /* the backends on those two hosts; HF_NO_BACKEND: none */
+	__u16 last_backend, next_backend; /* the backends on those two hosts; HF_NO_BACKEND: none */
 	bool is_incomplete; /* a backend that should return packets can't be tried just now */
 };
 
@@ -116,7 +116,7 @@ struct hf_search_facts {
 
 	/* Facts about backends, set only if continues_tcp. `previous_home` is the flow's home
 	 * before its service got another table. `next` is the next backend in `tries`. */
-	struct hf_backend_facts pinned, home, choice, previous_home, next;
+	struct hf_backend_facts pinned, home, choice, previous_home, next_try;
 	struct hf_tries tries;
 	struct hf_pool_scan scan;
 
@@ -296,7 +296,7 @@ HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
  * returned, since each packet of that connection would cause a scan. */
 HF_INLINE bool hf_should_scan_pool(const struct hf_search_facts *f)
 {
-	return f->scan.next && f->returned_by && hf_risks_reset(f) &&
+	return f->scan.next_backend && f->returned_by && hf_risks_reset(f) &&
 	       !hf_is_explained_by_hidden_socket(f) && !hf_is_pinned_without_returns(f);
 }
 
@@ -313,9 +313,9 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 		step->queries_owners = step->pin && !f->has_homes;
 	}
 	step->action = HF_SEARCH_TRY;
-	if (f->next.id) {
-		step->backend = f->next.id;
-		step->try_effect = step->pin ? HF_TRY_ONLY : hf_effect_of_try(f, &f->next);
+	if (f->next_try.id) {
+		step->backend = f->next_try.id;
+		step->try_effect = step->pin ? HF_TRY_ONLY : hf_effect_of_try(f, &f->next_try);
 		return true;
 	}
 	/* The pin's backend has not been tried if the pin was created after the packet had left. */
@@ -326,7 +326,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 	}
 	step->is_stray = !step->pin && hf_has_slot_denied(f);
 	step->action = HF_SEARCH_SCAN_POOL;
-	step->backend = f->scan.next;
+	step->backend = f->scan.next_backend;
 	return hf_should_scan_pool(f);
 }
 

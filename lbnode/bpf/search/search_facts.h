@@ -205,16 +205,14 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 /* Fills f->tries, and returns the result of hf_tries_next(). */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
-	struct hf_extra_candidates others = {
-		.unlisted = unlisted_backends[pool & (HF_MAX_POOLS - 1)]
-	};
+	struct hf_extra_candidates extra = { .unlisted =
+						     unlisted_backends[pool & (HF_MAX_POOLS - 1)] };
 
 	if (!f || !hf_should_try_backends(f))
 		return 0;
-	others.cookie_backend = f->cookie_backend;
-	others.previous_home = f->previous_home.id ? f->previous_home.id : substitute;
-	hf_tries_fill(&f->tries, f->pin, &f->slot, &others,
-		      f->home.member_state == HF_IN_POOL_DOWN);
+	extra.cookie_backend = f->cookie_backend;
+	extra.previous_home = f->previous_home.id ? f->previous_home.id : substitute;
+	hf_tries_fill(&f->tries, f->pin, &f->slot, &extra, f->home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f->tries.host[i] = hf_returning_host(pool, f->tries.backend[i]);
 	return hf_tries_next(&f->tries, f->returned_by);
@@ -237,12 +235,12 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 		return 0;
 	}
 	host = hf_address_hash(backend->address);
-	if (host == f->scan.last_host && !f->scan.last)
-		f->scan.last = id;
-	if (host > f->scan.last_host && (!f->scan.next || host < f->scan.next_host) &&
+	if (host == f->scan.last_host && !f->scan.last_backend)
+		f->scan.last_backend = id;
+	if (host > f->scan.last_host && (!f->scan.next_backend || host < f->scan.next_host) &&
 	    hf_tries_is_first(&f->tries, HF_TRIES, host) &&
 	    hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED) {
-		f->scan.next = id;
+		f->scan.next_backend = id;
 		f->scan.next_host = host;
 	}
 	return 0;
@@ -302,7 +300,7 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 				       hf_penalty_substitute(meta, service, f->slot.backend));
 
 	if (next > 0) {
-		hf_read_backend_facts(&f->next, service, next);
+		hf_read_backend_facts(&f->next_try, service, next);
 		if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 			return;
 	}
@@ -310,8 +308,8 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 	hf_read_pool_scan(f, service);
 	f->is_return_unexpected =
 		f->scan.last_host &&
-		!(f->scan.last &&
-		  hf_history_has(meta->flow_hash, hf_history_key_scan(f->scan.last)));
+		!(f->scan.last_backend &&
+		  hf_history_has(meta->flow_hash, hf_history_key_scan(f->scan.last_backend)));
 }
 
 /* Reads the facts that matter only for packets from the middle of a TCP connection. */

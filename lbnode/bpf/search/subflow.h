@@ -41,9 +41,9 @@ __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
  * flow has it, since it is computed with protocol 0. */
 HF_INLINE __u64 hf_connection_hash(__u32 token)
 {
-	const struct hf_packet none = { .source = { token }, .family = 4 };
+	const struct hf_packet pseudo_flow = { .source = { token }, .family = 4 };
 
-	return hf_packet_flow_hash(&none);
+	return hf_packet_flow_hash(&pseudo_flow);
 }
 
 /* Returns the connection's backend and refreshes its pin. Returns HF_NO_BACKEND if this node does
@@ -120,8 +120,8 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 
 /* Pins the token of a new connection whose keys have arrived. The rate limit keeps one source from
  * filling the table. */
-HF_INLINE void hf_register_connection(const struct hf_packet_meta *meta, __u64 connection,
-				      __u16 backend)
+HF_INLINE void hf_pin_token_if_allowed(const struct hf_packet_meta *meta, __u64 connection,
+				       __u16 backend)
 {
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_TOKENS))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
@@ -202,7 +202,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 	f->backend_id = hf_pin_backend(pin);
 	result = hf_read_mptcp_option(ctx);
 	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
-		hf_register_connection(meta, hf_connection_hash(result >> 32), f->backend_id);
+		hf_pin_token_if_allowed(meta, hf_connection_hash(result >> 32), f->backend_id);
 	hf_refresh_pin(f, cell, pin);
 	return hf_continue();
 }

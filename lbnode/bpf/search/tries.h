@@ -44,17 +44,17 @@ struct hf_extra_candidates {
 /* Fills t->backend in the order of tries. `pin` is the flow's pin, or 0. A home that is down comes
  * later, since it may be dead without this node knowing it yet. */
 HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
-			     const struct hf_extra_candidates *others, bool home_is_down)
+			     const struct hf_extra_candidates *extra, bool home_is_down)
 {
 	t->backend[HF_TRY_PINNED] =
 		hf_pin_state(pin) == HF_PIN_TENTATIVE ? HF_NO_BACKEND : hf_pin_backend(pin);
-	t->backend[HF_TRY_COOKIE] = others->cookie_backend;
+	t->backend[HF_TRY_COOKIE] = extra->cookie_backend;
 	t->backend[HF_TRY_SLOT_FIRST] = home_is_down ? slot->backend : slot->home;
 	t->backend[HF_TRY_SLOT_SECOND] = home_is_down ? slot->home : slot->backend;
-	t->backend[HF_TRY_PREVIOUS_HOME] = others->previous_home;
+	t->backend[HF_TRY_PREVIOUS_HOME] = extra->previous_home;
 	t->backend[HF_TRY_PREVIOUS_CHOICE] = slot->previous;
 	for (int i = 0; i < HF_UNLISTED_MAX; i++)
-		t->backend[HF_TRY_UNLISTED + i] = others->unlisted.backend[i];
+		t->backend[HF_TRY_UNLISTED + i] = extra->unlisted.backend[i];
 	t->backend[HF_TRY_TENTATIVE] = hf_pin_backend(pin);
 }
 

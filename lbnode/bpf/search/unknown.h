@@ -20,19 +20,20 @@
 /* Sends lbnode a query for the flow's record. */
 HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_service *service)
 {
-	struct hf_flow_query *q = bpf_ringbuf_reserve(&questions, sizeof(*q), 0);
+	struct hf_flow_query *query = bpf_ringbuf_reserve(&questions, sizeof(*query), 0);
 
-	if (!q)
+	if (!query)
 		return;
-	__builtin_memset(q, 0, sizeof(*q));
-	q->flow_hash = meta->flow_hash;
-	q->slot_hash = meta->slot_hash;
-	q->pool = service->pool;
-	q->service = service->id;
-	q->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;
-	q->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
-	q->is_join = hf_starts_flow(&meta->packet); /* only MPTCP joins cause a query for a SYN */
-	bpf_ringbuf_submit(q, 0);
+	__builtin_memset(query, 0, sizeof(*query));
+	query->flow_hash = meta->flow_hash;
+	query->slot_hash = meta->slot_hash;
+	query->pool = service->pool;
+	query->service = service->id;
+	query->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;
+	query->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
+	/* Only MPTCP joins cause a query for a SYN. */
+	query->is_join = hf_starts_flow(&meta->packet);
+	bpf_ringbuf_submit(query, 0);
 }
 
 /* Validates a packet that may create a pin. Returns HF_CONTINUE or a drop. ICMP errors create no
@@ -95,46 +96,48 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, 
 HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 				      const struct hf_service *service)
 {
-	__u64 now,
-		*last = meta->kind == HF_KIND_ICMP_ERROR ? NULL : hf_query_cell_if_due(meta, &now);
+	__u64 now, *query_cell = meta->kind == HF_KIND_ICMP_ERROR
+					 ? NULL
+					 : hf_query_cell_if_due(meta, &now);
 
-	if (last && !hf_should_continue(hf_validate_unknown(meta)))
+	if (query_cell && !hf_should_continue(hf_validate_unknown(meta)))
 		return false;
-	if ((last && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
+	if ((query_cell && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
 	    hf_exceeds_peer_rate()) {
 		hf_count(HF_COUNT_SECOND_CHANCES_LIMITED);
 		return false;
 	}
-	if (last && !(meta->packet.tcp_flags & HF_TCP_RST)) {
-		*(volatile __u64 *)last = now;
+	if (query_cell && !(meta->packet.tcp_flags & HF_TCP_RST)) {
+		*(volatile __u64 *)query_cell = now;
 		hf_send_query(meta, service);
 	}
 	return true;
 }
 
 /* Wraps hf_search(). Not static, so that the verifier checks it only once. */
-__attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
+__attribute__((noinline)) int hf_run_search(const struct hf_search_facts *facts,
 					    struct hf_search_step *step)
 {
-	if (!f || !step)
+	if (!facts || !step)
 		return false;
-	hf_search(f, step);
+	hf_search(facts, step);
 	return true;
 }
 
 /* Counts a packet that a backend has returned, and records what that means for the flow's pin. */
 HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
-				  const struct hf_service *service, const struct hf_search_facts *f,
+				  const struct hf_service *service,
+				  const struct hf_search_facts *facts,
 				  const struct hf_search_step *step)
 {
 	hf_count(HF_COUNT_RETURNS);
 	if (meta->returned_by == hf_returning_host(service->pool, meta->cookie_backend))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pinned) {
-		hf_history_add(meta->flow_hash, f->pinned.id);
-	} else if (f->pin) { /* the packet had bypassed the pin, so make later packets use it */
+		hf_history_add(meta->flow_hash, facts->pinned.id);
+	} else if (facts->pin) { /* the packet had bypassed the pin, so make later packets use it */
 		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
-		hf_history_remove(meta->flow_hash, hf_history_key_bypass(f->pinned.id));
+		hf_history_remove(meta->flow_hash, hf_history_key_bypass(facts->pinned.id));
 	}
 }
 
@@ -200,7 +203,7 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
  * has one. */
 HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 					    const struct hf_service *service,
-					    const struct hf_search_facts *f,
+					    const struct hf_search_facts *facts,
 					    const struct hf_search_step *step, __u64 *cell,
 					    struct hf_target *to)
 {
@@ -228,11 +231,11 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 	case HF_SEARCH_TO_PEER:
 		if (!meta->hops && !hf_query_within_limits(meta, service))
 			break;
-		if (meta->returned_by && hf_risks_reset(f))
+		if (meta->returned_by && hf_risks_reset(facts))
 			hf_record_failed_search(meta);
-		return hf_target_peer(f->peer, step, to);
+		return hf_target_peer(facts->peer, step, to);
 	case HF_SEARCH_SEND_BACK:
-		return hf_target_peer(f->origin, step, to);
+		return hf_target_peer(facts->origin, step, to);
 	default:
 		break;
 	}
@@ -244,12 +247,12 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 					   struct hf_target *to)
 {
 	const struct hf_service *service = hf_service_of(meta);
-	const struct hf_search_facts *f = hf_current_facts();
+	const struct hf_search_facts *facts = hf_current_facts();
 	__u64 pin = 0, *cell = NULL;
 	struct hf_search_step step;
 	struct hf_outcome checked;
 
-	if (!service || !f)
+	if (!service || !facts)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (meta->is_filtered_out)
 		return hf_drop(HF_COUNT_DROP_DENIED);
@@ -258,25 +261,25 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	pin = cell && hf_find_pool_backend(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !meta->hops && hf_is_first_of_flow(ctx, meta, service)) ||
-	    !hf_run_search(f, &step))
+	    !hf_run_search(facts, &step))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (step.action == HF_SEARCH_DROP)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_consume_deferred_reject(meta, f))
+	if (hf_consume_deferred_reject(meta, facts))
 		return hf_continue(); /* *to has no backend, so the packet is rejected */
-	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_validate_unknown(meta)
-								 : hf_continue();
+	checked = step.action == HF_SEARCH_TRY || facts->returned_by ? hf_validate_unknown(meta)
+								     : hf_continue();
 	if (!hf_should_continue(checked))
 		return checked;
-	if (f->returned_by)
-		hf_record_returned(meta, service, f, &step);
-	if (cell && step.pin != f->pin)
-		hf_pin_swap(cell, f->pin, step.pin);
+	if (facts->returned_by)
+		hf_record_returned(meta, service, facts, &step);
+	if (cell && step.pin != facts->pin)
+		hf_pin_swap(cell, facts->pin, step.pin);
 	if (step.queries_owners)
 		hf_query_within_limits(meta, service);
 	if (step.is_stray && hf_exceeds_stray_rate(meta->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
-	return hf_execute_step(meta, service, f, &step, cell, to);
+	return hf_execute_step(meta, service, facts, &step, cell, to);
 }
 
 /* Handles a packet of an unknown flow: runs one step of the search, and sends the packet on. */

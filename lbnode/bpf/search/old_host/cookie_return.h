@@ -31,12 +31,12 @@ HF_INLINE __u64 *hf_cookie_try_cell(const struct hf_packet_meta *meta)
 HF_INLINE bool hf_may_try_cookie(const struct hf_packet_meta *meta)
 {
 	__u64 *cell = hf_cookie_try_cell(meta), last = cell ? *(volatile __u64 *)cell : 0;
-	__u32 now = hf_clock_ms(), age = now - (__u32)last;
+	__u32 now = hf_clock_ms(), elapsed_ms = now - (__u32)last;
 
 	if (!cell)
 		return false;
-	if (last >> 32 == meta->flow_hash >> 32 && age < HF_COOKIE_BACKOFF_MS)
-		return age <= HF_COOKIE_TRY_MS;
+	if (last >> 32 == meta->flow_hash >> 32 && elapsed_ms < HF_COOKIE_BACKOFF_MS)
+		return elapsed_ms <= HF_COOKIE_TRY_MS;
 	*(volatile __u64 *)cell = (meta->flow_hash >> 32 << 32) | now;
 	return true;
 }
@@ -73,16 +73,16 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 					       const struct hf_service *service,
 					       const struct hf_backend *backend)
 {
-	const struct hf_cluster *c = hf_active_cluster();
+	const struct hf_cluster *cluster_table = hf_active_cluster();
 
 	if (!hf_should_continue(hf_validate_unknown(meta)) ||
-	    (c && (hf_max_option_words(backend, meta->packet.length) < HF_QUERY_WORDS ||
-		   !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
+	    (cluster_table && (hf_max_option_words(backend, meta->packet.length) < HF_QUERY_WORDS ||
+			       !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	hf_count(HF_COUNT_COOKIES);
-	if (c) {
+	if (cluster_table) {
 		hf_account_unknown(meta, service, meta->cookie_backend);
-		return hf_send_by_cookie(ctx, c, meta, backend);
+		return hf_send_by_cookie(ctx, cluster_table, meta, backend);
 	}
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
