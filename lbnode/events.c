@@ -252,11 +252,11 @@ static void on_cluster_update(void *context, const struct hf_cluster_report *upd
 
 /* Called when no other node knows a flow that this one has queried; or, unless `all` have replied,
  * none so far. */
-static void on_flow_unknown(void *context, const struct hf_flow_query *query, bool all)
+static void on_flow_unknown(void *context, const struct hf_flow_query *query, bool all_replied)
 {
 	struct hf_parts *p = context;
 
-	hf_flows_on_unknown(&p->flows, query, all);
+	hf_flows_on_unknown(&p->flows, query, all_replied);
 }
 
 int hf_events_start_syncd(struct hf_parts *p)

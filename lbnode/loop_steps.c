@@ -37,7 +37,7 @@ static void close_loop(struct hf_parts *p)
 }
 
 /* Stops the component that tracks when slots (Maglev buckets) have settled after a change. */
-static void stop_settling(struct hf_parts *p)
+static void stop_home_updater(struct hf_parts *p)
 {
 	hf_home_updater_stop(p->home_updater);
 }
@@ -198,7 +198,7 @@ static void stop_service_probes(struct hf_parts *p)
 	hf_service_probes_stop(&p->service_probes);
 }
 
-static struct hf_drain_answers_deps drain_answers_needs(struct hf_parts *p)
+static struct hf_drain_answers_deps drain_answers_deps(struct hf_parts *p)
 {
 	return (struct hf_drain_answers_deps){
 		.planner = p->planner,
@@ -213,7 +213,7 @@ static struct hf_drain_answers_deps drain_answers_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_backend_answers_deps backend_answers_needs(struct hf_parts *p)
+static struct hf_backend_answers_deps backend_answers_deps(struct hf_parts *p)
 {
 	return (struct hf_backend_answers_deps){
 		.planner = p->planner,
@@ -230,7 +230,7 @@ static struct hf_backend_answers_deps backend_answers_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_node_status_deps node_status_needs(struct hf_parts *p)
+static struct hf_node_status_deps node_status_deps(struct hf_parts *p)
 {
 	return (struct hf_node_status_deps){
 		.lbnode = &p->lbnode,
@@ -252,7 +252,7 @@ static struct hf_node_status_deps node_status_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_service_answers_deps service_answers_needs(struct hf_parts *p)
+static struct hf_service_answers_deps service_answers_deps(struct hf_parts *p)
 {
 	return (struct hf_service_answers_deps){
 		.planner = p->planner,
@@ -264,7 +264,7 @@ static struct hf_service_answers_deps service_answers_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_traffic_history_answers_deps traffic_history_needs(struct hf_parts *p)
+static struct hf_traffic_history_answers_deps traffic_history_deps(struct hf_parts *p)
 {
 	return (struct hf_traffic_history_answers_deps){
 		.planner = p->planner,
@@ -274,7 +274,7 @@ static struct hf_traffic_history_answers_deps traffic_history_needs(struct hf_pa
 	};
 }
 
-static struct hf_explain_deps explain_needs(struct hf_parts *p)
+static struct hf_explain_deps explain_deps(struct hf_parts *p)
 {
 	return (struct hf_explain_deps){
 		.lbnode = &p->lbnode,
@@ -288,7 +288,7 @@ static struct hf_explain_deps explain_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_manual_probe_deps manual_probe_needs(struct hf_parts *p)
+static struct hf_manual_probe_deps manual_probe_deps(struct hf_parts *p)
 {
 	return (struct hf_manual_probe_deps){
 		.planner = p->planner,
@@ -298,7 +298,7 @@ static struct hf_manual_probe_deps manual_probe_needs(struct hf_parts *p)
 	};
 }
 
-static struct hf_import_deps import_needs(struct hf_parts *p)
+static struct hf_import_deps import_deps(struct hf_parts *p)
 {
 	return (struct hf_import_deps){
 		.lbnode = &p->lbnode,
@@ -321,14 +321,14 @@ static int start_control(struct hf_parts *p)
 		.reload = &p->reload,
 		.check_runner = &p->checks.runner,
 		.changes = p->changes,
-		.drain = drain_answers_needs(p),
-		.backends = backend_answers_needs(p),
-		.node_status = node_status_needs(p),
-		.services = service_answers_needs(p),
-		.traffic_history = traffic_history_needs(p),
-		.explain = explain_needs(p),
-		.manual_probe = manual_probe_needs(p),
-		.import = import_needs(p),
+		.drain = drain_answers_deps(p),
+		.backends = backend_answers_deps(p),
+		.node_status = node_status_deps(p),
+		.services = service_answers_deps(p),
+		.traffic_history = traffic_history_deps(p),
+		.explain = explain_deps(p),
+		.manual_probe = manual_probe_deps(p),
+		.import = import_deps(p),
 	};
 
 	hf_control_start(p->control, &deps);
@@ -404,7 +404,7 @@ static void stop_own_backend(struct hf_parts *p)
 const struct hf_start_step hf_loop_steps[] = {
 	{ "event loop", open_loop, close_loop },
 	{ "signals, network and turns", hf_events_start, hf_events_stop },
-	{ "probes and lists", NULL, stop_settling },
+	{ "probes and lists", NULL, stop_home_updater },
 	{ "reports", start_passive_health, stop_passive_health },
 	{ "questions and fragments", start_flows, stop_flows },
 	{ "plans", start_planner, stop_planner },

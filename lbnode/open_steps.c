@@ -178,7 +178,7 @@ static void close_control(struct hf_parts *p)
 	hf_control_close(p->control);
 }
 
-static struct hf_warm_start_deps warm_start_needs(struct hf_parts *p)
+static struct hf_warm_start_deps warm_start_deps(struct hf_parts *p)
 {
 	return (struct hf_warm_start_deps){
 		.lbnode = &p->lbnode,
@@ -190,7 +190,7 @@ static struct hf_warm_start_deps warm_start_needs(struct hf_parts *p)
 
 static int load_dataplane(struct hf_parts *p)
 {
-	const struct hf_warm_start_deps deps = warm_start_needs(p);
+	const struct hf_warm_start_deps deps = warm_start_deps(p);
 
 	return hf_warm_start_load_dataplane(&deps, &p->dataplane);
 }
@@ -203,7 +203,7 @@ static void close_dataplane(struct hf_parts *p)
 
 static int open_forwarding(struct hf_parts *p)
 {
-	const struct hf_warm_start_deps deps = warm_start_needs(p);
+	const struct hf_warm_start_deps deps = warm_start_deps(p);
 
 	return hf_warm_start_init_forwarding(&deps, p->dataplane, &p->forwarding);
 }
@@ -337,7 +337,7 @@ static int apply_first_plan(struct hf_parts *p)
 }
 
 /* Creates the component that tracks when slots (Maglev buckets) have settled after a change. */
-static int open_settling(struct hf_parts *p)
+static int open_home_updater(struct hf_parts *p)
 {
 	const struct hf_home_updater_deps deps = {
 		.lbnode = &p->lbnode,
@@ -356,7 +356,7 @@ static int open_settling(struct hf_parts *p)
 	return p->home_updater ? 0 : -ENOMEM;
 }
 
-static void close_settling(struct hf_parts *p)
+static void close_home_updater(struct hf_parts *p)
 {
 	hf_home_updater_delete(p->home_updater);
 }
@@ -474,7 +474,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "reloads", open_reload, close_reload },
 	{ "changes' state", open_changes, close_changes },
 	{ "first plan", apply_first_plan, NULL },
-	{ "settled slots", open_settling, close_settling },
+	{ "settled slots", open_home_updater, close_home_updater },
 	{ "passive health", open_passive_health, close_passive_health },
 	{ "shared drains", open_drain_sync, NULL },
 	{ "probes for VIPs", open_vip_probes, close_vip_probes },

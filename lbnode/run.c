@@ -42,7 +42,7 @@ int hf_lbnode_run(const char *config_path, const char *instance)
 int hf_lbnode_detach(const char *instance)
 {
 	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbnode", instance), err;
-	const bool has_link = hf_interfaces_had_node_link(instance);
+	const bool had_node_link = hf_interfaces_had_node_link(instance);
 	const struct hf_config *config;
 
 	if (lock < 0)
@@ -59,7 +59,7 @@ int hf_lbnode_detach(const char *instance)
 	err = hf_attachment_remove(instance);
 	if (!err) {
 		hf_reconcile_set_addresses(instance, NULL);
-		hf_own_backend_tear_down(instance, has_link);
+		hf_own_backend_tear_down(instance, had_node_link);
 		hf_probe_tunnel_detach_all(instance);
 		hf_clsact_remove_added();
 	}

@@ -25,20 +25,20 @@
 
 static void adopt_backend(void *context, uint16_t id, const struct hf_backend *entry)
 {
-	const struct hf_warm_start_deps *n = context;
+	const struct hf_warm_start_deps *deps = context;
 
-	hf_backends_adopt(n->backends, id, entry, hf_now(),
-			  HF_MS(n->lbnode->config->timeouts.drain_ms));
+	hf_backends_adopt(deps->backends, id, entry, hf_now(),
+			  HF_MS(deps->lbnode->config->timeouts.drain_ms));
 }
 
-int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *n,
+int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *deps,
 				 struct hf_dataplane **dataplane)
 {
-	const struct hf_lbnode *lbnode = n->lbnode;
+	const struct hf_lbnode *lbnode = deps->lbnode;
 	struct hf_dataplane_settings settings = {
 		.instance = lbnode->instance,
 		.buckets = hf_flow_buckets(lbnode->config->flows),
-		.is_in_tc = n->interfaces->wanted_mode == HF_CONFIG_XDP_TC,
+		.is_in_tc = deps->interfaces->wanted_mode == HF_CONFIG_XDP_TC,
 		.drops_other_ports = lbnode->config->is_for_kubernetes,
 	};
 	int err;
@@ -49,7 +49,7 @@ int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *n,
 		      sizeof(settings.flow_key));
 	randombytes_buf(settings.limit_key, sizeof(settings.limit_key));
 	hf_key_derive(&lbnode->keys->flow, HF_KEY_MARK, settings.secret, sizeof(settings.secret));
-	err = hf_dataplane_open(dataplane, &settings, adopt_backend, (void *)n);
+	err = hf_dataplane_open(dataplane, &settings, adopt_backend, (void *)deps);
 	/* Set the time of day now, since the data plane's cookies depend on it from the first
 	 * packet on. */
 	if (!err)
@@ -57,19 +57,19 @@ int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *n,
 	return err;
 }
 
-int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *n,
+int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 				  struct hf_dataplane *dataplane, struct hf_forwarding **forwarding)
 {
-	const struct hf_lbnode *lbnode = n->lbnode;
-	struct hf_forwarding *f = hf_forwarding_new(dataplane, n->netlink, n->backends);
+	const struct hf_lbnode *lbnode = deps->lbnode;
+	struct hf_forwarding *f = hf_forwarding_new(dataplane, deps->netlink, deps->backends);
 
 	*forwarding = f;
 	if (!f) {
 		hf_error("can't learn the kernel's links and neighbours; start again");
 		return -EIO;
 	}
-	hf_forwarding_set_interfaces(f, n->interfaces->names, n->interfaces->count,
-				     hf_interfaces_send_by_kernel(n->interfaces));
+	hf_forwarding_set_interfaces(f, deps->interfaces->names, deps->interfaces->count,
+				     hf_interfaces_send_by_kernel(deps->interfaces));
 	hf_forwarding_set_keys(f, lbnode->keys);
 	/* Backend ids, the mapping of flow hashes to slots (Maglev buckets) and the maps' values
 	 * keep their meaning only if the old data plane was taken over. */
