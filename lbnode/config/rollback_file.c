@@ -39,27 +39,27 @@ static int find_paths(const char *config_path, const char *suffix, struct paths 
 	return 0;
 }
 
-void hf_rollback_file_prepare(struct hf_rollback_file *w, const char *instance,
+void hf_rollback_file_prepare(struct hf_rollback_file *job, const char *instance,
 			      const char *config_path, const struct hf_config *config,
 			      uint32_t confirm_s)
 {
-	*w = (struct hf_rollback_file){ instance, config_path, malloc(config->text_length + 1),
-					config->text_length, .confirm_s = confirm_s };
-	if (w->text)
-		memcpy(w->text, config->text, w->length);
+	*job = (struct hf_rollback_file){ instance, config_path, malloc(config->text_length + 1),
+					  config->text_length, .confirm_s = confirm_s };
+	if (job->text)
+		memcpy(job->text, config->text, job->length);
 	else
-		snprintf(w->error, sizeof(w->error), "%s", strerror(ENOMEM));
+		snprintf(job->error, sizeof(job->error), "%s", strerror(ENOMEM));
 }
 
-void hf_rollback_file_free(struct hf_rollback_file *w)
+void hf_rollback_file_free(struct hf_rollback_file *job)
 {
-	free(w->text);
-	w->text = NULL;
+	free(job->text);
+	job->text = NULL;
 }
 
-static void set_write_error(struct hf_rollback_file *w, const char *location, int err)
+static void set_write_error(struct hf_rollback_file *job, const char *location, int err)
 {
-	snprintf(w->error, sizeof(w->error),
+	snprintf(job->error, sizeof(job->error),
 		 "it can't promise a rollback, because it can't write to %.300s: %s; mend that, or "
 		 "edit the file and run a plain `lbctl reload`",
 		 location, strerror(-err));
@@ -67,41 +67,41 @@ static void set_write_error(struct hf_rollback_file *w, const char *location, in
 
 /* Writes the text to a draft next to the configuration file, and then writes the state file
  * `marker`. */
-static void write_files(struct hf_rollback_file *w, const char *suffix, const char *marker,
+static void write_files(struct hf_rollback_file *job, const char *suffix, const char *marker_name,
 			struct paths *p)
 {
-	const struct hf_new_file file = { w->text, w->length, .mode = 0644 };
-	int err = find_paths(w->config_path, suffix, p)
+	const struct hf_new_file file = { job->text, job->length, .mode = 0644 };
+	int err = find_paths(job->config_path, suffix, p)
 			  ?: hf_write_temp_file(p->file, p->draft, &file);
-	const char *seconds = HF_FORMAT("%u%s", w->confirm_s, err ? "\n" : HAS_DRAFT_LINE);
+	const char *marker_text = HF_FORMAT("%u%s", job->confirm_s, err ? "\n" : HAS_DRAFT_LINE);
 
 	if (err && !hf_is_read_only(err)) {
-		set_write_error(w, HF_FORMAT("the folder of %s", w->config_path), err);
+		set_write_error(job, HF_FORMAT("the folder of %s", job->config_path), err);
 		return;
 	}
 	hf_sync_directory_of(p->draft);
-	err = hf_state_save(w->instance, marker, seconds, strlen(seconds))
+	err = hf_state_save(job->instance, marker_name, marker_text, strlen(marker_text))
 		      ?: hf_state_await(hf_state_last_seq(), DISK_TIMEOUT_S);
 	if (err)
-		set_write_error(w, HF_STATE_DIRECTORY, err);
+		set_write_error(job, HF_STATE_DIRECTORY, err);
 }
 
-void hf_rollback_file_dry_run(struct hf_rollback_file *w)
+void hf_rollback_file_dry_run(struct hf_rollback_file *job)
 {
 	const char *name = HF_FORMAT("try-%d", gettid());
 	struct paths p = { .draft = "" };
 
-	write_files(w, name, name, &p);
+	write_files(job, name, name, &p);
 	unlink(p.draft);
-	hf_state_remove(w->instance, name);
+	hf_state_remove(job->instance, name);
 }
 
-void hf_rollback_file_write(struct hf_rollback_file *w)
+void hf_rollback_file_write(struct hf_rollback_file *job)
 {
 	struct paths p;
 
-	if (w->text)
-		write_files(w, "rollback", UNCONFIRMED_FILE, &p);
+	if (job->text)
+		write_files(job, "rollback", UNCONFIRMED_FILE, &p);
 }
 
 void hf_rollback_file_drop(const char *instance, const char *config_path)
@@ -149,12 +149,12 @@ static int report_failure(const char *config_path, int err)
 	return err;
 }
 
-static int write_draft(const struct hf_restore *r, const struct paths *p)
+static int write_draft(const struct hf_restore *request, const struct paths *p)
 {
-	const struct hf_new_file file = { r->text, r->length, .mode = 0644 };
+	const struct hf_new_file file = { request->text, request->length, .mode = 0644 };
 	int err;
 
-	if (!r->text) {
+	if (!request->text) {
 		hf_error("the former configuration was not kept, and this one stays; restore the "
 			 "file by other means, and run `lbctl reload`");
 		return -ENOENT;
@@ -165,31 +165,32 @@ static int write_draft(const struct hf_restore *r, const struct paths *p)
 
 /* Saves the file as FILE.unloaded if it has edits that were never loaded, and returns whether it
  * did. Uses a hard link, which needs no disk space. */
-static bool save_unloaded_edits(const struct hf_restore *r, const char *path)
+static bool save_unloaded_edits(const struct hf_restore *request, const char *path)
 {
 	const uint64_t bytes = digest_file(path);
 	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
 
-	if (!r->running_digest || bytes == r->running_digest || bytes == r->text_digest)
+	if (!request->running_digest || bytes == request->running_digest ||
+	    bytes == request->text_digest)
 		return false;
 	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, path);
 	unlink(copy);
 	return link(path, copy) == 0;
 }
 
-int hf_rollback_file_restore(struct hf_restore *r)
+int hf_rollback_file_restore(struct hf_restore *request)
 {
 	struct paths p;
-	int err = find_paths(r->config_path, "rollback", &p);
-	const bool has_rollback_copy = !err && digest_file(p.draft) == r->text_digest;
+	int err = find_paths(request->config_path, "rollback", &p);
+	const bool has_rollback_copy = !err && digest_file(p.draft) == request->text_digest;
 
 	if (!err && !has_rollback_copy)
-		err = find_paths(r->config_path, "restored", &p);
+		err = find_paths(request->config_path, "restored", &p);
 	if (err)
-		return report_failure(r->config_path, err);
-	err = (has_rollback_copy ? 0 : write_draft(r, &p)) ?: validate_draft(p.draft);
+		return report_failure(request->config_path, err);
+	err = (has_rollback_copy ? 0 : write_draft(request, &p)) ?: validate_draft(p.draft);
 	if (!err) {
-		r->has_saved_edits = save_unloaded_edits(r, p.file);
+		request->has_saved_edits = save_unloaded_edits(request, p.file);
 		err = rename(p.draft, p.file) < 0 ? report_failure(p.file, -errno) : 0;
 	}
 	if (!err)

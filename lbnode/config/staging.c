@@ -124,20 +124,21 @@ static bool is_unset_or_same(const char *name, const char *allowed)
 
 /* Whether each command and file that pool `a` names is also named by pool `b`, in the same
  * setting. */
-static bool adds_no_paths(const struct hf_config_pool *a, const struct hf_config_pool *b)
+static bool adds_no_paths(const struct hf_config_pool *pool, const struct hf_config_pool *existing)
 {
-	bool is_allowed =
-		is_unset_or_same(a->discover.file, b->discover.file) &&
-		is_unset_or_same(a->check.cert_file, b->check.cert_file) &&
-		is_unset_or_same(a->check.key_file, b->check.key_file) &&
-		is_unset_or_same(a->cookie_key_file, b->cookie_key_file) &&
-		(!a->check.command_count || a->check.command_count == b->check.command_count);
+	bool is_allowed = is_unset_or_same(pool->discover.file, existing->discover.file) &&
+			  is_unset_or_same(pool->check.cert_file, existing->check.cert_file) &&
+			  is_unset_or_same(pool->check.key_file, existing->check.key_file) &&
+			  is_unset_or_same(pool->cookie_key_file, existing->cookie_key_file) &&
+			  (!pool->check.command_count ||
+			   pool->check.command_count == existing->check.command_count);
 
-	for (uint32_t i = 0; is_allowed && i < a->check.command_count; i++)
-		is_allowed = is_unset_or_same(a->check.command[i], b->check.command[i]);
-	for (uint32_t i = 0; is_allowed && i < a->quic_count; i++)
-		is_allowed = is_unset_or_same(a->quic[i].key_file,
-					      i < b->quic_count ? b->quic[i].key_file : NULL);
+	for (uint32_t i = 0; is_allowed && i < pool->check.command_count; i++)
+		is_allowed = is_unset_or_same(pool->check.command[i], existing->check.command[i]);
+	for (uint32_t i = 0; is_allowed && i < pool->quic_count; i++)
+		is_allowed = is_unset_or_same(pool->quic[i].key_file,
+					      i < existing->quic_count ? existing->quic[i].key_file
+								       : NULL);
 	return is_allowed;
 }
 

@@ -16,7 +16,7 @@
 #define DIGEST_SIZE	sizeof(uint64_t)
 #define TRAILER_SIZE	(HF_CHANGE_ID_BYTES + 1)
 #define LOG_DIGESTS_MAX (HF_KV_BODY_MAX / DIGEST_SIZE - 1)
-#define SERIALS		32
+#define RULING_SERIALS	32
 #define RULING_KEYS	256
 /* Rulings are imported late, since lbctl's request, or its revision, may arrive after the KV entry
  * that an older node has made for it. */
@@ -32,11 +32,11 @@ enum apply_log_flags {
 
 enum ruling_state { NO_RULING, UNCONFIRMED, DONE, EXPIRED, UNDONE };
 
-struct log {
+struct apply_log {
 	uint64_t version, author; /* version 0: there is no apply log */
 	uint64_t digest[LOG_DIGESTS_MAX + 1];
 	uint32_t count;
-	uint64_t change;
+	uint64_t change_id;
 	uint8_t flags;
 };
 
@@ -47,34 +47,34 @@ struct ruling {
 
 static const uint8_t apply_log_key[] = { HF_KV_APPLIED };
 
-static struct log read_apply_log(const struct hf_rollout *r)
+static struct apply_log read_apply_log(const struct hf_rollout *r)
 {
 	const struct hf_kv_entry *entry = hf_kv_find(r->peers.publisher.store, apply_log_key, 1);
-	struct log log = { .version = 0 };
+	struct apply_log log = { .version = 0 };
 	const uint8_t *trailer;
 
 	if (!entry || entry->body_length < DIGEST_SIZE)
 		return log;
-	log = (struct log){ entry->version, entry->author,
-			    .count = entry->body_length / DIGEST_SIZE };
+	log = (struct apply_log){ entry->version, entry->author,
+				  .count = entry->body_length / DIGEST_SIZE };
 	memcpy(log.digest, entry->body, log.count * DIGEST_SIZE);
 	if (entry->body_length % DIGEST_SIZE != TRAILER_SIZE)
 		return log;
 	trailer = entry->body + log.count * DIGEST_SIZE;
 	for (int i = 0; i < HF_CHANGE_ID_BYTES; i++)
-		log.change = log.change << 8 | *trailer++;
+		log.change_id = log.change_id << 8 | *trailer++;
 	log.flags = *trailer;
 	return log;
 }
 
-static void publish_apply_log(const struct hf_rollout *r, const struct log *log)
+static void publish_apply_log(const struct hf_rollout *r, const struct apply_log *log)
 {
 	size_t length = MIN(log->count, LOG_DIGESTS_MAX) * DIGEST_SIZE;
 	uint8_t body[HF_KV_BODY_MAX];
 
 	memcpy(body, log->digest, length);
 	for (int i = HF_CHANGE_ID_BYTES; i-- > 0;)
-		body[length++] = log->change >> 8 * i;
+		body[length++] = log->change_id >> 8 * i;
 	body[length++] = log->flags | IS_EXPORTED;
 	r->peers.publisher.publish(r->peers.publisher.context,
 				   (struct hf_kv_entry){ apply_log_key, body, 1, length,
@@ -82,7 +82,7 @@ static void publish_apply_log(const struct hf_rollout *r, const struct log *log)
 							 .author = log->author });
 }
 
-static bool apply_log_has(const struct log *log, uint64_t digest)
+static bool apply_log_has(const struct apply_log *log, uint64_t digest)
 {
 	for (uint32_t i = 0; i < log->count; i++)
 		if (log->digest[i] == digest)
@@ -90,7 +90,7 @@ static bool apply_log_has(const struct log *log, uint64_t digest)
 	return false;
 }
 
-static void append_digest(struct log *log, uint64_t digest)
+static void append_digest(struct apply_log *log, uint64_t digest)
 {
 	if (log->count < LOG_DIGESTS_MAX && !apply_log_has(log, digest))
 		log->digest[log->count++] = digest;
@@ -99,7 +99,8 @@ static void append_digest(struct log *log, uint64_t digest)
 /* Returns the second byte of the key of a change's ruling. */
 static uint8_t ruling_key_of(uint64_t change)
 {
-	return hf_change_id_serial(change) % SERIALS + SERIALS * (change % (RULING_KEYS / SERIALS));
+	return hf_change_id_serial(change) % RULING_SERIALS +
+	       RULING_SERIALS * (change % (RULING_KEYS / RULING_SERIALS));
 }
 
 static struct ruling read_ruling_at(const struct hf_rollout *r, uint8_t index)
@@ -126,33 +127,33 @@ static Holdfast__Ruling read_ruling(const struct hf_rollout *r, uint64_t change)
 
 /* Exporting revisions to old releases. */
 
-static enum ruling_state state_for_ruling(const struct hf_rollout *r, const struct hf_revision *v)
+static enum ruling_state state_for_ruling(const struct hf_rollout *r, const struct hf_revision *rev)
 {
-	if (v->is_undone)
+	if (rev->is_undone)
 		return UNDONE;
-	if (v->state == HF_REVISION_FINAL || hf_revisions_is_restored(&r->history, v->id))
+	if (rev->state == HF_REVISION_FINAL || hf_revisions_is_restored(&r->history, rev->id))
 		return DONE;
-	if (v->state == HF_REVISION_UNCONFIRMED)
+	if (rev->state == HF_REVISION_UNCONFIRMED)
 		return UNCONFIRMED;
-	return v->state == HF_REVISION_EXPIRED ? EXPIRED : UNDONE;
+	return rev->state == HF_REVISION_EXPIRED ? EXPIRED : UNDONE;
 }
 
-static void export_ruling(const struct hf_rollout *r, const struct hf_revision *v)
+static void export_ruling(const struct hf_rollout *r, const struct hf_revision *rev)
 {
-	const uint8_t key[] = { HF_KV_RULING, ruling_key_of(v->id) };
-	const Holdfast__Ruling known = read_ruling(r, v->id);
+	const uint8_t key[] = { HF_KV_RULING, ruling_key_of(rev->id) };
+	const Holdfast__Ruling known = read_ruling(r, rev->id);
 	Holdfast__Ruling body = HOLDFAST__RULING__INIT;
 	uint8_t bytes[HF_KV_BODY_MAX];
 
-	body.change = v->id;
-	body.state = state_for_ruling(r, v);
+	body.change = rev->id;
+	body.state = state_for_ruling(r, rev);
 	body.is_exported = true;
 	if (body.state == UNCONFIRMED)
-		body.confirm_s = v->confirm_s;
-	if (body.state == UNCONFIRMED && v->kind == HF_REVISION_APPLY) {
-		body.digest = v->digest.unordered;
-		body.former = v->previous_digest.unordered;
-		body.isolation = v->isolation;
+		body.confirm_s = rev->confirm_s;
+	if (body.state == UNCONFIRMED && rev->kind == HF_REVISION_APPLY) {
+		body.digest = rev->digest.unordered;
+		body.former = rev->previous_digest.unordered;
+		body.isolation = rev->isolation;
 	}
 	if (known.state == body.state && known.confirm_s == body.confirm_s &&
 	    known.digest == body.digest)
@@ -165,25 +166,27 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 
 /* Publishes an apply log that begins with this revision's digest, unless the log is current or
  * newer. */
-static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *v)
+static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *rev)
 {
-	const struct log known = read_apply_log(r);
-	struct log log = { .change = v->id, .flags = v->is_accepted ? 0 : v->isolation };
+	const struct apply_log known = read_apply_log(r);
+	struct apply_log log = { .change_id = rev->id,
+				 .flags = rev->is_accepted ? 0 : rev->isolation };
 
-	if (known.digest[0] == v->digest.unordered || known.change > v->id || !v->digest.unordered)
+	if (known.digest[0] == rev->digest.unordered || known.change_id > rev->id ||
+	    !rev->digest.unordered)
 		return;
-	append_digest(&log, v->digest.unordered);
-	append_digest(&log, v->previous_digest.unordered);
+	append_digest(&log, rev->digest.unordered);
+	append_digest(&log, rev->previous_digest.unordered);
 	for (uint32_t i = 0; i < known.count; i++)
 		append_digest(&log, known.digest[i]);
 	publish_apply_log(r, &log);
 }
 
 /* Swaps the first two digests of the apply log if its apply was undone or redone, as 0.4.0 does. */
-static void align_apply_log(const struct hf_rollout *r)
+static void sync_apply_log_with_ruling(const struct hf_rollout *r)
 {
-	struct log log = read_apply_log(r);
-	const enum ruling_state state = read_ruling(r, log.change).state;
+	struct apply_log log = read_apply_log(r);
+	const enum ruling_state state = read_ruling(r, log.change_id).state;
 	const uint64_t first = log.digest[0];
 
 	if (!state || log.count < 2 || (state >= EXPIRED) == !!(log.flags & IS_UNDONE))
@@ -202,33 +205,33 @@ static bool export_rollback(const struct hf_rollout *r, const struct hf_revision
 	bool concerns_apply = false;
 
 	for (uint32_t i = r->history.count; i-- > 0;) {
-		const struct hf_revision *v = &r->history.list[i];
-		const enum ruling_state known = read_ruling(r, v->id).state;
+		const struct hf_revision *rev = &r->history.list[i];
+		const enum ruling_state known = read_ruling(r, rev->id).state;
 
-		if (v->kind == HF_REVISION_ROLLBACK || known == state_for_ruling(r, v) ||
-		    (!known && v->id < rollback->target))
+		if (rev->kind == HF_REVISION_ROLLBACK || known == state_for_ruling(r, rev) ||
+		    (!known && rev->id < rollback->target))
 			continue;
-		export_ruling(r, v);
-		concerns_apply |= v->kind == HF_REVISION_APPLY;
+		export_ruling(r, rev);
+		concerns_apply |= rev->kind == HF_REVISION_APPLY;
 	}
 	return concerns_apply;
 }
 
 void hf_compat_export(struct hf_rollout *r, const struct hf_revision *published)
 {
-	const struct hf_revision *v = hf_revisions_find(&r->history, published->id);
+	const struct hf_revision *rev = hf_revisions_find(&r->history, published->id);
 	bool changes_log;
 
-	if (!v)
+	if (!rev)
 		return;
-	changes_log = v->kind == HF_REVISION_APPLY;
-	if (v->kind == HF_REVISION_ROLLBACK)
-		changes_log = export_rollback(r, v);
+	changes_log = rev->kind == HF_REVISION_APPLY;
+	if (rev->kind == HF_REVISION_ROLLBACK)
+		changes_log = export_rollback(r, rev);
 	else
-		export_ruling(r, v);
-	align_apply_log(r);
-	if (changes_log && state_for_ruling(r, v) == DONE)
-		export_apply_log(r, v);
+		export_ruling(r, rev);
+	sync_apply_log_with_ruling(r);
+	if (changes_log && state_for_ruling(r, rev) == DONE)
+		export_apply_log(r, rev);
 }
 
 /* Requests of an old lbctl. */
@@ -248,9 +251,10 @@ static const struct hf_journal_entry *find_last_change(const struct hf_journal *
 static uint64_t last_change_signature(const struct hf_rollout *r)
 {
 	const struct hf_journal_entry *last = find_last_change(&r->journal), *e = r->journal.list;
-	const struct hf_revision *v = last ? hf_revisions_find(&r->history, last->revision) : NULL;
+	const struct hf_revision *rev =
+		last ? hf_revisions_find(&r->history, last->revision) : NULL;
 
-	if (!v || !v->is_local || r->journal.count < 2)
+	if (!rev || !rev->is_local || r->journal.count < 2)
 		return 0;
 	return hf_hash_mix64(last->text.lines - e[last == e].text.lines) | 1;
 }
@@ -259,7 +263,7 @@ static uint64_t last_change_signature(const struct hf_rollout *r)
 static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const char *author,
 		       const char *reason)
 {
-	const struct hf_revision *v = hf_revisions_find(&r->history, change);
+	const struct hf_revision *rev = hf_revisions_find(&r->history, change);
 	const uint64_t target = undoes ? change - 1 : change;
 	const struct hf_rollback_request request = {
 		hf_change_id_next(hf_rollout_latest_id(r), HF_STAMP(0), hf_hash_mix64(target)),
@@ -268,9 +272,9 @@ static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const
 		.reason = reason,
 	};
 
-	if (!v || (state_for_ruling(r, v) >= EXPIRED) == undoes)
+	if (!rev || (state_for_ruling(r, rev) >= EXPIRED) == undoes)
 		return;
-	if (v->is_canary && undoes)
+	if (rev->is_canary && undoes)
 		hf_rollout_advance(r, change, HF_REVISION_EXPIRED);
 	else
 		hf_rollout_roll_back(r, &request);
@@ -308,19 +312,19 @@ static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64
 
 /* Returns the id of the apply log's change. A log of 0.3.0, or one that overrules another, may name
  * no id, so one is derived. */
-static uint64_t find_change_id(const struct hf_rollout *r, const struct log *log)
+static uint64_t find_change_id(const struct hf_rollout *r, const struct apply_log *log)
 {
 	const struct hf_revision *head = r->history.list;
 	const uint64_t ms = MAX(log->version, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS;
 
-	if (log->change)
-		return log->change;
+	if (log->change_id)
+		return log->change_id;
 	if (r->history.count && head->digest.unordered == log->digest[0])
 		return head->id;
 	return hf_change_id_next(0, HF_STAMP(ms / (1000 / HF_STAMPS_PER_SECOND)), log->digest[0]);
 }
 
-static void import_overruling(struct hf_rollout *r, const struct log *log)
+static void import_overruling(struct hf_rollout *r, const struct apply_log *log)
 {
 	const struct hf_revision *head = r->history.list;
 
@@ -331,7 +335,7 @@ static void import_overruling(struct hf_rollout *r, const struct log *log)
 
 static void import_apply_log(struct hf_rollout *r)
 {
-	const struct log log = read_apply_log(r);
+	const struct apply_log log = read_apply_log(r);
 	const bool is_undone = log.flags & IS_UNDONE;
 	const uint64_t id = find_change_id(r, &log);
 	const struct hf_revision *known = hf_revisions_find(&r->history, id);
@@ -435,7 +439,7 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	const struct hf_journal_entry *current = j->list, *last = find_last_change(j);
 	const struct hf_journal_entry previous =
 		j->count > 1 ? current[1] : (struct hf_journal_entry){};
-	const struct log log = read_apply_log(r);
+	const struct apply_log log = read_apply_log(r);
 
 	to->change = last ? last->revision : 0;
 	to->signature = last_change_signature(r);
@@ -452,7 +456,7 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	if (r->is_behind)
 		return;
 	to->reached_version = log.version;
-	to->reached_change = log.change;
+	to->reached_change = log.change_id;
 	to->reached_digest = log.digest[0];
 }
 
@@ -461,7 +465,7 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__ChangeRecord *record,
 				 uint64_t edit)
 {
-	const struct log log = read_apply_log(r);
+	const struct apply_log log = read_apply_log(r);
 	const bool has_reached = log.version && record->reached_version >= log.version;
 
 	if (record->change && record->change <= HF_CHANGE_ID_MAX)

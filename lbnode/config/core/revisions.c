@@ -14,8 +14,8 @@
 
 #define KEY_LENGTH 9
 /* Long enough for all nodes to learn of the pruning. */
-#define PRUNED_TTL (60 * HF_STAMPS_PER_SECOND)
-#define PRUNE_FROM (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
+#define PRUNED_TTL	 (60 * HF_STAMPS_PER_SECOND)
+#define PRUNE_FROM_INDEX (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
 
 void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)
 {
@@ -119,46 +119,46 @@ void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_r
 						 .version = 1 + progress, .author = r->node });
 }
 
-static void insert_revision(struct hf_revisions *h, const struct hf_revision *r)
+static void insert_revision(struct hf_revisions *history, const struct hf_revision *r)
 {
 	uint32_t at = 0;
 
-	while (at < h->count && h->list[at].id > r->id)
+	while (at < history->count && history->list[at].id > r->id)
 		at++;
 	if (at == HF_REVISIONS_MAX)
 		return;
-	h->count = MIN(h->count + 1, HF_REVISIONS_MAX);
-	memmove(h->list + at + 1, h->list + at, (h->count - at - 1) * sizeof(*r));
-	h->list[at] = *r;
+	history->count = MIN(history->count + 1, HF_REVISIONS_MAX);
+	memmove(history->list + at + 1, history->list + at, (history->count - at - 1) * sizeof(*r));
+	history->list[at] = *r;
 }
 
 /* Whether the revision is a node's copy of a rollback whose original is in the history. A copy
  * counts only while the original is lost. */
-static bool is_redundant_copy(const struct hf_revisions *h, const struct hf_revision *copy)
+static bool is_redundant_copy(const struct hf_revisions *history, const struct hf_revision *copy)
 {
 	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
 		return false;
-	HF_EACH_REVISION (r, h)
+	HF_EACH_REVISION (r, history)
 		if (r->kind == HF_REVISION_ROLLBACK && !r->is_local && r->target < copy->parent &&
 		    r->parent >= copy->parent)
 			return true;
 	return false;
 }
 
-void hf_revisions_read(struct hf_revisions *h, const struct hf_kv_store *store)
+void hf_revisions_read(struct hf_revisions *history, const struct hf_kv_store *store)
 {
 	const struct hf_kv_entry *entry;
 	struct hf_revision r;
 
-	h->count = 0;
+	history->count = 0;
 	for (uint64_t cursor = 0; (entry = hf_kv_next(store, &cursor));)
 		if (read_revision(entry, &r))
-			insert_revision(h, &r);
+			insert_revision(history, &r);
 	/* One pass is enough: only a later revision can undo another, and later ones are marked
 	 * first. */
-	for (uint32_t i = 0; i < h->count; i++)
-		h->list[i].is_undone = hf_revisions_is_undone(h, h->list[i].id) ||
-				       is_redundant_copy(h, &h->list[i]);
+	for (uint32_t i = 0; i < history->count; i++)
+		history->list[i].is_undone = hf_revisions_is_undone(history, history->list[i].id) ||
+					     is_redundant_copy(history, &history->list[i]);
 }
 
 static void expire_revision(const struct hf_publisher *publisher, uint64_t id, struct hf_stamp now)
@@ -175,52 +175,52 @@ static void expire_revision(const struct hf_publisher *publisher, uint64_t id, s
 							 entry->version, entry->author });
 }
 
-void hf_revisions_prune(const struct hf_revisions *h, const struct hf_publisher *publisher,
+void hf_revisions_prune(const struct hf_revisions *history, const struct hf_publisher *publisher,
 			struct hf_stamp now)
 {
 	uint32_t changes = 0;
 
-	for (uint32_t i = 0; i < h->count; i++) {
-		if (changes >= HF_REVISIONS_KEPT || i >= PRUNE_FROM)
-			expire_revision(publisher, h->list[i].id, now);
-		changes += h->list[i].edit != 0;
+	for (uint32_t i = 0; i < history->count; i++) {
+		if (changes >= HF_REVISIONS_KEPT || i >= PRUNE_FROM_INDEX)
+			expire_revision(publisher, history->list[i].id, now);
+		changes += history->list[i].edit != 0;
 	}
 }
 
-const struct hf_revision *hf_revisions_find(const struct hf_revisions *h, uint64_t id)
+const struct hf_revision *hf_revisions_find(const struct hf_revisions *history, uint64_t id)
 {
-	HF_EACH_REVISION (r, h)
+	HF_EACH_REVISION (r, history)
 		if (r->id == id)
 			return r;
 	return NULL;
 }
 
-uint64_t hf_revisions_head(const struct hf_revisions *h)
+uint64_t hf_revisions_head(const struct hf_revisions *history)
 {
-	return h->count ? h->list[0].id : 0;
+	return history->count ? history->list[0].id : 0;
 }
 
-bool hf_revisions_is_undone(const struct hf_revisions *h, uint64_t id)
+bool hf_revisions_is_undone(const struct hf_revisions *history, uint64_t id)
 {
-	HF_EACH_REVISION (r, h)
+	HF_EACH_REVISION (r, history)
 		if (hf_revision_is_active_rollback(r) && r->target < id && id <= r->parent)
 			return true;
 	return false;
 }
 
-bool hf_revisions_is_restored(const struct hf_revisions *h, uint64_t id)
+bool hf_revisions_is_restored(const struct hf_revisions *history, uint64_t id)
 {
-	HF_EACH_REVISION (r, h)
+	HF_EACH_REVISION (r, history)
 		if (hf_revision_is_active_rollback(r) && r->target == id)
 			return true;
 	return false;
 }
 
-struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *h, uint64_t id)
+struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *history, uint64_t id)
 {
 	struct hf_shared_digest digest = { 0, 0 };
 
-	HF_EACH_REVISION (r, h) {
+	HF_EACH_REVISION (r, history) {
 		if (r->id == id)
 			return r->digest;
 		if (r->id > id)
@@ -244,13 +244,13 @@ static bool is_same_change(const struct hf_revision *later, const struct hf_revi
 	return hf_revision_matches(later, r->edit, r->digest);
 }
 
-const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *h,
+const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *history,
 						   const struct hf_revision *from,
 						   const struct hf_revision **first)
 {
 	const struct hf_revision *latest = NULL;
 
-	for (const struct hf_revision *r = from; r < h->list + h->count; r++) {
+	for (const struct hf_revision *r = from; r < history->list + history->count; r++) {
 		if (!r->edit)
 			continue;
 		if (latest && !is_same_change(latest, r))
@@ -263,19 +263,19 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *h,
 
 /* Whether the revision is a rollback that has undone all revisions since its target. A revision
  * that the rollback's author did not know stays in effect. */
-static bool has_returned_to_target(const struct hf_revisions *h, const struct hf_revision *r)
+static bool has_returned_to_target(const struct hf_revisions *history, const struct hf_revision *r)
 {
 	const struct hf_revision *previous = r + 1;
 
 	return r->kind == HF_REVISION_ROLLBACK &&
-	       (previous == h->list + h->count || previous->id <= r->parent);
+	       (previous == history->list + history->count || previous->id <= r->parent);
 }
 
 /* Returns the id to roll back to in order to undo a change. If that is itself a rollback, its
  * target is returned, so that no chain of rollbacks leads beyond the revisions that are kept. */
-static uint64_t find_id_before(const struct hf_revisions *h, const struct hf_revision *change)
+static uint64_t find_id_before(const struct hf_revisions *history, const struct hf_revision *change)
 {
-	const struct hf_revision *r = hf_revisions_find(h, change->parent);
+	const struct hf_revision *r = hf_revisions_find(history, change->parent);
 
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
@@ -284,19 +284,20 @@ static uint64_t find_id_before(const struct hf_revisions *h, const struct hf_rev
 	if (r->state == HF_REVISION_EXPIRED &&
 	    !hf_shared_digest_equal(r->digest, change->previous_digest))
 		return change->id - 1;
-	return has_returned_to_target(h, r) && r->target < change->target ? r->target : r->id;
+	return has_returned_to_target(history, r) && r->target < change->target ? r->target : r->id;
 }
 
-struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *h)
+struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *history)
 {
-	const struct hf_revision *first = NULL, *r = hf_revisions_next_change(h, h->list, &first);
+	const struct hf_revision *first = NULL,
+				 *r = hf_revisions_next_change(history, history->list, &first);
 
 	while (r && r->state == HF_REVISION_OVERRULED)
-		r = hf_revisions_next_change(h, first + 1, &first);
+		r = hf_revisions_next_change(history, first + 1, &first);
 	if (!r)
 		return (struct hf_undo){ .change = 0 };
 	if (r->state == HF_REVISION_EXPIRED)
 		return (struct hf_undo){ r->id, r->id, .is_redo = true };
-	return (struct hf_undo){ r->id, find_id_before(h, first),
+	return (struct hf_undo){ r->id, find_id_before(history, first),
 				 .is_redo = r->kind == HF_REVISION_ROLLBACK };
 }
