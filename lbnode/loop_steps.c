@@ -186,7 +186,7 @@ static int start_service_probes(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
-		.checks = &p->checks,
+		.health_setup = &p->checks,
 	};
 
 	hf_service_probes_start(&p->service_probes, &p->loop, &deps);
@@ -207,7 +207,7 @@ static struct hf_drain_answers_deps drain_answers_deps(struct hf_parts *p)
 		.path_probes = p->path_probes,
 		.l2_election = &p->l2_announcer.election,
 		.sync = &p->sync.status,
-		.lease = &p->lease,
+		.lease_client = &p->lease,
 		.readiness = &p->readiness,
 		.own_backend = &p->own_backend,
 	};
@@ -294,7 +294,7 @@ static struct hf_manual_probe_deps manual_probe_deps(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.vip_probes = &p->vip_probes,
-		.checks = &p->checks,
+		.health_setup = &p->checks,
 	};
 }
 

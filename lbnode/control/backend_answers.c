@@ -31,32 +31,32 @@ static struct {
 	struct hf_diagnosis causes[PAGE_ENTRIES], own_causes[PAGE_ENTRIES], findings[PAGE_ENTRIES];
 } page;
 
-static uint32_t seconds_to_next_try(const struct hf_health_target *t,
+static uint32_t seconds_to_next_try(const struct hf_health_target *target,
 				    const struct hf_usable *backend)
 {
 	if (backend->state != HF_USABLE_DOWN || backend->is_half_open)
 		return 0;
-	return t->check.next_probe.ms > hf_now().ms
-		       ? (t->check.next_probe.ms - hf_now().ms) / 1000 + 1
+	return target->check.next_probe.ms > hf_now().ms
+		       ? (target->check.next_probe.ms - hf_now().ms) / 1000 + 1
 		       : 1;
 }
 
-static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *t,
+static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *target,
 						      uint32_t row)
 {
-	const struct hf_verification *v = &t->verification;
+	const struct hf_verification *verification = &target->verification;
 	Holdfast__CheckVerification *to = &page.verifications[row];
 
 	holdfast__check_verification__init(to);
-	to->digest = hf_health_check_digest(t);
-	to->passed = v->state == HF_VERIFICATION_PASSED;
-	to->awaited = v->state == HF_VERIFICATION_PENDING;
-	to->failures = v->failures;
-	to->cause = (char *)v->cause;
-	to->other_role = hf_failure_indicates_other_role(v->cause, t->pool);
-	to->is_remote = hf_health_probes_host_only(t);
-	to->fall = t->rules.fall;
-	to->timeout_ms = t->rules.timeout;
+	to->digest = hf_health_check_digest(target);
+	to->passed = verification->state == HF_VERIFICATION_PASSED;
+	to->awaited = verification->state == HF_VERIFICATION_PENDING;
+	to->failures = verification->failures;
+	to->cause = (char *)verification->cause;
+	to->other_role = hf_failure_indicates_other_role(verification->cause, target->pool);
+	to->is_remote = hf_health_probes_host_only(target);
+	to->fall = target->rules.fall;
+	to->timeout_ms = target->rules.timeout;
 	return to;
 }
 
@@ -66,16 +66,16 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 		       uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
-	const struct hf_health_target *t =
+	const struct hf_health_target *target =
 		hf_health_find_target(health, hf_health_key(pool->name, backend->member.identity));
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
 
-	to->checked = t != NULL;
-	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
-	if (!t)
+	to->checked = target != NULL;
+	to->tunnelled = target && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
+	if (!target)
 		return;
-	to->verification = fill_verification(t, row);
-	to->awaits_check = hf_usable_awaits_check(backend) || t->pending.reason;
+	to->verification = fill_verification(target, row);
+	to->awaits_check = hf_usable_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
 	to->verdict_passed = backend->verdict.incarnation;
 	if (to->verdict_passed)
@@ -85,42 +85,43 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->cause = (char *)backend->verdict.cause;
 	if (!to->verdict_up && !backend->has_other_role) {
 		hf_diagnosis_explain(&page.causes[row],
-				     t->is_checked_here && !hf_health_is_locally_up(t) ? t->cause
-										       : to->cause,
+				     target->is_checked_here && !hf_health_is_locally_up(target)
+					     ? target->cause
+					     : to->cause,
 				     NULL, pool, evidence);
 		to->cause = page.causes[row].text;
-		to->remedy = t->is_checked_here && t->check.state == HF_RISE_FALL_RISING
+		to->remedy = target->is_checked_here && target->check.state == HF_RISE_FALL_RISING
 				     ? "Wait: its checks pass again."
 				     : page.causes[row].remedy;
 	}
-	if (!t->is_checked_here)
+	if (!target->is_checked_here)
 		return;
-	to->check = (char *)hf_rise_fall_state_name(t->check.state);
-	to->check_passed = t->has_passed && !hf_health_probes_host_only(t);
-	to->check_cause = (char *)t->cause;
-	if (t->check.failures) {
-		hf_diagnosis_explain(&page.own_causes[row], t->cause, NULL, pool, evidence);
+	to->check = (char *)hf_rise_fall_state_name(target->check.state);
+	to->check_passed = target->has_passed && !hf_health_probes_host_only(target);
+	to->check_cause = (char *)target->cause;
+	if (target->check.failures) {
+		hf_diagnosis_explain(&page.own_causes[row], target->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[row].text;
-		if (!to->remedy[0] && !hf_health_is_locally_up(t))
+		if (!to->remedy[0] && !hf_health_is_locally_up(target))
 			to->remedy = page.own_causes[row].remedy;
 	}
-	to->failed_checks = t->check.failures;
-	to->dissents = hf_health_disagrees_with_verdict(t, &backend->verdict, stamp);
-	to->next_try_s = seconds_to_next_try(t, backend);
+	to->failed_checks = target->check.failures;
+	to->dissents = hf_health_disagrees_with_verdict(target, &backend->verdict, stamp);
+	to->next_try_s = seconds_to_next_try(target, backend);
 }
 
 /* Fills in how well the backend answers its clients. Not called for pools with `passive: off`. */
-static void fill_passive_health(const struct hf_flows *f, const struct hf_config_pool *pool,
+static void fill_passive_health(const struct hf_flows *flows, const struct hf_config_pool *pool,
 				uint16_t id, const struct hf_evidence *evidence, uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
-	const struct hf_answer_rate *stats = &f->answer_rates.backend[id];
+	const struct hf_answer_rate *stats = &flows->answer_rates.backend[id];
 	const struct hf_outlier_finding finding = hf_outlier_detect(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
 	to->begun = stats->last_two.begun + stats->last_two.unpinned;
 	to->answered = stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
-	to->unanswered = f->sweeper.last.unanswered[id];
+	to->unanswered = flows->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;
 	hf_diagnosis_of_finding(&page.findings[row], &finding, pool, evidence);
@@ -131,24 +132,25 @@ static void fill_passive_health(const struct hf_flows *f, const struct hf_config
 }
 
 /* Fills in the backend's penalties. It is shown as down if they cover all services of its pool. */
-static void fill_penalty(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
-			 const struct hf_usable *backend, const struct hf_evidence *evidence,
-			 uint32_t row)
+static void fill_penalty(const struct hf_backend_answers_deps *deps,
+			 const struct hf_plan_pool *pool, const struct hf_usable *backend,
+			 const struct hf_evidence *evidence, uint32_t row)
 {
-	const struct hf_penalty_summary sum = hf_passive_penalty_summary(n->passive, pool, backend);
-	const struct hf_stamp stamp = hf_health_stamp(n->health, hf_now());
-	const struct hf_penalty *penalty = sum.example;
+	const struct hf_penalty_summary penalties =
+		hf_passive_penalty_summary(deps->passive, pool, backend);
+	const struct hf_stamp stamp = hf_health_stamp(deps->health, hf_now());
+	const struct hf_penalty *penalty = penalties.example;
 	Holdfast__BackendState *to = &page.states[row];
 
-	to->penalty_undone = sum.was_undone;
+	to->penalty_undone = penalties.was_undone;
 	if (!penalty)
 		return;
 	hf_diagnosis_explain(&page.causes[row], hf_penalty_cause(penalty), &penalty->finding,
 			     pool->config, evidence);
-	to->penalties = sum.count;
+	to->penalties = penalties.count;
 	to->cause = page.causes[row].text;
 	to->remedy = page.causes[row].remedy;
-	to->weight = sum.weight;
+	to->weight = penalties.weight;
 	to->on_trial = penalty->state == HF_PENALTY_HALF_OPEN;
 	to->verdict_passed = true;
 	to->verdict_s = hf_stamp_age(penalty->started_at, stamp).tenths / HF_STAMPS_PER_SECOND;
@@ -156,38 +158,39 @@ static void fill_penalty(const struct hf_backend_answers_deps *n, const struct h
 		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_half_open(penalty)).tenths /
 					 HF_STAMPS_PER_SECOND +
 				 1;
-	if (!sum.is_down)
+	if (!penalties.is_down)
 		return;
 	to->state = (char *)hf_usable_state_name(HF_USABLE_DOWN);
 	to->verdict_up = false;
 }
 
-static void fill_traffic(const struct hf_backend_answers_deps *n, uint16_t id,
+static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id,
 			 Holdfast__BackendState *to)
 {
-	const struct hf_traffic sum = hf_dataplane_backend_traffic(n->dataplane, id);
-	const struct hf_backend_host *host = hf_home_updater_host(n->home_updater, id);
+	const struct hf_traffic traffic = hf_dataplane_backend_traffic(deps->dataplane, id);
+	const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, id);
 
-	to->pins = hf_home_updater_count_flows(n->home_updater, id);
+	to->pins = hf_home_updater_count_flows(deps->home_updater, id);
 	to->lists = host->can_list;
 	to->connections = host->connections;
-	to->at_risk = hf_home_updater_is_at_risk(n->home_updater, id,
-						 hf_path_probes_has_replied(n->path_probes, id));
-	to->returns = hf_home_updater_host(n->home_updater, id)->return_level != HF_RETURNS_NOTHING;
-	to->packets = sum.packets;
-	to->bytes = sum.bytes;
-	to->flows = sum.flows;
-	to->learnt_mtu = n->forwarding->path[id].mtu;
+	to->at_risk = hf_home_updater_is_at_risk(deps->home_updater, id,
+						 hf_path_probes_has_replied(deps->path_probes, id));
+	to->returns =
+		hf_home_updater_host(deps->home_updater, id)->return_level != HF_RETURNS_NOTHING;
+	to->packets = traffic.packets;
+	to->bytes = traffic.bytes;
+	to->flows = traffic.flows;
+	to->learnt_mtu = deps->forwarding->path[id].mtu;
 	/* A backend without weight and without flows gets no packets and has no next hop, so it
 	 * does not count as unreachable. */
-	to->unreached = (to->weight || hf_home_updater_has_flows(n->home_updater, id)) &&
-			!hf_forwarding_reaches(n->forwarding, id);
-	to->answers_pings = hf_path_probes_has_replied(n->path_probes, id);
+	to->unreached = (to->weight || hf_home_updater_has_flows(deps->home_updater, id)) &&
+			!hf_forwarding_reaches(deps->forwarding, id);
+	to->answers_pings = hf_path_probes_has_replied(deps->path_probes, id);
 }
 
 /* Fills in whether an out-of-service backend still gets clients. That can happen while a node is
  * missing: it may be partitioned, and still use the backend. */
-static void fill_gets_clients(const struct hf_backend_answers_deps *n,
+static void fill_gets_clients(const struct hf_backend_answers_deps *deps,
 			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
 	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
@@ -195,17 +198,18 @@ static void fill_gets_clients(const struct hf_backend_answers_deps *n,
 					[HF_ARRIVALS_SEEN] = "yes",
 					[HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_usable_is_out_of_service(backend) && hf_changes_is_node_missing(n->changes))
-		to->gets_clients = labels[hf_passive_query_arrivals(n->passive, backend)];
+	if (hf_usable_is_out_of_service(backend) && hf_changes_is_node_missing(deps->changes))
+		to->gets_clients = labels[hf_passive_query_arrivals(deps->passive, backend)];
 }
 
 /* Fills in entry `row` of the page. */
-static void fill_backend(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
-			 const struct hf_usable *backend, uint32_t row)
+static void fill_backend(const struct hf_backend_answers_deps *deps,
+			 const struct hf_plan_pool *pool, const struct hf_usable *backend,
+			 uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
-	uint16_t id = hf_backends_id(n->backends, backend->member.identity);
-	const struct hf_evidence evidence = hf_passive_evidence(n->passive, backend);
+	uint16_t id = hf_backends_id(deps->backends, backend->member.identity);
+	const struct hf_evidence evidence = hf_passive_evidence(deps->passive, backend);
 
 	holdfast__backend_state__init(to);
 	to->pool = (char *)pool->config->name;
@@ -216,7 +220,7 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->configured_weight = backend->member.weight;
 	to->one_active = pool->config->has_one_active;
 	to->preferred = backend->is_preferred &&
-			hf_active_is_explicit(hf_health_kv_store(n->health), pool->config);
+			hf_active_is_explicit(hf_health_kv_store(deps->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = backend->has_other_role;
 	to->fallback = backend->is_fallback;
@@ -226,43 +230,44 @@ static void fill_backend(const struct hf_backend_answers_deps *n, const struct h
 	to->backup = backend->member.is_backup;
 	to->reported_weight = backend->reported.value;
 	to->on_trial = backend->is_half_open;
-	to->reports = evidence.had_lbhost && hf_home_updater_host(n->home_updater, id)->list_port &&
-		      !evidence.error;
+	to->reports = evidence.had_lbhost &&
+		      hf_home_updater_host(deps->home_updater, id)->list_port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
 	to->endpoint = backend->member.identity;
-	to->off_link = hf_forwarding_is_off_link(n->forwarding, id);
+	to->off_link = hf_forwarding_is_off_link(deps->forwarding, id);
 	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
-			  n->direct_monitor->backend[id].answers_vip;
-	fill_traffic(n, id, to);
+			  deps->direct_monitor->backend[id].answers_vip;
+	fill_traffic(deps, id, to);
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";
 	else if (id != HF_NO_BACKEND)
-		to->why_pins = (char *)hf_pools_pin_reason(n->forwarding->pools, pool->config, id);
+		to->why_pins =
+			(char *)hf_pools_pin_reason(deps->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
-		to->list_error = (char *)hf_home_updater_list_error(n->home_updater, id);
+		to->list_error = (char *)hf_home_updater_list_error(deps->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
-		fill_passive_health(n->flows, pool->config, id, &evidence, row);
-	fill_check(n->health, pool->config, backend, &evidence, row);
+		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
+	fill_check(deps->health, pool->config, backend, &evidence, row);
 	if (!backend->member.is_removed || backend->is_fallback)
-		fill_penalty(n, pool, backend, &evidence, row);
-	fill_gets_clients(n, backend, to);
+		fill_penalty(deps, pool, backend, &evidence, row);
+	fill_gets_clients(deps, backend, to);
 	if (backend->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[row]);
-	hf_overrides_fill(hf_planner_plan(n->planner), n->health, &backend->override,
+	hf_overrides_fill(hf_planner_plan(deps->planner), deps->health, &backend->override,
 			  &page.overrides[row]);
 	to->override = &page.overrides[row];
 }
 
 /* Adds the pool's backends to the page, skipping those before index `start`. *index counts the
  * backends of all pools. */
-static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_plan_pool *pool,
+static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf_plan_pool *pool,
 		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {
 	if (*index + hf_plan_total_backends(pool) > start &&
 	    body->n_backends + body->n_removed < PAGE_ENTRIES)
-		hf_passive_select_pool(n->passive, pool);
+		hf_passive_select_pool(deps->passive, pool);
 	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
 		const uint32_t row = body->n_backends + body->n_removed;
 		const struct hf_usable *backend = &pool->backends[i];
@@ -271,26 +276,26 @@ static void add_pool(const struct hf_backend_answers_deps *n, const struct hf_pl
 			continue;
 		if (i < pool->backend_count)
 			page.listed[body->n_backends++] = &page.states[row];
-		else if (hf_health_needs_removed(n->health, pool->config->name, &backend->member,
+		else if (hf_health_needs_removed(deps->health, pool->config->name, &backend->member,
 						 hf_now()))
 			page.removed[body->n_removed++] = &page.states[row];
 		else
 			continue;
-		fill_backend(n, pool, backend, row);
+		fill_backend(deps, pool, backend, row);
 		body->next = *index;
 	}
 }
 
-bool hf_answer_backends(const struct hf_backend_answers_deps *n, uint32_t start,
+bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;
-	const struct hf_health_counters *counters = hf_health_counters(n->health);
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
+	const struct hf_health_counters *counters = hf_health_counters(deps->health);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	uint32_t index = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		add_pool(n, &plan->pools[i], start, &index, &body);
+		add_pool(deps, &plan->pools[i], start, &index, &body);
 	body.backends = page.listed;
 	body.removed = page.removed;
 	if (body.n_backends + body.n_removed < PAGE_ENTRIES || body.next == index)
@@ -300,6 +305,6 @@ bool hf_answer_backends(const struct hf_backend_answers_deps *n, uint32_t start,
 	body.unable = counters->not_run;
 	body.opinions = counters->votes;
 	body.verdicts = counters->verdicts;
-	body.plans = hf_planner_generation(n->planner);
+	body.plans = hf_planner_generation(deps->planner);
 	return hf_connection_send(to, HF_ANSWER(BACKENDS, backends, &body)) == 0;
 }

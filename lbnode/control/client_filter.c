@@ -10,51 +10,52 @@
 #include "lib/net/protocol.h"
 
 static bool is_service_listed(const Holdfast__ClientsAsk *request,
-			      const struct hf_config_service *s)
+			      const struct hf_config_service *service)
 {
 	char address[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT];
 
-	hf_vips_format(&s->vips, address);
+	hf_vips_format(&service->vips, address);
 	for (size_t i = 0; i < request->n_services; i++) {
 		const Holdfast__ServiceKey *key = request->services[i];
 
-		if (key->port == s->port && strcmp(key->address, address) == 0 &&
-		    strcmp(key->protocol, hf_protocol_format(s->protocol, protocol)) == 0)
+		if (key->port == service->port && strcmp(key->address, address) == 0 &&
+		    strcmp(key->protocol, hf_protocol_format(service->protocol, protocol)) == 0)
 			return true;
 	}
 	return false;
 }
 
-static void select_services(struct hf_client_filter *filter, const struct hf_forwarding *f,
+static void select_services(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
 			    const Holdfast__ClientsAsk *request)
 {
-	const struct hf_config *config = f->plan->config;
+	const struct hf_config *config = forwarding->plan->config;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_config_service *s = &config->services[i];
-		const struct hf_service *entry = hf_pools_service_of(f->pools, s);
+		const struct hf_config_service *service = &config->services[i];
+		const struct hf_service *entry = hf_pools_service_of(forwarding->pools, service);
 
-		if (!entry ||
-		    (request->pool[0] && strcmp(request->pool, config->pools[s->pool].name) != 0))
+		if (!entry || (request->pool[0] &&
+			       strcmp(request->pool, config->pools[service->pool].name) != 0))
 			continue;
 		filter->has_service[entry->id] =
-			!request->n_services || is_service_listed(request, s);
+			!request->n_services || is_service_listed(request, service);
 	}
 }
 
 /* Looks up the MAC addresses of a backend without a tunnel, since nothing else in its frames
  * identifies it. */
-static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwarding *f)
+static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwarding *forwarding)
 {
-	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
+	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
 
-	for (uint32_t id = 1; id < f->backends->id_end && !backend->is_direct; id++) {
-		if (!hf_is_direct(f->written[id].encapsulation) ||
-		    !hf_address_equal(&hf_backends_get(f->backends, id)->address,
+	for (uint32_t id = 1; id < forwarding->backends->id_end && !backend->is_direct; id++) {
+		if (!hf_is_direct(forwarding->written[id].encapsulation) ||
+		    !hf_address_equal(&hf_backends_get(forwarding->backends, id)->address,
 				      &backend->address))
 			continue;
 		backend->is_direct = true;
-		memcpy(backend->macs, hops[f->written[id].nexthop].macs, sizeof(backend->macs));
+		memcpy(backend->macs, hops[forwarding->written[id].nexthop].macs,
+		       sizeof(backend->macs));
 	}
 }
 

@@ -41,12 +41,12 @@ static void count_sample(void *context, const struct hf_sample *sample)
 	};
 
 	for (uint32_t i = 0; i < sampling->session_count; i++) {
-		struct hf_sampling_session *s = sampling->sessions[i];
+		struct hf_sampling_session *session = sampling->sessions[i];
 
-		if (is_for_backend && hf_client_filter_matches(&s->filter, sample, &packet))
-			hf_top_clients_add(&s->top, &packet.client, amounts, sample->weight);
+		if (is_for_backend && hf_client_filter_matches(&session->filter, sample, &packet))
+			hf_top_clients_add(&session->top, &packet.client, amounts, sample->weight);
 		else
-			hf_top_clients_record_weight(&s->top, sample->weight);
+			hf_top_clients_record_weight(&session->top, sample->weight);
 	}
 }
 
@@ -96,26 +96,26 @@ void hf_sampling_stop(struct hf_sampling *sampling)
 /* Returns an error message, or "" on success. */
 static const char *begin_session(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request)
 {
-	struct hf_sampling_session *s;
+	struct hf_sampling_session *session;
 
 	if (sampling->session_count == HF_SAMPLING_SESSIONS)
 		return "too many `lbctl clients` are running; try again in a few seconds";
-	s = calloc(1, sizeof(*s));
-	if (!s)
+	session = calloc(1, sizeof(*session));
+	if (!session)
 		return "out of memory";
 	if (!sampling->sampler) {
 		if (hf_sampler_open(&sampling->sampler, sampling->tap, count_sample, sampling)) {
-			free(s);
+			free(session);
 			return "the kernel refuses to sample packets; `lbctl events` says why";
 		}
 		uv_timer_start(&sampling->tick_timer, on_tick, TICK_MS, TICK_MS);
 	}
-	s->id = request->session;
+	session->id = request->session;
 	/* Read the clock now, since loading the sampler takes time. */
-	s->started_at = s->last_request_at = hf_now();
-	randombytes_buf(&s->top.seed, sizeof(s->top.seed));
-	hf_client_filter_init(&s->filter, sampling->forwarding, request);
-	sampling->sessions[sampling->session_count++] = s;
+	session->started_at = session->last_request_at = hf_now();
+	randombytes_buf(&session->top.seed, sizeof(session->top.seed));
+	hf_client_filter_init(&session->filter, sampling->forwarding, request);
+	sampling->sessions[sampling->session_count++] = session;
 	return "";
 }
 
@@ -135,12 +135,12 @@ static Holdfast__ClientLoad *make_load(struct hf_top_client *client)
 	return load;
 }
 
-static void fill_clients(const struct hf_sampling_session *s, Holdfast__Clients *body)
+static void fill_clients(const struct hf_sampling_session *session, Holdfast__Clients *body)
 {
 	struct hf_top_report *report = hf_scratch(sizeof(*report));
 
-	hf_top_clients_report(&s->top, report);
-	body->duration_ms = s->last_request_at.ms - s->started_at.ms;
+	hf_top_clients_report(&session->top, report);
+	body->duration_ms = session->last_request_at.ms - session->started_at.ms;
 	body->total = make_load(&report->total);
 	body->unlisted = make_load(&report->unlisted);
 	for (uint32_t i = 0; i < report->count; i++)

@@ -49,18 +49,18 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 {
 	const Holdfast__ToNode *message = (const Holdfast__ToNode *)any;
 	struct hf_control *c = context;
-	const struct hf_control_deps *n = &c->deps;
+	const struct hf_control_deps *deps = &c->deps;
 
 	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
-		return hf_answer_drain(&n->drain, message->drain, from);
+		return hf_answer_drain(&deps->drain, message->drain, from);
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
-		return hf_answer_undrain(&n->drain, message->undrain, from);
+		return hf_answer_undrain(&deps->drain, message->undrain, from);
 	case HOLDFAST__TO_NODE__BODY_STATE:
-		return hf_answer_state(&n->drain, from);
+		return hf_answer_state(&deps->drain, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
-		return hf_overrides_answer_set(hf_planner_plan(n->planner), n->check_runner,
+		return hf_overrides_answer_set(hf_planner_plan(deps->planner), deps->check_runner,
 					       &c->deferred, message->override, from);
 	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
 		return hf_vip_drains_answer(&c->deferred, message->decide_vip, from);
@@ -69,20 +69,20 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
-		return hf_overrides_answer_list(hf_planner_plan(n->planner),
-						n->check_runner->health, message->overrides->from,
-						from);
+		return hf_overrides_answer_list(hf_planner_plan(deps->planner),
+						deps->check_runner->health,
+						message->overrides->from, from);
 	case HOLDFAST__TO_NODE__BODY_BACKENDS:
-		return hf_answer_backends(&n->backends, message->backends->from, from);
+		return hf_answer_backends(&deps->backends, message->backends->from, from);
 	case HOLDFAST__TO_NODE__BODY_FACTS:
-		return hf_answer_node_status(&n->node_status, from);
+		return hf_answer_node_status(&deps->node_status, from);
 	case HOLDFAST__TO_NODE__BODY_SERVICES:
-		return hf_answer_services(&n->services, message->services->from, from);
+		return hf_answer_services(&deps->services, message->services->from, from);
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
-		return hf_answer_config_text(n->changes, n->lbnode->instance, message->written,
-					     from);
+		return hf_answer_config_text(deps->changes, deps->lbnode->instance,
+					     message->written, from);
 	case HOLDFAST__TO_NODE__BODY_HISTORY:
-		return hf_answer_history(n->changes, from);
+		return hf_answer_history(deps->changes, from);
 	case HOLDFAST__TO_NODE__BODY_LOG:
 		return hf_answer_log(message->log->after, from);
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
@@ -96,7 +96,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
 		return hf_rollback_answer(&c->reloads, message->rollback, from);
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
-		return hf_answer_explain(&n->explain, &c->explainer, message->explain, from);
+		return hf_answer_explain(&deps->explain, &c->explainer, message->explain, from);
 	case HOLDFAST__TO_NODE__BODY_TRACE:
 		return hf_tracing_answer(&c->tracing, message->trace, from);
 	case HOLDFAST__TO_NODE__BODY_CLIENTS:
@@ -104,9 +104,9 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_PROBE:
 		return hf_manual_probe_answer(&c->manual_probe, message->probe, from);
 	case HOLDFAST__TO_NODE__BODY_PAST:
-		return hf_answer_traffic_history(&n->traffic_history, message->past->from, from);
+		return hf_answer_traffic_history(&deps->traffic_history, message->past->from, from);
 	case HOLDFAST__TO_NODE__BODY_LEARN:
-		return hf_answer_import(&n->import, message->learn, from);
+		return hf_answer_import(&deps->import, message->learn, from);
 	case HOLDFAST__TO_NODE__BODY__NOT_SET:
 	default: /* a command of a later release */
 		return false;
@@ -115,12 +115,13 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 
 int hf_control_open(struct hf_control **control, const char *instance)
 {
-	static const struct hf_server_callbacks calls = { .on_message = dispatch_command };
+	static const struct hf_server_callbacks callbacks = { .on_message = dispatch_command };
 	struct hf_control *c = *control = calloc(1, sizeof(*c));
 
 	if (!c)
 		return -ENOMEM;
-	return hf_server_open(&c->server, HOLDFAST__PROGRAM__PROGRAM_LBNODE, instance, &calls, c);
+	return hf_server_open(&c->server, HOLDFAST__PROGRAM__PROGRAM_LBNODE, instance, &callbacks,
+			      c);
 }
 
 void hf_control_close(struct hf_control *c)

@@ -23,7 +23,7 @@
 struct hf_queued_reply {
 	TAILQ_ENTRY(hf_queued_reply) link;
 	struct hf_deferred_reply to;
-	uint64_t mark;
+	uint64_t save_sequence;
 	struct hf_ms deadline;
 	Holdfast__FromNode *message;
 };
@@ -57,7 +57,7 @@ static void on_poll_timer(uv_timer_t *timer)
 
 	for (struct hf_queued_reply *reply = TAILQ_FIRST(&replies->pending), *next; reply;
 	     reply = next) {
-		const int err = hf_state_write_status(reply->mark);
+		const int err = hf_state_write_status(reply->save_sequence);
 
 		next = TAILQ_NEXT(reply, link);
 		if (err == -EINPROGRESS && hf_now().ms < reply->deadline.ms)
@@ -97,7 +97,7 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 	hf_kv_file_save(replies->lbnode->instance,
 			hf_health_kv_store(replies->check_runner->health));
 	reply->to = to;
-	reply->mark = hf_state_last_seq();
+	reply->save_sequence = hf_state_last_seq();
 	reply->deadline.ms = hf_now().ms + timeout_ms;
 	TAILQ_INSERT_TAIL(&replies->pending, reply, link);
 	if (!uv_is_active((uv_handle_t *)&replies->timer))

@@ -23,18 +23,18 @@ static const char *write_name(const struct hf_plan_pool *pool, uint32_t backend,
 const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
 				    uint16_t id, char text[HF_BACKEND_NAME_SIZE])
 {
-	const struct hf_backend_info *record = hf_backends_get(backends, id);
+	const struct hf_backend_info *info = hf_backends_get(backends, id);
 	char address[HF_ADDRESS_TEXT];
 
 	text[0] = '\0';
-	if (!id || !record || record->state == HF_BACKEND_FREE)
+	if (!id || !info || info->state == HF_BACKEND_FREE)
 		return text;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++)
-			if (plan->pools[i].backends[b].member.identity == record->identity)
+			if (plan->pools[i].backends[b].member.identity == info->identity)
 				return write_name(&plan->pools[i], b, text);
 	snprintf(text, HF_BACKEND_NAME_SIZE, "%s, which is in no pool any more",
-		 hf_address_format(&record->address, address));
+		 hf_address_format(&info->address, address));
 	return text;
 }
 
@@ -53,15 +53,16 @@ const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct 
 	return text;
 }
 
-void hf_find_direct_backend(const struct hf_forwarding *f, const uint8_t *frame,
+void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
 			    struct hf_address *to)
 {
-	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
+	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
 
-	for (uint32_t id = 1; id < f->backends->id_end; id++)
-		if (hf_is_direct(f->written[id].encapsulation) &&
-		    memcmp(hops[f->written[id].nexthop].macs, frame, sizeof(hops->macs)) == 0)
-			*to = hf_backends_get(f->backends, id)->address;
+	for (uint32_t id = 1; id < forwarding->backends->id_end; id++)
+		if (hf_is_direct(forwarding->written[id].encapsulation) &&
+		    memcmp(hops[forwarding->written[id].nexthop].macs, frame, sizeof(hops->macs)) ==
+			    0)
+			*to = hf_backends_get(forwarding->backends, id)->address;
 }
 
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,

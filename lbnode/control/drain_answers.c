@@ -19,41 +19,41 @@
 
 /* Returns the name of a backend whose connections are at risk (hf_home_updater_is_at_risk()), or ""
  * if there is none. */
-static const char *find_backend_at_risk(const struct hf_drain_answers_deps *n,
+static const char *find_backend_at_risk(const struct hf_drain_answers_deps *deps,
 					char name[HF_BACKEND_NAME_SIZE])
 {
-	for (uint32_t id = 1; id < n->backends->id_end; id++)
-		if (hf_home_updater_is_at_risk(n->home_updater, id,
-					       hf_path_probes_has_replied(n->path_probes, id)))
-			return hf_backend_display_name(hf_planner_plan(n->planner), n->backends, id,
-						       name);
+	for (uint32_t id = 1; id < deps->backends->id_end; id++)
+		if (hf_home_updater_is_at_risk(deps->home_updater, id,
+					       hf_path_probes_has_replied(deps->path_probes, id)))
+			return hf_backend_display_name(hf_planner_plan(deps->planner),
+						       deps->backends, id, name);
 	return "";
 }
 
-bool hf_answer_state(const struct hf_drain_answers_deps *n, struct hf_connection *to)
+bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connection *to)
 {
-	const struct hf_sync_status *sync = n->sync;
+	const struct hf_sync_status *sync = deps->sync;
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
 	char name[HF_BACKEND_NAME_SIZE];
 
-	if (hf_readiness_update_drain(n->readiness))
-		hf_own_backend_tick(n->own_backend);
-	body.draining = n->readiness->draining;
+	if (hf_readiness_update_drain(deps->readiness))
+		hf_own_backend_tick(deps->own_backend);
+	body.draining = deps->readiness->draining;
 	body.sharing = sync->connected;
 	body.owner = sync->is_owner;
 	body.others = sync->has_other_owners;
 	body.gave_up = sync->gave_up;
-	body.announced = !hf_lease_client_is_withdrawn(n->lease);
-	body.is_needed = n->lease->has_reply && n->lease->is_last_announcer;
-	body.held = hf_l2_election_count_held(n->l2_election, true) +
-		    hf_l2_election_count_held(n->l2_election, false);
-	body.serves = body.draining && hf_own_backend_is_busy(n->own_backend);
-	body.at_risk = (char *)find_backend_at_risk(n, name);
-	body.quiet_ms = hf_readiness_idle_time(n->readiness).ms;
+	body.announced = !hf_lease_client_is_withdrawn(deps->lease_client);
+	body.is_needed = deps->lease_client->has_reply && deps->lease_client->is_last_announcer;
+	body.held = hf_l2_election_count_held(deps->l2_election, true) +
+		    hf_l2_election_count_held(deps->l2_election, false);
+	body.serves = body.draining && hf_own_backend_is_busy(deps->own_backend);
+	body.at_risk = (char *)find_backend_at_risk(deps, name);
+	body.quiet_ms = hf_readiness_idle_time(deps->readiness).ms;
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;
 }
 
-bool hf_answer_drain(const struct hf_drain_answers_deps *n, const Holdfast__Drain *request,
+bool hf_answer_drain(const struct hf_drain_answers_deps *deps, const Holdfast__Drain *request,
 		     struct hf_connection *to)
 {
 	struct hf_node_drain drain = { .at_ms = (uint64_t)time(NULL) * 1000,
@@ -62,15 +62,15 @@ bool hf_answer_drain(const struct hf_drain_answers_deps *n, const Holdfast__Drai
 
 	snprintf(drain.author, sizeof(drain.author), "%s", request->author);
 	snprintf(drain.reason, sizeof(drain.reason), "%s", request->reason);
-	hf_readiness_drain(n->readiness, &drain);
-	hf_own_backend_tick(n->own_backend);
-	return hf_answer_state(n, to);
+	hf_readiness_drain(deps->readiness, &drain);
+	hf_own_backend_tick(deps->own_backend);
+	return hf_answer_state(deps, to);
 }
 
-bool hf_answer_undrain(const struct hf_drain_answers_deps *n, const Holdfast__Undrain *request,
+bool hf_answer_undrain(const struct hf_drain_answers_deps *deps, const Holdfast__Undrain *request,
 		       struct hf_connection *to)
 {
-	hf_readiness_undrain(n->readiness, request->author, request->reason);
-	hf_own_backend_tick(n->own_backend);
-	return hf_answer_state(n, to);
+	hf_readiness_undrain(deps->readiness, request->author, request->reason);
+	hf_own_backend_tick(deps->own_backend);
+	return hf_answer_state(deps, to);
 }

@@ -13,7 +13,7 @@ struct hf_drain_answers_deps {
 	const struct hf_path_probes *path_probes;
 	const struct hf_l2_election *l2_election;
 	const struct hf_sync_status *sync;
-	const struct hf_lease_client *lease;
+	const struct hf_lease_client *lease_client;
 	struct hf_readiness *readiness;
 	struct hf_own_backend *own_backend;
 };

@@ -19,16 +19,16 @@
 #define QUIC_SHORT_HEADER   0x40
 #define OTHER_HEADER_LENGTH 8 /* for protocols other than TCP and UDP */
 /* The TCP option with its padding: RFC 7323, appendix A. */
-#define TIMESTAMPS_LENGTH 12
-#define QUIC_MIN_LENGTH	  (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
+#define TIMESTAMPS_LENGTH   12
+#define QUIC_PAYLOAD_LENGTH (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
 
-static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t length)
+static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t payload_length)
 {
 	struct iphdr ip = { .version = 4, .ihl = 5, .ttl = TTL, .protocol = request->protocol };
 	struct ip6_hdr ip6 = { .ip6_hlim = TTL, .ip6_nxt = request->protocol };
 
 	if (request->source.len == 4) {
-		ip.tot_len = htons(sizeof(ip) + length);
+		ip.tot_len = htons(sizeof(ip) + payload_length);
 		ip.frag_off = htons(IP_DF);
 		memcpy(&ip.saddr, request->source.data, 4);
 		memcpy(&ip.daddr, request->destination.data, 4);
@@ -37,21 +37,21 @@ static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t le
 		return sizeof(ip);
 	}
 	ip6.ip6_flow = htonl(6U << 28);
-	ip6.ip6_plen = htons(length);
+	ip6.ip6_plen = htons(payload_length);
 	memcpy(&ip6.ip6_src, request->source.data, 16);
 	memcpy(&ip6.ip6_dst, request->destination.data, 16);
 	memcpy(at, &ip6, sizeof(ip6));
 	return sizeof(ip6);
 }
 
-static void put_timestamps(uint8_t *at, uint32_t echo)
+static void put_timestamps(uint8_t *at, uint32_t tsecr)
 {
 	const uint8_t head[] = { TCPOPT_NOP, TCPOPT_NOP, TCPOPT_TIMESTAMP, TCPOLEN_TIMESTAMP };
 
-	echo = htonl(echo);
+	tsecr = htonl(tsecr);
 	memset(at, 0, TIMESTAMPS_LENGTH);
 	memcpy(at, head, sizeof(head));
-	memcpy(at + 8, &echo, sizeof(echo));
+	memcpy(at + 8, &tsecr, sizeof(tsecr));
 }
 
 size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame)
@@ -69,7 +69,7 @@ size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame
 	static const uint8_t other_header[OTHER_HEADER_LENGTH];
 	bool is_tcp = request->protocol == IPPROTO_TCP, is_udp = request->protocol == IPPROTO_UDP;
 	size_t at = sizeof(ethernet),
-	       extra_length = request->connection_id.len ? QUIC_MIN_LENGTH
+	       extra_length = request->connection_id.len ? QUIC_PAYLOAD_LENGTH
 			      : request->echo		 ? TIMESTAMPS_LENGTH
 							 : 0,
 	       l4_length = is_tcp   ? sizeof(tcp)

@@ -15,7 +15,7 @@
 #define PENDING_MAX 8
 
 /* The callback for a packet that was sent to the process. */
-struct pending {
+struct pending_run {
 	void (*done)(void *context, const struct hf_test_run *run);
 	void *context;
 };
@@ -24,15 +24,15 @@ struct hf_explainer_process {
 	struct hf_explainer *explainer;
 	int socket; /* connected to the process */
 	uv_poll_t poll;
-	uv_timer_t timer;		   /* timeout of the oldest pending run */
-	int open_handles;		   /* libuv handles that are not closed yet */
-	struct pending queue[PENDING_MAX]; /* a ring buffer */
+	uv_timer_t timer;		       /* timeout of the oldest pending run */
+	int open_handles;		       /* libuv handles that are not closed yet */
+	struct pending_run queue[PENDING_MAX]; /* a ring buffer */
 	uint32_t first, pending_count;
 };
 
 static void complete_run(struct hf_explainer_process *process, const struct hf_test_run *run)
 {
-	const struct pending pending = process->queue[process->first++ % PENDING_MAX];
+	const struct pending_run pending = process->queue[process->first++ % PENDING_MAX];
 
 	process->pending_count--;
 	pending.done(pending.context, run);
@@ -160,7 +160,7 @@ int hf_explainer_run(struct hf_explainer *explainer, const struct hf_test_run *r
 	if (send(process->socket, run, sizeof(*run), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
 		return -errno;
 	process->queue[(process->first + process->pending_count) % PENDING_MAX] =
-		(struct pending){ done, context };
+		(struct pending_run){ done, context };
 	if (!process->pending_count++)
 		uv_timer_start(&process->timer, on_timeout, TIMEOUT_MS, 0);
 	return 0;

@@ -21,38 +21,42 @@ struct packed_entry {
 
 /* Whether the node has stored the text of a revision from `first` to `r`, or a text with the same
  * values as `r`. */
-static bool is_stored(const struct hf_journal *j, uint64_t first, const struct hf_revision *r)
+static bool is_stored(const struct hf_journal *journal, uint64_t first_id,
+		      const struct hf_revision *revision)
 {
-	for (uint32_t i = 0; i < j->count; i++)
-		if (j->list[i].revision >= first && j->list[i].revision <= r->id)
+	for (uint32_t i = 0; i < journal->count; i++)
+		if (journal->list[i].revision >= first_id &&
+		    journal->list[i].revision <= revision->id)
 			return true;
-	return hf_journal_find_values(j, r->digest);
+	return hf_journal_find_values(journal, revision->digest);
 }
 
 /* Whether the revision was never confirmed, and a later change has ended its wait. */
-static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *r)
+static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *revision)
 {
-	return r->state == HF_REVISION_UNCONFIRMED && r != rollout->history.list &&
-	       r->id != rollout->journal.unconfirmed &&
-	       !hf_revisions_is_restored(&rollout->history, r->id);
+	return revision->state == HF_REVISION_UNCONFIRMED && revision != rollout->history.list &&
+	       revision->id != rollout->journal.unconfirmed &&
+	       !hf_revisions_is_restored(&rollout->history, revision->id);
 }
 
-static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *r, struct packed_entry *to)
+static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *revision,
+					  struct packed_entry *to)
 {
 	holdfast__history_entry__init(&to->body);
-	hf_revision_pack(r, to->body.revision = &to->revision, to->digests);
-	to->body.target = r->kind == HF_REVISION_ROLLBACK ? r->target : r->id;
-	to->body.is_undone = r->is_undone;
-	to->body.has_failed = hf_revision_has_failed(r);
+	hf_revision_pack(revision, to->body.revision = &to->revision, to->digests);
+	to->body.target = revision->kind == HF_REVISION_ROLLBACK ? revision->target : revision->id;
+	to->body.is_undone = revision->is_undone;
+	to->body.has_failed = hf_revision_has_failed(revision);
 	return &to->body;
 }
 
 bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *to)
 {
 	const struct hf_rollout *rollout = hf_changes_rollout(changes);
-	const struct hf_revisions *h = &rollout->history;
-	const struct hf_undo undo = hf_revisions_plan_undo(h);
-	const struct hf_revision *first = NULL, *r = hf_revisions_next_change(h, h->list, &first);
+	const struct hf_revisions *revisions = &rollout->history;
+	const struct hf_undo undo = hf_revisions_plan_undo(revisions);
+	const struct hf_revision *first = NULL, *revision = hf_revisions_next_change(
+							revisions, revisions->list, &first);
 	struct hf_revision initial = { .state = HF_REVISION_FINAL,
 				       .digest = rollout->journal.list[0].text.shared };
 	struct packed_entry packed[HF_REVISIONS_KEPT + 1];
@@ -60,10 +64,11 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	Holdfast__History body = HOLDFAST__HISTORY__INIT;
 	uint32_t count = 0;
 
-	for (; r && count < HF_REVISIONS_KEPT; r = hf_revisions_next_change(h, first + 1, &first)) {
-		entries[count] = pack_entry(r, &packed[count]);
-		entries[count]->is_stored = is_stored(&rollout->journal, first->id, r);
-		entries[count]->has_failed |= is_abandoned(rollout, r);
+	for (; revision && count < HF_REVISIONS_KEPT;
+	     revision = hf_revisions_next_change(revisions, first + 1, &first)) {
+		entries[count] = pack_entry(revision, &packed[count]);
+		entries[count]->is_stored = is_stored(&rollout->journal, first->id, revision);
+		entries[count]->has_failed |= is_abandoned(rollout, revision);
 		packed[count++].revision.number = first->number;
 		initial.id = first->id - 1;
 		initial.digest = first->previous_digest;
@@ -73,7 +78,7 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	entries[count]->is_stored = is_stored(&rollout->journal, 0, &initial);
 	body.entries = entries;
 	body.n_entries = count + 1;
-	body.head = hf_revisions_head(h);
+	body.head = hf_revisions_head(revisions);
 	body.undo_change = undo.change;
 	body.undo_target = undo.target;
 	body.is_redo = undo.is_redo;
@@ -83,13 +88,14 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 static uint8_t *load_text(const struct hf_changes *changes, const char *instance,
 			  const Holdfast__SharedDigest *digest, size_t *length)
 {
-	const struct hf_journal *j = &hf_changes_rollout(changes)->journal;
-	const struct hf_journal_entry *e =
-		digest ? hf_journal_find_values(j, hf_shared_digest_unpack(digest)) : j->list;
+	const struct hf_journal *journal = &hf_changes_rollout(changes)->journal;
+	const struct hf_journal_entry *entry =
+		digest ? hf_journal_find_values(journal, hf_shared_digest_unpack(digest))
+		       : journal->list;
 
-	if (e == j->list)
+	if (entry == journal->list)
 		return hf_saved_config_text(instance, length);
-	return e ? (uint8_t *)hf_journal_text_load(instance, e->text.bytes, length) : NULL;
+	return entry ? (uint8_t *)hf_journal_text_load(instance, entry->text.bytes, length) : NULL;
 }
 
 bool hf_answer_config_text(const struct hf_changes *changes, const char *instance,

@@ -20,21 +20,23 @@
 #include "lib/packet/flow_hash.h"
 
 /* Returns false if the message is not a valid flow. */
-static bool parse_flow(const Holdfast__OpenFlow *f, struct hf_packet *p, struct hf_address *backend)
+static bool parse_flow(const Holdfast__OpenFlow *message, struct hf_packet *flow,
+		       struct hf_address *backend)
 {
-	size_t length = f->client.len;
+	size_t length = message->client.len;
 
-	if ((length != 4 && length != 16) || f->vip.len != length ||
-	    (f->backend.len != 4 && f->backend.len != 16) || f->protocol > UINT8_MAX)
+	if ((length != 4 && length != 16) || message->vip.len != length ||
+	    (message->backend.len != 4 && message->backend.len != 16) ||
+	    message->protocol > UINT8_MAX)
 		return false;
-	*p = (struct hf_packet){ .family = length == 4 ? 4 : 6,
-				 .protocol = f->protocol,
-				 .source_port = htons(f->client_port),
-				 .destination_port = htons(f->vip_port) };
-	*backend = (struct hf_address){ .family = f->backend.len == 4 ? 4 : 6 };
-	memcpy(p->source, f->client.data, length);
-	memcpy(p->destination, f->vip.data, length);
-	memcpy(backend->word, f->backend.data, f->backend.len);
+	*flow = (struct hf_packet){ .family = length == 4 ? 4 : 6,
+				    .protocol = message->protocol,
+				    .source_port = htons(message->client_port),
+				    .destination_port = htons(message->vip_port) };
+	*backend = (struct hf_address){ .family = message->backend.len == 4 ? 4 : 6 };
+	memcpy(flow->source, message->client.data, length);
+	memcpy(flow->destination, message->vip.data, length);
+	memcpy(backend->word, message->backend.data, message->backend.len);
 	return true;
 }
 
@@ -55,20 +57,20 @@ static uint16_t find_backend_in_pool(const struct hf_plan *plan, const struct hf
 	return HF_NO_BACKEND;
 }
 
-static void import_flow(const struct hf_import_deps *n, const struct hf_packet *flow,
-			const struct hf_address *address, struct hf_sip_key key,
+static void import_flow(const struct hf_import_deps *deps, const struct hf_packet *flow,
+			const struct hf_address *backend_address, struct hf_sip_key flow_key,
 			Holdfast__Learnt *counts)
 {
 	const struct hf_address vip = { { flow->destination[0], flow->destination[1],
 					  flow->destination[2], flow->destination[3] },
 					flow->family };
-	const struct hf_pools *pools = n->forwarding->pools;
+	const struct hf_pools *pools = deps->forwarding->pools;
 	const struct hf_service *service =
 		hf_find_service(pools, &vip, ntohs(flow->destination_port), flow->protocol);
-	uint16_t backend =
-		service ? find_backend_in_pool(hf_planner_plan(n->planner), n->backends,
-					       hf_service_pool_name(pools, service), address)
-			: HF_NO_BACKEND;
+	uint16_t backend = service ? find_backend_in_pool(
+					     hf_planner_plan(deps->planner), deps->backends,
+					     hf_service_pool_name(pools, service), backend_address)
+				   : HF_NO_BACKEND;
 
 	if (!service) {
 		counts->without_service++;
@@ -76,13 +78,13 @@ static void import_flow(const struct hf_import_deps *n, const struct hf_packet *
 		counts->without_backend++;
 	} else {
 		counts->is_late |= !hf_sharing_add_foreign_flow(
-			n->sharing, hf_flow_hash(flow, key), backend,
+			deps->sharing, hf_flow_hash(flow, flow_key), backend,
 			flow->protocol == IPPROTO_TCP ? HF_PIN_ESTABLISHED : HF_PIN_UDP);
 		counts->taken++;
 	}
 }
 
-bool hf_answer_import(const struct hf_import_deps *n, const Holdfast__LearnFlows *flows,
+bool hf_answer_import(const struct hf_import_deps *deps, const Holdfast__LearnFlows *flows,
 		      struct hf_connection *to)
 {
 	Holdfast__Learnt body = HOLDFAST__LEARNT__INIT;
@@ -90,15 +92,15 @@ bool hf_answer_import(const struct hf_import_deps *n, const Holdfast__LearnFlows
 	struct hf_packet flow;
 	struct hf_sip_key key;
 
-	hf_key_derive(&n->lbnode->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
+	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
 	for (size_t i = 0; i < flows->n_flows; i++) {
 		if (!parse_flow(flows->flows[i], &flow, &backend))
 			return false;
-		import_flow(n, &flow, &backend, key, &body);
+		import_flow(deps, &flow, &backend, key, &body);
 	}
-	body.is_late |= !hf_sync_client_flush(n->sync);
+	body.is_late |= !hf_sync_client_flush(deps->sync);
 	if (flows->total && !body.is_late)
 		hf_notice("%u open connections learnt, by %s", flows->total, flows->author);
-	body.is_alone = !n->sync->status.connected;
+	body.is_alone = !deps->sync->status.connected;
 	return hf_connection_send(to, HF_ANSWER(LEARNT, learnt, &body)) == 0;
 }

@@ -20,8 +20,8 @@
 
 static void close_sockets(struct hf_manual_probe *manual)
 {
-	while (manual->count)
-		hf_tunnel_probe_close(&manual->backend[--manual->count].probe);
+	while (manual->backend_count)
+		hf_tunnel_probe_close(&manual->backend[--manual->backend_count].probe);
 }
 
 static void on_session_timeout(uv_timer_t *timer)
@@ -30,20 +30,22 @@ static void on_session_timeout(uv_timer_t *timer)
 
 	close_sockets(manual);
 	manual->session = 0;
-	hf_health_setup_release_tunnel(manual->deps.checks);
+	hf_health_setup_release_tunnel(manual->deps.health_setup);
 }
 
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 			     uint32_t from, const struct hf_probe_destination *target)
 {
-	for (uint32_t i = from; i < pool->backend_count && manual->count < HF_MANUAL_PROBES; i++) {
+	for (uint32_t i = from; i < pool->backend_count && manual->backend_count < HF_MANUAL_PROBES;
+	     i++) {
 		const struct hf_pool_member *member = &pool->backends[i].member;
 
-		manual->backend[manual->count] = (struct hf_manual_probe_backend){
+		manual->backend[manual->backend_count] = (struct hf_manual_probe_backend){
 			member->identity,
-			hf_tunnel_probe_open(manual->deps.checks, manual->count, member, target),
+			hf_tunnel_probe_open(manual->deps.health_setup, manual->backend_count,
+					     member, target),
 		};
-		manual->count++;
+		manual->backend_count++;
 	}
 }
 
@@ -51,22 +53,23 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 			  const struct hf_plan_pool *pool,
 			  const struct hf_probe_destination *target)
 {
-	struct hf_vip_probes *v = manual->deps.vip_probes;
-	const uint32_t routers = hf_vip_probes_routers(v, target->address.family)->count;
+	struct hf_vip_probes *vip_probes = manual->deps.vip_probes;
+	const uint32_t router_count =
+		hf_vip_probes_routers(vip_probes, target->address.family)->count;
 	struct hf_vip_probe payload = { .sender = request->sender,
 					.session = request->session,
 					.kind = HF_VIP_PROBE_MANUAL };
 
 	close_sockets(manual);
 	if (!manual->session)
-		hf_health_setup_acquire_tunnel(manual->deps.checks);
+		hf_health_setup_acquire_tunnel(manual->deps.health_setup);
 	manual->session = request->session;
 	manual->routers_sent = 0;
 	if (!request->from)
-		hf_vip_probes_send_controls(v, target->address.family, target->protocol);
-	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * routers; i++) {
-		payload.router = i % routers;
-		manual->routers_sent |= (uint32_t)hf_vip_probes_send(v, target, &payload)
+		hf_vip_probes_send_controls(vip_probes, target->address.family, target->protocol);
+	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * router_count; i++) {
+		payload.router = i % router_count;
+		manual->routers_sent |= (uint32_t)hf_vip_probes_send(vip_probes, target, &payload)
 					<< payload.router;
 	}
 	connect_backends(manual, pool, request->from, target);
@@ -76,25 +79,26 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 static void fill_routers(const struct hf_manual_probe *manual,
 			 const struct hf_probe_destination *target, Holdfast__Probed *to)
 {
-	const struct hf_probed_routers *all =
+	const struct hf_probed_routers *probed =
 		hf_vip_probes_routers(manual->deps.vip_probes, target->address.family);
 
-	for (uint32_t i = 0; i < all->count; i++) {
+	for (uint32_t i = 0; i < probed->count; i++) {
 		Holdfast__ProbedRouter *out = HF_APPEND(to, routers, HF_NEW(probed_router));
 
-		out->address = HF_TEXT_BY(hf_address_format, &all->route[i].via);
+		out->address = HF_TEXT_BY(hf_address_format, &probed->route[i].via);
 		out->interface =
-			if_indextoname(all->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
+			if_indextoname(probed->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
 		out->sent = manual->routers_sent >> i & 1 ? PROBES_PER_ROUTER : 0;
-		out->control = hf_vip_probes_router_delivers(all, i, target->protocol);
+		out->control = hf_vip_probes_router_delivers(probed, i, target->protocol);
 	}
 }
 
 static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
 {
-	const struct hf_vip_probe *all = manual->deps.vip_probes->manual.probe;
+	const struct hf_vip_probe *received = manual->deps.vip_probes->manual.probe;
 
-	for (const struct hf_vip_probe *probe = all; probe < all + HF_MANUAL_PROBES_MAX; probe++) {
+	for (const struct hf_vip_probe *probe = received; probe < received + HF_MANUAL_PROBES_MAX;
+	     probe++) {
 		Holdfast__ProbeArrival *out;
 
 		if (probe->session != manual->session)
@@ -105,22 +109,22 @@ static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__
 	}
 }
 
-static void fill_result(struct hf_manual_probe_backend *b, Holdfast__ProbedBackend *to)
+static void fill_result(struct hf_manual_probe_backend *backend, Holdfast__ProbedBackend *to)
 {
-	const enum hf_connect_result result = hf_tunnel_probe_poll(&b->probe);
+	const enum hf_connect_result result = hf_tunnel_probe_poll(&backend->probe);
 
 	to->result = (char *)hf_connect_result_name(result);
 	if (result == HF_CONNECT_NOT_SENT)
-		to->error = strerror(b->probe.error);
+		to->error = strerror(backend->probe.error);
 }
 
 /* Fills in the backends' results. Returns false if the pool has changed since the session began. */
 static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 				 uint32_t from, Holdfast__Probed *to)
 {
-	const struct hf_forwarding *f = manual->deps.forwarding;
+	const struct hf_forwarding *forwarding = manual->deps.forwarding;
 
-	for (uint32_t i = 0; i < manual->count; i++) {
+	for (uint32_t i = 0; i < manual->backend_count; i++) {
 		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
 		const struct hf_usable *backend;
 
@@ -133,19 +137,21 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 		out->address = HF_TEXT_BY(hf_address_format, &backend->member.address);
 		out->state = (char *)hf_usable_state_name(backend->state);
 		out->is_own = hf_forwarding_is_own_backend(
-			f, hf_backends_id(f->backends, backend->member.identity));
+			forwarding, hf_backends_id(forwarding->backends, backend->member.identity));
 		fill_result(&manual->backend[i], HF_APPEND(to, backends, out));
 	}
-	to->next = from + manual->count < pool->backend_count ? from + manual->count : 0;
+	to->next = from + manual->backend_count < pool->backend_count ? from + manual->backend_count
+								      : 0;
 	return true;
 }
 
 /* Returns the configured service that receives packets for the target, or NULL. */
 static const struct hf_config_service *
-find_target_service(const struct hf_manual_probe_deps *n, const struct hf_probe_destination *target)
+find_target_service(const struct hf_manual_probe_deps *deps,
+		    const struct hf_probe_destination *target)
 {
-	const struct hf_config *config = hf_planner_plan(n->planner)->config;
-	const struct hf_pools *pools = n->forwarding->pools;
+	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
+	const struct hf_pools *pools = deps->forwarding->pools;
 	const struct hf_service *entry =
 		hf_find_service(pools, &target->address, target->port, target->protocol);
 

@@ -17,14 +17,14 @@ struct hf_manual_probe_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
-	struct hf_health_setup *checks; /* owns the probe tunnel */
+	struct hf_health_setup *health_setup; /* owns the probe tunnel */
 };
 
 /* The current session. Its fields are private to manual_probe.c. */
 struct hf_manual_probe {
 	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
-	uint32_t session, count;
+	uint32_t session, backend_count;
 	uint32_t routers_sent; /* bitmap of the routers to which probes were sent */
 	struct hf_manual_probe_backend {
 		uint64_t identity;

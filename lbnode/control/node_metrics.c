@@ -46,7 +46,7 @@ static bool is_drop(uint32_t counter)
 	return strncmp(hf_counter_info[counter].name, DROP_PREFIX, strlen(DROP_PREFIX)) == 0;
 }
 
-static void put_drops(const struct hf_dataplane *d, FILE *out)
+static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 {
 	char reason[HF_COUNTER_NAME_SIZE];
 
@@ -56,28 +56,29 @@ static void put_drops(const struct hf_dataplane *d, FILE *out)
 		if (is_drop(i))
 			hf_metric_write_value(
 				out, "holdfast_dropped_packets_total",
-				hf_dataplane_read_counter(d, i), "reason",
+				hf_dataplane_read_counter(dataplane, i), "reason",
 				hf_counter_name(hf_counter_info[i].name + strlen(DROP_PREFIX),
 						reason),
 				(char *)NULL);
 }
 
-static void put_counters(struct hf_dataplane *d, FILE *out)
+static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 {
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (!is_drop(i))
-			put_counter(out, &hf_counter_info[i], hf_dataplane_read_counter(d, i));
+			put_counter(out, &hf_counter_info[i],
+				    hf_dataplane_read_counter(dataplane, i));
 	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
 		put_counter(out, &hf_counter_aliases[i].info,
-			    hf_dataplane_read_counter(d, hf_counter_aliases[i].counter));
-	put_drops(d, out);
+			    hf_dataplane_read_counter(dataplane, hf_counter_aliases[i].counter));
+	put_drops(dataplane, out);
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
-		put_counter(out, &hf_sharing_info[i], d->counters[i]);
+		put_counter(out, &hf_sharing_info[i], dataplane->counters[i]);
 }
 
-static void put_flows(const struct hf_flows *f, FILE *out)
+static void put_flows(const struct hf_flows *flows, FILE *out)
 {
-	const struct hf_sweep_counts *counts = &f->sweeper.last;
+	const struct hf_sweep_counts *counts = &flows->sweeper.last;
 
 	hf_metric_write_header(out, "holdfast_flows", HF_METRIC_GAUGE,
 			       "pins in the flow table, by state");
@@ -85,10 +86,11 @@ static void put_flows(const struct hf_flows *f, FILE *out)
 		hf_metric_write_value(out, "holdfast_flows", counts->state[i], "state",
 				      hf_pin_state_names[i], (char *)NULL);
 	hf_metric_write(out, "holdfast_flow_table_pins", HF_METRIC_GAUGE,
-			"pins that the flow table has room for", hf_sweeper_capacity(&f->sweeper));
+			"pins that the flow table has room for",
+			hf_sweeper_capacity(&flows->sweeper));
 	hf_metric_write(out, "holdfast_flood_connections", HF_METRIC_GAUGE,
 			"connections that a flood has left in the flow table; 0: there is no flood",
-			f->flood.connections);
+			flows->flood.connections);
 }
 
 /* The backend that a metric is about. */
@@ -100,12 +102,12 @@ struct backend_ref {
 };
 
 /* Returns this node's health check of the backend, or NULL if this node does not check it. */
-static const struct hf_health_target *find_own_check(const struct backend_ref *s)
+static const struct hf_health_target *find_own_check(const struct backend_ref *ref)
 {
-	const struct hf_health_target *t = hf_health_find_target(
-		s->deps->health, hf_health_key(s->pool->name, s->backend->member.identity));
+	const struct hf_health_target *check = hf_health_find_target(
+		ref->deps->health, hf_health_key(ref->pool->name, ref->backend->member.identity));
 
-	return t && t->is_checked_here ? t : NULL;
+	return check && check->is_checked_here ? check : NULL;
 }
 
 enum quantity {
@@ -124,55 +126,56 @@ enum quantity {
 	CHECK_MS
 };
 
-static struct hf_penalty_summary penalties_of(const struct backend_ref *s)
+static struct hf_penalty_summary penalties_of(const struct backend_ref *ref)
 {
-	const struct hf_plan *plan = hf_planner_plan(s->deps->planner);
+	const struct hf_plan *plan = hf_planner_plan(ref->deps->planner);
 
-	return hf_passive_penalty_summary(s->deps->passive,
-					  &plan->pools[s->pool - plan->config->pools], s->backend);
+	return hf_passive_penalty_summary(
+		ref->deps->passive, &plan->pools[ref->pool - plan->config->pools], ref->backend);
 }
 
 /* Returns a backend's value of a metric, or -1 if the metric is absent for it. */
-static int64_t measure_backend(const struct backend_ref *s, enum quantity quantity)
+static int64_t measure_backend(const struct backend_ref *ref, enum quantity quantity)
 {
-	const struct hf_node_metrics_deps *n = s->deps;
-	const struct hf_backend_host *host = hf_home_updater_host(n->home_updater, s->id);
-	const struct hf_answer_rate *stats = &n->flows->answer_rates.backend[s->id];
-	const struct hf_health_target *t;
+	const struct hf_node_metrics_deps *deps = ref->deps;
+	const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, ref->id);
+	const struct hf_answer_rate *stats = &deps->flows->answer_rates.backend[ref->id];
+	const struct hf_health_target *check;
 
 	switch (quantity) {
 	case UP:
-		return s->backend->state != HF_USABLE_DOWN &&
-		       s->backend->reason != HF_REASON_ADDED && !penalties_of(s).is_down;
+		return ref->backend->state != HF_USABLE_DOWN &&
+		       ref->backend->reason != HF_REASON_ADDED && !penalties_of(ref).is_down;
 	case OTHER_ROLE:
-		return s->backend->has_other_role ? 1 : -1;
+		return ref->backend->has_other_role ? 1 : -1;
 	case WEIGHT:
-		return penalties_of(s).weight;
+		return penalties_of(ref).weight;
 	case PENALTIES:
-		return penalties_of(s).count ? (int64_t)penalties_of(s).count : -1;
+		return penalties_of(ref).count ? (int64_t)penalties_of(ref).count : -1;
 	case DISSENT:
-		t = find_own_check(s);
-		return t ? hf_health_is_locally_up(t) != hf_verdict_is_up(&s->backend->verdict)
-			 : -1;
+		check = find_own_check(ref);
+		return check ? hf_health_is_locally_up(check) !=
+				       hf_verdict_is_up(&ref->backend->verdict)
+			     : -1;
 	case FLOWS:
-		return hf_home_updater_count_flows(n->home_updater, s->id);
+		return hf_home_updater_count_flows(deps->home_updater, ref->id);
 	case LISTED:
 		return host->can_list ? (int64_t)host->connections : -1;
 	case UNANSWERED:
-		return n->flows->sweeper.last.unanswered[s->id];
+		return deps->flows->sweeper.last.unanswered[ref->id];
 	case BEGUN:
-		return hf_dataplane_backend_connections(n->dataplane, s->id).begun +
+		return hf_dataplane_backend_connections(deps->dataplane, ref->id).begun +
 		       stats->unpinned;
 	case ANSWERED:
-		return hf_dataplane_backend_connections(n->dataplane, s->id).answered +
+		return hf_dataplane_backend_connections(deps->dataplane, ref->id).answered +
 		       stats->unpinned_answered;
 	case PACKETS:
-		return hf_dataplane_backend_traffic(n->dataplane, s->id).packets;
+		return hf_dataplane_backend_traffic(deps->dataplane, ref->id).packets;
 	case BYTES:
-		return hf_dataplane_backend_traffic(n->dataplane, s->id).bytes;
+		return hf_dataplane_backend_traffic(deps->dataplane, ref->id).bytes;
 	case CHECK_MS:
-		t = find_own_check(s);
-		return t ? t->probe_duration.ms : -1;
+		check = find_own_check(ref);
+		return check ? check->probe_duration.ms : -1;
 	}
 	return -1;
 }
@@ -217,24 +220,26 @@ static const struct backend_metric {
 	  "duration of this node's last check of the backend", CHECK_MS },
 };
 
-static void put_backend(FILE *out, const struct backend_metric *m, const struct backend_ref *s)
+static void put_backend(FILE *out, const struct backend_metric *metric,
+			const struct backend_ref *ref)
 {
-	const int64_t value = measure_backend(s, m->quantity);
+	const int64_t value = measure_backend(ref, metric->quantity);
 
 	if (value == -1)
 		return;
-	if (m->quantity == CHECK_MS)
-		hf_metric_write_seconds(out, m->name, (double)value / 1000, "pool", s->pool->name,
-					"backend", s->backend->member.name, (char *)NULL);
+	if (metric->quantity == CHECK_MS)
+		hf_metric_write_seconds(out, metric->name, (double)value / 1000, "pool",
+					ref->pool->name, "backend", ref->backend->member.name,
+					(char *)NULL);
 	else
-		hf_metric_write_value(out, m->name, value, "pool", s->pool->name, "backend",
-				      s->backend->member.name, (char *)NULL);
+		hf_metric_write_value(out, metric->name, value, "pool", ref->pool->name, "backend",
+				      ref->backend->member.name, (char *)NULL);
 }
 
-static void put_backends(const struct hf_node_metrics_deps *n, const struct backend_metric *metric,
-			 FILE *out)
+static void put_backends(const struct hf_node_metrics_deps *deps,
+			 const struct backend_metric *metric, FILE *out)
 {
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 
 	hf_metric_write_header(out, metric->name, metric->type, metric->text);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
@@ -242,28 +247,29 @@ static void put_backends(const struct hf_node_metrics_deps *n, const struct back
 
 		for (uint32_t j = 0; j < pool->backend_count; j++) {
 			const struct hf_usable *backend = &pool->backends[j];
-			const uint16_t id = hf_backends_id(n->backends, backend->member.identity);
+			const uint16_t id =
+				hf_backends_id(deps->backends, backend->member.identity);
 
 			put_backend(out, metric,
-				    &(struct backend_ref){ n, pool->config, backend, id });
+				    &(struct backend_ref){ deps, pool->config, backend, id });
 		}
 	}
 }
 
-static void put_interfaces(const struct hf_interfaces *all, FILE *out)
+static void put_interfaces(const struct hf_interfaces *interfaces, FILE *out)
 {
 	hf_metric_write_header(out, "holdfast_interface_send_errors_total", HF_METRIC_COUNTER,
 			       "packets that the interface's driver could not send for XDP");
-	for (uint32_t i = 0; i < all->count; i++)
+	for (uint32_t i = 0; i < interfaces->count; i++)
 		hf_metric_write_value(out, "holdfast_interface_send_errors_total",
-				      all->losses[i].tx_errors.total, "interface", all->names[i],
-				      (char *)NULL);
+				      interfaces->losses[i].tx_errors.total, "interface",
+				      interfaces->names[i], (char *)NULL);
 	hf_metric_write_header(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
 			       "packets that the interface lost because its queues were full");
-	for (uint32_t i = 0; i < all->count; i++)
+	for (uint32_t i = 0; i < interfaces->count; i++)
 		hf_metric_write_value(out, "holdfast_interface_missed_total",
-				      all->losses[i].rx_missed.total, "interface", all->names[i],
-				      (char *)NULL);
+				      interfaces->losses[i].rx_missed.total, "interface",
+				      interfaces->names[i], (char *)NULL);
 }
 
 static const struct service_metric {
@@ -321,11 +327,12 @@ static void put_reachability(const struct hf_blackhole_detector *blackhole,
 		"1: routers deliver probes for the service to a node; 0: they don't; "
 		"missing: unknown");
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_watched_service *w =
+		const struct hf_watched_service *watched =
 			hf_blackhole_find(blackhole, &config->services[i]);
 
-		if (w && (w->reach == HF_REACH_ARRIVES || w->reach == HF_REACH_LOST))
-			put_service(out, name, w->reach == HF_REACH_ARRIVES, config,
+		if (watched &&
+		    (watched->reach == HF_REACH_ARRIVES || watched->reach == HF_REACH_LOST))
+			put_service(out, name, watched->reach == HF_REACH_ARRIVES, config,
 				    &config->services[i]);
 	}
 }
@@ -360,47 +367,52 @@ static void put_primaries(const struct hf_plan *plan, FILE *out)
 
 static void put_discovery(const struct hf_planner *planner, FILE *out)
 {
-	const struct hf_config *c = hf_planner_plan(planner)->config;
+	const struct hf_config *config = hf_planner_plan(planner)->config;
 	struct hf_discovery_problem problem;
 
 	hf_metric_write_header(
 		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
 		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
-	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
-		hf_metric_write_value(out, "holdfast_pool_discovery_failing",
-				      hf_discovery_problem_find(planner, pool - c->pools, &problem),
-				      "pool", pool->name, (char *)NULL);
+	for (const struct hf_config_pool *pool = config->pools;
+	     pool < config->pools + config->pool_count; pool++)
+		hf_metric_write_value(
+			out, "holdfast_pool_discovery_failing",
+			hf_discovery_problem_find(planner, pool - config->pools, &problem), "pool",
+			pool->name, (char *)NULL);
 }
 
-static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)
+static void put_health(const struct hf_health_counters *counters, uint64_t plans, FILE *out)
 {
 	hf_metric_write(out, "holdfast_checks_total", HF_METRIC_COUNTER,
-			"checks of backends that this node made", c->probes);
+			"checks of backends that this node made", counters->probes);
 	hf_metric_write(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
-			"checks of backends that failed", c->failures);
+			"checks of backends that failed", counters->failures);
 	hf_metric_write(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
-			"checks that this node could not make", c->not_run);
+			"checks that this node could not make", counters->not_run);
 	hf_metric_write(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
-			"verdicts that this node issued or repeated", c->verdicts);
+			"verdicts that this node issued or repeated", counters->verdicts);
 	hf_metric_write(out, "holdfast_plans_total", HF_METRIC_COUNTER,
 			"changes of the tables that were applied", plans);
 }
 
-static void put_held_addresses(const struct hf_l2_election *s, FILE *out)
+static void put_held_addresses(const struct hf_l2_election *election, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
 	hf_metric_write(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
-			"virtual next hops of the cluster (bgp.steady)", s->count - s->vip_count);
+			"virtual next hops of the cluster (bgp.steady)",
+			election->count - election->vip_count);
 	hf_metric_write(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
 			"virtual next hops that this node holds",
-			hf_l2_election_count_held(s, false));
+			hf_l2_election_count_held(election, false));
 	hf_metric_write_header(out, "holdfast_vip_held", HF_METRIC_GAUGE,
 			       "1: this node answers ARP or neighbour discovery for the VIP");
-	for (const struct hf_l2_addr *hop = s->addrs; hop < s->addrs + s->count; hop++)
-		if (hop->is_vip && hop->ifindex)
-			hf_metric_write_value(out, "holdfast_vip_held", hop->is_held, "vip",
-					      hf_address_format(&hop->address, text), (char *)NULL);
+	for (const struct hf_l2_addr *addr = election->addrs;
+	     addr < election->addrs + election->count; addr++)
+		if (addr->is_vip && addr->ifindex)
+			hf_metric_write_value(out, "holdfast_vip_held", addr->is_held, "vip",
+					      hf_address_format(&addr->address, text),
+					      (char *)NULL);
 }
 
 /* Marks lbbgp's metrics port as unused on a node without BGP, since scrape configurations often
@@ -420,55 +432,56 @@ static void put_unused_port(const struct hf_config *config, FILE *out)
 
 static void put_all(void *context, FILE *out)
 {
-	struct hf_node_metrics *m = context;
-	const struct hf_node_metrics_deps *n = &m->deps;
-	uint64_t config_age_s = (hf_now().ms - n->reload->applied_at.ms) / 1000;
+	struct hf_node_metrics *metrics = context;
+	const struct hf_node_metrics_deps *deps = &metrics->deps;
+	uint64_t config_age_s = (hf_now().ms - deps->reload->applied_at.ms) / 1000;
 
 	hf_metric_write_header(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
 			       "always 1; its labels name node and version");
-	hf_metric_write_value(out, "holdfast_lbnode_info", 1, "node", n->lbnode->config->node.name,
-			      "version", HF_VERSION, (char *)NULL);
-	hf_metric_write_reload_refused(out, n->reload->error[0]);
+	hf_metric_write_value(out, "holdfast_lbnode_info", 1, "node",
+			      deps->lbnode->config->node.name, "version", HF_VERSION, (char *)NULL);
+	hf_metric_write_reload_refused(out, deps->reload->error[0]);
 	hf_metric_write_header(out, "holdfast_config_taken_timestamp_seconds", HF_METRIC_GAUGE,
 			       "when the current configuration was loaded, since 1970");
 	hf_metric_write_seconds(out, "holdfast_config_taken_timestamp_seconds",
 				(double)(time(NULL) - config_age_s), (char *)NULL);
 	hf_metric_write(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
-			"1: this node is drained (`lbctl drain node`)", n->readiness->draining);
+			"1: this node is drained (`lbctl drain node`)", deps->readiness->draining);
 	hf_metric_write(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
-			n->sync->connected);
+			deps->sync->connected);
 	hf_metric_write(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
 			"1: this node can serve; 0: `lbctl status` says why not",
-			!hf_readiness_not_ready_reason(n->readiness));
+			!hf_readiness_not_ready_reason(deps->readiness));
 	hf_metric_write(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 			"next hops in use whose neighbour does not answer",
-			hf_nexthops_count_unresolved(&n->forwarding->nexthops));
-	put_held_addresses(n->l2_election, out);
-	put_interfaces(n->interfaces, out);
-	put_flows(n->flows, out);
-	put_counters(n->dataplane, out);
-	put_services(n->forwarding->pools, n->dataplane, hf_planner_plan(n->planner)->config, out);
-	put_reachability(n->blackhole, hf_planner_plan(n->planner)->config, out);
-	put_pools(hf_planner_plan(n->planner), out);
-	put_primaries(hf_planner_plan(n->planner), out);
-	put_discovery(n->planner, out);
+			hf_nexthops_count_unresolved(&deps->forwarding->nexthops));
+	put_held_addresses(deps->l2_election, out);
+	put_interfaces(deps->interfaces, out);
+	put_flows(deps->flows, out);
+	put_counters(deps->dataplane, out);
+	put_services(deps->forwarding->pools, deps->dataplane,
+		     hf_planner_plan(deps->planner)->config, out);
+	put_reachability(deps->blackhole, hf_planner_plan(deps->planner)->config, out);
+	put_pools(hf_planner_plan(deps->planner), out);
+	put_primaries(hf_planner_plan(deps->planner), out);
+	put_discovery(deps->planner, out);
 	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
-		put_backends(n, &backend_metrics[i], out);
-	put_health(hf_health_counters(n->health), hf_planner_generation(n->planner), out);
-	put_unused_port(n->lbnode->config, out);
-	hf_status_export_write(&m->status, out);
+		put_backends(deps, &backend_metrics[i], out);
+	put_health(hf_health_counters(deps->health), hf_planner_generation(deps->planner), out);
+	put_unused_port(deps->lbnode->config, out);
+	hf_status_export_write(&metrics->status, out);
 }
 
-void hf_node_metrics_start(struct hf_node_metrics *m, const struct hf_node_metrics_deps *deps)
+void hf_node_metrics_start(struct hf_node_metrics *metrics, const struct hf_node_metrics_deps *deps)
 {
-	m->deps = *deps;
-	hf_status_export_start(&m->status, deps->lbnode);
-	hf_metrics_start(&m->server, deps->lbnode->loop, &deps->lbnode->config->metrics,
-			 HF_METRICS_LBNODE, put_all, m);
+	metrics->deps = *deps;
+	hf_status_export_start(&metrics->status, deps->lbnode);
+	hf_metrics_start(&metrics->server, deps->lbnode->loop, &deps->lbnode->config->metrics,
+			 HF_METRICS_LBNODE, put_all, metrics);
 }
 
-void hf_node_metrics_stop(struct hf_node_metrics *m)
+void hf_node_metrics_stop(struct hf_node_metrics *metrics)
 {
-	hf_metrics_stop(&m->server);
-	hf_status_export_stop(&m->status);
+	hf_metrics_stop(&metrics->server);
+	hf_status_export_stop(&metrics->status);
 }

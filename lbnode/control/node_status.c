@@ -56,22 +56,23 @@ static Holdfast__Counter *make_counter(const char *name, const char *text, uint6
 	return counter;
 }
 
-static void fill_counters(struct hf_dataplane *d, const struct hf_sweep_counts *counts,
+static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_counts *counts,
 			  Holdfast__NodeFacts *to)
 {
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		HF_APPEND(to, counters,
 			  make_counter(hf_counter_info[i].name, hf_counter_info[i].text,
-				       hf_dataplane_read_counter(d, i)));
+				       hf_dataplane_read_counter(dataplane, i)));
 	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
 		HF_APPEND(to, counters,
-			  make_counter(
-				  hf_counter_aliases[i].info.name, hf_counter_aliases[i].info.text,
-				  hf_dataplane_read_counter(d, hf_counter_aliases[i].counter)));
+			  make_counter(hf_counter_aliases[i].info.name,
+				       hf_counter_aliases[i].info.text,
+				       hf_dataplane_read_counter(dataplane,
+								 hf_counter_aliases[i].counter)));
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		HF_APPEND(to, sharing_counters,
 			  make_counter(hf_sharing_info[i].name, hf_sharing_info[i].text,
-				       d->counters[i]));
+				       dataplane->counters[i]));
 	for (int i = HF_PIN_NONE + 1; i < HF_PIN_STATES; i++) {
 		HF_APPEND(to, pin_states,
 			  make_counter(hf_pin_state_names[i], "", counts->state[i]));
@@ -79,23 +80,23 @@ static void fill_counters(struct hf_dataplane *d, const struct hf_sweep_counts *
 	}
 }
 
-static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts *to)
+static void fill_interfaces(const struct hf_interfaces *ifaces, Holdfast__NodeFacts *to)
 {
 	static char *const modes[] = { [HF_CONFIG_XDP_NATIVE] = "native",
 				       [HF_CONFIG_XDP_GENERIC] = "generic",
 				       [HF_CONFIG_XDP_TC] = "tc" };
 
-	for (uint32_t i = 0; i < all->nic_count; i++) {
+	for (uint32_t i = 0; i < ifaces->nic_count; i++) {
 		Holdfast__InterfaceState *out = HF_APPEND(to, interfaces, HF_NEW(interface_state));
 
-		out->name = all->names[i];
-		out->why_tc = (char *)all->xdp_attempt.obstacle;
-		out->drops_joined = hf_now().ms < all->losses[i].gro_warning_until.ms;
-		out->cannot_send = all->losses[i].cannot_send;
-		out->send_errors = all->losses[i].tx_errors.recent;
-		out->missed = all->losses[i].rx_missed.recent;
-		if (hf_interfaces_is_attached(all, i))
-			out->mode = modes[all->mode[i]];
+		out->name = ifaces->names[i];
+		out->why_tc = (char *)ifaces->xdp_attempt.obstacle;
+		out->drops_joined = hf_now().ms < ifaces->losses[i].gro_warning_until.ms;
+		out->cannot_send = ifaces->losses[i].cannot_send;
+		out->send_errors = ifaces->losses[i].tx_errors.recent;
+		out->missed = ifaces->losses[i].rx_missed.recent;
+		if (hf_interfaces_is_attached(ifaces, i))
+			out->mode = modes[ifaces->mode[i]];
 	}
 }
 
@@ -113,45 +114,46 @@ static bool is_recent(struct hf_ms time)
 /* Whether the shared settings may differ from other nodes' without that being a problem. A node
  * that leaves some VIPs to the others differs on purpose. So may a file written for an older
  * release, whose status must stay "fine". */
-static bool may_settings_differ(const struct hf_config *c)
+static bool may_settings_differ(const struct hf_config *config)
 {
-	for (uint32_t i = 0; i < c->vip_range_count; i++)
-		if (!c->vip_ranges[i].by_arp)
+	for (uint32_t i = 0; i < config->vip_range_count; i++)
+		if (!config->vip_ranges[i].by_arp)
 			return true;
-	return !c->node.sets_up && !c->announces;
+	return !config->node.sets_up && !config->announces;
 }
 
 /* Fills in the state of configuration changes: the last one, an unconfirmed one, and missing
  * nodes. */
-static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFacts *facts)
+static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *facts)
 {
-	const struct hf_rollout *r = hf_changes_rollout(n->changes);
-	const struct hf_lost_decision *lost = hf_changes_lost_decision(n->changes);
+	const struct hf_rollout *rollout = hf_changes_rollout(deps->changes);
+	const struct hf_lost_decision *lost = hf_changes_lost_decision(deps->changes);
 	const struct hf_revision *unconfirmed =
-		hf_revisions_find(&r->history, r->journal.unconfirmed);
+		hf_revisions_find(&rollout->history, rollout->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
 	struct hf_missing_peer missing;
 
-	facts->confirm_ms = hf_rollout_confirm_left_ms(r, hf_now());
-	hf_compat_write_record(r, &record);
+	facts->confirm_ms = hf_rollout_confirm_left_ms(rollout, hf_now());
+	hf_compat_write_record(rollout, &record);
 	to->change = record.change;
 	to->signature = record.signature;
 	to->is_undone = record.is_undone;
 	to->former = record.former_shared;
 	to->shared = record.shared;
-	to->trial = r->journal.unconfirmed;
+	to->trial = rollout->journal.unconfirmed;
 	to->is_canary = unconfirmed && unconfirmed->is_canary;
 	to->trial_edit = unconfirmed ? unconfirmed->edit : 0;
-	to->rejected_edit = hf_changes_rejected_edit(n->changes);
+	to->rejected_edit = hf_changes_rejected_edit(deps->changes);
 	to->has_history = true;
-	to->is_behind = r->is_behind;
-	to->has_own_edit = hf_rollout_has_own_edit(r);
-	to->file_differs = (char *)hf_changes_describe_file(n->changes);
-	to->latest = hf_rollout_latest_id(r);
-	to->has_forgotten = hf_node_membership_has_forgotten_any(&r->peers);
-	for (uint64_t cursor = 0; to->n_missed < MISSING_PEERS_MAX &&
-				  hf_node_membership_next_missing(&r->peers, &cursor, &missing);) {
+	to->is_behind = rollout->is_behind;
+	to->has_own_edit = hf_rollout_has_own_edit(rollout);
+	to->file_differs = (char *)hf_changes_describe_file(deps->changes);
+	to->latest = hf_rollout_latest_id(rollout);
+	to->has_forgotten = hf_node_membership_has_forgotten_any(&rollout->peers);
+	for (uint64_t cursor = 0;
+	     to->n_missed < MISSING_PEERS_MAX &&
+	     hf_node_membership_next_missing(&rollout->peers, &cursor, &missing);) {
 		Holdfast__MissedPeer *peer = HF_NEW(missed_peer);
 
 		peer->name = hf_scratch_copy(missing.name);
@@ -164,43 +166,44 @@ static void fill_changes(const struct hf_node_status_deps *n, Holdfast__NodeFact
 	to->lost_remedy = (char *)lost->remedy;
 }
 
-static void fill_settings(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 
-	to->node = (char *)n->lbnode->config->node.name;
-	to->config_path = (char *)n->lbnode->config_path;
+	to->node = (char *)deps->lbnode->config->node.name;
+	to->config_path = (char *)deps->lbnode->config_path;
 	to->clock_s = (uint64_t)time(NULL);
-	to->config = hf_config_digest(n->lbnode->config);
-	to->shared =
-		may_settings_differ(n->lbnode->config) ? 0 : n->reload->digest.shared.unordered;
+	to->config = hf_config_digest(deps->lbnode->config);
+	to->shared = may_settings_differ(deps->lbnode->config)
+			     ? 0
+			     : deps->reload->digest.shared.unordered;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
-	to->reloaded_ms = hf_now().ms - n->reload->applied_at.ms;
-	to->reload_error = (char *)n->reload->error;
-	to->service_faults = n->lbnode->config->learned.fault_count;
-	to->service_fault = (char *)n->lbnode->config->learned.faults[0].text;
-	to->has_just_learned =
-		(n->lbnode->config->service_file_count && is_recent(n->reload->files_loaded_at)) ||
-		is_recent(hf_health_last_override_time(n->health));
-	fill_changes(n, to);
-	to->bgp = n->lbnode->config->bgp.local_as != 0;
-	add_tunnel_source(&n->lbnode->config->node.source_ipv4, to);
-	add_tunnel_source(&n->lbnode->config->node.source_ipv6, to);
+	to->reloaded_ms = hf_now().ms - deps->reload->applied_at.ms;
+	to->reload_error = (char *)deps->reload->error;
+	to->service_faults = deps->lbnode->config->learned.fault_count;
+	to->service_fault = (char *)deps->lbnode->config->learned.faults[0].text;
+	to->has_just_learned = (deps->lbnode->config->service_file_count &&
+				is_recent(deps->reload->files_loaded_at)) ||
+			       is_recent(hf_health_last_override_time(deps->health));
+	fill_changes(deps, to);
+	to->bgp = deps->lbnode->config->bgp.local_as != 0;
+	add_tunnel_source(&deps->lbnode->config->node.source_ipv4, to);
+	add_tunnel_source(&deps->lbnode->config->node.source_ipv6, to);
 }
 
-static void fill_drain(const struct hf_readiness *r, Holdfast__NodeFacts *to)
+static void fill_drain(const struct hf_readiness *readiness, Holdfast__NodeFacts *to)
 {
-	to->stands_aside = hf_readiness_is_shadow_mode(r);
-	to->draining = r->draining;
+	to->stands_aside = hf_readiness_is_shadow_mode(readiness);
+	to->draining = readiness->draining;
 	to->knows_holds = true;
-	if (!r->draining)
+	if (!readiness->draining)
 		return;
 	to->drain = HF_NEW(node_drain);
-	to->drain->author = (char *)r->drain.author;
-	to->drain->reason = (char *)r->drain.reason;
-	to->drain->set_at = r->drain.at_ms;
-	to->drain->hold = (char *)r->drain.hold;
+	to->drain->author = (char *)readiness->drain.author;
+	to->drain->reason = (char *)readiness->drain.reason;
+	to->drain->set_at = readiness->drain.at_ms;
+	to->drain->hold = (char *)readiness->drain.hold;
 }
 
 static char *format_mac(const uint8_t mac[6])
@@ -209,35 +212,38 @@ static char *format_mac(const uint8_t mac[6])
 					 mac[3], mac[4], mac[5]));
 }
 
-static void fill_hop(const struct hf_node_status_deps *n, const struct hf_l2_addr *hop,
-		     Holdfast__NextHop *out)
+static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf_l2_addr *addr,
+			 Holdfast__NextHop *out)
 {
-	const struct hf_link *link = hf_network_link(&n->forwarding->network, hop->ifindex);
+	const struct hf_link *link = hf_network_link(&deps->forwarding->network, addr->ifindex);
 
-	out->address = HF_TEXT_BY(hf_address_format, &hop->address);
-	out->held = hop->is_held;
-	out->own = hop->role == HF_L2_ROLE_PRIMARY;
-	out->since_ms = hf_now().ms - hop->held_changed_at.ms;
+	out->address = HF_TEXT_BY(hf_address_format, &addr->address);
+	out->held = addr->is_held;
+	out->own = addr->role == HF_L2_ROLE_PRIMARY;
+	out->since_ms = hf_now().ms - addr->held_changed_at.ms;
 	if (link)
 		out->mac = format_mac(link->mac);
-	if (!hop->claimed_at.ms)
+	if (!addr->claimed_at.ms)
 		return;
-	out->rival = format_mac(hop->claimant_mac);
-	out->rival_ms = hf_now().ms - hop->claimed_at.ms;
+	out->rival = format_mac(addr->claimant_mac);
+	out->rival_ms = hf_now().ms - addr->claimed_at.ms;
 }
 
 /* Fills in the virtual next hops and VIPs that nodes announce by ARP or ND. */
-static void fill_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_next_hops(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
-	const struct hf_l2_election *s = n->l2_election;
+	const struct hf_l2_election *election = deps->l2_election;
 	char *segment = hf_scratch(IF_NAMESIZE);
 
-	for (uint32_t i = 0; i < s->count; i++)
-		if (!s->addrs[i].is_vip)
-			fill_hop(n, &s->addrs[i], HF_APPEND(to, next_hops, HF_NEW(next_hop)));
-		else if (s->addrs[i].ifindex && !hf_l2_addr_is_abandoned(&s->addrs[i]))
-			fill_hop(n, &s->addrs[i], HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
-	if (!to->n_next_hops || !if_indextoname(s->addrs[0].ifindex, segment))
+	for (uint32_t i = 0; i < election->count; i++)
+		if (!election->addrs[i].is_vip)
+			fill_l2_addr(deps, &election->addrs[i],
+				     HF_APPEND(to, next_hops, HF_NEW(next_hop)));
+		else if (election->addrs[i].ifindex &&
+			 !hf_l2_addr_is_abandoned(&election->addrs[i]))
+			fill_l2_addr(deps, &election->addrs[i],
+				     HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
+	if (!to->n_next_hops || !if_indextoname(election->addrs[0].ifindex, segment))
 		return;
 	to->segment = segment;
 	to->segment_mac = to->next_hops[0]->mac;
@@ -283,35 +289,37 @@ static void add_setup_problem(Holdfast__NodeFacts *to, Holdfast__Problem code, c
 /* Reports kernel state that another program has removed, for good or repeatedly. */
 static void fill_repairs(Holdfast__NodeFacts *to)
 {
-	const struct hf_repair *r;
+	const struct hf_repair *repair;
 
-	for (uint32_t i = 0; (r = hf_repair_get(i)); i++)
-		if (r->is_missing)
+	for (uint32_t i = 0; (repair = hf_repair_get(i)); i++)
+		if (repair->is_missing)
 			add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
 					  HF_FORMAT("another program has removed %s, and lbnode "
 						    "can't put it back",
-						    r->name),
+						    repair->name),
 					  "journalctl -u lbnode");
-		else if (hf_repair_recurs(r, hf_now()))
+		else if (hf_repair_recurs(repair, hf_now()))
 			add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_REMOVED,
-					  HF_FORMAT(HF_REPAIR_RECURS, r->name, "lbnode"),
+					  HF_FORMAT(HF_REPAIR_RECURS, repair->name, "lbnode"),
 					  HF_REPAIR_REMEDY);
 }
 
 /* Reports the first VIP that ARP can't announce here, if nothing else announces it. */
-static void fill_unannounced_vip(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_unannounced_vip(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
-	const struct hf_config *c = n->lbnode->config;
+	const struct hf_config *config = deps->lbnode->config;
 	char text[HF_ADDRESS_TEXT];
 
-	if (!hf_config_has_only_arp(c))
+	if (!hf_config_has_only_arp(config))
 		return;
-	for (uint32_t i = 0; i < c->service_count; i++) {
-		const struct hf_prefix *vips = &c->services[i].vips;
-		const struct hf_l2_addr *hop = hf_l2_election_find(n->l2_election, &vips->address);
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_prefix *vips = &config->services[i].vips;
+		const struct hf_l2_addr *addr =
+			hf_l2_election_find(deps->l2_election, &vips->address);
 
 		if (hf_prefix_is_host(vips) &&
-		    (!hop || hop->ifindex || !hf_config_vip_range_of(c, &vips->address)->by_arp))
+		    (!addr || addr->ifindex ||
+		     !hf_config_vip_range_of(config, &vips->address)->by_arp))
 			continue;
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
@@ -324,14 +332,15 @@ static void fill_unannounced_vip(const struct hf_node_status_deps *n, Holdfast__
 	}
 }
 
-static void fill_failed_uplinks(const struct hf_uplinks *all, Holdfast__NodeFacts *to)
+static void fill_failed_uplinks(const struct hf_uplinks *uplinks, Holdfast__NodeFacts *to)
 {
 	char text[HF_FORMAT_SIZE];
 
-	for (const struct hf_uplink *u = all->uplink; u < all->uplink + HF_UPLINKS_MAX; u++)
-		if (u->has_failed && !u->idle_intervals)
+	for (const struct hf_uplink *uplink = uplinks->uplink;
+	     uplink < uplinks->uplink + HF_UPLINKS_MAX; uplink++)
+		if (uplink->has_failed && !uplink->idle_intervals)
 			add_setup_problem(to, HOLDFAST__PROBLEM__UPLINK_FAILED,
-					  hf_uplink_describe(u, text),
+					  hf_uplink_describe(uplink, text),
 					  "Check the routes and filters of that router.");
 }
 
@@ -346,13 +355,13 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 				  HF_FORMAT("holdfast-feed does not follow changes of Services: %s",
 					    feed.error),
 				  "journalctl -u 'holdfast-feed@*'");
-	for (const struct hf_unserved_service *u = feed.listed; u < feed.listed + feed.listed_count;
-	     u++)
-		add_setup_problem(
-			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
-			HF_FORMAT("Service %s/%s is not served: %s", u->name_space, u->name,
-				  u->reason),
-			HF_FORMAT("kubectl describe -n %s service/%s", u->name_space, u->name));
+	for (const struct hf_unserved_service *service = feed.listed;
+	     service < feed.listed + feed.listed_count; service++)
+		add_setup_problem(to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
+				  HF_FORMAT("Service %s/%s is not served: %s", service->name_space,
+					    service->name, service->reason),
+				  HF_FORMAT("kubectl describe -n %s service/%s",
+					    service->name_space, service->name));
 	if (feed.unserved > feed.listed_count)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
@@ -360,46 +369,47 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 			"kubectl get events -A --field-selector source=holdfast-feed,type=Warning");
 }
 
-static void fill_setup_problems(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
-	const struct hf_config *config = hf_planner_plan(n->planner)->config;
+	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
 	struct hf_discovery_problem source;
 
-	if (n->own_backend->problem)
-		add_setup_problem(
-			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
-			HF_FORMAT("this node is a backend, too, but %s", n->own_backend->problem),
-			n->own_backend->remedy);
-	fill_unannounced_vip(n, to);
+	if (deps->own_backend->problem)
+		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
+				  HF_FORMAT("this node is a backend, too, but %s",
+					    deps->own_backend->problem),
+				  deps->own_backend->remedy);
+	fill_unannounced_vip(deps, to);
 	fill_repairs(to);
-	fill_failed_uplinks(&n->forwarding->uplinks, to);
-	for (uint32_t i = 0; i < n->lbnode->config->service_file_count; i++)
-		fill_feed_problems(n->lbnode->config->service_files[i], to);
-	for (uint32_t i = 0; i < n->interfaces->count; i++) {
-		if (!n->reconcile->has_strict_rp_filter[i])
+	fill_failed_uplinks(&deps->forwarding->uplinks, to);
+	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
+		fill_feed_problems(deps->lbnode->config->service_files[i], to);
+	for (uint32_t i = 0; i < deps->interfaces->count; i++) {
+		if (!deps->reconcile->has_strict_rp_filter[i])
 			continue;
-		hf_explain_strict_rp_filter(n->interfaces->names[i], text, remedy);
+		hf_explain_strict_rp_filter(deps->interfaces->names[i], text, remedy);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++)
-		if (hf_discovery_problem_find(n->planner, i, &source))
+		if (hf_discovery_problem_find(deps->planner, i, &source))
 			add_setup_problem(to, source.code, source.text, source.remedy);
 }
 
 /* Reports unresolved next hops only if a current backend is affected. A backend that has left its
  * pool keeps its next hop while it drains, but may be switched off for good. */
-static void fill_unresolved_next_hops(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_unresolved_next_hops(const struct hf_node_status_deps *deps,
+				      Holdfast__NodeFacts *to)
 {
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
-	const uint32_t unresolved = hf_nexthops_count_unresolved(&n->forwarding->nexthops);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
+	const uint32_t unresolved = hf_nexthops_count_unresolved(&deps->forwarding->nexthops);
 
 	for (uint32_t i = 0; unresolved && i < plan->config->pool_count; i++)
 		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++) {
 			const struct hf_pool_member *member = &plan->pools[i].backends[b].member;
 
-			if (hf_forwarding_reaches(n->forwarding,
-						  hf_backends_id(n->backends, member->identity)))
+			if (hf_forwarding_reaches(deps->forwarding,
+						  hf_backends_id(deps->backends, member->identity)))
 				continue;
 			to->unresolved = unresolved;
 			to->unresolved_backend = HF_TEXT_BY(hf_address_format, &member->address);
@@ -407,26 +417,26 @@ static void fill_unresolved_next_hops(const struct hf_node_status_deps *n, Holdf
 		}
 }
 
-static void fill_state(const struct hf_node_status_deps *n, Holdfast__NodeFacts *to)
+static void fill_state(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
-	const char *unready_reason = hf_readiness_not_ready_reason(n->readiness);
+	const char *unready_reason = hf_readiness_not_ready_reason(deps->readiness);
 
-	to->up_ms = hf_now().ms - n->readiness->started.ms;
-	to->quiet_ms = hf_readiness_idle_time(n->readiness).ms;
+	to->up_ms = hf_now().ms - deps->readiness->started.ms;
+	to->quiet_ms = hf_readiness_idle_time(deps->readiness).ms;
 	to->keep_error = (char *)(hf_state_error() ? strerror(-hf_state_error()) : "");
-	to->unwatched = n->metrics->server.is_refused;
-	to->exports_status = hf_status_export_is_active(&n->metrics->status);
+	to->unwatched = deps->metrics->server.is_refused;
+	to->exports_status = hf_status_export_is_active(&deps->metrics->status);
 	to->ready = !unready_reason;
 	to->why_not = (char *)(unready_reason ? unready_reason : "");
-	fill_drain(n->readiness, to);
-	to->sharing = n->sync->connected;
-	to->pins_room = hf_sweeper_capacity(&n->flows->sweeper);
+	fill_drain(deps->readiness, to);
+	to->sharing = deps->sync->connected;
+	to->pins_room = hf_sweeper_capacity(&deps->flows->sweeper);
 	to->removed_services_ms =
-		hf_service_drains_time_left(&n->forwarding->pools->service_drains, hf_now()).ms;
-	fill_unresolved_next_hops(n, to);
+		hf_service_drains_time_left(&deps->forwarding->pools->service_drains, hf_now()).ms;
+	fill_unresolved_next_hops(deps, to);
 }
 
-bool hf_answer_node_status(const struct hf_node_status_deps *n, struct hf_connection *to)
+bool hf_answer_node_status(const struct hf_node_status_deps *deps, struct hf_connection *to)
 {
 	Holdfast__NodeFacts body = HOLDFAST__NODE_FACTS__INIT;
 	struct utsname kernel;
@@ -435,15 +445,15 @@ bool hf_answer_node_status(const struct hf_node_status_deps *n, struct hf_connec
 	body.version = HF_RELEASE;
 	body.build = HF_VERSION;
 	body.kernel = kernel.release;
-	fill_settings(n, &body);
-	fill_state(n, &body);
-	fill_interfaces(n->interfaces, &body);
-	fill_counters(n->dataplane, &n->flows->sweeper.last, &body);
-	fill_next_hops(n, &body);
-	fill_flood(&n->flows->flood, &body);
-	body.longest_too_big = hf_oversize_persistent_length(&n->interfaces->oversize, hf_now());
-	fill_missing_addresses(n->forwarding, &body);
-	fill_setup_problems(n, &body);
+	fill_settings(deps, &body);
+	fill_state(deps, &body);
+	fill_interfaces(deps->interfaces, &body);
+	fill_counters(deps->dataplane, &deps->flows->sweeper.last, &body);
+	fill_next_hops(deps, &body);
+	fill_flood(&deps->flows->flood, &body);
+	body.longest_too_big = hf_oversize_persistent_length(&deps->interfaces->oversize, hf_now());
+	fill_missing_addresses(deps->forwarding, &body);
+	fill_setup_problems(deps, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;
 }
 

@@ -23,7 +23,7 @@
 #define DISPLACED_MAX 8
 
 /* The KV entries that a request has written, and the overrides that it has displaced. */
-struct effect {
+struct request_effect {
 	/* Valid until the KV store changes. */
 	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX];
 	uint32_t count;
@@ -31,7 +31,7 @@ struct effect {
 	uint32_t displaced_count;
 };
 
-static void add_entry(struct effect *effect, const struct hf_kv_entry *entry)
+static void add_entry(struct request_effect *effect, const struct hf_kv_entry *entry)
 {
 	if (entry && effect->count < HF_REPLY_ENTRIES_MAX)
 		effect->entries[effect->count++] = entry;
@@ -54,7 +54,7 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 
 /* Whether the target exists. A node always counts as existing, since lbctl checks the names of
  * nodes. */
-static bool has_target(const struct hf_plan *plan, const char *target, bool may_be_removed)
+static bool has_target(const struct hf_plan *plan, const char *target, bool include_removed)
 {
 	if (hf_hold_node_of(target))
 		return true;
@@ -62,7 +62,7 @@ static bool has_target(const struct hf_plan *plan, const char *target, bool may_
 		const struct hf_usable *backend = find_in_pool(&plan->pools[i], target);
 
 		if (backend &&
-		    (may_be_removed || !backend->member.is_removed || backend->is_fallback))
+		    (include_removed || !backend->member.is_removed || backend->is_fallback))
 			return true;
 	}
 	return false;
@@ -86,7 +86,8 @@ static bool parse_action(const char *name, enum hf_override_action *action)
 /* Makes the backend the active one in its pools with `active: one`. Returns NULL on success, or an
  * error message. */
 static const char *activate_backend(const struct hf_plan *plan, struct hf_health *health,
-				    const Holdfast__OverrideSet *request, struct effect *effect)
+				    const Holdfast__OverrideSet *request,
+				    struct request_effect *effect)
 {
 	const char *error =
 		"no pool with `active: one` has this backend; `lbctl backends` lists them";
@@ -113,8 +114,8 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	return error;
 }
 
-static void add_displaced(struct effect *effect, const struct hf_health *health, const char *target,
-			  const char *hold)
+static void add_displaced(struct request_effect *effect, const struct hf_health *health,
+			  const char *target, const char *hold)
 {
 	const struct hf_kv_entry *entry =
 		hf_hold_find_entry(hf_health_kv_store(health), target, hold);
@@ -128,27 +129,29 @@ static void add_displaced(struct effect *effect, const struct hf_health *health,
 
 /* Collects the overrides that `o` displaces. An override for one pool and one for all pools are
  * stored separately, but only the newer of the two takes effect. */
-static void find_displaced(struct effect *effect, const struct hf_plan *plan,
-			   const struct hf_health *health, const struct hf_override *o)
+static void find_displaced(struct request_effect *effect, const struct hf_plan *plan,
+			   const struct hf_health *health, const struct hf_override *override)
 {
-	const char *backend = strchr(o->target, '/');
+	const char *slash_and_backend = strchr(override->target, '/');
 
-	add_displaced(effect, health, o->target, o->hold);
-	if (o->hold[0] || o->action == HF_OVERRIDE_NONE)
+	add_displaced(effect, health, override->target, override->hold);
+	if (override->hold[0] || override->action == HF_OVERRIDE_NONE)
 		return;
-	if (o->target[0] != '+')
-		add_displaced(effect, health, HF_FORMAT("+%s", backend), "");
-	for (uint32_t i = 0; o->target[0] == '+' && i < plan->config->pool_count; i++)
+	if (override->target[0] != '+')
+		add_displaced(effect, health, HF_FORMAT("+%s", slash_and_backend), "");
+	for (uint32_t i = 0; override->target[0] == '+' && i < plan->config->pool_count; i++)
 		add_displaced(effect, health,
-			      HF_FORMAT("%s%s", plan->config->pools[i].name, backend), "");
+			      HF_FORMAT("%s%s", plan->config->pools[i].name, slash_and_backend),
+			      "");
 }
 
 /* Parses the request into `o`. Returns NULL on success, or an error message. */
 static const char *parse_override(const Holdfast__OverrideSet *request, struct hf_stamp stamp,
-				  struct hf_override *o)
+				  struct hf_override *override)
 {
-	*o = (struct hf_override){ .weight = request->weight, .is_forced = request->is_forced };
-	if (!parse_action(request->action, &o->action))
+	*override =
+		(struct hf_override){ .weight = request->weight, .is_forced = request->is_forced };
+	if (!parse_action(request->action, &override->action))
 		return "the action must be drain, disable, weight or none";
 	if (!hf_override_text_is_valid(request->author))
 		return "the author must be printable UTF-8 of at most 120 bytes";
@@ -159,34 +162,36 @@ static const char *parse_override(const Holdfast__OverrideSet *request, struct h
 	if (request->seconds > HF_OVERRIDE_SECONDS_MAX)
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
-	if (request->seconds && o->action != HF_OVERRIDE_NONE)
-		o->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_PER_SECOND;
-	snprintf(o->target, sizeof(o->target), "%s", request->target);
-	snprintf(o->hold, sizeof(o->hold), "%s", request->hold);
-	snprintf(o->author, sizeof(o->author), "%s", request->author);
-	snprintf(o->reason, sizeof(o->reason), "%s", request->reason);
+	if (request->seconds && override->action != HF_OVERRIDE_NONE)
+		override->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_PER_SECOND;
+	snprintf(override->target, sizeof(override->target), "%s", request->target);
+	snprintf(override->hold, sizeof(override->hold), "%s", request->hold);
+	snprintf(override->author, sizeof(override->author), "%s", request->author);
+	snprintf(override->reason, sizeof(override->reason), "%s", request->reason);
 	return NULL;
 }
 
-static void log_override(const struct hf_override *o)
+static void log_override(const struct hf_override *override)
 {
-	hf_notice("override: %s %s%s%s, by %s%s%s", o->target, hf_override_action_name(o->action),
-		  o->action == HF_OVERRIDE_WEIGHT ? HF_FORMAT(" %u", o->weight) : "",
-		  o->hold[0] ? HF_FORMAT(" (hold %s)", o->hold) : "", o->author,
-		  o->reason[0] ? ": " : "", o->reason);
+	hf_notice("override: %s %s%s%s, by %s%s%s", override->target,
+		  hf_override_action_name(override->action),
+		  override->action == HF_OVERRIDE_WEIGHT ? HF_FORMAT(" %u", override->weight) : "",
+		  override->hold[0] ? HF_FORMAT(" (hold %s)", override->hold) : "",
+		  override->author, override->reason[0] ? ": " : "", override->reason);
 }
 
 /* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error message.
  * Ending a hold twice is no error, but a misspelt or outdated name must not look like success. */
-static const char *check_unknown_target(const struct hf_health *health, const struct hf_override *o)
+static const char *check_unknown_target(const struct hf_health *health,
+					const struct hf_override *override)
 {
 	const struct hf_kv_entry *entry =
-		hf_hold_find_entry(hf_health_kv_store(health), o->target, o->hold);
+		hf_hold_find_entry(hf_health_kv_store(health), override->target, override->hold);
 	struct hf_override existing;
 
-	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !entry))
+	if (override->action != HF_OVERRIDE_NONE || (override->hold[0] && !entry))
 		return "there is no such backend; `lbctl backends` lists them";
-	if (o->hold[0] && hf_override_decode(entry, &existing) && existing.is_moved)
+	if (override->hold[0] && hf_override_decode(entry, &existing) && existing.is_moved)
 		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
 		       "them";
 	return NULL;
@@ -194,32 +199,34 @@ static const char *check_unknown_target(const struct hf_health *health, const st
 
 /* Sets the override. Returns NULL on success, or an error message. */
 static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
-				const Holdfast__OverrideSet *request, struct effect *effect)
+				const Holdfast__OverrideSet *request, struct request_effect *effect)
 {
-	struct hf_override o;
-	const char *error = parse_override(request, hf_health_stamp(health, hf_now()), &o);
+	struct hf_override override;
+	const char *error = parse_override(request, hf_health_stamp(health, hf_now()), &override);
 	int err;
 
 	if (!error && !request->is_known_elsewhere &&
-	    !has_target(plan, o.target, o.action != HF_OVERRIDE_NONE))
-		error = check_unknown_target(health, &o);
+	    !has_target(plan, override.target, override.action != HF_OVERRIDE_NONE))
+		error = check_unknown_target(health, &override);
 	if (error)
 		return error;
-	find_displaced(effect, plan, health, &o);
-	err = hf_health_set_override(health, &o, hf_now());
+	find_displaced(effect, plan, health, &override);
+	err = hf_health_set_override(health, &override, hf_now());
 	if (err == -EINVAL)
 		return "weights are 1 to 65535";
 	if (err)
 		return "the cluster has no room for more notices; `lbctl overrides` lists "
 		       "overrides that you can end";
-	log_override(&o);
-	add_entry(effect, hf_hold_find_entry(hf_health_kv_store(health), o.target, o.hold));
+	log_override(&override);
+	add_entry(effect,
+		  hf_hold_find_entry(hf_health_kv_store(health), override.target, override.hold));
 	return NULL;
 }
 
 /* Returns NULL on success, or an error message. */
 static const char *execute_request(const struct hf_plan *plan, struct hf_health *health,
-				   const Holdfast__OverrideSet *request, struct effect *effect)
+				   const Holdfast__OverrideSet *request,
+				   struct request_effect *effect)
 {
 	if (!hf_override_target_is_valid(request->target) &&
 	    !(request->hold[0] && hf_hold_node_of(request->target)))
@@ -230,22 +237,23 @@ static const char *execute_request(const struct hf_plan *plan, struct hf_health 
 }
 
 void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
-		       const struct hf_override *o, Holdfast__OverrideState *to)
+		       const struct hf_override *override, Holdfast__OverrideState *to)
 {
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
 
-	to->target = (char *)o->target;
-	to->action = (char *)hf_override_action_name(o->action);
-	to->weight = o->weight;
-	to->hold = (char *)o->hold;
-	to->author = (char *)o->author;
-	to->reason = (char *)o->reason;
-	to->set_at = o->set_at;
-	to->seconds_left = o->expires.tenths
-				   ? (o->expires.tenths - stamp.tenths + HF_STAMPS_PER_SECOND - 1) /
-					     HF_STAMPS_PER_SECOND
-				   : 0;
-	to->unknown = !is_target_known(plan, o->target);
+	to->target = (char *) override->target;
+	to->action = (char *)hf_override_action_name(override->action);
+	to->weight = override->weight;
+	to->hold = (char *) override->hold;
+	to->author = (char *) override->author;
+	to->reason = (char *) override->reason;
+	to->set_at = override->set_at;
+	to->seconds_left =
+		override->expires.tenths
+			? (override->expires.tenths - stamp.tenths + HF_STAMPS_PER_SECOND - 1) /
+				  HF_STAMPS_PER_SECOND
+			: 0;
+	to->unknown = !is_target_known(plan, override->target);
 }
 
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
@@ -253,7 +261,7 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 			     struct hf_connection *to)
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
-	struct effect effect = { .count = 0 };
+	struct request_effect effect = { .count = 0 };
 	const char *error = execute_request(plan, check_runner->health, request, &effect);
 
 	hf_check_runner_reschedule(check_runner);
@@ -268,24 +276,26 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 
 /* Whether lbctl lists the override. If an edit has renamed its backend, it is listed under the new
  * target only. */
-static bool is_listed(const struct hf_plan *plan, const struct hf_override *o)
+static bool is_listed(const struct hf_plan *plan, const struct hf_override *override)
 {
-	return o->action != HF_OVERRIDE_NONE && (!o->is_moved || is_target_known(plan, o->target));
+	return override->action != HF_OVERRIDE_NONE &&
+	       (!override->is_moved || is_target_known(plan, override->target));
 }
 
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
 			      uint32_t start, struct hf_connection *to)
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
-	struct hf_override overrides[PAGE_ENTRIES], *o = overrides;
+	struct hf_override overrides[PAGE_ENTRIES], *next_free = overrides;
 	const struct hf_kv_entry *entry;
 	uint32_t index = 0;
 	uint64_t cursor = 0;
 
 	while (body.n_overrides < PAGE_ENTRIES &&
 	       (entry = hf_kv_next(hf_health_kv_store(health), &cursor)))
-		if (hf_override_decode(entry, o) && is_listed(plan, o) && index++ >= start)
-			hf_overrides_fill(plan, health, o++,
+		if (hf_override_decode(entry, next_free) && is_listed(plan, next_free) &&
+		    index++ >= start)
+			hf_overrides_fill(plan, health, next_free++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
 	body.next = body.n_overrides == PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;

@@ -25,10 +25,10 @@ static bool send_done(struct hf_connection *to, const char *error)
 	return hf_connection_send(to, HF_ANSWER(DONE, done, &body)) == 0;
 }
 
-bool hf_stage_answer(const struct hf_reload_answers_deps *n, const Holdfast__Stage *chunk,
+bool hf_stage_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Stage *chunk,
 		     struct hf_connection *to)
 {
-	return send_done(to, hf_staging_add(hf_changes_staging(n->changes), chunk));
+	return send_done(to, hf_staging_add(hf_changes_staging(deps->changes), chunk));
 }
 
 static void send_change_result(const struct hf_requester *requester,
@@ -50,7 +50,7 @@ static struct hf_requester make_requester(struct hf_reply_queue *replies,
 	return (struct hf_requester){ send_change_result, replies, hf_connection_defer_reply(to) };
 }
 
-bool hf_reload_answer(const struct hf_reload_answers_deps *n, const Holdfast__Reload *request,
+bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
 	struct hf_reload_request reload = { request->change,
@@ -59,37 +59,37 @@ bool hf_reload_answer(const struct hf_reload_answers_deps *n, const Holdfast__Re
 					    .is_canary = request->is_canary && request->confirm_s,
 					    .reaches_others = request->reaches_others,
 					    .is_fetched = request->is_fetched };
-	const struct hf_requester requester = make_requester(n->replies, to);
+	const struct hf_requester requester = make_requester(deps->replies, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
 	snprintf(reload.author, sizeof(reload.author), "%s", request->author);
-	hf_changes_reload(n->changes, &reload, request->staged.len ? &request->staged : NULL,
+	hf_changes_reload(deps->changes, &reload, request->staged.len ? &request->staged : NULL,
 			  &requester);
 	return true;
 }
 
-bool hf_confirm_answer(const struct hf_reload_answers_deps *n, const Holdfast__Confirm *request,
+bool hf_confirm_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Confirm *request,
 		       struct hf_connection *to)
 {
-	const struct hf_requester requester = make_requester(n->replies, to);
+	const struct hf_requester requester = make_requester(deps->replies, to);
 
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
-	hf_changes_confirm(n->changes, request, &requester);
+	hf_changes_confirm(deps->changes, request, &requester);
 	return true;
 }
 
-bool hf_rollback_answer(const struct hf_reload_answers_deps *n, const Holdfast__Rollback *request,
-			struct hf_connection *to)
+bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
+			const Holdfast__Rollback *request, struct hf_connection *to)
 {
-	const struct hf_requester requester = make_requester(n->replies, to);
+	const struct hf_requester requester = make_requester(deps->replies, to);
 
 	if (request->change > HF_CHANGE_ID_MAX ||
 	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
 	     request->parent >= request->change))
 		return false;
-	hf_changes_roll_back(n->changes, request, &requester);
+	hf_changes_roll_back(deps->changes, request, &requester);
 	return true;
 }
 
@@ -102,7 +102,7 @@ struct dry_run {
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: the file is invalid */
 	struct hf_config_error error;
-	struct hf_text_digest running;
+	struct hf_text_digest active_digest;
 	struct hf_shared_digest digest; /* digest of the staged sections */
 };
 
@@ -111,7 +111,7 @@ static void load_dry_run(uv_work_t *work)
 	struct dry_run *run = work->data;
 
 	if (run->staging
-		    ? hf_staging_load(run->staging, &run->running, &run->config, &run->error)
+		    ? hf_staging_load(run->staging, &run->active_digest, &run->config, &run->error)
 		    : hf_config_load(run->deps->lbnode->config_path, &run->config, &run->error))
 		run->config = NULL;
 	if (run->config && run->staging)
@@ -156,28 +156,29 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 	free(run);
 }
 
-bool hf_dry_run_answer(const struct hf_reload_answers_deps *n, const Holdfast__Reload *request,
+bool hf_dry_run_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		       struct hf_connection *to)
 {
-	struct hf_staging *staging = hf_changes_staging(n->changes);
+	struct hf_staging *staging = hf_changes_staging(deps->changes);
 	struct dry_run *run = calloc(1, sizeof(*run));
 	const char *error = run ? "" : strerror(ENOMEM);
 
 	if (run && request->staged.len)
-		error = hf_staging_begin_dry_run(staging, n->lbnode->config_path, request->staged);
+		error = hf_staging_begin_dry_run(staging, deps->lbnode->config_path,
+						 request->staged);
 	if (!run || error[0]) {
 		free(run);
 		return send_done(to, error);
 	}
-	run->deps = n;
-	run->running = n->reload->digest;
+	run->deps = deps;
+	run->active_digest = deps->reload->digest;
 	run->staging = request->staged.len ? staging : NULL;
 	if (request->confirm_s || (run->staging && request->change))
-		hf_rollback_file_prepare(&run->rollback_file, n->lbnode->instance,
-					 n->lbnode->config_path, n->lbnode->config,
+		hf_rollback_file_prepare(&run->rollback_file, deps->lbnode->instance,
+					 deps->lbnode->config_path, deps->lbnode->config,
 					 request->confirm_s);
 	run->deferred = hf_connection_defer_reply(to);
 	run->work.data = run;
-	uv_queue_work(n->lbnode->loop, &run->work, load_dry_run, on_dry_run_loaded);
+	uv_queue_work(deps->lbnode->loop, &run->work, load_dry_run, on_dry_run_loaded);
 	return true;
 }

@@ -15,7 +15,8 @@
 #define PAGE_ENTRIES 100 /* services in a reply; far below the message size limit */
 
 /* Fills in when clients' packets last arrived, and whether the service has answered them. */
-static void fill_arrivals(const struct hf_arrival_history *arrival, Holdfast__ServiceState *to)
+static void fill_client_activity(const struct hf_arrival_history *arrival,
+				 Holdfast__ServiceState *to)
 {
 	to->quiet_ms = arrival->last_packet_at.ms ? hf_now().ms - arrival->last_packet_at.ms : 0;
 	to->packets_before = arrival->last_busy.packets;
@@ -31,8 +32,8 @@ static void fill_arrivals(const struct hf_arrival_history *arrival, Holdfast__Se
 	to->silent_ms = arrival->unanswered ? hf_now().ms - arrival->unanswered_since.ms : 0;
 }
 
-static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
-			Holdfast__ServiceState *to)
+static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
+			    Holdfast__ServiceState *to)
 {
 	const struct hf_watched_service *watched = hf_blackhole_find(&probes->detector, service);
 	const struct hf_route *worst;
@@ -49,17 +50,18 @@ static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_ser
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }
 
-static void fill_service_traffic(const struct hf_service_answers_deps *n,
+static void fill_service_traffic(const struct hf_service_answers_deps *deps,
 				 const struct hf_config_service *service,
 				 Holdfast__ServiceState *to)
 {
-	const struct hf_service *entry = hf_pools_service_of(n->forwarding->pools, service);
+	const struct hf_service *entry = hf_pools_service_of(deps->forwarding->pools, service);
 	struct hf_traffic sum = { 0 };
 
 	if (entry) {
-		sum = hf_dataplane_service_traffic(n->dataplane, entry->id);
-		fill_arrivals(&n->flows->arrivals[entry->id], to);
-		to->backend_probe = (char *)hf_service_probes_result(n->service_probes, entry->id);
+		sum = hf_dataplane_service_traffic(deps->dataplane, entry->id);
+		fill_client_activity(&deps->flows->arrivals[entry->id], to);
+		to->backend_probe =
+			(char *)hf_service_probes_result(deps->service_probes, entry->id);
 	}
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
@@ -67,10 +69,10 @@ static void fill_service_traffic(const struct hf_service_answers_deps *n,
 }
 
 /* Fills in the plan's i-th service. */
-static void fill_service(const struct hf_service_answers_deps *n, uint32_t i,
+static void fill_service(const struct hf_service_answers_deps *deps, uint32_t i,
 			 Holdfast__ServiceState *to)
 {
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	const struct hf_config_service *service = &plan->config->services[i];
 	const struct hf_plan_pool *pool = &plan->pools[service->pool];
 
@@ -85,18 +87,18 @@ static void fill_service(const struct hf_service_answers_deps *n, uint32_t i,
 	for (uint32_t b = 0; b < to->total; b++)
 		to->usable +=
 			pool->backends[b].weight > 0 && pool->backends[b].state != HF_USABLE_DOWN;
-	fill_service_traffic(n, service, to);
-	fill_probes(n->vip_probes, service, to);
+	fill_service_traffic(deps, service, to);
+	fill_vip_probes(deps->vip_probes, service, to);
 }
 
-bool hf_answer_services(const struct hf_service_answers_deps *n, uint32_t start,
+bool hf_answer_services(const struct hf_service_answers_deps *deps, uint32_t start,
 			struct hf_connection *to)
 {
 	Holdfast__Services body = HOLDFAST__SERVICES__INIT;
-	uint32_t count = hf_planner_plan(n->planner)->config->service_count, i = start;
+	uint32_t count = hf_planner_plan(deps->planner)->config->service_count, i = start;
 
 	for (; i < count && body.n_services < PAGE_ENTRIES; i++)
-		fill_service(n, i, HF_APPEND(&body, services, HF_NEW(service_state)));
+		fill_service(deps, i, HF_APPEND(&body, services, HF_NEW(service_state)));
 	body.next = i < count ? i : 0;
 	return hf_connection_send(to, HF_ANSWER(SERVICES, services, &body)) == 0;
 }

@@ -22,132 +22,138 @@
 
 /* Acquires or releases the probe tunnel. Its BPF programs see all packets of this machine, so they
  * are attached only while needed. */
-static void set_tunnel(struct hf_service_probes *p, bool is_needed)
+static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 {
-	if (is_needed && !p->holds_tunnel)
-		hf_health_setup_acquire_tunnel(p->deps.checks);
-	else if (!is_needed && p->holds_tunnel)
-		hf_health_setup_release_tunnel(p->deps.checks);
-	p->holds_tunnel = is_needed;
+	if (is_needed && !probes->holds_tunnel)
+		hf_health_setup_acquire_tunnel(probes->deps.health_setup);
+	else if (!is_needed && probes->holds_tunnel)
+		hf_health_setup_release_tunnel(probes->deps.health_setup);
+	probes->holds_tunnel = is_needed;
 }
 
 /* Connects to the pool's serving backends: to the one on this machine if `is_local` is set, and
  * otherwise to the others. */
-static void open_probes(struct hf_service_probes *p, const struct hf_plan_pool *pool,
-			const struct hf_probe_destination *target, bool is_local)
+static void open_probes(struct hf_service_probes *probes, const struct hf_plan_pool *pool,
+			const struct hf_probe_destination *target, bool on_this_machine)
 {
-	const struct hf_forwarding *f = p->deps.forwarding;
+	const struct hf_forwarding *forwarding = probes->deps.forwarding;
 
-	for (uint32_t i = 0; i < pool->backend_count && p->count < HF_AUTOMATIC_PROBES; i++) {
+	for (uint32_t i = 0; i < pool->backend_count && probes->open_count < HF_AUTOMATIC_PROBES;
+	     i++) {
 		const struct hf_usable *backend = &pool->backends[i];
 
 		if (!backend->weight ||
 		    hf_forwarding_is_own_backend(
-			    f, hf_backends_id(f->backends, backend->member.identity)) != is_local)
+			    forwarding,
+			    hf_backends_id(forwarding->backends, backend->member.identity)) !=
+			    on_this_machine)
 			continue;
-		p->probe[p->count] = hf_tunnel_probe_open(
-			p->deps.checks, HF_MANUAL_PROBES + p->count, &backend->member, target);
-		p->count++;
+		probes->probe[probes->open_count] = hf_tunnel_probe_open(
+			probes->deps.health_setup, HF_MANUAL_PROBES + probes->open_count,
+			&backend->member, target);
+		probes->open_count++;
 	}
 }
 
-static void probe_service(struct hf_service_probes *p, const struct hf_plan *plan,
+static void probe_service(struct hf_service_probes *probes, const struct hf_plan *plan,
 			  const struct hf_config_service *service, uint32_t id)
 {
 	const struct hf_probe_destination target = { .address = service->vips.address,
 						     .port = service->port,
 						     .protocol = IPPROTO_TCP };
 
-	set_tunnel(p, true);
-	p->service_id = id;
-	p->silent_since = p->deps.flows->arrivals[id].unanswered_since;
-	p->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
-	open_probes(p, &plan->pools[service->pool], &target, false);
+	set_tunnel_needed(probes, true);
+	probes->service_id = id;
+	probes->unanswered_since = probes->deps.flows->arrivals[id].unanswered_since;
+	probes->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
+	open_probes(probes, &plan->pools[service->pool], &target, false);
 	/* Probe this machine only if there is no other backend: a local connection passes other
 	 * firewall rules than clients' connections do. */
-	if (!p->count)
-		open_probes(p, &plan->pools[service->pool], &target, true);
+	if (!probes->open_count)
+		open_probes(probes, &plan->pools[service->pool], &target, true);
 }
 
 /* Starts the probes of the next service that is due. */
-static void probe_next_service(struct hf_service_probes *p)
+static void probe_next_service(struct hf_service_probes *probes)
 {
-	const struct hf_plan *plan = hf_planner_plan(p->deps.planner);
-	const uint32_t count = plan->config->service_count;
+	const struct hf_plan *plan = hf_planner_plan(probes->deps.planner);
+	const uint32_t service_count = plan->config->service_count;
 	bool has_suspect = false;
 
-	for (uint32_t i = 0; i < count && !p->count; i++) {
-		const struct hf_config_service *s =
-			&plan->config->services[p->next_service++ % count];
-		const struct hf_service *entry = hf_pools_service_of(p->deps.forwarding->pools, s);
-		const struct hf_arrival_history *arrival =
-			entry ? &p->deps.flows->arrivals[entry->id] : NULL;
+	for (uint32_t i = 0; i < service_count && !probes->open_count; i++) {
+		const struct hf_config_service *service =
+			&plan->config->services[probes->next_service++ % service_count];
+		const struct hf_service *entry =
+			hf_pools_service_of(probes->deps.forwarding->pools, service);
+		const struct hf_arrival_history *activity =
+			entry ? &probes->deps.flows->arrivals[entry->id] : NULL;
 
-		if (!arrival || !hf_service_is_suspect(s, arrival))
+		if (!activity || !hf_service_is_suspect(service, activity))
 			continue;
 		has_suspect = true;
-		if (hf_service_verdict_is_due(&p->verdict[entry->id], arrival, hf_now()))
-			probe_service(p, plan, s, entry->id);
+		if (hf_service_verdict_is_due(&probes->verdict[entry->id], activity, hf_now()))
+			probe_service(probes, plan, service, entry->id);
 	}
-	set_tunnel(p, has_suspect);
+	set_tunnel_needed(probes, has_suspect);
 }
 
-static void close_probes(struct hf_service_probes *p)
+static void close_probes(struct hf_service_probes *probes)
 {
-	while (p->count)
-		hf_tunnel_probe_close(&p->probe[--p->count]);
+	while (probes->open_count)
+		hf_tunnel_probe_close(&probes->probe[--probes->open_count]);
 }
 
 /* Stores the verdict once a backend has answered, all have failed, or the time is up. */
-static void poll_probes(struct hf_service_probes *p)
+static void poll_probes(struct hf_service_probes *probes)
 {
 	enum hf_connect_result best = HF_CONNECT_NOT_SENT;
 	bool is_pending = false;
 
-	for (uint32_t i = 0; i < p->count; i++) {
-		const enum hf_connect_result result = hf_tunnel_probe_poll(&p->probe[i]);
+	for (uint32_t i = 0; i < probes->open_count; i++) {
+		const enum hf_connect_result result = hf_tunnel_probe_poll(&probes->probe[i]);
 
 		best = MAX(best, result);
 		is_pending |= result == HF_CONNECT_NO_ANSWER;
 	}
-	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < p->deadline.ms)
+	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < probes->deadline.ms)
 		return;
-	p->verdict[p->service_id] = (struct hf_service_verdict){ best, hf_now(), p->silent_since };
-	close_probes(p);
+	probes->verdict[probes->service_id] =
+		(struct hf_service_verdict){ best, hf_now(), probes->unanswered_since };
+	close_probes(probes);
 }
 
 static void on_probe_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("probing services that answer no client");
-	struct hf_service_probes *p = timer->data;
+	struct hf_service_probes *probes = timer->data;
 
-	if (p->count)
-		poll_probes(p);
-	if (!p->count)
-		probe_next_service(p);
-	uv_timer_start(timer, on_probe_timer, p->count ? POLL_MS : IDLE_MS, 0);
+	if (probes->open_count)
+		poll_probes(probes);
+	if (!probes->open_count)
+		probe_next_service(probes);
+	uv_timer_start(timer, on_probe_timer, probes->open_count ? POLL_MS : IDLE_MS, 0);
 }
 
-const char *hf_service_probes_result(const struct hf_service_probes *p, uint32_t id)
+const char *hf_service_probes_result(const struct hf_service_probes *probes, uint32_t id)
 {
-	const struct hf_service_verdict *verdict = &p->verdict[id];
+	const struct hf_service_verdict *verdict = &probes->verdict[id];
 
-	return hf_service_verdict_is_valid(verdict, &p->deps.flows->arrivals[id])
+	return hf_service_verdict_is_valid(verdict, &probes->deps.flows->arrivals[id])
 		       ? hf_connect_result_name(verdict->result)
 		       : "";
 }
 
-void hf_service_probes_start(struct hf_service_probes *p, uv_loop_t *loop,
+void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,
 			     const struct hf_service_probes_deps *deps)
 {
-	p->deps = *deps;
-	uv_timer_init(loop, &p->timer);
-	p->timer.data = p;
-	uv_timer_start(&p->timer, on_probe_timer, IDLE_MS, 0);
+	probes->deps = *deps;
+	uv_timer_init(loop, &probes->timer);
+	probes->timer.data = probes;
+	uv_timer_start(&probes->timer, on_probe_timer, IDLE_MS, 0);
 }
 
-void hf_service_probes_stop(struct hf_service_probes *p)
+void hf_service_probes_stop(struct hf_service_probes *probes)
 {
-	close_probes(p);
-	uv_close((uv_handle_t *)&p->timer, NULL);
+	close_probes(probes);
+	uv_close((uv_handle_t *)&probes->timer, NULL);
 }

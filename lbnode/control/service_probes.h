@@ -12,7 +12,7 @@ struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
-	struct hf_health_setup *checks; /* owns the probe tunnel */
+	struct hf_health_setup *health_setup; /* owns the probe tunnel */
 };
 
 /* Zero-initialize before use. The fields are private. */
@@ -24,8 +24,8 @@ struct hf_service_probes {
 	struct hf_service_verdict verdict[HF_MAX_SERVICES]; /* indexed by service id */
 
 	/* The service that is being probed, unless `count` is 0: */
-	uint32_t service_id, count;
-	struct hf_ms silent_since, deadline;
+	uint32_t service_id, open_count;
+	struct hf_ms unanswered_since, deadline;
 	struct hf_tunnel_probe probe[HF_AUTOMATIC_PROBES];
 };
 

@@ -22,86 +22,86 @@
 #define PAUSE_FACTOR 5
 /* Stop after this long without a scrape; the alert rules need one each minute, and one may be
  * lost. */
-#define IDLE_TIMEOUT_MS 150000
-#define EXIT_UNKNOWN	3 /* docs/reference/exit-statuses.md */
+#define IDLE_TIMEOUT_MS	    150000
+#define EXIT_STATUS_UNKNOWN 3 /* docs/reference/exit-statuses.md */
 
 static void on_export_timer(uv_timer_t *timer);
 
-static void discard_status(struct hf_status_export *e)
+static void discard_status(struct hf_status_export *export)
 {
-	e->is_known = false;
-	e->length = 0;
+	export->is_known = false;
+	export->length = 0;
 }
 
-static void warn_once(struct hf_status_export *e, const char *reason)
+static void warn_once(struct hf_status_export *export, const char *reason)
 {
-	if (!e->has_warned)
+	if (!export->has_warned)
 		hf_warning("the metrics lack the cluster's status, because lbctl has failed: %s; "
 			   "`lbctl export-status` should work for the group holdfast",
 			   reason);
-	e->has_warned = true;
+	export->has_warned = true;
 }
 
-static void schedule_run(struct hf_status_export *e)
+static void schedule_run(struct hf_status_export *export)
 {
-	const int64_t duration_ms = hf_now().ms - e->started_at.ms;
+	const int64_t duration_ms = hf_now().ms - export->started_at.ms;
 
-	uv_timer_start(&e->timer, on_export_timer, MAX(MIN_PAUSE_MS, PAUSE_FACTOR * duration_ms),
-		       0);
+	uv_timer_start(&export->timer, on_export_timer,
+		       MAX(MIN_PAUSE_MS, PAUSE_FACTOR * duration_ms), 0);
 }
 
-static void read_status(struct hf_status_export *e)
+static void read_status(struct hf_status_export *export)
 {
-	const ssize_t length = pread(e->output_fd, e->text, sizeof(e->text), 0);
+	const ssize_t length = pread(export->output_fd, export->text, sizeof(export->text), 0);
 
-	if (length < 0 || (size_t)length == sizeof(e->text)) {
-		warn_once(e, length < 0 ? strerror(errno) : "its output is too long");
+	if (length < 0 || (size_t)length == sizeof(export->text)) {
+		warn_once(export, length < 0 ? strerror(errno) : "its output is too long");
 		return;
 	}
-	e->length = length;
-	e->is_known = true;
-	e->has_warned = false;
+	export->length = length;
+	export->is_known = true;
+	export->has_warned = false;
 }
 
-static void close_run(struct hf_status_export *e)
+static void close_run(struct hf_status_export *export)
 {
-	hf_lbctl_process_close(&e->lbctl);
-	close(e->output_fd);
+	hf_lbctl_process_close(&export->lbctl);
+	close(export->output_fd);
 }
 
 static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 {
-	struct hf_status_export *e = process->data;
+	struct hf_status_export *export = process->data;
 
-	discard_status(e);
+	discard_status(export);
 	if (signal)
-		warn_once(e, strsignal(signal));
+		warn_once(export, strsignal(signal));
 	else if (!status)
-		read_status(e);
-	else if (status != EXIT_UNKNOWN)
-		warn_once(e, HF_FORMAT("exit status %d", (int)status));
-	close_run(e);
-	schedule_run(e);
+		read_status(export);
+	else if (status != EXIT_STATUS_UNKNOWN)
+		warn_once(export, HF_FORMAT("exit status %d", (int)status));
+	close_run(export);
+	schedule_run(export);
 }
 
 /* Spawns lbctl. Returns 0 or a negative errno. */
-static int start_run(struct hf_status_export *e)
+static int start_run(struct hf_status_export *export)
 {
 	const struct hf_lbctl_run run = {
-		.instance = e->lbnode->instance,
+		.instance = export->lbnode->instance,
 		.command = "export-status",
 		.stdout_fd = memfd_create("status", MFD_CLOEXEC),
 		.stderr_fd = -1,
 		.is_unprivileged = true,
 		.exit_cb = on_lbctl_exit,
-		.data = e,
+		.data = export,
 	};
 	int err;
 
 	if (run.stdout_fd < 0)
 		return -errno;
-	e->output_fd = run.stdout_fd;
-	err = hf_lbctl_process_start(&e->lbctl, e->lbnode->loop, &run);
+	export->output_fd = run.stdout_fd;
+	err = hf_lbctl_process_start(&export->lbctl, export->lbnode->loop, &run);
 	if (err)
 		close(run.stdout_fd);
 	return err;
@@ -110,47 +110,47 @@ static int start_run(struct hf_status_export *e)
 static void on_export_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("starting lbctl for the metrics");
-	struct hf_status_export *e = timer->data;
+	struct hf_status_export *export = timer->data;
 	int err;
 
-	if (hf_now().ms - e->scraped_at.ms > IDLE_TIMEOUT_MS) {
-		discard_status(e);
+	if (hf_now().ms - export->scraped_at.ms > IDLE_TIMEOUT_MS) {
+		discard_status(export);
 		return;
 	}
-	e->started_at = hf_now();
-	err = start_run(e);
+	export->started_at = hf_now();
+	err = start_run(export);
 	if (!err)
 		return;
-	discard_status(e);
-	warn_once(e, strerror(-err));
-	schedule_run(e);
+	discard_status(export);
+	warn_once(export, strerror(-err));
+	schedule_run(export);
 }
 
-void hf_status_export_write(struct hf_status_export *e, FILE *out)
+void hf_status_export_write(struct hf_status_export *export, FILE *out)
 {
 	static const char name[] = "holdfast_status_known";
 
-	e->scraped_at = hf_now();
-	if (!e->lbctl && !uv_is_active((uv_handle_t *)&e->timer))
-		uv_timer_start(&e->timer, on_export_timer, 0, 0);
+	export->scraped_at = hf_now();
+	if (!export->lbctl && !uv_is_active((uv_handle_t *)&export->timer))
+		uv_timer_start(&export->timer, on_export_timer, 0, 0);
 	hf_metric_write_header(
 		out, name, HF_METRIC_GAUGE,
 		"1: this node or others export the cluster's status; 0: this node can't tell");
-	hf_metric_write_value(out, name, e->is_known, "cluster", e->lbnode->config->cluster.name,
-			      (char *)NULL);
-	fwrite(e->text, 1, e->length, out);
+	hf_metric_write_value(out, name, export->is_known, "cluster",
+			      export->lbnode->config->cluster.name, (char *)NULL);
+	fwrite(export->text, 1, export->length, out);
 }
 
-void hf_status_export_start(struct hf_status_export *e, const struct hf_lbnode *lbnode)
+void hf_status_export_start(struct hf_status_export *export, const struct hf_lbnode *lbnode)
 {
-	e->lbnode = lbnode;
-	uv_timer_init(lbnode->loop, &e->timer);
-	e->timer.data = e;
+	export->lbnode = lbnode;
+	uv_timer_init(lbnode->loop, &export->timer);
+	export->timer.data = export;
 }
 
-void hf_status_export_stop(struct hf_status_export *e)
+void hf_status_export_stop(struct hf_status_export *export)
 {
-	if (e->lbctl)
-		close_run(e);
-	uv_close((uv_handle_t *)&e->timer, NULL);
+	if (export->lbctl)
+		close_run(export);
+	uv_close((uv_handle_t *)&export->timer, NULL);
 }

@@ -74,7 +74,7 @@ static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 }
 
 /* Makes the data plane treat the packet as the first of its flow that carries a cookie. */
-static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
+static int clear_cookie_attempt(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	const uint32_t cell = hf_tried_cell(run->flow_hash);
 	const uint64_t zero = 0;
@@ -139,7 +139,7 @@ void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int sock
 		if (!err)
 			run.err = put_pin(bpf, &run);
 		if (!run.err)
-			run.err = reset_cookies(bpf, &run);
+			run.err = clear_cookie_attempt(bpf, &run);
 		if (!run.err) {
 			copy_variables(bpf, live);
 			run_once(bpf, &run);

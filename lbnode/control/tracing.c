@@ -24,15 +24,15 @@
 #define KIND_TEXT	48
 
 struct traced_page {
-	struct hf_trace_event *traced;
+	struct hf_trace_event *events;
 	uint32_t count;
 };
 
-static bool add_to_page(void *context, const struct hf_trace_event *packet)
+static bool add_to_page(void *context, const struct hf_trace_event *event)
 {
 	struct traced_page *page = context;
 
-	page->traced[page->count++] = *packet;
+	page->events[page->count++] = *event;
 	return page->count < PAGE_PACKETS;
 }
 
@@ -52,25 +52,25 @@ static void write_flags(uint8_t flags, char text[8])
 	text[used] = '\0';
 }
 
-static void write_kind(const struct hf_trace_event *t, char text[KIND_TEXT])
+static void write_kind(const struct hf_trace_event *event, char text[KIND_TEXT])
 {
-	const struct hf_packet *p = &t->packet;
-	const char *name = p->protocol == IPPROTO_TCP ? "tcp" : "udp";
+	const struct hf_packet *packet = &event->packet;
+	const char *name = packet->protocol == IPPROTO_TCP ? "tcp" : "udp";
 	char flags[8];
 
-	if (p->protocol == IPPROTO_ICMP || p->protocol == IPPROTO_ICMPV6)
+	if (packet->protocol == IPPROTO_ICMP || packet->protocol == IPPROTO_ICMPV6)
 		snprintf(text, KIND_TEXT, "icmp");
-	else if (p->protocol != IPPROTO_TCP && p->protocol != IPPROTO_UDP)
-		snprintf(text, KIND_TEXT, "protocol %u", p->protocol);
-	else if (t->summary.bits & HF_SUMMARY_ICMP)
-		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", t->summary.icmp_type,
-			 t->summary.icmp_code, name);
-	else if (!p->source_port && !p->destination_port)
+	else if (packet->protocol != IPPROTO_TCP && packet->protocol != IPPROTO_UDP)
+		snprintf(text, KIND_TEXT, "protocol %u", packet->protocol);
+	else if (event->summary.bits & HF_SUMMARY_ICMP)
+		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", event->summary.icmp_type,
+			 event->summary.icmp_code, name);
+	else if (!packet->source_port && !packet->destination_port)
 		snprintf(text, KIND_TEXT, "%s fragment", name);
-	else if (p->protocol == IPPROTO_UDP)
+	else if (packet->protocol == IPPROTO_UDP)
 		snprintf(text, KIND_TEXT, "udp");
 	else {
-		write_flags(t->summary.tcp_flags, flags);
+		write_flags(event->summary.tcp_flags, flags);
 		snprintf(text, KIND_TEXT, "tcp %s", flags);
 	}
 }
@@ -103,23 +103,23 @@ static const char *const slot_reasons[] = {
 	[HF_SLOT_CHANGING] = "its slot is changing, and this is its home",
 };
 
-static const char *find_reason(const struct hf_trace_event *t, const struct hf_service *service)
+static const char *find_reason(const struct hf_trace_event *event, const struct hf_service *service)
 {
-	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
+	enum hf_counter final_counter = hf_outcome_counter((struct hf_outcome){ event->outcome });
 
-	if (counted != HF_COUNT_FORWARDED)
-		return hf_counter_info[counted < HF_COUNTER_END ? counted : 0].text;
-	if (t->outcome >> 16 & 3)
-		return slot_reasons[t->outcome >> 16 & 3];
+	if (final_counter != HF_COUNT_FORWARDED)
+		return hf_counter_info[final_counter < HF_COUNTER_END ? final_counter : 0].text;
+	if (event->outcome >> 16 & 3)
+		return slot_reasons[event->outcome >> 16 & 3];
 	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
-		if (t->counters >> reasons[i].counter & 1)
+		if (event->counters >> reasons[i].counter & 1)
 			return reasons[i].text;
 	return service && service->is_stateless ? "by its slot's choice" : "its flow is pinned";
 }
 
-static enum hf_packet_fate find_fate(enum hf_counter counted)
+static enum hf_packet_fate find_fate(enum hf_counter counter)
 {
-	switch (counted) {
+	switch (counter) {
 	case HF_COUNT_FORWARDED:
 		return HF_PACKET_FORWARDED;
 	case HF_COUNT_PASSED:
@@ -138,59 +138,60 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	}
 }
 
-static void fill_fate_and_backend(const struct hf_forwarding *f, struct hf_trace_event *t,
-				  Holdfast__TracedPacket *to)
+static void fill_fate_and_backend(const struct hf_forwarding *forwarding,
+				  struct hf_trace_event *event, Holdfast__TracedPacket *to)
 {
-	const struct hf_packet *packet = &t->packet;
-	enum hf_counter counted = hf_outcome_counter((struct hf_outcome){ t->outcome });
+	const struct hf_packet *packet = &event->packet;
+	enum hf_counter final_counter = hf_outcome_counter((struct hf_outcome){ event->outcome });
 	struct hf_address vip = { .family = packet->family }, destination = { .family = 4 };
 	const struct hf_service *service;
 
 	memcpy(vip.word, packet->destination, sizeof(vip.word));
-	service =
-		hf_find_service(f->pools, &vip, ntohs(packet->destination_port), packet->protocol);
-	to->verdict = (char *)hf_packet_fate_name(find_fate(counted));
-	to->reason = (char *)find_reason(t, service);
-	if (counted != HF_COUNT_FORWARDED)
+	service = hf_find_service(forwarding->pools, &vip, ntohs(packet->destination_port),
+				  packet->protocol);
+	to->verdict = (char *)hf_packet_fate_name(find_fate(final_counter));
+	to->reason = (char *)find_reason(event, service);
+	if (final_counter != HF_COUNT_FORWARDED)
 		return;
-	memcpy(destination.word, t->outer_destination, sizeof(destination.word));
+	memcpy(destination.word, event->outer_destination, sizeof(destination.word));
 	if (destination.word[1] || destination.word[2] || destination.word[3])
 		destination.family = 6;
-	hf_find_direct_backend(f, t->head, &destination);
-	to->to.data = memcpy(t->outer_destination, destination.word, sizeof(destination.word));
+	hf_find_direct_backend(forwarding, event->head, &destination);
+	to->to.data = memcpy(event->outer_destination, destination.word, sizeof(destination.word));
 	to->to.len = hf_address_length(destination.family);
-	to->to_backend = (char *)hf_backend_display_name_at(f->plan, &destination,
-							    hf_service_pool_name(f->pools, service),
-							    hf_scratch(HF_BACKEND_NAME_SIZE));
+	to->to_backend = (char *)hf_backend_display_name_at(
+		forwarding->plan, &destination, hf_service_pool_name(forwarding->pools, service),
+		hf_scratch(HF_BACKEND_NAME_SIZE));
 }
 
-static void fill_packet(const struct hf_forwarding *f, struct hf_trace_event *t,
+static void fill_packet(const struct hf_forwarding *forwarding, struct hf_trace_event *event,
 			int64_t wall_offset_ns, Holdfast__TracedPacket *to)
 {
-	to->at_us = ((int64_t)t->time + wall_offset_ns) / 1000;
-	to->interface = if_indextoname(t->ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
-	to->source.data = (uint8_t *)t->packet.source;
-	to->destination.data = (uint8_t *)t->packet.destination;
-	to->source.len = to->destination.len = hf_address_length(t->packet.family);
-	to->source_port = ntohs(t->packet.source_port);
-	to->destination_port = ntohs(t->packet.destination_port);
-	to->protocol = t->packet.protocol;
+	to->at_us = ((int64_t)event->time + wall_offset_ns) / 1000;
+	to->interface = if_indextoname(event->ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
+	to->source.data = (uint8_t *)event->packet.source;
+	to->destination.data = (uint8_t *)event->packet.destination;
+	to->source.len = to->destination.len = hf_address_length(event->packet.family);
+	to->source_port = ntohs(event->packet.source_port);
+	to->destination_port = ntohs(event->packet.destination_port);
+	to->protocol = event->packet.protocol;
 	to->kind = hf_scratch(KIND_TEXT);
-	write_kind(t, to->kind);
-	to->length = t->summary.length;
-	to->frame.data = t->head;
-	to->frame.len = t->head_length;
-	to->frame_length = t->length;
-	if (t->counters >> HF_COUNT_QUIC_NAMED & 1 || t->counters >> HF_COUNT_QUIC_UNNAMED & 1) {
-		to->connection_id.data = t->quic_id;
-		to->connection_id.len = sizeof(t->quic_id);
+	write_kind(event, to->kind);
+	to->length = event->summary.length;
+	to->frame.data = event->head;
+	to->frame.len = event->head_length;
+	to->frame_length = event->length;
+	if (event->counters >> HF_COUNT_QUIC_NAMED & 1 ||
+	    event->counters >> HF_COUNT_QUIC_UNNAMED & 1) {
+		to->connection_id.data = event->quic_id;
+		to->connection_id.len = sizeof(event->quic_id);
 	}
 	for (uint32_t c = 0; c < HF_COUNTER_END; c++)
-		if (t->counters >> c & 1)
+		if (event->counters >> c & 1)
 			HF_APPEND(to, counters,
 				  (char *)hf_counter_name(hf_counter_info[c].name,
 							  hf_scratch(HF_COUNTER_NAME_SIZE)));
-	fill_fate_and_backend(f, t, to);
+	fill_fate_and_backend(forwarding, event, to);
 }
 
 static int64_t wall_clock_offset_ns(void)
@@ -261,7 +262,7 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *req
 		       struct hf_connection *to)
 {
 	Holdfast__Trace body = HOLDFAST__TRACE__INIT;
-	struct traced_page page = { hf_scratch(PAGE_PACKETS * sizeof(*page.traced)), 0 };
+	struct traced_page page = { hf_scratch(PAGE_PACKETS * sizeof(*page.events)), 0 };
 	const int64_t wall_offset_ns = wall_clock_offset_ns();
 
 	body.error = (char *)ensure_tracer(tracing, request);
@@ -273,7 +274,7 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *req
 			end_tracing(tracing);
 	}
 	for (uint32_t i = 0; i < page.count; i++)
-		fill_packet(tracing->forwarding, &page.traced[i], wall_offset_ns,
+		fill_packet(tracing->forwarding, &page.events[i], wall_offset_ns,
 			    HF_APPEND(&body, packets, HF_NEW(traced_packet)));
 	body.more = page.count == PAGE_PACKETS;
 	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;

@@ -14,13 +14,13 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 {
 	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
 	const struct hf_ms now = hf_now();
-	const uint32_t end =
+	const uint32_t due_id =
 		(uint32_t)(now.ms % HF_RATE_INTERVAL_MS * HF_MAX_BACKENDS / HF_RATE_INTERVAL_MS);
 
-	if (end < history->next_backend)
+	if (due_id < history->next_backend)
 		hf_rate_history_add(&history->node,
 				    hf_dataplane_read_counter(dataplane, HF_COUNT_FORWARDED), now);
-	for (; history->next_backend != end;
+	for (; history->next_backend != due_id;
 	     history->next_backend = (history->next_backend + 1) % HF_MAX_BACKENDS) {
 		const uint16_t id = history->next_backend, service = id / backends_per_service;
 

@@ -63,19 +63,20 @@ static void add_pool_rates(const struct hf_traffic_history *history,
 	}
 }
 
-bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *n, uint32_t from,
+bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *deps, uint32_t from,
 			       struct hf_connection *to)
 {
 	Holdfast__Past *body = page.body = HF_NEW(past);
-	const struct hf_plan *plan = hf_planner_plan(n->planner);
+	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 
 	page.from = from;
 	page.index = 0;
-	add_entry(&n->history->node);
+	add_entry(&deps->history->node);
 	for (uint32_t i = 0; i < plan->config->service_count; i++)
-		add_service_rates(n->history, n->forwarding->pools, &plan->config->services[i]);
+		add_service_rates(deps->history, deps->forwarding->pools,
+				  &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		add_pool_rates(n->history, n->backends, &plan->pools[i]);
+		add_pool_rates(deps->history, deps->backends, &plan->pools[i]);
 	body->next = from + body->n_rates < page.index ? from + body->n_rates : 0;
 	return hf_connection_send(to, HF_ANSWER(PAST, past, body)) == 0;
 }

@@ -18,75 +18,77 @@
 
 /* Connects the socket to a placeholder address, which the tunnel's BPF program replaces by the VIP.
  * Returns 0 or a positive errno. */
-static int connect_through_tunnel(const struct hf_health_setup *c, uint32_t index,
+static int connect_through_tunnel(const struct hf_health_setup *health_setup, uint32_t index,
 				  const struct hf_pool_member *member,
 				  const struct hf_probe_destination *target, int *fd)
 {
-	const uint16_t id = hf_backends_id(c->forwarding->backends, member->identity);
+	const uint16_t id = hf_backends_id(health_setup->forwarding->backends, member->identity);
 	/* Count down from the top, since health checks use the low target numbers. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
-	const uint32_t mark =
-		c->tunnel ? hf_probe_tunnel_mark(c->tunnel, tunnel_target, id, &target->address)
-			  : 0;
+	const uint32_t mark = health_setup->tunnel
+				      ? hf_probe_tunnel_mark(health_setup->tunnel, tunnel_target,
+							     id, &target->address)
+				      : 0;
 	struct hf_address placeholder = member->address;
 	struct sockaddr_storage to;
-	const bool is_own = hf_forwarding_is_own_backend(c->forwarding, id);
+	const bool is_this_machine = hf_forwarding_is_own_backend(health_setup->forwarding, id);
 	socklen_t length;
 
 	if (!mark)
 		return EOPNOTSUPP;
-	if (!hf_forwarding_reaches(c->forwarding, id))
+	if (!hf_forwarding_reaches(health_setup->forwarding, id))
 		return EHOSTUNREACH;
 	if (placeholder.family != target->address.family)
 		hf_address_parse(target->address.family == 4 ? "192.0.0.8" : "100::1",
 				 &placeholder);
 	/* A backend on this machine is connected to directly, since local packets can't be
 	 * tunnelled to the same machine. */
-	length = is_own ? hf_sockaddr_set(&to, &target->address,
-					  member->port ? member->port : target->port)
-			: hf_sockaddr_set(&to, &placeholder, target->port);
+	length = is_this_machine ? hf_sockaddr_set(&to, &target->address,
+						   member->port ? member->port : target->port)
+				 : hf_sockaddr_set(&to, &placeholder, target->port);
 	*fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (*fd < 0 || (!is_own && hf_probe_mark_socket(*fd, mark) < 0) ||
+	if (*fd < 0 || (!is_this_machine && hf_probe_mark_socket(*fd, mark) < 0) ||
 	    connect(*fd, (struct sockaddr *)&to, length) < 0)
 		return errno;
 	return 0;
 }
 
-void hf_tunnel_probe_close(struct hf_tunnel_probe *p)
+void hf_tunnel_probe_close(struct hf_tunnel_probe *probe)
 {
-	if (p->socket >= 0)
-		close(p->socket);
-	p->socket = -1;
+	if (probe->socket >= 0)
+		close(probe->socket);
+	probe->socket = -1;
 }
 
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
-					    const struct hf_pool_member *member,
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *health_setup,
+					    uint32_t index, const struct hf_pool_member *member,
 					    const struct hf_probe_destination *target)
 {
-	struct hf_tunnel_probe p = { .socket = -1 };
+	struct hf_tunnel_probe probe = { .socket = -1 };
 
-	p.error = connect_through_tunnel(checks, index, member, target, &p.socket);
-	if (p.error != EINPROGRESS)
-		hf_tunnel_probe_close(&p);
-	return p;
+	probe.error = connect_through_tunnel(health_setup, index, member, target, &probe.socket);
+	if (probe.error != EINPROGRESS)
+		hf_tunnel_probe_close(&probe);
+	return probe;
 }
 
-enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *p)
+enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe)
 {
 	struct sockaddr_storage peer;
-	socklen_t length = sizeof(p->error), peer_length = sizeof(peer);
+	socklen_t length = sizeof(probe->error), peer_length = sizeof(peer);
 	int error = 0;
 
-	if (p->socket >= 0 && getsockopt(p->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&
-	    (error || getpeername(p->socket, (struct sockaddr *)&peer, &peer_length) == 0)) {
-		p->error = error;
-		hf_tunnel_probe_close(p);
+	if (probe->socket >= 0 &&
+	    getsockopt(probe->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&
+	    (error || getpeername(probe->socket, (struct sockaddr *)&peer, &peer_length) == 0)) {
+		probe->error = error;
+		hf_tunnel_probe_close(probe);
 	}
 	/* A reset also counts as an answer: a server may reset a connection that it has
 	 * accepted. */
-	if (!p->error || p->error == ECONNRESET || p->error == EPIPE)
+	if (!probe->error || probe->error == ECONNRESET || probe->error == EPIPE)
 		return HF_CONNECT_ANSWERED;
-	if (p->error == ECONNREFUSED)
+	if (probe->error == ECONNREFUSED)
 		return HF_CONNECT_REFUSED;
-	return p->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
+	return probe->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
 }

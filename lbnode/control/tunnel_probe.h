@@ -22,8 +22,8 @@ struct hf_tunnel_probe {
 };
 
 /* Starts a connection. The caller must have called hf_health_setup_acquire_tunnel(). */
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *checks, uint32_t index,
-					    const struct hf_pool_member *member,
+struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *health_setup,
+					    uint32_t index, const struct hf_pool_member *member,
 					    const struct hf_probe_destination *target);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */
 enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe);

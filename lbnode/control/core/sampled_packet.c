@@ -29,44 +29,44 @@ static struct hf_address address_of(const __u32 words[4], __u8 family)
 
 /* Parses the IP header at the reader's position. Returns the packet's length, or 0 if there is no
  * IP header. Sets *has_l4 if the transport header follows, which is not so in a later fragment. */
-static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser *r, bool is_ipv6,
-			bool *has_l4)
+static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser *parser,
+			bool is_ipv6, bool *has_l4)
 {
-	const uint32_t start = r->at;
+	const uint32_t start = parser->at;
 
-	r->packet.family = 0;
-	*has_l4 = hf_summary_parse_ip(sample, r, is_ipv6);
-	return r->packet.family ? r->at - start + r->rest : 0;
+	parser->packet.family = 0;
+	*has_l4 = hf_summary_parse_ip(sample, parser, is_ipv6);
+	return parser->packet.family ? parser->at - start + parser->rest : 0;
 }
 
 bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_table *services,
 		     struct hf_sampled_packet *packet)
 {
-	struct hf_summary_parser r = { .is_tunnel = true };
-	const struct hf_packet *p = &r.packet;
-	const __be16 type = hf_summary_ethertype(sample, &r.at);
+	struct hf_summary_parser parser = { .is_tunnel = true };
+	const struct hf_packet *headers = &parser.packet;
+	const __be16 ethertype = hf_summary_ethertype(sample, &parser.at);
 	bool has_l4;
 
-	if (type != bpf_htons(ETH_P_IP) && type != bpf_htons(ETH_P_IPV6))
+	if (ethertype != bpf_htons(ETH_P_IP) && ethertype != bpf_htons(ETH_P_IPV6))
 		return false; /* a packet that is passed to another node without a tunnel header */
 	*packet = (struct hf_sampled_packet){ .is_new_connection = sample->is_new_flow };
-	packet->bytes = read_ip(sample, &r, type == bpf_htons(ETH_P_IPV6), &has_l4);
-	if (packet->bytes && !hf_is_vip(services, p->destination, p->family)) {
-		const uint8_t inner = hf_summary_unwrap(sample, &r);
+	packet->bytes = read_ip(sample, &parser, ethertype == bpf_htons(ETH_P_IPV6), &has_l4);
+	if (packet->bytes && !hf_is_vip(services, headers->destination, headers->family)) {
+		const uint8_t inner_protocol = hf_summary_unwrap(sample, &parser);
 
-		if (!inner || r.summary.tunnel == HF_SUMMARY_SECOND_CHANCE)
+		if (!inner_protocol || parser.summary.tunnel == HF_SUMMARY_SECOND_CHANCE)
 			return false;
-		packet->tunnel_end = address_of(p->destination, p->family);
-		packet->bytes = read_ip(sample, &r, inner == IPPROTO_IPV6, &has_l4);
+		packet->tunnel_end = address_of(headers->destination, headers->family);
+		packet->bytes = read_ip(sample, &parser, inner_protocol == IPPROTO_IPV6, &has_l4);
 	}
 	if (!packet->bytes)
 		return false;
 	if (has_l4)
-		hf_summary_parse_l4(sample, &r, false);
-	if (p->protocol == IPPROTO_TCP)
+		hf_summary_parse_l4(sample, &parser, false);
+	if (headers->protocol == IPPROTO_TCP)
 		packet->is_new_connection =
-			(r.summary.tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN;
-	packet->client = address_of(p->source, p->family);
-	packet->service = hf_service_find(services, p);
+			(parser.summary.tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN;
+	packet->client = address_of(headers->source, headers->family);
+	packet->service = hf_service_find(services, headers);
 	return true;
 }

@@ -132,8 +132,8 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *add
 /* Adds the variance of one more sample, of the largest weight and amount, to each of the client's
  * tallies. A client may have had packets that were not sampled, even if all its samples have the
  * weight 1. */
-static struct hf_top_client with_unsampled(const struct hf_top_clients *top,
-					   struct hf_top_client client)
+static struct hf_top_client add_unsampled_variance(const struct hf_top_clients *top,
+						   struct hf_top_client client)
 {
 	for (int m = 0; m < HF_MEASURES; m++)
 		client.tally[m].variance +=
@@ -151,7 +151,8 @@ void hf_top_clients_report(const struct hf_top_clients *top, struct hf_top_repor
 	report->count = 0;
 	for (uint32_t i = 0; i < top->count; i++)
 		if (exceeds_any(&top->clients[i], limits))
-			report->clients[report->count++] = with_unsampled(top, top->clients[i]);
-	report->total = with_unsampled(top, top->total);
-	report->unlisted = with_unsampled(top, unlisted);
+			report->clients[report->count++] =
+				add_unsampled_variance(top, top->clients[i]);
+	report->total = add_unsampled_variance(top, top->total);
+	report->unlisted = add_unsampled_variance(top, unlisted);
 }
