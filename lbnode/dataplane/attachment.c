@@ -32,7 +32,7 @@ int hf_attachment_open(struct hf_attachment *a, const char *instance)
 struct unpin_filter {
 	const char *instance;
 	char *const *interfaces;
-	uint32_t count;
+	uint32_t interface_count;
 	bool removes_all; /* remove the maps and the program, too */
 };
 
@@ -45,7 +45,7 @@ static bool should_unpin(void *context, const char *bpffs_pin)
 
 	if (!hf_node_hooks_parse_bpffs_pin(bpffs_pin, interface))
 		return filter->removes_all;
-	for (uint32_t i = 0; i < filter->count; i++)
+	for (uint32_t i = 0; i < filter->interface_count; i++)
 		if (strcmp(interface, filter->interfaces[i]) == 0)
 			return false;
 	hf_node_hooks_detach_filters(filter->instance, interface);

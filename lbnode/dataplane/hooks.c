@@ -61,7 +61,7 @@ static int attach_in_tc(const char *instance, const char *interface, const struc
  * that come out of tunnels. */
 int hf_node_hooks_check(const char *instance, const char *interface)
 {
-	uint32_t node;
+	uint32_t attached_id;
 
 	if (!if_nametoindex(interface)) {
 		hf_error("there is no interface %s; `ip link` lists them", interface);
@@ -71,8 +71,8 @@ int hf_node_hooks_check(const char *instance, const char *interface)
 		hf_xdp_log_occupied(interface);
 		return -EBUSY;
 	}
-	node = hf_tc_node_program_id(interface);
-	if (node && node != tc_program_id_in_bpffs(instance, interface)) {
+	attached_id = hf_tc_node_program_id(interface);
+	if (attached_id && attached_id != tc_program_id_in_bpffs(instance, interface)) {
 		hf_error("interface %s already has a program of another instance; stop that, and "
 			 "end it by --detach --instance NAME (`ls %s`)",
 			 interface, HF_BPFFS_ROOT);
@@ -197,15 +197,15 @@ bool hf_node_hooks_switch_to(const char *instance, int program)
 {
 	struct tc_interfaces in_tc = { .count = 0 };
 	struct bpf_prog_info info = { 0 };
-	bool is_done = hf_bpf_get_info_and_close(dup(program), &info, sizeof(info));
+	bool succeeded = hf_bpf_get_info_and_close(dup(program), &info, sizeof(info));
 
 	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
 	if (info.type == BPF_PROG_TYPE_XDP)
-		is_done = hf_xdp_update_all(instance, program);
+		succeeded = hf_xdp_update_all(instance, program);
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (info.type != BPF_PROG_TYPE_XDP)
-			is_done &= switch_to_tc(instance, in_tc.name[i], program);
+			succeeded &= switch_to_tc(instance, in_tc.name[i], program);
 		else if (hf_xdp_is_owned_by(instance, in_tc.name[i]))
 			detach_from_tc(instance, in_tc.name[i]);
-	return is_done;
+	return succeeded;
 }

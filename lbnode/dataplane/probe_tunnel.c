@@ -40,9 +40,9 @@ struct hf_probe_tunnel {
 	struct probe_bpf *bpf;
 	struct hf_growing_map reply_map;
 	struct hf_ms minute_began;
-	uint32_t probes;		   /* number of probes in this minute */
+	uint32_t probes_this_minute;	   /* number of probes in this minute */
 	uint32_t attached[INTERFACES_MAX]; /* ifindexes */
-	uint32_t count;
+	uint32_t attached_count;
 	bool has_pending; /* some interfaces wait for the next tick */
 };
 
@@ -56,7 +56,7 @@ static const struct hf_tc_filter ingress_filter = { "holdfast_probe_",
 
 static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 {
-	for (uint32_t i = 0; i < t->count; i++)
+	for (uint32_t i = 0; i < t->attached_count; i++)
 		if (t->attached[i] == interface)
 			return true;
 	return false;
@@ -71,10 +71,10 @@ static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddr
 	if (entry->ifa_flags & IFF_LOOPBACK)
 		return false;
 	if (hf_address_from_sockaddr(entry->ifa_addr, &address))
-		return t->count < LIMIT_WITH_SUBNET && hf_address_is_routable(&address) &&
+		return t->attached_count < LIMIT_WITH_SUBNET && hf_address_is_routable(&address) &&
 		       !hf_ifaddr_has_no_subnet(entry);
-	return t->count < LIMIT_FOR_ANY ||
-	       (t->count < INTERFACES_MAX &&
+	return t->attached_count < LIMIT_FOR_ANY ||
+	       (t->attached_count < INTERFACES_MAX &&
 		hf_node_hooks_is_attached(t->instance, entry->ifa_name));
 }
 
@@ -88,7 +88,7 @@ static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms dea
 
 		if (!ifindex || is_attached(t, ifindex))
 			continue;
-		t->attached[t->count++] = ifindex;
+		t->attached[t->attached_count++] = ifindex;
 		if (hf_tc_filter_attach(&egress_filter, t->instance, a->ifa_name,
 					bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
 			hf_tc_filter_attach(&ingress_filter, t->instance, a->ifa_name,
@@ -101,12 +101,12 @@ static void forget_removed_interfaces(struct hf_probe_tunnel *t)
 {
 	char name[IF_NAMESIZE];
 
-	for (uint32_t i = t->count; i-- > 0;) {
+	for (uint32_t i = t->attached_count; i-- > 0;) {
 		if (if_indextoname(t->attached[i], name) || errno != ENXIO)
 			continue;
 		hf_tc_filter_forget(&egress_filter, t->instance, t->attached[i]);
 		hf_tc_filter_forget(&ingress_filter, t->instance, t->attached[i]);
-		t->attached[i] = t->attached[--t->count];
+		t->attached[i] = t->attached[--t->attached_count];
 	}
 }
 
@@ -126,7 +126,7 @@ void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
 {
 	char name[IF_NAMESIZE];
 
-	for (uint32_t i = 0; i < t->count; i++) {
+	for (uint32_t i = 0; i < t->attached_count; i++) {
 		if (!if_indextoname(t->attached[i], name))
 			continue;
 		hf_tc_filter_restore(&egress_filter, t->instance, name,
@@ -201,23 +201,23 @@ static void grow_reply_map_if_busy(struct hf_probe_tunnel *t, struct hf_ms now)
 {
 	if (now.ms - t->minute_began.ms >= MINUTE_MS) {
 		t->minute_began = now;
-		t->probes = 0;
+		t->probes_this_minute = 0;
 	}
-	if (++t->probes == GROW_AT_PROBES_PER_MINUTE)
+	if (++t->probes_this_minute == GROW_AT_PROBES_PER_MINUTE)
 		hf_growing_map_grow(&t->reply_map);
 }
 
-uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16_t backend,
+uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t target_index, uint16_t backend,
 			      const struct hf_address *vip)
 {
 	struct hf_tunnel_target target = { .backend = backend, .family = vip->family };
 
-	if (backend == HF_NO_BACKEND || number >= HF_PROBE_TARGETS)
+	if (backend == HF_NO_BACKEND || target_index >= HF_PROBE_TARGETS)
 		return 0;
 	memcpy(target.vip, vip->word, hf_address_length(vip->family));
-	if (bpf_map__update_elem(t->bpf->maps.targets, &number, sizeof(number), &target,
+	if (bpf_map__update_elem(t->bpf->maps.targets, &target_index, sizeof(target_index), &target,
 				 sizeof(target), BPF_ANY) < 0)
 		return 0;
 	grow_reply_map_if_busy(t, hf_now());
-	return HF_PROBE_MARK << 16 | number;
+	return HF_PROBE_MARK << 16 | target_index;
 }
