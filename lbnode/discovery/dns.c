@@ -54,13 +54,13 @@ static void free_if_closed(struct hf_dns_watcher *dns)
 		free(dns);
 }
 
-static void on_refresh(uv_timer_t *timer);
+static void on_round_timer(uv_timer_t *timer);
 static void start_pass(uv_timer_t *timer);
 
 static void fail_and_retry(struct hf_dns_watcher *dns, const char *reason)
 {
 	dns->name->on_result(dns->name->context, NULL, 0, reason);
-	uv_timer_start(&dns->timer, on_refresh, RETRY_MS, 0);
+	uv_timer_start(&dns->timer, on_round_timer, RETRY_MS, 0);
 }
 
 static const char *describe_error(const struct hf_dns_watcher *dns, int err)
@@ -78,7 +78,7 @@ static void end_round_without_members(struct hf_dns_watcher *dns, const char *fa
 		fail_and_retry(dns, failure);
 	} else if (err == -ENODATA && dns->name->on_empty) {
 		dns->name->on_empty(dns->name->context, describe_error(dns, err));
-		uv_timer_start(&dns->timer, on_refresh, RETRY_MS, 0);
+		uv_timer_start(&dns->timer, on_round_timer, RETRY_MS, 0);
 	} else {
 		fail_and_retry(dns, describe_error(dns, err));
 	}
@@ -107,7 +107,7 @@ static void end_pass(struct hf_dns_watcher *dns)
 	if (dns->last_error[0] && now + RETRY_MS < expires)
 		uv_timer_start(&dns->timer, start_pass, RETRY_MS, 0);
 	else
-		uv_timer_start(&dns->timer, on_refresh, expires - MIN(expires, now), 0);
+		uv_timer_start(&dns->timer, on_round_timer, expires - MIN(expires, now), 0);
 }
 
 static void send_queries(uv_timer_t *timer)
@@ -172,7 +172,7 @@ static void handle_address_answer(struct hf_dns_watcher *dns, const struct hf_dn
 		failure = describe_error(dns, err);
 	if (failure)
 		snprintf(dns->last_error, sizeof(dns->last_error), "%s%s",
-			 dns->name->discover.type == HF_CONFIG_DNS_SRV ? "for some targets: " : "",
+			 dns->name->config.type == HF_CONFIG_DNS_SRV ? "for some targets: " : "",
 			 failure);
 	dns->has_answer |= !failure;
 	dns->outstanding--;
@@ -195,7 +195,7 @@ static void on_client_answer(void *context, const struct hf_dns_answer *a)
 
 static void start_round(struct hf_dns_watcher *dns)
 {
-	const struct hf_config_discover *d = &dns->name->discover;
+	const struct hf_config_discover *d = &dns->name->config;
 
 	dns->targets.ttl = TTL_MAX;
 	dns->first_pass_end = 0;
@@ -217,9 +217,9 @@ static void on_server_resolved(uv_getaddrinfo_t *request, int status, struct add
 		free_if_closed(dns);
 	} else if (status < 0) {
 		snprintf(reason, sizeof(reason), "no address of the DNS server %.64s: %s",
-			 dns->name->discover.server, uv_strerror(status));
+			 dns->name->config.server, uv_strerror(status));
 		fail_and_retry(dns, reason);
-	} else if (!hf_config_parse_seed(dns->name->discover.server, 53, &server) ||
+	} else if (!hf_config_parse_seed(dns->name->config.server, 53, &server) ||
 		   !hf_dns_client_set_server(dns->client, addresses, server.port)) {
 		fail_and_retry(dns, "the resolver rejects the DNS server");
 	} else {
@@ -244,10 +244,10 @@ static void resolve_server(struct hf_dns_watcher *dns, const char *text)
 		fail_and_retry(dns, "the DNS server can't be looked up");
 }
 
-static void on_refresh(uv_timer_t *timer)
+static void on_round_timer(uv_timer_t *timer)
 {
 	struct hf_dns_watcher *dns = timer->data;
-	const char *server = dns->name->discover.server;
+	const char *server = dns->name->config.server;
 
 	if (!hf_dns_client_prepare(dns->client))
 		fail_and_retry(dns, "can't start the resolver");
@@ -275,7 +275,7 @@ struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *l
 	dns->timer.data = dns;
 	dns->open_handles = 1;
 	uv_timer_init(loop, &dns->timer);
-	uv_timer_start(&dns->timer, on_refresh, 0, 0);
+	uv_timer_start(&dns->timer, on_round_timer, 0, 0);
 	return dns;
 }
 

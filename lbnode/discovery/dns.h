@@ -12,7 +12,7 @@
 /* A name to watch, and the callbacks that get its addresses. The struct and all that it points to
  * must outlive the watcher. */
 struct hf_dns_name {
-	struct hf_config_discover discover;
+	struct hf_config_discover config;
 	bool ipv4, ipv6;		    /* the address families to query */
 	struct hf_endpoint_list last_known; /* the members that a previous resolver process found */
 	/* Called with the name's current members. `reason` says why some of them are only the last

@@ -40,14 +40,14 @@ struct socket_watch {
 	struct socket_watch *next;
 };
 
-struct query_id {
+struct question {
 	struct hf_dns_client *dns;
 	uint32_t id;
 	int type;
 	enum transport transport;
 	uint8_t *udp_answer; /* owned copy of the UDP answer that TCP is to confirm, or NULL */
 	int udp_length;
-	char name[]; /* the name to look up */
+	char text[]; /* the name to look up */
 };
 
 static void set_timeout(struct hf_dns_client *dns);
@@ -157,10 +157,10 @@ static bool may_be_truncated(const uint8_t *answer, int length)
 	return true;
 }
 
-static void send_query(struct query_id *q);
+static void send_query(struct question *q);
 
 /* Sends the query again over another transport if needed. Returns whether it did. */
-static bool retry_on_next_transport(struct query_id *q, int status, const uint8_t *answer,
+static bool retry_on_next_transport(struct question *q, int status, const uint8_t *answer,
 				    int length)
 {
 	if (q->transport == BY_EDNS && !is_answer(status)) {
@@ -179,7 +179,7 @@ static bool retry_on_next_transport(struct query_id *q, int status, const uint8_
 
 /* Compares the TCP answer with the earlier UDP answer. If TCP has failed, uses the UDP answer,
  * unless this server is known to omit records over UDP. */
-static void reconcile_tcp_answer(const struct query_id *q, struct hf_dns_answer *answer)
+static void reconcile_tcp_answer(const struct question *q, struct hf_dns_answer *answer)
 {
 	struct hf_dns_client *dns = q->dns;
 
@@ -194,7 +194,7 @@ static void reconcile_tcp_answer(const struct query_id *q, struct hf_dns_answer 
 	}
 }
 
-static void finish_query(const struct query_id *q, int status, const uint8_t *message, int length)
+static void finish_query(const struct question *q, int status, const uint8_t *message, int length)
 {
 	struct hf_dns_answer answer = {
 		.query_id = q->id,
@@ -211,7 +211,7 @@ static void finish_query(const struct query_id *q, int status, const uint8_t *me
 	q->dns->on_answer(q->dns->context, &answer);
 }
 
-static void handle_dns_answer(struct query_id *q, int status, const uint8_t *answer, int length)
+static void handle_dns_answer(struct question *q, int status, const uint8_t *answer, int length)
 {
 	if (status != ARES_EDESTRUCTION && !q->dns->closing) {
 		if (retry_on_next_transport(q, status, answer, length))
@@ -275,24 +275,24 @@ static void on_dns_answer(void *context, int status, int timeouts, unsigned char
 	handle_dns_answer(context, status, answer, length);
 }
 
-static void send_query(struct query_id *q)
+static void send_query(struct question *q)
 {
-	(strchr(q->name, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->name,
+	(strchr(q->text, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->text,
 							  ns_c_in, q->type, on_dns_answer, q);
 }
 #endif
 
 void hf_dns_client_query(struct hf_dns_client *dns, const char *name, int type, uint32_t query_id)
 {
-	struct query_id *query = malloc(sizeof(*query) + strlen(name) + 1);
+	struct question *query = malloc(sizeof(*query) + strlen(name) + 1);
 
 	if (!query) {
 		dns->on_answer(dns->context,
 			       &(struct hf_dns_answer){ query_id, .failure = "out of memory" });
 		return;
 	}
-	*query = (struct query_id){ .dns = dns, .id = query_id, .type = type };
-	memcpy(query->name, name, strlen(name) + 1);
+	*query = (struct question){ .dns = dns, .id = query_id, .type = type };
+	memcpy(query->text, name, strlen(name) + 1);
 	dns->outstanding++;
 	send_query(query);
 	set_timeout(dns);

@@ -69,9 +69,9 @@ static void start_watching(Holdfast__ToResolver *message, uv_loop_t *loop)
 		abort();
 	w->message = message;
 	w->name = (struct hf_dns_name){
-		.discover = { .type = request->type,
-			      .dns = request->name,
-			      .server = request->server[0] ? request->server : NULL },
+		.config = { .type = request->type,
+			    .dns = request->name,
+			    .server = request->server[0] ? request->server : NULL },
 		.ipv4 = request->ipv4,
 		.ipv6 = request->ipv6,
 		.on_result = report_members,

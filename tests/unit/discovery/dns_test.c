@@ -256,7 +256,7 @@ static void leave(struct hf_dns_watcher *dns)
 static void look_up(const char *name)
 {
 	const struct hf_dns_name wanted = {
-		.discover = { .dns = name, .server = server },
+		.config = { .dns = name, .server = server },
 		.ipv4 = true,
 		.on_result = take,
 	};
@@ -309,7 +309,7 @@ static void take_list(void *context, const struct hf_endpoint *found, uint32_t c
 static void only_addresses_of_the_target_stay(void **state)
 {
 	struct hf_dns_name wanted = {
-		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_srv.lab.test", .server = server },
+		.config = { .type = HF_CONFIG_DNS_SRV, .dns = "_srv.lab.test", .server = server },
 		.ipv4 = true,
 		.on_result = take_list,
 	};
@@ -332,7 +332,7 @@ static struct hf_dns_watcher *follow_many(struct manners manners)
 {
 	static struct hf_dns_name wanted;
 
-	wanted = (struct hf_dns_name){ .discover = { .dns = "many.lab.test", .server = server },
+	wanted = (struct hf_dns_name){ .config = { .dns = "many.lab.test", .server = server },
 				       .ipv4 = true,
 				       .on_result = take_list };
 	many = manners;
@@ -432,7 +432,7 @@ static struct hf_dns_watcher *follow_big(int count)
 	static struct hf_dns_name wanted;
 
 	wanted = (struct hf_dns_name){
-		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_big.lab.test", .server = server },
+		.config = { .type = HF_CONFIG_DNS_SRV, .dns = "_big.lab.test", .server = server },
 		.ipv4 = true,
 		.on_result = take_list,
 	};
