@@ -163,7 +163,7 @@ bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struc
  * unknown. */
 static bool may_be_from_service_file(const struct installed_pool *pool)
 {
-	return pool->file || pool->name[0] == '?';
+	return pool->service_file || pool->name[0] == '?';
 }
 
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,

@@ -49,12 +49,12 @@ static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwa
 	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
 
 	for (uint32_t id = 1; id < forwarding->backends->id_end && !backend->is_direct; id++) {
-		if (!hf_is_direct(forwarding->written[id].encapsulation) ||
+		if (!hf_is_direct(forwarding->written_backend[id].encapsulation) ||
 		    !hf_address_equal(&hf_backends_get(forwarding->backends, id)->address,
 				      &backend->address))
 			continue;
 		backend->is_direct = true;
-		memcpy(backend->macs, hops[forwarding->written[id].nexthop].macs,
+		memcpy(backend->macs, hops[forwarding->written_backend[id].nexthop].macs,
 		       sizeof(backend->macs));
 	}
 }

@@ -59,9 +59,9 @@ void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_
 	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
 
 	for (uint32_t id = 1; id < forwarding->backends->id_end; id++)
-		if (hf_is_direct(forwarding->written[id].encapsulation) &&
-		    memcmp(hops[forwarding->written[id].nexthop].macs, frame, sizeof(hops->macs)) ==
-			    0)
+		if (hf_is_direct(forwarding->written_backend[id].encapsulation) &&
+		    memcmp(hops[forwarding->written_backend[id].nexthop].macs, frame,
+			   sizeof(hops->macs)) == 0)
 			*to = hf_backends_get(forwarding->backends, id)->address;
 }
 

@@ -23,18 +23,18 @@ static int build_filter_table(const struct hf_config *config, const uint16_t *se
 int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 			   const uint16_t *service_ids)
 {
-	const uint64_t key = hf_filters_key(config, service_ids);
+	const uint64_t lists_hash = hf_filters_key(config, service_ids);
 	HF_AUTO_CLOSE int table_fd = -1;
 	int err;
 
-	if (key == p->filters_key)
+	if (lists_hash == p->filters_key)
 		return 0;
-	if (key && (table_fd = build_filter_table(config, service_ids)) < 0)
+	if (lists_hash && (table_fd = build_filter_table(config, service_ids)) < 0)
 		return table_fd;
 	err = hf_dataplane_set_filters(p->dataplane, table_fd);
 	if (err)
 		return err;
 	hf_filters_set_flags(p->dataplane->has_filter, config, service_ids);
-	p->filters_key = key;
+	p->filters_key = lists_hash;
 	return 0;
 }

@@ -37,9 +37,9 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 }
 
 void hf_forwarding_set_interfaces(struct hf_forwarding *f, char *const *names, uint32_t count,
-				  bool kernel_sends)
+				  bool kernel_sends_all)
 {
-	f->kernel_sends = kernel_sends;
+	f->kernel_sends_all = kernel_sends_all;
 	f->interfaces = names;
 	f->interface_count = count;
 }
@@ -98,9 +98,9 @@ static struct hf_backend build_backend_entry(struct hf_forwarding *f, uint16_t i
 	if (hf_forwarding_is_off_link(f, id))
 		return hf_backend_entry(info, &source, HF_NO_NEXTHOP);
 	if (route.is_local) {
-		f->backend_interface = find_ingress_ifindex(f, &route);
+		f->own_backend_ifindex = find_ingress_ifindex(f, &route);
 		if (route.ifindex == LOOPBACK_IFINDEX)
-			route.ifindex = f->backend_interface;
+			route.ifindex = f->own_backend_ifindex;
 	}
 	if (f->path[id].mtu && (!route.mtu || f->path[id].mtu < route.mtu))
 		route.mtu = f->path[id].mtu;
@@ -112,17 +112,17 @@ static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_bac
 {
 	int err = 0;
 
-	if (memcmp(entry, &f->written[id], sizeof(*entry)) != 0)
+	if (memcmp(entry, &f->written_backend[id], sizeof(*entry)) != 0)
 		err = hf_dataplane_set_backend(f->dataplane, id, entry);
 	if (!err)
-		f->written[id] = *entry;
+		f->written_backend[id] = *entry;
 	return err;
 }
 
 static int write_backend(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
-	struct hf_backend entry = build_backend_entry(f, id), *written = &f->written[id];
+	struct hf_backend entry = build_backend_entry(f, id), *written = &f->written_backend[id];
 	char text[HF_ADDRESS_TEXT];
 
 	entry.is_on_link =
@@ -142,7 +142,7 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 
 int hf_forwarding_update_backend(struct hf_forwarding *f, uint16_t id)
 {
-	struct hf_backend entry = f->written[id];
+	struct hf_backend entry = f->written_backend[id];
 
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
@@ -165,20 +165,20 @@ int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address 
 
 /* Queries the kernel for the routes to the other nodes and to the backends: all of them if `all`,
  * and otherwise those not queried yet. */
-static int query_routes(struct hf_forwarding *f, bool all)
+static int query_routes(struct hf_forwarding *f, bool refresh_all)
 {
 	for (uint32_t id = 1; id < f->backends->id_end; id++) {
 		const struct hf_backend_info *info = hf_backends_get(f->backends, id);
 		int err;
 
-		if (!hf_backend_exists(info) || (!all && f->has_queried_route[id]))
+		if (!hf_backend_exists(info) || (!refresh_all && f->has_queried_route[id]))
 			continue;
 		err = hf_forwarding_lookup_route(f, &info->address, &f->route[id]);
 		if (err)
 			return err;
 		f->has_queried_route[id] = true;
 	}
-	f->are_missing_current = false;
+	f->is_missing_list_current = false;
 	return hf_peers_query_routes(f);
 }
 
@@ -256,16 +256,16 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	int err;
 
 	write_macs(f);
-	f->backend_interface = 0;
+	f->own_backend_ifindex = 0;
 	err = for_each_backend(f, claim_nexthop);
-	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
+	hf_dataplane_set_own_backend(f->dataplane, f->own_backend_ifindex,
 				     hf_netlink_get_ifindex(HF_NODE_LINK),
 				     hf_netlink_get_ifindex(HF_HOST_LINK));
 	hf_peers_claim_nexthops(f);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
-		err = hf_nexthops_write(&f->nexthops, f->kernel_sends);
+		err = hf_nexthops_write(&f->nexthops, f->kernel_sends_all);
 	if (!err)
 		err = for_each_backend(f, write_backend);
 	if (!err)
@@ -280,15 +280,15 @@ static int write_member_state(struct hf_forwarding *f, uint16_t id)
 	const struct hf_memberships *memberships = &f->pools->memberships;
 	const struct hf_membership *member = hf_memberships_first(memberships, id);
 	struct hf_backend_info *info = &f->backends->info[id];
-	bool differs = hf_memberships_differ(memberships, id, hf_backend_member_state(info));
+	bool states_differ = hf_memberships_differ(memberships, id, hf_backend_member_state(info));
 	int err = 0;
 
-	for (; differs && member && !err; member = hf_memberships_next(memberships, member))
+	for (; states_differ && member && !err; member = hf_memberships_next(memberships, member))
 		err = hf_dataplane_set_member_state(f->dataplane, member->pool, id,
 						    hf_membership_dataplane_state(member));
 	if (err)
 		return err;
-	info->has_per_pool_state = differs;
+	info->has_per_pool_state = states_differ;
 	return hf_forwarding_update_backend(f, id);
 }
 
@@ -401,7 +401,7 @@ bool hf_forwarding_should_probe_mtu(const struct hf_forwarding *f,
 
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
 {
-	return f->nexthops.entry[f->written[backend].nexthop].written.mtu;
+	return f->nexthops.entry[f->written_backend[backend].nexthop].written.mtu;
 }
 
 void hf_forwarding_set_path_mtu(struct hf_forwarding *f, uint16_t id, uint16_t mtu,
@@ -456,10 +456,10 @@ bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 const struct hf_missing_address *hf_forwarding_missing_addresses(struct hf_forwarding *f,
 								 uint32_t *count)
 {
-	if (!f->are_missing_current)
+	if (!f->is_missing_list_current)
 		f->missing_address_count =
 			hf_own_addresses_find_missing(f->plan->config, f->missing_addresses);
-	f->are_missing_current = true;
+	f->is_missing_list_current = true;
 	*count = f->missing_address_count;
 	return f->missing_addresses;
 }
@@ -472,7 +472,7 @@ static void remove_drained_backend(void *context, uint16_t id)
 
 	hf_notice("backend %s has drained and was removed",
 		  hf_address_format(&hf_backends_get(f->backends, id)->address, text));
-	f->written[id] = none;
+	f->written_backend[id] = none;
 	f->path[id].mtu = 0;
 	f->has_queried_route[id] = false;
 	hf_pools_purge_backend(f->pools, id);
@@ -493,7 +493,7 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 		f->needs_write = true;
 	}
 	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
-	hf_pools_expire_fresh_flags(f->pools, now);
+	hf_pools_expire_change_flags(f->pools, now);
 	/* A service that left the configuration has drained. */
 	if (hf_service_drains_any_expired(&f->pools->service_drains, now))
 		hf_pools_apply(f->pools, f->plan, now);

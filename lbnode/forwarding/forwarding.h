@@ -47,10 +47,10 @@ struct hf_forwarding {
 	/* Indexes of `interfaces`; a renamed interface keeps its program. */
 	uint32_t ifindex[HF_MACS_MAX / 2];
 	uint32_t interface_count;
-	bool kernel_sends; /* the BPF program runs in tc or in generic XDP mode */
+	bool kernel_sends_all; /* the BPF program runs in tc or in generic XDP mode */
 	uint64_t macs[HF_MACS_MAX];
 	/* Where this node's own backend gets packets; 0: it is no backend. */
-	uint32_t backend_interface;
+	uint32_t own_backend_ifindex;
 	struct hf_route route[HF_MAX_BACKENDS];
 	bool has_queried_route[HF_MAX_BACKENDS]; /* `route` has been fetched from the kernel */
 	struct {
@@ -58,11 +58,12 @@ struct hf_forwarding {
 		uint16_t mtu; /* measured path MTU in bytes; 0: use the route's MTU */
 	} path[HF_MAX_BACKENDS];
 	bool needs_write; /* a path has changed, so the maps must be written again */
-	struct hf_backend written[HF_MAX_BACKENDS]; /* copy of the data plane's backend map */
+	/* Copy of the data plane's backend map. */
+	struct hf_backend written_backend[HF_MAX_BACKENDS];
 	struct hf_pools *pools;
 	struct hf_missing_address missing_addresses[HF_MISSING_ADDRESSES_MAX];
 	uint32_t missing_address_count;
-	bool are_missing_current; /* `missing_addresses` is up to date with the routes */
+	bool is_missing_list_current; /* `missing_addresses` is up to date with the routes */
 };
 
 /* Creates the module, and reads the kernel's links and neighbours. The three arguments are
@@ -74,7 +75,7 @@ void hf_forwarding_delete(struct hf_forwarding *forwarding);
 /* Sets the ingress interfaces, and whether the BPF program runs on them in tc or in generic XDP
  * mode. The names are borrowed, and must remain valid. */
 void hf_forwarding_set_interfaces(struct hf_forwarding *forwarding, char *const *names,
-				  uint32_t count, bool kernel_sends);
+				  uint32_t count, bool kernel_sends_all);
 
 /*
  * Writes a plan into the maps. `old_plan` is the active one, or NULL; it is restored on failure.

@@ -20,8 +20,8 @@
 
 /* Backends are published only while the KV store has fewer entries than this. The limits leave
  * space for drains, and for backends that are new. */
-#define STORE_LIMIT_FOR_NEW (HF_POOL_KV_ENTRIES_MAX / 2)
-#define STORE_LIMIT_FOR_OLD (HF_POOL_KV_ENTRIES_MAX / 4)
+#define STORE_LIMIT_FOR_NEW    (HF_POOL_KV_ENTRIES_MAX / 2)
+#define STORE_LIMIT_FOR_OTHERS (HF_POOL_KV_ENTRIES_MAX / 4)
 
 void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
 {
@@ -122,7 +122,7 @@ void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_kv_
 		const struct hf_membership *member = &p->memberships.all[i];
 
 		if (hf_disagreement_is_lasting(&p->pool[member->pool].disagreement, kv->now))
-			publish_backend(p, member, STORE_LIMIT_FOR_OLD, kv, &published_count);
+			publish_backend(p, member, STORE_LIMIT_FOR_OTHERS, kv, &published_count);
 	}
 }
 
@@ -162,16 +162,16 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 			  const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	const int same_pool = hf_pools_find_by_hash(p, drain->pool_hash);
+	const int named_pool = hf_pools_find_by_hash(p, drain->pool_hash);
 	bool has_changed =
-		same_pool >= 0 && learn_for_pool(p, backends, same_pool, drain, now, until);
+		named_pool >= 0 && learn_for_pool(p, backends, named_pool, drain, now, until);
 
 	for (uint32_t i = 0; i < drain->services.count; i++) {
 		const struct hf_service *s = &drain->services.all[i];
 		const struct hf_service *own_service = hf_service_run_all_passes(
 			p->services, s->address, s->family, s->port, s->protocol);
 
-		if (own_service && own_service->pool != same_pool)
+		if (own_service && own_service->pool != named_pool)
 			has_changed |=
 				learn_for_pool(p, backends, own_service->pool, drain, now, until);
 	}

@@ -26,10 +26,10 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 		if (hop->route.ifindex == route->ifindex && hop->route.mtu == route->mtu &&
 		    hop->route.is_local == route->is_local &&
 		    hf_address_equal(&hop->route.via, &route->via)) {
-			hop->claimed = true;
+			hop->is_claimed = true;
 			return i;
 		}
-		if (!hop->used && !hop->claimed && !free_id)
+		if (!hop->is_in_use && !hop->is_claimed && !free_id)
 			free_id = i;
 	}
 	if (!free_id) {
@@ -39,18 +39,18 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 	}
 	hops->entry[free_id] = (struct hf_hop_entry){
 		.route = *route,
-		.claimed = true,
+		.is_claimed = true,
 		.written = hops->entry[free_id].written,
 	};
 	return free_id;
 }
 
-static void log_hop(const struct hf_hop_entry *hop, bool resolved)
+static void log_hop(const struct hf_hop_entry *hop, bool is_resolved)
 {
 	char text[HF_ADDRESS_TEXT];
 
 	hf_address_format(&hop->route.via, text);
-	if (resolved)
+	if (is_resolved)
 		hf_notice("next hop %s is resolved", text);
 	else
 		hf_warning("next hop %s does not answer, or its link is down: packets to it are "
@@ -59,19 +59,19 @@ static void log_hop(const struct hf_hop_entry *hop, bool resolved)
 }
 
 /* Returns whether XDP can redirect frames to the device. The result is cached. */
-static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
+static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool is_jumbo)
 {
 	struct hf_hop_device *device = hops->device;
 
-	if (hops->kernel_sends)
+	if (hops->kernel_sends_all)
 		return true;
 	for (uint32_t i = 0; i < hops->device_count; i++, device++)
-		if (device->ifindex == ifindex && device->jumbo == jumbo)
+		if (device->ifindex == ifindex && device->is_jumbo == is_jumbo)
 			return device->can_redirect;
 	if (hops->device_count == HF_HOP_DEVICES)
-		return hf_xdp_can_transmit(ifindex, jumbo);
+		return hf_xdp_can_transmit(ifindex, is_jumbo);
 	hops->device_count++;
-	*device = (struct hf_hop_device){ ifindex, jumbo, hf_xdp_can_transmit(ifindex, jumbo),
+	*device = (struct hf_hop_device){ ifindex, is_jumbo, hf_xdp_can_transmit(ifindex, is_jumbo),
 					  false };
 	return device->can_redirect;
 }
@@ -83,15 +83,15 @@ bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 	bool changed = false;
 
 	for (uint32_t i = 0; i < hops->device_count; i++) {
-		struct hf_hop_device *d = &hops->device[i];
-		bool can_redirect = hf_xdp_can_transmit(d->ifindex, d->jumbo);
+		struct hf_hop_device *device = &hops->device[i];
+		bool can_redirect = hf_xdp_can_transmit(device->ifindex, device->is_jumbo);
 
-		changed |= can_redirect != d->can_redirect;
-		d->can_redirect = can_redirect;
-		if (can_redirect != d->is_logged)
+		changed |= can_redirect != device->can_redirect;
+		device->can_redirect = can_redirect;
+		if (can_redirect != device->has_logged_fallback)
 			continue;
-		d->is_logged = !can_redirect;
-		if_indextoname(d->ifindex, name);
+		device->has_logged_fallback = !can_redirect;
+		if_indextoname(device->ifindex, name);
 		if (can_redirect)
 			hf_notice("packets leave interface %s by XDP again", name);
 		else
@@ -159,13 +159,13 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 	return err;
 }
 
-int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends)
+int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends_all)
 {
 	int err = 0;
 
-	hops->kernel_sends = kernel_sends;
+	hops->kernel_sends_all = kernel_sends_all;
 	for (uint32_t id = 1; id <= hops->max_id && !err; id++)
-		if (hops->entry[id].claimed)
+		if (hops->entry[id].is_claimed)
 			err = write_hop(hops, id);
 	return err;
 }
@@ -178,12 +178,12 @@ int hf_nexthops_release_unclaimed(struct hf_nexthops *hops)
 	for (uint32_t id = 1; id <= hops->max_id; id++) {
 		struct hf_hop_entry *hop = &hops->entry[id];
 
-		if (hop->used && !hop->claimed && !err) {
+		if (hop->is_in_use && !hop->is_claimed && !err) {
 			err = hf_dataplane_set_nexthop(hops->dataplane, id, &none);
 			*hop = (struct hf_hop_entry){ 0 };
 		}
-		hop->used = hop->claimed;
-		hop->claimed = false;
+		hop->is_in_use = hop->is_claimed;
+		hop->is_claimed = false;
 	}
 	return err;
 }
@@ -193,6 +193,6 @@ uint32_t hf_nexthops_count_unresolved(const struct hf_nexthops *hops)
 	uint32_t count = 0;
 
 	for (uint32_t id = 1; id <= hops->max_id; id++)
-		count += hops->entry[id].used && !hops->entry[id].written.ifindex;
+		count += hops->entry[id].is_in_use && !hops->entry[id].written.ifindex;
 	return count;
 }

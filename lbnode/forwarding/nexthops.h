@@ -21,8 +21,8 @@
 
 struct hf_hop_entry {
 	struct hf_route route; /* the route's source address is ignored */
-	bool used;	       /* a backend's entry may refer to this one */
-	bool claimed;	       /* claimed in the current round */
+	bool is_in_use;	       /* a backend's entry may refer to this one */
+	bool is_claimed;       /* claimed in the current round */
 	bool was_unresolved;   /* the neighbour was unresolved at the last write */
 	bool is_sent_by_kernel;
 	struct hf_nexthop written;
@@ -31,9 +31,9 @@ struct hf_hop_entry {
 /* A device that next hops use. */
 struct hf_hop_device {
 	uint32_t ifindex;
-	bool jumbo;
-	bool can_redirect; /* XDP can redirect frames to the device */
-	bool is_logged;	   /* the lack of XDP redirect has been logged */
+	bool is_jumbo;
+	bool can_redirect;	  /* XDP can redirect frames to the device */
+	bool has_logged_fallback; /* the lack of XDP redirect has been logged */
 };
 
 /* Zero-initialize it, and set the first three fields. */
@@ -42,7 +42,7 @@ struct hf_nexthops {
 	struct hf_netlink *netlink;
 	const struct hf_network *network;
 	/* In tc and in generic XDP mode, the kernel sends all redirected frames, on any device. */
-	bool kernel_sends;
+	bool kernel_sends_all;
 	/* Set when the kernel's full neighbour table has been logged. */
 	bool is_neighbour_table_full;
 	struct hf_hop_device device[HF_HOP_DEVICES];
@@ -57,7 +57,7 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 
 /* Writes the claimed next hops that have changed, and makes the kernel keep their neighbours
  * resolved. Returns 0 or a negative errno, which is logged. */
-int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends);
+int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends_all);
 
 /* Ends the round: empties the entries that nobody claimed. Returns 0 or a negative errno, which is
  * logged. */

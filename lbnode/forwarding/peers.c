@@ -10,11 +10,11 @@
 #include "lib/base/log.h"
 
 /* Replaces the table in memory, but preserves its keys. hf_peers_write() writes it to the map. */
-static void replace_cluster_table(struct hf_forwarding *f, struct hf_cluster *next)
+static void replace_cluster_table(struct hf_forwarding *f, struct hf_cluster *new_cluster)
 {
-	memcpy(next->hop_key, f->cluster.hop_key, sizeof(next->hop_key));
-	next->hop_key_count = f->cluster.hop_key_count;
-	f->cluster = *next;
+	memcpy(new_cluster->hop_key, f->cluster.hop_key, sizeof(new_cluster->hop_key));
+	new_cluster->hop_key_count = f->cluster.hop_key_count;
+	f->cluster = *new_cluster;
 }
 
 void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *keys)
@@ -31,8 +31,8 @@ void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *k
 
 int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_report *report)
 {
-	struct hf_cluster next;
-	int err = hf_cluster_build(&next, report, &f->cluster);
+	struct hf_cluster new_cluster;
+	int err = hf_cluster_build(&new_cluster, report, &f->cluster);
 
 	if (err) {
 		hf_error("can't use syncd's view of the cluster: %s; the previous one stays in "
@@ -40,7 +40,7 @@ int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_r
 			 err == -ENOENT ? "it does not name this node" : strerror(-err));
 		return err;
 	}
-	replace_cluster_table(f, &next);
+	replace_cluster_table(f, &new_cluster);
 	err = hf_peers_query_routes(f);
 	return err ? err : hf_forwarding_write(f);
 }

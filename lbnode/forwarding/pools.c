@@ -16,7 +16,7 @@
 
 /* How long a changed slot stays flagged as fresh. It may have unknown UDP flows until pools_udp.c
  * has marked it. */
-#define FRESH_MS 30000
+#define RECENT_CHANGE_MS 30000
 /* How long after a slot's change no unknown flow is assumed to belong to the new choice, since its
  * record (a pin replicated from another node) may still arrive. */
 #define RECORD_WAIT_MS 3000
@@ -64,7 +64,7 @@ void hf_pools_delete(struct hf_pools *p)
 
 void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choices *choices)
 {
-	pools->precomputed = choices;
+	pools->precomputed_choices = choices;
 }
 
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
@@ -119,7 +119,8 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].slots)
-			digest += hf_hash_mix64(p->pool[id].name_hash + p->pool[id].file + 1);
+			digest +=
+				hf_hash_mix64(p->pool[id].name_hash + p->pool[id].service_file + 1);
 	return digest;
 }
 
@@ -134,7 +135,7 @@ struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 
 		if (!pool->slots)
 			continue;
-		*to = (struct hf_held_table){ .slots = pool->size, .file = pool->file };
+		*to = (struct hf_held_table){ .slots = pool->size, .file = pool->service_file };
 		memcpy(to->name, pool->name, sizeof(to->name));
 		held->count++;
 	}
@@ -151,10 +152,10 @@ int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 
 /* The table is changed while packets use it. That is safe, since all readers and writers access a
  * slot as one word. */
-void hf_pools_expire_fresh_flags(struct hf_pools *p, struct hf_ms now)
+void hf_pools_expire_change_flags(struct hf_pools *p, struct hf_ms now)
 {
 	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++) {
-		if (!pool->changed_at.ms || now.ms - pool->changed_at.ms <= FRESH_MS)
+		if (!pool->changed_at.ms || now.ms - pool->changed_at.ms <= RECENT_CHANGE_MS)
 			continue;
 		pool->changed_at.ms = 0;
 		for (uint32_t i = 0; i < pool->size; i++)
@@ -172,9 +173,9 @@ void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 
 bool hf_pools_purge_step(struct hf_pools *p)
 {
-	uint32_t done = 0;
+	uint32_t visited = 0;
 
-	while (p->pools_to_purge && done < PURGE_BATCH_SLOTS) {
+	while (p->pools_to_purge && visited < PURGE_BATCH_SLOTS) {
 		struct installed_pool *pool = &p->pool[--p->pools_to_purge];
 
 		if (!pool->slots)
@@ -188,7 +189,7 @@ bool hf_pools_purge_step(struct hf_pools *p)
 				p->homes.hosts.change_count++;
 			}
 		}
-		done += pool->size;
+		visited += pool->size;
 	}
 	if (!p->pools_to_purge)
 		memset(p->is_purging, 0, sizeof(p->is_purging));
@@ -239,20 +240,20 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t slot_
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_query *q)
+uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_query *query)
 {
-	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->slot_hash);
+	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
 
-	if (slot && q->state == HF_PIN_TENTATIVE) {
+	if (slot && query->state == HF_PIN_TENTATIVE) {
 		const struct hf_backend_host *host =
 			&p->homes.hosts.host[slot->home ? slot->home : slot->backend];
 		/* A backend that can deny having a connection has by now either returned the packet
 		 * or got a tentative pin. */
 		const bool can_deny =
-			host->return_level && !(host->hidden & hf_service_bit(q->service));
+			host->return_level && !(host->hidden & hf_service_bit(query->service));
 
 		if (p->homes.old_services ||
-		    (slot->home ? can_deny : host->visible & hf_service_bit(q->service)))
+		    (slot->home ? can_deny : host->visible & hf_service_bit(query->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
 			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND
@@ -261,17 +262,17 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_query *q,
+bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_query *query,
 			     struct hf_ms now)
 {
-	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->slot_hash);
+	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
 
-	if (!slot || (slot->home && q->state == HF_PIN_TENTATIVE))
+	if (!slot || (slot->home && query->state == HF_PIN_TENTATIVE))
 		return slot;
-	if (!p->has_history && now.ms - p->first_applied.ms < WARM_UP_MS)
+	if (!p->has_adopted_tables && now.ms - p->first_applied_at.ms < WARM_UP_MS)
 		return false;
 	return !(slot->flags & HF_SLOT_RECENTLY_CHANGED) ||
-	       now.ms - p->pool[q->pool].changed_at.ms >= RECORD_WAIT_MS;
+	       now.ms - p->pool[query->pool].changed_at.ms >= RECORD_WAIT_MS;
 }
 
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
@@ -289,7 +290,7 @@ static bool is_same_pool(const struct installed_pool *installed, const struct hf
 void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config,
 			     uint32_t min_ms, struct hf_ms now, bool *differs)
 {
-	uint32_t at = 0;
+	uint32_t cursor = 0;
 
 	for (uint32_t id = 0; p->has_peers && id < p->homes.pool_end; id++) {
 		const struct installed_pool *installed = &p->pool[id];
@@ -298,9 +299,11 @@ void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *c
 		    now.ms - installed->disagreement.since.ms < min_ms || !installed->digest)
 			continue;
 		for (uint32_t i = 0;
-		     i < config->pool_count && !is_same_pool(installed, &config->pools[at]); i++)
-			at = (at + 1) % config->pool_count;
-		differs[at] |= config->pool_count && is_same_pool(installed, &config->pools[at]);
+		     i < config->pool_count && !is_same_pool(installed, &config->pools[cursor]);
+		     i++)
+			cursor = (cursor + 1) % config->pool_count;
+		differs[cursor] |=
+			config->pool_count && is_same_pool(installed, &config->pools[cursor]);
 	}
 }
 

@@ -46,7 +46,7 @@ struct hf_slot_set {
 /* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
 struct hf_udp_slots {
 	bool has_udp_service; /* the pool has a stateful service that is not TCP */
-	bool has_pins_by_client, is_marked;
+	bool has_pins_by_client, is_marked_valid;
 	struct hf_slot_set local; /* slots found in the current pass of the sweeper */
 	/* Slots that any node has published; slots flagged in the table. */
 	struct hf_slot_set published, marked;
@@ -56,8 +56,8 @@ struct hf_udp_slots {
 struct installed_pool {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": this id is free */
 	uint32_t size;
-	uint32_t file;	      /* the pool's service file, as in struct hf_config_pool */
-	uint64_t choices_key; /* hash of the inputs of the installed choices (choices.h) */
+	uint32_t service_file; /* the pool's service file, as in struct hf_config_pool */
+	uint64_t choices_key;  /* hash of the inputs of the installed choices (choices.h) */
 	/* The slots are in this lbnode's data plane, not the previous one's. */
 	bool is_in_own_dataplane;
 	bool has_quic_lb; /* QUIC connection IDs may carry the server IDs of the pool's backends */
@@ -69,22 +69,22 @@ struct installed_pool {
 	struct hf_pool_services services; /* the pool's stateful services, for KV entries */
 	uint64_t digest;		  /* the pool's digest in the plan; 0: not in the plan */
 	/* The pool's digests in table_comparison and home_comparison. */
-	uint32_t reported_tables, reported_homes;
+	uint32_t reported_table_digest, reported_home_digest;
 	struct hf_disagreement disagreement;
 };
 
 /* Other folders may read these fields, but only forwarding/ writes them. The exception is `homes`,
  * which the functions of homes/core/ update. */
 struct hf_pools {
-	struct hf_ms first_applied; /* when the first tables were built */
+	struct hf_ms first_applied_at; /* when the first tables were built */
 	/* Tables were taken over from a previous lbnode. */
-	bool has_history;
+	bool has_adopted_tables;
 	bool has_peers;	   /* there are other nodes that get this node's KV entries */
 	bool lacks_memory; /* a summary could not be allocated; the next plan retries */
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	/* Choices computed in advance for the next plan; NULL: none. */
-	const struct hf_choices *precomputed;
+	const struct hf_choices *precomputed_choices;
 	struct installed_pool pool[HF_MAX_POOLS];
 	struct hf_memberships memberships; /* which pools each backend is in */
 	bool is_purging[HF_MAX_BACKENDS];  /* backends that are being removed from the slots */
@@ -103,7 +103,7 @@ struct hf_pools {
 	uint64_t udp_store_digest;
 	uint64_t services_digest; /* the active plan's digest of all services */
 	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
-	struct hf_ms digests_published;
+	struct hf_ms digests_published_at;
 	struct hf_comparison table_comparison, home_comparison;
 };
 
@@ -142,7 +142,7 @@ void hf_pools_purge_backend(struct hf_pools *pools, uint16_t id);
 bool hf_pools_purge_step(struct hf_pools *pools);
 
 /* Clears the "recently changed" flags of pools whose slots changed long enough ago. */
-void hf_pools_expire_fresh_flags(struct hf_pools *pools, struct hf_ms now);
+void hf_pools_expire_change_flags(struct hf_pools *pools, struct hf_ms now);
 
 /* Returns whether a pin is an exception: in none of the backend's pools is the backend the choice
  * of the flow's slot. In pools where the client's address selects the slot, a pin does not reveal

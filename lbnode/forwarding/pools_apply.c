@@ -22,7 +22,7 @@ struct staged_pool {
 };
 
 /* All tables of a plan. They are all built before the first one is installed. */
-struct staged {
+struct staged_plan {
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
 	struct staged_pool pool[HF_CONFIG_POOLS_MAX];
 	bool is_in_plan[HF_MAX_POOLS]; /* indexed by pool id */
@@ -33,7 +33,7 @@ struct staged {
 	uint32_t pool_count;			/* number of pools staged so far */
 };
 
-static void free_staged(struct staged *staged)
+static void free_staged(struct staged_plan *staged)
 {
 	for (uint32_t i = 0; i < staged->pool_count; i++) {
 		if (staged->pool[i].table_fd >= 0)
@@ -69,7 +69,7 @@ static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_qui
 
 /* Returns whether the choices would be the same as the installed ones. The key, a hash of their
  * inputs, shows this without computing them. */
-static bool has_same_key(const struct installed_pool *installed, uint64_t key)
+static bool has_same_inputs(const struct installed_pool *installed, uint64_t key)
 {
 	return installed->slots && installed->is_in_own_dataplane && installed->choices_key == key;
 }
@@ -77,41 +77,44 @@ static bool has_same_key(const struct installed_pool *installed, uint64_t key)
 /* Computes the pool's choices, and creates a new table if they have changed. `to->choices_key` is
  * set already. */
 static int stage_table(const struct hf_pools *p, const struct installed_pool *installed,
-		       const struct hf_plan_pool *pool, struct staged_pool *to)
+		       const struct hf_plan_pool *pool, struct staged_pool *staged)
 {
 	const uint32_t size = pool->config->table_size;
 	uint16_t *choices = calloc(size, sizeof(*choices));
-	int err = choices ? hf_pool_table_build(choices, pool, p->backends,
-						hf_choices_find(p->precomputed, to->choices_key))
+	int err = choices ? hf_pool_table_build(
+				    choices, pool, p->backends,
+				    hf_choices_find(p->precomputed_choices, staged->choices_key))
 			  : -ENOMEM;
 
 	if (err)
 		hf_error("can't build the table of pool %s: %s", pool->config->name,
 			 strerror(-err));
 	else if (!has_same_choices(installed, choices))
-		err = to->table_fd = hf_kernel_table_create_slots(size, &to->slots);
-	if (to->slots) {
-		hf_slots_fill(to->slots, choices, installed->slots, size);
-		set_quic_lb_flags(to->slots, size, pool->config->quic_count);
+		err = staged->table_fd = hf_kernel_table_create_slots(size, &staged->slots);
+	if (staged->slots) {
+		hf_slots_fill(staged->slots, choices, installed->slots, size);
+		set_quic_lb_flags(staged->slots, size, pool->config->quic_count);
 	}
 	free(choices);
 	return err < 0 ? err : 0;
 }
 
-static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct staged *staged)
+static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool,
+		      struct staged_plan *staged)
 {
 	uint16_t id = hf_pools_find_id(p, pool->config);
 	struct installed_pool *installed = &p->pool[id];
-	struct staged_pool *to = &staged->pool[staged->pool_count];
+	struct staged_pool *staged_pool = &staged->pool[staged->pool_count];
 	int err = 0;
 
-	*to = (struct staged_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
-	if (!has_same_key(installed, to->choices_key))
-		err = stage_table(p, installed, pool, to);
+	*staged_pool =
+		(struct staged_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
+	if (!has_same_inputs(installed, staged_pool->choices_key))
+		err = stage_table(p, installed, pool, staged_pool);
 	if (err)
 		return err;
-	if (to->slots && installed->slots && p->memberships.all)
-		hf_pools_mark_new_backends(p, id, to->slots);
+	if (staged_pool->slots && installed->slots && p->memberships.all)
+		hf_pools_mark_new_backends(p, id, staged_pool->slots);
 	if (!installed->name[0])
 		hf_pools_init_pool(p, id, pool->config);
 	staged->pool_ids[staged->pool_count++] = id;
@@ -127,8 +130,8 @@ uint32_t hf_pools_find_outdated(const struct hf_pools *p, const struct hf_plan *
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
-		is_outdated[i] = !has_same_key(&p->pool[hf_pools_find_id(p, pool->config)],
-					       hf_choices_key(pool));
+		is_outdated[i] = !has_same_inputs(&p->pool[hf_pools_find_id(p, pool->config)],
+						  hf_choices_key(pool));
 		count += is_outdated[i];
 	}
 	return count;
@@ -146,12 +149,12 @@ static int create_service_map(const struct hf_pools *p, const struct hf_service_
 	return fd;
 }
 
-static int stage_services(struct hf_pools *p, const struct hf_config *config, struct staged *staged,
-			  struct hf_ms now)
+static int stage_services(struct hf_pools *p, const struct hf_config *config,
+			  struct staged_plan *staged, struct hf_ms now)
 {
 	uint16_t *const ids = staged->service_ids;
 	bool is_new[HF_MAX_SERVICES];
-	uint32_t new_bits = 0;
+	uint32_t new_service_bits = 0;
 	struct hf_service_table *table = staged->service_table = calloc(1, sizeof(*table));
 	int err;
 
@@ -170,10 +173,10 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config, st
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
 		if (is_new[i]) {
 			err = hf_dataplane_clear_service(p->dataplane, ids[i]);
-			new_bits |= hf_service_bit(ids[i]);
+			new_service_bits |= hf_service_bit(ids[i]);
 		}
-	if (new_bits)
-		hf_hosts_forget_services(&p->homes.hosts, new_bits);
+	if (new_service_bits)
+		hf_hosts_forget_services(&p->homes.hosts, new_service_bits);
 	return err;
 }
 
@@ -183,7 +186,7 @@ static void mark_pool_changed(struct hf_pools *p, uint16_t id, uint64_t digest, 
 	hf_all_homes_on_pool_change(&p->homes, id, HF_TABLES_DIFFER, now);
 }
 
-static void on_pool_installed(struct hf_pools *p, struct staged *staged, uint32_t i,
+static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, uint32_t i,
 			      struct hf_ms now)
 {
 	struct installed_pool *installed = &p->pool[staged->pool_ids[i]];
@@ -192,7 +195,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged *staged, uint32_
 	const bool has_quic_lb = pool->config->quic_count;
 
 	installed->choices_key = pool->choices_key;
-	installed->file = pool->config->file;
+	installed->service_file = pool->config->file;
 	if (pool->table_fd < 0 && installed->has_quic_lb != has_quic_lb)
 		set_quic_lb_flags(installed->slots, installed->size, has_quic_lb);
 	installed->has_quic_lb = has_quic_lb;
@@ -211,7 +214,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged *staged, uint32_
 	pool->slots = NULL;
 }
 
-static int install_pools(struct hf_pools *p, struct staged *staged, struct hf_ms now)
+static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct hf_ms now)
 {
 	struct hf_outer_entry entries[HF_CONFIG_POOLS_MAX];
 	uint32_t count = 0;
@@ -244,8 +247,8 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 
 /* Marks the pools that have changed by leaving the plan, or by losing flows to another pool's
  * service. */
-static void mark_other_pools_changed(struct hf_pools *p, const struct staged *staged,
-				     struct hf_ms now)
+static void mark_indirect_changes(struct hf_pools *p, const struct staged_plan *staged,
+				  struct hf_ms now)
 {
 	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		if (!staged->is_in_plan[id] && p->pool[id].digest)
@@ -257,7 +260,7 @@ static void mark_other_pools_changed(struct hf_pools *p, const struct staged *st
 	p->services_digest = staged->services_digest;
 }
 
-static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
+static void remove_unused_pools(struct hf_pools *p, const struct staged_plan *staged)
 {
 	struct hf_outer_entry entries[HF_MAX_POOLS];
 	uint32_t count = 0;
@@ -268,7 +271,7 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
 			continue;
 		/* Stop counting the pool against its service file's quota. There is only one old
 		 * service table, so its pools need no quota. */
-		p->pool[id].file = 0;
+		p->pool[id].service_file = 0;
 		if (p->homes.pool[id].is_in_old_services)
 			continue;
 		free_pool(p, id);
@@ -279,7 +282,7 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged *staged)
 
 /* Installs the pools first, and then the services that use them. Finally removes the pools that no
  * service uses. */
-static int install_staged(struct hf_pools *p, struct staged *staged, struct hf_ms now)
+static int install_staged(struct hf_pools *p, struct staged_plan *staged, struct hf_ms now)
 {
 	int err = install_pools(p, staged, now);
 
@@ -296,7 +299,7 @@ static int install_staged(struct hf_pools *p, struct staged *staged, struct hf_m
 		p->adopted_services = NULL;
 		p->services = staged->service_table;
 		staged->service_table = NULL;
-		mark_other_pools_changed(p, staged, now);
+		mark_indirect_changes(p, staged, now);
 		remove_unused_pools(p, staged);
 		hf_pools_collect_services(p);
 	}
@@ -310,7 +313,7 @@ static int compare_successors(const void *a, const void *b)
 
 /* Finds the successors of each pool: itself, and the pools that its services use from now on. Fills
  * `successors` sorted and without duplicates, and returns their number. */
-static uint32_t find_successors(const struct hf_pools *p, const struct staged *staged,
+static uint32_t find_successors(const struct hf_pools *p, const struct staged_plan *staged,
 				struct hf_pool_successor *successors)
 {
 	uint32_t found = 0, count = 0, i;
@@ -336,7 +339,7 @@ static uint32_t find_successors(const struct hf_pools *p, const struct staged *s
 }
 
 static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan,
-			   const struct staged *staged)
+			   const struct staged_plan *staged)
 {
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		p->dataplane->has_failed_over[staged->pool_ids[i]] = hf_usable_has_failed_over(
@@ -346,7 +349,7 @@ static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan,
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
 	struct hf_pool_successor successors[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
-	struct staged staged = { .services_fd = -1, .services_digest = plan->services_digest };
+	struct staged_plan staged = { .services_fd = -1, .services_digest = plan->services_digest };
 	uint32_t count = 0;
 	int err = 0;
 
@@ -356,8 +359,8 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 		err = stage_services(p, plan->config, &staged, now);
 	if (!err)
 		err = hf_pools_apply_filters(p, plan->config, staged.service_ids);
-	if (!p->first_applied.ms)
-		p->first_applied = now;
+	if (!p->first_applied_at.ms)
+		p->first_applied_at = now;
 	if (!err) {
 		count = find_successors(p, &staged, successors);
 		err = install_staged(p, &staged, now);

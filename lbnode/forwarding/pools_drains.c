@@ -17,8 +17,8 @@
 
 /* Returns whether the published entry already describes the drain. Only an entry's author changes
  * it from up to down. Nodes whose checks differ would otherwise correct each other for ever. */
-static bool is_up_to_date(const struct hf_kv_entry *published, const struct hf_drain *drain,
-			  struct hf_stamp expires, const struct hf_kv_access *kv)
+static bool is_already_published(const struct hf_kv_entry *published, const struct hf_drain *drain,
+				 struct hf_stamp expires, const struct hf_kv_access *kv)
 {
 	struct hf_drain old_drain;
 
@@ -41,7 +41,7 @@ bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
 	hf_drain_key(drain, key);
 	if (!drain->pool_hash || stamps_left <= 0 ||
 	    hf_kv_count(kv->store) >= HF_POOL_KV_ENTRIES_MAX ||
-	    is_up_to_date(hf_kv_find(kv->store, key, sizeof(key)), drain, entry.expires, kv))
+	    is_already_published(hf_kv_find(kv->store, key, sizeof(key)), drain, entry.expires, kv))
 		return false;
 	entry.body_length = hf_drain_encode(drain, body);
 	kv->publish(kv->context, entry);
@@ -94,8 +94,8 @@ const struct hf_kv_entry *hf_next_drain_entry(const struct hf_kv_access *kv, uin
 	return entry;
 }
 
-static const struct hf_membership *find_member(const struct hf_pools *p,
-					       const struct hf_drain *drain)
+static const struct hf_membership *find_drain_member(const struct hf_pools *p,
+						     const struct hf_drain *drain)
 {
 	const uint16_t id = hf_backends_id(p->backends, drain->backend.identity);
 	const int pool = hf_pools_find_by_hash(p, drain->pool_hash);
@@ -109,7 +109,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 
 	if (drain->is_service)
 		return !hf_service_drains_has(&p->service_drains, &drain->service);
-	member = find_member(p, drain);
+	member = find_drain_member(p, drain);
 	if (drain->still_serves)
 		return !member || !hf_membership_is_in_use(member);
 	return !hf_backends_id(p->backends, drain->backend.identity) ||
@@ -120,7 +120,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
  * an entry, because it would move UDP flows, and its author may be dead. */
 static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
-	const struct hf_membership *member = drain->is_down ? find_member(p, drain) : NULL;
+	const struct hf_membership *member = drain->is_down ? find_drain_member(p, drain) : NULL;
 
 	return member && member->member_state == HF_IN_POOL_ACTIVE;
 }
@@ -160,14 +160,14 @@ static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_ou
 	const struct hf_config_pool pool = { .name = name, .table_size = 1 };
 	struct hf_slot *slots = NULL;
 	uint16_t id;
-	int table;
+	int table_fd;
 
 	snprintf(name, sizeof(name), "?%llx", (unsigned long long)name_hash);
 	id = hf_pools_find_id(p, &pool);
-	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_create_slots(1, &slots) : -1;
-	if (table < 0)
+	table_fd = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_create_slots(1, &slots) : -1;
+	if (table_fd < 0)
 		return -1;
-	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table };
+	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table_fd };
 	hf_pools_init_pool(p, id, &pool);
 	p->pool[id].name_hash = name_hash;
 	p->pool[id].slots = p->homes.pool[id].slots = slots;
@@ -181,7 +181,7 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_kv_ac
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	struct hf_outer_entry tables[HF_CONFIG_POOLS_MAX];
-	uint32_t count = 0, added = 0;
+	uint32_t count = 0, table_count = 0;
 
 	while ((entry = hf_next_drain_entry(kv, &cursor, &drain)) &&
 	       p->service_drains.count < HF_MAX_SERVICES) {
@@ -192,16 +192,17 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_kv_ac
 		    hf_service_is_covered(p->services, &drain.service))
 			continue;
 		pool = hf_pools_find_by_hash(p, drain.pool_hash);
-		if (pool < 0 && (pool = add_removed_pool(p, drain.pool_hash, tables, &added)) < 0)
+		if (pool < 0 &&
+		    (pool = add_removed_pool(p, drain.pool_hash, tables, &table_count)) < 0)
 			continue;
 		drain.service.pool = pool;
 		drain.service.table_size = p->pool[pool].size;
 		count += !hf_service_drains_add(&p->service_drains, &drain.service,
 						drain_deadline(entry, kv));
 	}
-	hf_dataplane_set_pools(p->dataplane, tables, added);
-	while (added)
-		close(tables[--added].table);
+	hf_dataplane_set_pools(p->dataplane, tables, table_count);
+	while (table_count)
+		close(tables[--table_count].table);
 	return count;
 }
 

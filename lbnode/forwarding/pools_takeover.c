@@ -14,10 +14,11 @@ struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
 	struct hf_ms drain_until;
-	uint16_t id;			     /* id of the pool that is being adopted */
+	uint16_t new_id;		     /* id of the pool that is being adopted */
 	struct hf_membership *member_states; /* the previous lbnode's, with its pool ids */
 	uint32_t member_state_count;
-	uint16_t new_ids[HF_MAX_POOLS]; /* by old pool id: the new id plus 1; 0: not adopted */
+	/* By old pool id: the new id plus 1; 0: not adopted. */
+	uint16_t new_id_plus_1[HF_MAX_POOLS];
 };
 
 /* Calls hf_takeover_slots() for the pool that had the id `old_id` in the previous lbnode. */
@@ -35,12 +36,12 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 			struct hf_slot *slots)
 {
 	struct hf_pools *p = a->pools;
-	struct installed_pool *installed = &p->pool[a->id];
-	struct hf_homes *homes = &p->homes.pool[a->id];
+	struct installed_pool *installed = &p->pool[a->new_id];
+	struct hf_homes *homes = &p->homes.pool[a->new_id];
 
-	a->new_ids[old_id] = a->id + 1;
-	hf_pools_init_pool(p, a->id, pool);
-	p->has_history = true;
+	a->new_id_plus_1[old_id] = a->new_id + 1;
+	hf_pools_init_pool(p, a->new_id, pool);
+	p->has_adopted_tables = true;
 	installed->slots = slots;
 	installed->is_in_own_dataplane = false;
 	*homes = (struct hf_homes){ .slots = slots, .size = installed->size };
@@ -52,7 +53,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 		if (slots[i].backend != HF_NO_BACKEND)
 			hf_memberships_add(
 				&p->memberships,
-				&(struct hf_membership){ a->id, slots[i].backend,
+				&(struct hf_membership){ a->new_id, slots[i].backend,
 							 .member_state = HF_IN_POOL_ACTIVE });
 }
 
@@ -76,7 +77,7 @@ static void adopt_member_states(const struct adoption *a, uint16_t old_id)
 
 		if (membership.pool != old_id)
 			continue;
-		membership.pool = a->id;
+		membership.pool = a->new_id;
 		hf_memberships_add(&a->pools->memberships, &membership);
 	}
 }
@@ -87,16 +88,16 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 {
 	struct hf_slot *slots;
 	uint32_t size;
-	int table = open_old_slots(a, old_id, &slots, &size);
+	int table_fd = open_old_slots(a, old_id, &slots, &size);
 
-	if (table < 0)
+	if (table_fd < 0)
 		return false;
-	close(table);
+	close(table_fd);
 	if (size != pool->table_size) {
 		hf_kernel_table_unmap(slots, size * sizeof(*slots));
 		return false;
 	}
-	a->id = hf_pools_find_id(a->pools, pool);
+	a->new_id = hf_pools_find_id(a->pools, pool);
 	adopt_member_states(a, old_id);
 	adopt_slots(a, pool, old_id, slots);
 	return true;
@@ -113,17 +114,17 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 		char name[16];
 		struct hf_config_pool pool = { .name = name };
 		struct hf_slot *slots;
-		int table;
+		int table_fd;
 
-		if (!s->protocol || s->pool >= HF_MAX_POOLS || a->new_ids[s->pool])
+		if (!s->protocol || s->pool >= HF_MAX_POOLS || a->new_id_plus_1[s->pool])
 			continue;
-		table = open_old_slots(a, s->pool, &slots, &pool.table_size);
-		if (table < 0)
+		table_fd = open_old_slots(a, s->pool, &slots, &pool.table_size);
+		if (table_fd < 0)
 			continue;
 		snprintf(name, sizeof(name), "?%u", s->pool);
-		a->id = hf_pools_find_id(a->pools, &pool);
+		a->new_id = hf_pools_find_id(a->pools, &pool);
 		adopt_slots(a, &pool, s->pool, slots);
-		entries[count++] = (struct hf_outer_entry){ .key = a->id, .table = table };
+		entries[count++] = (struct hf_outer_entry){ .key = a->new_id, .table = table_fd };
 	}
 	hf_dataplane_set_pools(a->pools->dataplane, entries, count);
 	while (count)
@@ -133,13 +134,13 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 /* Replaces the service's old pool id by the new one. Returns false if the pool was not adopted. */
 static bool renumber_pool(const struct adoption *a, struct hf_service *service)
 {
-	if (service->pool >= HF_MAX_POOLS || !a->new_ids[service->pool])
+	if (service->pool >= HF_MAX_POOLS || !a->new_id_plus_1[service->pool])
 		return false;
-	service->pool = a->new_ids[service->pool] - 1;
+	service->pool = a->new_id_plus_1[service->pool] - 1;
 	return true;
 }
 
-static bool has_service(const struct hf_config *config, const struct hf_service *service)
+static bool is_configured(const struct hf_config *config, const struct hf_service *service)
 {
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
@@ -164,7 +165,7 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
 		struct hf_service removed = table->cell[i];
 
-		if (removed.protocol && !has_service(config, &removed) &&
+		if (removed.protocol && !is_configured(config, &removed) &&
 		    renumber_pool(a, &removed))
 			hf_service_drains_add(&a->pools->service_drains, &removed, a->drain_until);
 	}
@@ -182,7 +183,7 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 {
 	struct adoption a = { p, instance, .drain_until.ms = now.ms + config->timeouts.drain_ms };
 	struct hf_service_table *table = malloc(sizeof(*table));
-	bool done[HF_CONFIG_POOLS_MAX] = { false };
+	bool is_adopted[HF_CONFIG_POOLS_MAX] = { false };
 
 	a.member_states = calloc(HF_MAX_MEMBER_STATES, sizeof(*a.member_states));
 	if (!table || !a.member_states ||
@@ -197,8 +198,9 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 		const struct hf_service key = hf_service_key(s),
 					*old_service = hf_service_find_key(table, &key);
 
-		if (old_service && !done[s->pool])
-			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], old_service->pool);
+		if (old_service && !is_adopted[s->pool])
+			is_adopted[s->pool] =
+				adopt_pool(&a, &config->pools[s->pool], old_service->pool);
 	}
 	adopt_services(&a, config, table);
 	free(a.member_states);

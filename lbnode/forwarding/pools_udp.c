@@ -15,7 +15,7 @@
 #include "lib/packet/flow_hash.h"
 
 /* An entry is renewed after half of this time. */
-#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND)
+#define ENTRY_LIFETIME_STAMPS (120 * HF_STAMPS_PER_SECOND)
 
 struct udp_slots_key {
 	uint8_t kind;
@@ -60,7 +60,7 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
  * because other nodes may still have the old table. */
 void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	const bool is_explained = may_match_choice(p, flow_hash, backend);
+	const bool matches_some_pool = may_match_choice(p, flow_hash, backend);
 
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member)) {
@@ -73,7 +73,7 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 			pool->udp.has_pins_by_client = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
-			  (!is_explained || has_ever_changed(&pool->slots[slot]))))
+			  (!matches_some_pool || has_ever_changed(&pool->slots[slot]))))
 			add_slot(&pool->udp.local, slot);
 	}
 }
@@ -82,7 +82,7 @@ static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv
 			     struct hf_stamp now)
 {
 	const bool is_current = published && published->body_length == sizeof(*found) &&
-				published->expires.tenths > now.tenths + ENTRY_LIFETIME / 2;
+				published->expires.tenths > now.tenths + ENTRY_LIFETIME_STAMPS / 2;
 	uint8_t missing = 0;
 
 	for (size_t i = 0; i < sizeof(*found); i++)
@@ -93,9 +93,10 @@ static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv
 static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_access *kv)
 {
 	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
-	const struct hf_kv_entry entry = { (const uint8_t *)&key, pool->udp.local.byte, sizeof(key),
-					   sizeof(pool->udp.local),
-					   .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) };
+	const struct hf_kv_entry entry = {
+		(const uint8_t *)&key, pool->udp.local.byte, sizeof(key), sizeof(pool->udp.local),
+		.expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS)
+	};
 	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
 
 	/* If clients' addresses select the slots, a pin may belong to any slot. */
@@ -123,10 +124,10 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *
 
 static void mark_udp_slots(struct installed_pool *pool)
 {
-	if (pool->udp.is_marked &&
+	if (pool->udp.is_marked_valid &&
 	    !memcmp(&pool->udp.published, &pool->udp.marked, sizeof(pool->udp.published)))
 		return;
-	pool->udp.is_marked = true;
+	pool->udp.is_marked_valid = true;
 	pool->udp.marked = pool->udp.published;
 	for (uint32_t i = 0; i < pool->size; i++)
 		if (has_slot(&pool->udp.marked, i) !=
@@ -168,7 +169,7 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 }
 
 /* Returns whether the service's flows had other slots in `old_table`, which may be NULL. */
-static bool has_other_slots(const struct hf_service_table *old_table, const struct hf_service *s)
+static bool is_remapped(const struct hf_service_table *old_table, const struct hf_service *s)
 {
 	const struct hf_service *old_service =
 		old_table ? hf_service_run_all_passes(old_table, s->address, s->family, s->port,
@@ -191,7 +192,7 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
 			p->pool[s->pool].udp.has_udp_service = true;
 			has_remapped_service[s->pool] |=
-				has_other_slots(p->adopted_services ?: p->services, s);
+				is_remapped(p->adopted_services ?: p->services, s);
 		}
 	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		struct installed_pool *pool = &p->pool[id];

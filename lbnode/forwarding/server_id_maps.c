@@ -63,17 +63,17 @@ uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *maps, uint16_t
 	const struct hf_quic_format *format;
 	const struct hf_server_id_entry *found;
 	struct hf_server_id key = { .pool = pool };
-	struct hf_quic_id id = { 0 };
+	struct hf_quic_id conn_id = { 0 };
 
-	if (!length || length > sizeof(id.byte))
+	if (!length || length > sizeof(conn_id.byte))
 		return HF_NO_BACKEND;
-	memcpy(id.byte, bytes, length);
-	format = &maps->formats[pool].format[hf_quic_rotation(&id)];
+	memcpy(conn_id.byte, bytes, length);
+	format = &maps->formats[pool].format[hf_quic_rotation(&conn_id)];
 	if (!format->length || format->length >= length)
 		return HF_NO_BACKEND;
-	hf_quic_lb_decode(format, &id);
+	hf_quic_lb_decode(format, &conn_id);
 	key.length = format->length;
-	memcpy(key.id, id.server_id, sizeof(key.id));
+	memcpy(key.id, conn_id.server_id, sizeof(key.id));
 	found = hf_server_ids_find(&maps->installed, &key);
 	return found ? found->backend : HF_NO_BACKEND;
 }

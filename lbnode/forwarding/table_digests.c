@@ -15,7 +15,7 @@
 #include "lbnode/forwarding/pool_kv.h"
 
 /* An entry is renewed after half of this time. */
-#define ENTRY_LIFETIME (120 * HF_STAMPS_PER_SECOND)
+#define ENTRY_LIFETIME_STAMPS (120 * HF_STAMPS_PER_SECOND)
 
 /* The minimum time between two updates of the entry, since each is sent to all other nodes. */
 #define MIN_INTERVAL_MS	     200
@@ -44,15 +44,16 @@ static const struct hf_kv_entry *find_digests_entry(const struct hf_kv_store *st
 
 /* Decodes a KV entry. Returns false if it is NULL or invalid. Trailing bytes are ignored, since a
  * later release may add some. */
-static bool read_digests(const struct hf_kv_entry *entry, struct digests *d)
+static bool read_digests(const struct hf_kv_entry *entry, struct digests *digests)
 {
 	size_t tables_size;
 
 	if (!entry || !entry->body_length)
 		return false;
-	d->flags = entry->body[0];
-	tables_size = hf_digest_report_read(&d->tables, entry->body + 1, entry->body_length - 1);
-	return tables_size && hf_digest_report_read(&d->homes, entry->body + 1 + tables_size,
+	digests->flags = entry->body[0];
+	tables_size =
+		hf_digest_report_read(&digests->tables, entry->body + 1, entry->body_length - 1);
+	return tables_size && hf_digest_report_read(&digests->homes, entry->body + 1 + tables_size,
 						    entry->body_length - 1 - tables_size);
 }
 
@@ -62,7 +63,7 @@ static bool is_published(const struct digests *own, const struct hf_kv_access *k
 	struct digests published;
 
 	return read_digests(entry, &published) &&
-	       entry->expires.tenths > kv->stamp.tenths + ENTRY_LIFETIME / 2 &&
+	       entry->expires.tenths > kv->stamp.tenths + ENTRY_LIFETIME_STAMPS / 2 &&
 	       published.flags == own->flags && published.tables.sum == own->tables.sum &&
 	       published.homes.sum == own->homes.sum;
 }
@@ -77,18 +78,18 @@ static void publish_digests(struct hf_pools *p, uint32_t other_count, const stru
 	hf_comparison_report(&p->table_comparison, &own.tables, kv->now);
 	hf_comparison_report(&p->home_comparison, &own.homes, kv->now);
 	if (is_published(&own, kv) ||
-	    kv->now.ms - p->digests_published.ms <
+	    kv->now.ms - p->digests_published_at.ms <
 		    MAX(MIN_INTERVAL_MS, (int64_t)other_count * INTERVAL_MS_PER_NODE))
 		return;
-	p->digests_published = kv->now;
+	p->digests_published_at = kv->now;
 	tables_size = hf_digest_report_size(&own.tables);
 	homes_size = hf_digest_report_size(&own.homes);
 	memcpy(body + 1, &own.tables, tables_size);
 	memcpy(body + 1 + tables_size, &own.homes, homes_size);
 	kv->publish(kv->context,
-		    (struct hf_kv_entry){ (const uint8_t *)&key, body, sizeof(key),
-					  1 + tables_size + homes_size,
-					  .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME) });
+		    (struct hf_kv_entry){
+			    (const uint8_t *)&key, body, sizeof(key), 1 + tables_size + homes_size,
+			    .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS) });
 }
 
 /* Truncates a digest to 32 bits. The result is 0, which means "no digest", only if the input is
@@ -98,13 +99,13 @@ static uint32_t shorten_digest(uint64_t digest)
 	return (uint32_t)digest ?: digest != 0;
 }
 
-static void set_own_digest(struct hf_comparison *c, uint32_t *reported, uint64_t name_hash,
+static void set_own_digest(struct hf_comparison *comparison, uint32_t *reported, uint64_t name_hash,
 			   uint64_t digest, struct hf_ms now)
 {
 	if (*reported == shorten_digest(digest))
 		return;
 	*reported = shorten_digest(digest);
-	hf_comparison_set(c, (struct hf_pool_digest){ name_hash, *reported }, now);
+	hf_comparison_set(comparison, (struct hf_pool_digest){ name_hash, *reported }, now);
 }
 
 void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
@@ -112,30 +113,33 @@ void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struc
 	struct installed_pool *pool = &p->pool[id];
 
 	pool->digest = digest;
-	set_own_digest(&p->table_comparison, &pool->reported_tables, pool->name_hash, digest, now);
+	set_own_digest(&p->table_comparison, &pool->reported_table_digest, pool->name_hash, digest,
+		       now);
 	if (!digest)
-		set_own_digest(&p->home_comparison, &pool->reported_homes, pool->name_hash, 0, now);
+		set_own_digest(&p->home_comparison, &pool->reported_home_digest, pool->name_hash, 0,
+			       now);
 }
 
 /* Returns whether all nodes are known to have the same digest for the pool. A pool whose name is
  * not known has no name hash, so it can't be compared on its own. */
-static bool does_pool_agree(const struct hf_comparison *c, const struct hf_other_nodes *others,
-			    const struct installed_pool *pool)
+static bool does_pool_agree(const struct hf_comparison *comparison,
+			    const struct hf_other_nodes *others, const struct installed_pool *pool)
 {
 	return others->all_compare_pools && (pool->name_hash || !pool->slots) &&
-	       hf_comparison_agrees(c, pool->name_hash);
+	       hf_comparison_agrees(comparison, pool->name_hash);
 }
 
 static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *others,
 			   const struct hf_kv_access *kv)
 {
-	struct digests d;
+	struct digests digests;
 
 	hf_comparison_begin(&p->table_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++)
-		hf_comparison_add_node(
-			&p->table_comparison, *node,
-			read_digests(find_digests_entry(kv->store, *node), &d) ? &d.tables : NULL);
+		hf_comparison_add_node(&p->table_comparison, *node,
+				       read_digests(find_digests_entry(kv->store, *node), &digests)
+					       ? &digests.tables
+					       : NULL);
 	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
 		enum hf_table_agreement agreement = others->agreement;
 
@@ -150,19 +154,21 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
 			  bool do_all_agree, const struct hf_kv_access *kv)
 {
-	struct digests d;
+	struct digests digests;
 
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].digest)
-			set_own_digest(&p->home_comparison, &p->pool[id].reported_homes,
+			set_own_digest(&p->home_comparison, &p->pool[id].reported_home_digest,
 				       p->pool[id].name_hash, hf_homes_digest(&p->homes.pool[id]),
 				       kv->now);
 	hf_comparison_begin(&p->home_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
-		const bool is_usable = read_digests(find_digests_entry(kv->store, *node), &d) &&
-				       !(d.flags & HAS_OLD_SERVICES);
+		const bool is_usable =
+			read_digests(find_digests_entry(kv->store, *node), &digests) &&
+			!(digests.flags & HAS_OLD_SERVICES);
 
-		hf_comparison_add_node(&p->home_comparison, *node, is_usable ? &d.homes : NULL);
+		hf_comparison_add_node(&p->home_comparison, *node,
+				       is_usable ? &digests.homes : NULL);
 	}
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		p->homes.pool[id].do_homes_agree =

@@ -134,7 +134,7 @@ void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 	for (uint32_t i = 0; i < hf_health_target_count(health); i++) {
 		const uint64_t identity = hf_health_target(health, i)->member->identity;
 		const bool is_local =
-			f->backend_interface &&
+			f->own_backend_ifindex &&
 			hf_forwarding_is_own_backend(f, hf_backends_id(f->backends, identity));
 
 		hf_health_set_local(health, i, is_local, hf_now());
@@ -144,7 +144,7 @@ void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 {
-	hf_health_on_client_traffic(setup->runner.health, setup->forwarding->backend_interface,
+	hf_health_on_client_traffic(setup->runner.health, setup->forwarding->own_backend_ifindex,
 				    hf_now());
 	hf_check_runner_reschedule(&setup->runner);
 }

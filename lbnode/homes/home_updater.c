@@ -65,7 +65,7 @@ struct hf_home_updater {
 /* Returns a source address of this node's tunnel to the backend. */
 static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_backend *entry = &u->deps.forwarding->written[id];
+	const struct hf_backend *entry = &u->deps.forwarding->written_backend[id];
 	struct hf_address source = { .family = hf_backends_get(u->backends, id)->address.family };
 
 	memcpy(source.word, entry->source, sizeof(source.word));
@@ -139,7 +139,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 		.is_unresponsive = h->is_absent && !h->is_lost,
 	};
 	/* A backend that has switched to direct routing returns no packets, but is not absent. */
-	const bool is_direct = hf_is_direct(forwarding->written[id].encapsulation);
+	const bool is_direct = hf_is_direct(forwarding->written_backend[id].encapsulation);
 
 	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
 				      is_direct ? 0 : hf_hosts_was_visible(h));
@@ -154,7 +154,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
 {
 	const struct hf_resender *sender = &u->deps.dataplane->resender;
-	const struct hf_backend *entry = &u->deps.forwarding->written[id];
+	const struct hf_backend *entry = &u->deps.forwarding->written_backend[id];
 	const struct hf_return_probe_params probe = {
 		.backend = entry,
 		.nexthop = &sender->nexthops[entry->nexthop],

@@ -48,7 +48,8 @@ static const struct hf_usable *find_own_member(const void *own_backend,
 {
 	const struct hf_own_backend *o = own_backend;
 
-	for (uint32_t i = 0; o->deps.forwarding->backend_interface && i < pool->backend_count; i++)
+	for (uint32_t i = 0; o->deps.forwarding->own_backend_ifindex && i < pool->backend_count;
+	     i++)
 		if (is_own_member(o, &pool->backends[i]))
 			return &pool->backends[i];
 	return NULL;
@@ -252,7 +253,7 @@ static void supervise_lbhost(struct hf_own_backend *o)
 	const struct hf_own_backend_deps *deps = &o->deps;
 	const bool is_external = has_other_lbhost(o), is_draining = is_draining_vips(o);
 	const bool is_unneeded =
-		!o->wanted_options[0] && (!is_draining || !deps->forwarding->backend_interface);
+		!o->wanted_options[0] && (!is_draining || !deps->forwarding->own_backend_ifindex);
 
 	if (!is_external && !is_unneeded)
 		save_remaining_vips(
@@ -350,14 +351,15 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 			sync_drain_with_node(o, pool, find_own_member(o, pool));
 	o->was_draining = deps->readiness->draining;
 	reap_lbhost(o);
-	if (!o->active_options || (!deps->forwarding->backend_interface && !o->active_options[0]) ||
+	if (!o->active_options ||
+	    (!deps->forwarding->own_backend_ifindex && !o->active_options[0]) ||
 	    lacks_own_address(o))
 		return;
 	if (replace_text(&o->wanted_options, hf_host_options_build(plan, find_own_member, o))) {
 		o->options_changed = hf_now();
 		o->has_drained = false;
 	}
-	if (deps->forwarding->backend_interface && hf_node_link_ensure() == 0)
+	if (deps->forwarding->own_backend_ifindex && hf_node_link_ensure() == 0)
 		hf_interfaces_add_node_link(deps->interfaces);
 	if (!o->wanted_options)
 		return;

@@ -145,7 +145,7 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 {
 	(void)pin_counts;
 	(void)sweep_start;
-	hf_pools_expire_fresh_flags(f->pools, now);
+	hf_pools_expire_change_flags(f->pools, now);
 }
 
 static void write_member_states(struct node *n, uint16_t id)
@@ -238,7 +238,7 @@ static void follow_ids(struct node *n)
 static void forget_comparisons(struct hf_pools *p)
 {
 	for (struct installed_pool *pool = p->pool; pool < p->pool + POOLS; pool++) {
-		pool->digest = pool->reported_tables = pool->reported_homes = 0;
+		pool->digest = pool->reported_table_digest = pool->reported_home_digest = 0;
 		pool->disagreement = (struct hf_disagreement){ .since = HF_MS(0) };
 	}
 	memset(&p->table_comparison, 0, sizeof(p->table_comparison));
