@@ -34,7 +34,8 @@ static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
 	    !hf_health_has_lost_cluster(deps->health))
 		return false;
-	return uplink ? !uplink->was_answered : !hf_path_probes_has_replied(deps->path_probes, id);
+	return uplink ? !uplink->was_round_answered
+		      : !hf_path_probes_has_replied(deps->path_probes, id);
 }
 
 /* Callback of hf_lease_fill(): returns what this node knows of its path to one backend. */

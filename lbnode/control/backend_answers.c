@@ -237,7 +237,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->endpoint = backend->member.identity;
 	to->off_link = hf_forwarding_is_off_link(deps->forwarding, id);
 	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
-			  deps->direct_monitor->backend[id].answers_vip;
+			  deps->direct_monitor->backend[id].vip_reply_rounds_left;
 	fill_traffic(deps, id, to);
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";

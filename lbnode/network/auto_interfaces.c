@@ -38,22 +38,22 @@ static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf
 
 /* Finds the interfaces with a default route. With the section `announce`, packets also arrive on
  * the subnets of VIPs, next hops and backends, so their interfaces are added. */
-static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *c,
+static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *config,
 			   struct hf_netlink *netlink)
 {
 	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
 	struct ifaddrs *list;
 
-	if (c->announces && getifaddrs(&list) == 0) {
-		count = add_subnet_interface(list, &c->bgp.steady.prefix_ipv4.address, ifindex,
+	if (config->announces && getifaddrs(&list) == 0) {
+		count = add_subnet_interface(list, &config->bgp.steady.prefix_ipv4.address, ifindex,
 					     count);
-		count = add_subnet_interface(list, &c->bgp.steady.prefix_ipv6.address, ifindex,
+		count = add_subnet_interface(list, &config->bgp.steady.prefix_ipv6.address, ifindex,
 					     count);
-		for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
-			count = add_subnet_interface(list, &c->services[i].vips.address, ifindex,
-						     count);
-		for (uint32_t i = 0; i < c->pool_count; i++)
-			count = add_subnet_interface(list, &c->pools[i].backends[0].address,
+		for (uint32_t i = 0; i < config->service_count && config->by_arp; i++)
+			count = add_subnet_interface(list, &config->services[i].vips.address,
+						     ifindex, count);
+		for (uint32_t i = 0; i < config->pool_count; i++)
+			count = add_subnet_interface(list, &config->pools[i].backends[0].address,
 						     ifindex, count);
 		freeifaddrs(list);
 	}
@@ -95,19 +95,19 @@ static void add_attached_interface(void *interfaces, const char *bpffs_pin)
 		memcpy(ifaces->name_storage[ifaces->count++], name, sizeof(name));
 }
 
-void hf_auto_interfaces_find(struct hf_interfaces *ifaces, const struct hf_config *c,
+void hf_auto_interfaces_find(struct hf_interfaces *ifaces, const struct hf_config *config,
 			     struct hf_netlink *netlink)
 {
-	const int found = find_interfaces(ifaces, c, netlink);
+	const int found = find_interfaces(ifaces, config, netlink);
 
 	ifaces->count = found > 0 ? found : 0;
 	hf_bpffs_for_each(ifaces->instance, add_attached_interface, ifaces);
 }
 
-static bool is_known(const struct hf_interfaces *ifaces, uint32_t ifindex)
+static bool is_attached_or_declined(const struct hf_interfaces *ifaces, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < HF_INTERFACES_MAX; i++)
-		if (ifaces->attached[i] == ifindex || ifaces->declined[i] == ifindex)
+		if (ifaces->attached_ifindex[i] == ifindex || ifaces->declined[i] == ifindex)
 			return true;
 	return false;
 }
@@ -118,8 +118,8 @@ void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 	const struct hf_link *link = hf_network_link(&ifaces->forwarding->network, device);
 	char name[IF_NAMESIZE];
 
-	if (ifaces->are_configured || !link || !link->ethernet || is_known(ifaces, device) ||
-	    !if_indextoname(device, name))
+	if (ifaces->are_configured || !link || !link->ethernet ||
+	    is_attached_or_declined(ifaces, device) || !if_indextoname(device, name))
 		return;
 	if (!is_covered(ifaces, ifaces->nic_count, name)) {
 		if (hf_interfaces_add(ifaces, name)) {

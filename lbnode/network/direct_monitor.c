@@ -12,7 +12,7 @@
 #include "lib/kernel/subnet.h"
 
 #define BACKENDS_PER_TICK 200 /* with more backends, each is queried less often */
-#define VIP_ANSWER_TTL	  3
+#define VIP_REPLY_ROUNDS  3
 
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 			    const struct hf_direct_monitor_deps *deps)
@@ -20,27 +20,28 @@ void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 	monitor->deps = *deps;
 }
 
-static const uint8_t *find_mac(const struct hf_forwarding *f, uint16_t id)
+static const uint8_t *find_mac(const struct hf_forwarding *forwarding, uint16_t id)
 {
-	const struct hf_neighbour *n =
-		hf_network_neighbour(&f->network, f->route[id].ifindex, &f->route[id].via);
+	const struct hf_neighbour *neighbour = hf_network_neighbour(
+		&forwarding->network, forwarding->route[id].ifindex, &forwarding->route[id].via);
 
-	return n && n->usable ? n->mac : NULL;
+	return neighbour && neighbour->usable ? neighbour->mac : NULL;
 }
 
 /* Returns a VIP of the pool that lies on a local subnet, so that hosts there would resolve it by
  * ARP; or 0. Sets *own and *ifindex to this node's address and interface on that subnet. */
-static uint32_t find_vip(const struct hf_config *c, uint32_t pool, const struct ifaddrs *ifaddrs,
-			 struct hf_address *own, uint32_t *ifindex)
+static uint32_t find_on_link_vip(const struct hf_config *config, uint32_t pool,
+				 const struct ifaddrs *ifaddrs, struct hf_address *own,
+				 uint32_t *ifindex)
 {
 	char interface[IF_NAMESIZE];
 
-	for (const struct hf_config_service *s = c->services; s < c->services + c->service_count;
-	     s++)
-		if (s->pool == pool && s->vips.address.family == 4 &&
-		    hf_subnet_find_in(ifaddrs, &s->vips, interface, own) == 0) {
+	for (const struct hf_config_service *service = config->services;
+	     service < config->services + config->service_count; service++)
+		if (service->pool == pool && service->vips.address.family == 4 &&
+		    hf_subnet_find_in(ifaddrs, &service->vips, interface, own) == 0) {
 			*ifindex = if_nametoindex(interface);
-			return s->vips.address.word[0];
+			return service->vips.address.word[0];
 		}
 	return 0;
 }
@@ -48,23 +49,23 @@ static uint32_t find_vip(const struct hf_config *c, uint32_t pool, const struct 
 static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32_t vip,
 			  const struct hf_address *own)
 {
-	const struct hf_forwarding *f = monitor->deps.forwarding;
-	struct hf_direct_backend *b = &monitor->backend[id];
-	const struct hf_route *route = &f->route[id];
-	const struct hf_link *link = hf_network_link(&f->network, route->ifindex);
+	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
+	struct hf_direct_backend *backend = &monitor->backend[id];
+	const struct hf_route *route = &forwarding->route[id];
+	const struct hf_link *link = hf_network_link(&forwarding->network, route->ifindex);
 	const struct hf_address target = { .family = 4, .word = { vip } };
-	const uint8_t *mac = find_mac(f, id);
+	const uint8_t *mac = find_mac(forwarding, id);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 
-	if (!link || hf_forwarding_is_off_link(f, id))
+	if (!link || hf_forwarding_is_off_link(forwarding, id))
 		return;
 	hf_l2_socket_listen(monitor->deps.l2_socket, monitor->deps.loop);
 	hf_l2_socket_send(monitor->deps.l2_socket, route->ifindex, frame,
 			  hf_neighbour_write_request(frame, &route->via, &route->source, link->mac,
-						     b->unanswered ? NULL : mac));
-	b->unanswered = true;
-	b->answers_vip -= b->answers_vip > 0;
-	b->vip = vip ?: b->vip;
+						     backend->is_reply_pending ? NULL : mac));
+	backend->is_reply_pending = true;
+	backend->vip_reply_rounds_left -= backend->vip_reply_rounds_left > 0;
+	backend->queried_vip = vip ?: backend->queried_vip;
 	if (vip && mac)
 		hf_l2_socket_send(monitor->deps.l2_socket, route->ifindex, frame,
 				  hf_neighbour_write_request(frame, &target, own, link->mac, mac));
@@ -72,27 +73,29 @@ static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32
 
 void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan)
 {
-	const struct hf_forwarding *f = monitor->deps.forwarding;
-	const uint32_t period = monitor->count / BACKENDS_PER_TICK + 1;
+	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
+	const uint32_t ticks_per_round = monitor->direct_count / BACKENDS_PER_TICK + 1;
 	struct ifaddrs *ifaddrs = NULL;
 
-	monitor->count = 0;
+	monitor->direct_count = 0;
 	monitor->ticks++;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		uint32_t vip = 0, ifindex = 0, queried = 0;
+		uint32_t vip = 0, ifindex = 0, queried_in_pool = 0;
 		struct hf_address own;
 
 		for (uint32_t k = 0; k < plan->pools[i].backend_count; k++) {
-			const struct hf_pool_member *m = &plan->pools[i].backends[k].member;
+			const struct hf_pool_member *member = &plan->pools[i].backends[k].member;
 			uint16_t id;
 
-			if (m->encapsulation != HF_CONFIG_DIRECT ||
-			    monitor->count++ % period != monitor->ticks % period ||
-			    !(id = hf_backends_id(f->backends, m->identity)))
+			if (member->encapsulation != HF_CONFIG_DIRECT ||
+			    monitor->direct_count++ % ticks_per_round !=
+				    monitor->ticks % ticks_per_round ||
+			    !(id = hf_backends_id(forwarding->backends, member->identity)))
 				continue;
-			if (!queried++ && (ifaddrs || getifaddrs(&ifaddrs) == 0))
-				vip = find_vip(plan->config, i, ifaddrs, &own, &ifindex);
-			query_backend(monitor, id, ifindex == f->route[id].ifindex ? vip : 0, &own);
+			if (!queried_in_pool++ && (ifaddrs || getifaddrs(&ifaddrs) == 0))
+				vip = find_on_link_vip(plan->config, i, ifaddrs, &own, &ifindex);
+			query_backend(monitor, id,
+				      ifindex == forwarding->route[id].ifindex ? vip : 0, &own);
 		}
 	}
 	freeifaddrs(ifaddrs);
@@ -101,17 +104,18 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct hf_address *address,
 				const uint8_t mac[6])
 {
-	const struct hf_forwarding *f = monitor->deps.forwarding;
-	const uint16_t sender =
-		hf_backends_id(f->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
+	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
+	const uint16_t address_owner = hf_backends_id(
+		forwarding->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
 
-	monitor->backend[sender].unanswered = false;
-	for (uint32_t id = 1; monitor->count && !sender && id < f->backends->id_end; id++) {
-		const bool was_queried =
-			address->family == 4 && monitor->backend[id].vip == address->word[0];
-		const uint8_t *known = was_queried ? find_mac(f, id) : NULL;
+	monitor->backend[address_owner].is_reply_pending = false;
+	for (uint32_t id = 1;
+	     monitor->direct_count && !address_owner && id < forwarding->backends->id_end; id++) {
+		const bool was_queried = address->family == 4 &&
+					 monitor->backend[id].queried_vip == address->word[0];
+		const uint8_t *backend_mac = was_queried ? find_mac(forwarding, id) : NULL;
 
-		if (known && memcmp(known, mac, 6) == 0)
-			monitor->backend[id].answers_vip = VIP_ANSWER_TTL;
+		if (backend_mac && memcmp(backend_mac, mac, 6) == 0)
+			monitor->backend[id].vip_reply_rounds_left = VIP_REPLY_ROUNDS;
 	}
 }

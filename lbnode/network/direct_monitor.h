@@ -24,12 +24,13 @@ struct hf_direct_monitor_deps {
 struct hf_direct_monitor {
 	struct hf_direct_monitor_deps deps;
 	struct hf_direct_backend {
-		uint32_t vip;	 /* the IPv4 VIP that the backend is queried for; 0: none */
-		bool unanswered; /* the last request for the backend's own address got no reply */
+		uint32_t queried_vip; /* the IPv4 VIP that the backend is queried for; 0: none */
+		/* The last request for the backend's own address got no reply. */
+		bool is_reply_pending;
 		/* nonzero: the backend has answered for the VIP; counts down with each request. */
-		uint8_t answers_vip;
+		uint8_t vip_reply_rounds_left;
 	} backend[HF_MAX_BACKENDS];
-	uint32_t count, ticks;
+	uint32_t direct_count, ticks;
 };
 
 /* `monitor` must be zeroed. */

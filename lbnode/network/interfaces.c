@@ -76,7 +76,7 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 
 /* Whether the interface is missing, but the previous lbnode had it. Its name is then no typing
  * error, and it may come back. */
-static bool is_gone(const struct hf_interfaces *ifaces, uint32_t i)
+static bool is_temporarily_gone(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	return !hf_netlink_get_ifindex(ifaces->names[i]) &&
 	       hf_node_hooks_is_attached(ifaces->instance, ifaces->names[i]);
@@ -87,7 +87,7 @@ int hf_interfaces_prepare(struct hf_interfaces *ifaces)
 	int err = 0;
 
 	for (uint32_t i = 0; i < ifaces->nic_count && !err; i++)
-		if (!is_gone(ifaces, i))
+		if (!is_temporarily_gone(ifaces, i))
 			err = hf_node_hooks_check(ifaces->instance, ifaces->names[i]);
 	if (!err)
 		err = hf_hook_choice_make(ifaces);
@@ -146,7 +146,7 @@ static void warn_of_vlan_tags(void *mode, const char *name)
 /* Disabling LRO restarts most NICs, so it is done only once the start can no longer be undone. */
 static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 {
-	if (ifaces->dataplane->attachment.is_committed && ifaces->attached[i] &&
+	if (ifaces->dataplane->attachment.is_committed && ifaces->attached_ifindex[i] &&
 	    ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		hf_lro_disable(ifaces->instance, ifaces->names[i]);
 }
@@ -160,7 +160,7 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	err = hf_node_hooks_attach(ifaces->instance, ifaces->names[i], ifaces->dataplane->bpf,
 				   ifaces->mode[i]);
 	close_link(ifaces, i);
-	ifaces->attached[i] = err ? 0 : if_nametoindex(ifaces->names[i]);
+	ifaces->attached_ifindex[i] = err ? 0 : if_nametoindex(ifaces->names[i]);
 	disable_lro(ifaces, i);
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return err;
@@ -188,7 +188,7 @@ static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 {
 	const char *name = ifaces->names[i];
 
-	if (!is_gone(ifaces, i))
+	if (!is_temporarily_gone(ifaces, i))
 		return attach_one(ifaces, i);
 	hf_warning("interface %s is gone; packets are forwarded again when it is back", name);
 	return 0;
@@ -229,11 +229,11 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 static void move_node_link(struct hf_interfaces *ifaces, uint32_t from, uint32_t to)
 {
 	ifaces->names[to] = ifaces->names[from];
-	ifaces->attached[to] = ifaces->attached[from];
+	ifaces->attached_ifindex[to] = ifaces->attached_ifindex[from];
 	ifaces->link_fds[to] = ifaces->link_fds[from];
 	ifaces->mode[to] = ifaces->mode[from];
 	ifaces->losses[to] = ifaces->losses[from];
-	ifaces->attached[from] = ifaces->link_fds[from] = 0;
+	ifaces->attached_ifindex[from] = ifaces->link_fds[from] = 0;
 }
 
 static void set_nic_count(struct hf_interfaces *ifaces, uint32_t count)
@@ -277,9 +277,9 @@ void hf_interfaces_update(struct hf_interfaces *ifaces)
 		const char *name = ifaces->names[i];
 		uint32_t ifindex = if_nametoindex(name);
 
-		if (ifindex == ifaces->attached[i])
+		if (ifindex == ifaces->attached_ifindex[i])
 			continue;
-		ifaces->attached[i] = 0;
+		ifaces->attached_ifindex[i] = 0;
 		if (!ifindex)
 			hf_error(
 				"interface %s is gone; packets are forwarded again when it is back",
@@ -356,13 +356,13 @@ static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, b
 
 static void check_veths(struct hf_interfaces *ifaces)
 {
-	const bool fails =
+	const bool xdp_tx_fails =
 		ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE &&
 		hf_nic_xdp_tx_fails((const char *const *)ifaces->names, ifaces->nic_count);
 
 	for (uint32_t i = 0; i < ifaces->nic_count; i++)
 		ifaces->losses[i].cannot_send =
-			fails && hf_nic_any_of(ifaces->names[i], hf_nic_drops_xdp_tx);
+			xdp_tx_fails && hf_nic_any_of(ifaces->names[i], hf_nic_drops_xdp_tx);
 }
 
 static void poll_loss_counters(struct hf_interfaces *ifaces)
@@ -403,14 +403,14 @@ static void check_oversize_packets(struct hf_interfaces *ifaces)
 void hf_interfaces_restore_filters(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++)
-		if (ifaces->attached[i])
+		if (ifaces->attached_ifindex[i])
 			hf_node_hooks_restore(ifaces->instance, ifaces->names[i],
 					      ifaces->dataplane->bpf, ifaces->mode[i]);
 }
 
 void hf_interfaces_repair(struct hf_interfaces *ifaces)
 {
-	bool missing = false;
+	bool had_missing_files = false;
 	int err = 0;
 
 	if (hf_now().ms >= ifaces->next_loss_poll.ms)
@@ -419,17 +419,17 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 	if (hf_now().ms < ifaces->retry_at.ms)
 		return;
 	if (!is_in_bpffs(ifaces, HF_PROGRAM_BPFFS_PIN) || !is_in_bpffs(ifaces, "flows")) {
-		missing = true;
+		had_missing_files = true;
 		err = restore_bpffs_pins(ifaces);
 	}
 	if (!err)
 		err = ensure_node_link(ifaces);
 	hf_interfaces_update(ifaces); /* the kernel's notification may not have been read yet */
 	for (uint32_t i = 0; i < ifaces->count && !err; i++)
-		missing |= repair_one(ifaces, i, &err);
+		had_missing_files |= repair_one(ifaces, i, &err);
 	if (err)
 		ifaces->retry_at.ms = hf_now().ms + RETRY_MS;
-	else if (missing &&
+	else if (had_missing_files &&
 		 hf_repair_record("the pins of the data plane", HF_REPAIR_RESTORED, hf_now()))
 		hf_warning("pins of the data plane under " HF_BPFFS_ROOT
 			   "/%s were missing, and have been restored: something deletes or "
@@ -440,32 +440,32 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 bool hf_interfaces_is_attached(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
-		return ifaces->attached[i] &&
+		return ifaces->attached_ifindex[i] &&
 		       hf_tc_filter_position(&hf_tc_node_filter, ifaces->instance,
 					     ifaces->names[i]) != HF_TC_MISSING;
 	if (ifaces->link_fds[i] > 0)
-		return hf_xdp_link_is_attached_to(ifaces->link_fds[i], ifaces->attached[i]);
-	return ifaces->attached[i] && hf_xdp_has_program(ifaces->attached[i]);
+		return hf_xdp_link_is_attached_to(ifaces->link_fds[i], ifaces->attached_ifindex[i]);
+	return ifaces->attached_ifindex[i] && hf_xdp_has_program(ifaces->attached_ifindex[i]);
 }
 
 uint32_t hf_interfaces_any_ifindex(const struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++)
-		if (ifaces->attached[i])
-			return ifaces->attached[i];
+		if (ifaces->attached_ifindex[i])
+			return ifaces->attached_ifindex[i];
 	return 0;
 }
 
 const char *hf_interfaces_problem(const struct hf_interfaces *ifaces)
 {
-	uint32_t running = 0;
+	uint32_t attached_count = 0;
 
 	for (uint32_t i = 0; i < ifaces->nic_count; i++) {
 		bool is_attached = hf_interfaces_is_attached(ifaces, i);
 
-		running += is_attached;
+		attached_count += is_attached;
 		if (!is_attached && if_nametoindex(ifaces->names[i]))
 			return "an interface has no XDP program; the log of lbnode tells why";
 	}
-	return running ? NULL : "all of its interfaces are gone";
+	return attached_count ? NULL : "all of its interfaces are gone";
 }

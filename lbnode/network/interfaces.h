@@ -53,8 +53,9 @@ struct hf_interfaces {
 	char name_storage[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* point into `name_storage` */
 	uint32_t count;
-	uint32_t nic_count;		      /* `count` without HF_NODE_LINK, which comes last */
-	uint32_t attached[HF_INTERFACES_MAX]; /* each interface's ifindex; 0: it is missing */
+	uint32_t nic_count; /* `count` without HF_NODE_LINK, which comes last */
+	/* Each interface's ifindex; 0: it is missing. */
+	uint32_t attached_ifindex[HF_INTERFACES_MAX];
 	/* Descriptors of the BPF links. They keep the programs attached if the files in bpffs are
 	 * deleted. 0: not open. */
 	int link_fds[HF_INTERFACES_MAX];

@@ -48,7 +48,7 @@ static void restore_links(const struct hf_lbnode *lbnode, const struct hf_interf
 {
 	restore_bgp_device(&lbnode->config->bgp);
 	for (uint32_t i = 0; i < interfaces->nic_count; i++)
-		if (interfaces->mode[i] == HF_CONFIG_XDP_TC && interfaces->attached[i])
+		if (interfaces->mode[i] == HF_CONFIG_XDP_TC && interfaces->attached_ifindex[i])
 			hf_lro_disable_again(lbnode->instance, interfaces->names[i]);
 }
 

@@ -45,7 +45,7 @@ static int attach_filter(int fd)
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) ? -errno : 0;
 }
 
-static void answer_request(struct hf_l2_socket *s, uint32_t ifindex, const uint8_t *request,
+static void answer_request(struct hf_l2_socket *l2, uint32_t ifindex, const uint8_t *request,
 			   size_t length)
 {
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
@@ -53,12 +53,12 @@ static void answer_request(struct hf_l2_socket *s, uint32_t ifindex, const uint8
 	const uint8_t *mac;
 
 	if (hf_neighbour_is_request(request, length, &address) &&
-	    (mac = s->resolve(s->context, ifindex, &address)))
-		hf_l2_socket_send(s, ifindex, frame,
+	    (mac = l2->resolve(l2->context, ifindex, &address)))
+		hf_l2_socket_send(l2, ifindex, frame,
 				  hf_neighbour_write_answer(frame, request, &address, mac));
 }
 
-static void read_frames(struct hf_l2_socket *s, int fd)
+static void read_frames(struct hf_l2_socket *l2, int fd)
 {
 	uint8_t frame[2 * HF_NEIGHBOUR_FRAME_MAX], mac[6];
 	struct hf_address address;
@@ -73,96 +73,96 @@ static void read_frames(struct hf_l2_socket *s, int fd)
 		if (length < 0)
 			return;
 		if (from.sll_pkttype != PACKET_LOOPBACK)
-			s->on_any_frame(s->context, (uint32_t)from.sll_ifindex);
+			l2->on_any_frame(l2->context, (uint32_t)from.sll_ifindex);
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
 		if (kind != HF_NEIGHBOUR_OTHER && from.sll_pkttype != PACKET_LOOPBACK)
-			s->on_neighbour(s->context, kind, from.sll_pkttype == PACKET_HOST,
-					(uint32_t)from.sll_ifindex, &address, mac);
-		answer_request(s, (uint32_t)from.sll_ifindex, frame, (size_t)length);
+			l2->on_neighbour(l2->context, kind, from.sll_pkttype == PACKET_HOST,
+					 (uint32_t)from.sll_ifindex, &address, mac);
+		answer_request(l2, (uint32_t)from.sll_ifindex, frame, (size_t)length);
 	}
 }
 
-void hf_l2_socket_read(struct hf_l2_socket *s)
+void hf_l2_socket_read(struct hf_l2_socket *l2)
 {
-	read_frames(s, s->fd[0]);
-	read_frames(s, s->fd[1]);
+	read_frames(l2, l2->fd[0]);
+	read_frames(l2, l2->fd[1]);
 }
 
 static void on_frames(uv_poll_t *poll, int status, int events)
 {
-	struct hf_l2_socket *s = poll->data;
+	struct hf_l2_socket *l2 = poll->data;
 
 	(void)events;
-	hf_l2_socket_read(s);
-	s->on_batch_end(s->context);
+	hf_l2_socket_read(l2);
+	l2->on_batch_end(l2->context);
 	/* libuv stops polling a socket in error. Reading has cleared the error. */
 	if (status < 0)
 		uv_poll_start(poll, UV_READABLE, on_frames);
 }
 
-int hf_l2_socket_open(struct hf_l2_socket *s)
+int hf_l2_socket_open(struct hf_l2_socket *l2)
 {
 	int err = 0;
 
-	*s = (struct hf_l2_socket){ .fd = { -1, -1 } };
-	s->groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	s->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	*l2 = (struct hf_l2_socket){ .fd = { -1, -1 } };
+	l2->groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	l2->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	for (int i = 0; i < 2 && !err; i++) {
-		s->fd[i] = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-		err = s->fd[i] < 0 ? -errno : attach_filter(s->fd[i]);
+		l2->fd[i] = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+		err = l2->fd[i] < 0 ? -errno : attach_filter(l2->fd[i]);
 	}
 	if (err)
-		hf_l2_socket_close(s);
+		hf_l2_socket_close(l2);
 	return err;
 }
 
-void hf_l2_socket_close(struct hf_l2_socket *s)
+void hf_l2_socket_close(struct hf_l2_socket *l2)
 {
 	for (int i = 0; i < 2; i++) {
-		if (s->fd[i] >= 0)
-			close(s->fd[i]);
-		s->fd[i] = -1;
+		if (l2->fd[i] >= 0)
+			close(l2->fd[i]);
+		l2->fd[i] = -1;
 	}
-	if (s->groups_fd >= 0)
-		close(s->groups_fd);
-	if (s->dad_groups_fd >= 0)
-		close(s->dad_groups_fd);
-	s->groups_fd = s->dad_groups_fd = -1;
+	if (l2->groups_fd >= 0)
+		close(l2->groups_fd);
+	if (l2->dad_groups_fd >= 0)
+		close(l2->dad_groups_fd);
+	l2->groups_fd = l2->dad_groups_fd = -1;
 }
 
 /* Each socket is bound to one protocol, since a socket for all protocols would get a copy of each
  * packet that the host sends. */
-void hf_l2_socket_listen(struct hf_l2_socket *s, uv_loop_t *loop)
+void hf_l2_socket_listen(struct hf_l2_socket *l2, uv_loop_t *loop)
 {
-	if (s->is_listening || s->fd[0] < 0)
+	if (l2->is_listening || l2->fd[0] < 0)
 		return;
-	s->is_listening = true;
+	l2->is_listening = true;
 	for (int i = 0; i < 2; i++) {
 		struct sockaddr_ll at = { .sll_family = AF_PACKET,
 					  .sll_protocol = htons(protocols[i]) };
 
-		if (bind(s->fd[i], (struct sockaddr *)&at, sizeof(at)) < 0)
+		if (bind(l2->fd[i], (struct sockaddr *)&at, sizeof(at)) < 0)
 			hf_error("can't listen for ARP and neighbour discovery: %s",
 				 strerror(errno));
-		uv_poll_init(loop, &s->poll[i], s->fd[i]);
-		s->poll[i].data = s;
-		uv_poll_start(&s->poll[i], UV_READABLE, on_frames);
+		uv_poll_init(loop, &l2->poll[i], l2->fd[i]);
+		l2->poll[i].data = l2;
+		uv_poll_start(&l2->poll[i], UV_READABLE, on_frames);
 	}
 }
 
-void hf_l2_socket_stop(struct hf_l2_socket *s)
+void hf_l2_socket_stop(struct hf_l2_socket *l2)
 {
-	for (int i = 0; i < 2 && s->is_listening; i++)
-		uv_close((uv_handle_t *)&s->poll[i], NULL);
+	for (int i = 0; i < 2 && l2->is_listening; i++)
+		uv_close((uv_handle_t *)&l2->poll[i], NULL);
 }
 
-void hf_l2_socket_send(const struct hf_l2_socket *s, uint32_t ifindex, const uint8_t *frame,
+void hf_l2_socket_send(const struct hf_l2_socket *l2, uint32_t ifindex, const uint8_t *frame,
 		       size_t length)
 {
 	struct sockaddr_ll to = { .sll_family = AF_PACKET, .sll_ifindex = (int)ifindex };
 
 	memcpy(&to.sll_protocol, frame + offsetof(struct ether_header, ether_type), 2);
-	if (sendto(s->fd[0], frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0)
+	if (sendto(l2->fd[0], frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0)
 		hf_debug("a frame of ARP or neighbour discovery is lost: %s", strerror(errno));
 }
 
@@ -182,22 +182,22 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 
 /* Two addresses may share a group. If one leaves it, the other joins again when its subscription is
  * renewed. */
-int hf_l2_socket_subscribe(const struct hf_l2_socket *s, uint32_t ifindex,
+int hf_l2_socket_subscribe(const struct hf_l2_socket *l2, uint32_t ifindex,
 			   const struct hf_address *address, bool is_wanted)
 {
-	return set_membership(s->groups_fd, ifindex, address, is_wanted);
+	return set_membership(l2->groups_fd, ifindex, address, is_wanted);
 }
 
-void hf_l2_socket_join_dad_group(const struct hf_l2_socket *s, uint32_t ifindex,
+void hf_l2_socket_join_dad_group(const struct hf_l2_socket *l2, uint32_t ifindex,
 				 const struct hf_address *address)
 {
-	set_membership(s->dad_groups_fd, ifindex, address, true);
+	set_membership(l2->dad_groups_fd, ifindex, address, true);
 }
 
-void hf_l2_socket_leave_dad_groups(struct hf_l2_socket *s)
+void hf_l2_socket_leave_dad_groups(struct hf_l2_socket *l2)
 {
-	if (s->dad_groups_fd < 0)
+	if (l2->dad_groups_fd < 0)
 		return;
-	close(s->dad_groups_fd);
-	s->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	close(l2->dad_groups_fd);
+	l2->dad_groups_fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 }

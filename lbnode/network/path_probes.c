@@ -39,12 +39,12 @@
 struct hf_path_probes {
 	struct hf_path_probes_deps deps;
 	/* `reports` receives ICMP errors about tunnel packets. */
-	struct hf_icmp_listener reports, pings;
+	struct hf_icmp_listener report_listener, ping_listener;
 	struct hf_ms window_start; /* start of the current rate limit window */
 	uint32_t window_reports;   /* reports received in that window */
 	uv_timer_t timer;
-	uint8_t key[HF_PATH_ECHO_KEY];
-	uint32_t tick;
+	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
+	uint32_t tick_in_round;
 	uint32_t backend_count; /* backends visited in this round */
 	uint32_t interval_ms;
 	struct hf_pmtu_search search[HF_MAX_BACKENDS];
@@ -58,12 +58,12 @@ struct hf_path_probes *hf_path_probes_new(void)
 
 	if (!probes)
 		return NULL;
-	if (!hf_icmp_listener_open(&probes->reports, false))
+	if (!hf_icmp_listener_open(&probes->report_listener, false))
 		hf_warning("can't open raw ICMP sockets: %s; without them routers can't ask for "
 			   "smaller tunnel packets, so set the MTU of the routes, or grant "
 			   "CAP_NET_RAW",
 			   strerror(errno));
-	hf_icmp_listener_open(&probes->pings, true);
+	hf_icmp_listener_open(&probes->ping_listener, true);
 	randombytes_buf(probes->key, sizeof(probes->key));
 	probes->interval_ms = MIN_INTERVAL_MS;
 	return probes;
@@ -73,8 +73,8 @@ void hf_path_probes_delete(struct hf_path_probes *probes)
 {
 	if (!probes)
 		return;
-	hf_icmp_listener_close(&probes->reports);
-	hf_icmp_listener_close(&probes->pings);
+	hf_icmp_listener_close(&probes->report_listener);
+	hf_icmp_listener_close(&probes->ping_listener);
 	free(probes);
 }
 
@@ -87,29 +87,29 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 
 	hf_path_echo_write(to->family, probes->key, id, size, packet);
 	/* A ping that can't be sent counts as lost. */
-	sendto(probes->pings.sockets[to->family == 6].fd, packet,
+	sendto(probes->ping_listener.sockets[to->family == 6].fd, packet,
 	       size - (to->family == 4 ? IPV4_HEADER : IPV6_HEADER), 0, (struct sockaddr *)&address,
 	       length);
 }
 
 static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 {
-	const struct hf_backend_info *record = hf_backends_get(probes->deps.backends, id);
+	const struct hf_backend_info *backend_info = hf_backends_get(probes->deps.backends, id);
 	uint16_t size;
 
-	if (!hf_backend_exists(record))
+	if (!hf_backend_exists(backend_info))
 		return;
 	if (!probes->deps.forwarding->path[id].mtu)
 		probes->full_mtu[id] =
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->backend_count++;
 	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
-	if (record->is_down)
+	if (backend_info->is_down)
 		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS,
 					     hf_now());
 	size = hf_pmtu_search_tick(&probes->search[id], probes->full_mtu[id], hf_now());
 	if (size)
-		send_ping(probes, id, &record->address, size);
+		send_ping(probes, id, &backend_info->address, size);
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -117,10 +117,10 @@ static void on_tick(uv_timer_t *timer)
 	struct hf_path_probes *probes = timer->data;
 	uint32_t end = probes->deps.backends->id_end;
 
-	for (uint32_t id = 1 + probes->tick; id < end; id += TICKS_PER_ROUND)
+	for (uint32_t id = 1 + probes->tick_in_round; id < end; id += TICKS_PER_ROUND)
 		probe_backend(probes, id);
-	probes->tick = (probes->tick + 1) % TICKS_PER_ROUND;
-	if (probes->tick)
+	probes->tick_in_round = (probes->tick_in_round + 1) % TICKS_PER_ROUND;
+	if (probes->tick_in_round)
 		return;
 	probes->interval_ms = MAX(probes->backend_count * 1000 / SEARCHES_PER_S, MIN_INTERVAL_MS);
 	probes->backend_count = 0;
@@ -160,10 +160,12 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 
 /* Returns the flow's backend from its pin (flow table entry), or else its slot's home (the backend
  * of unpinned connections). Returns HF_NO_BACKEND if it is unknown. */
-static uint16_t find_backend_of(const struct hf_path_probes_deps *n, const struct hf_packet *flow)
+static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
+				     const struct hf_packet *flow)
 {
-	const struct hf_pools *pools = n->forwarding->pools;
-	uint64_t pin = hf_sharing_lookup_pin(n->sharing, hf_flow_hash(flow, pools->homes.flow_key));
+	const struct hf_pools *pools = deps->forwarding->pools;
+	uint64_t pin =
+		hf_sharing_lookup_pin(deps->sharing, hf_flow_hash(flow, pools->homes.flow_key));
 
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }
@@ -185,7 +187,7 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 	}
 	if (probes->window_reports++ >= REPORTS_PER_WINDOW)
 		return;
-	backend = find_backend_of(&probes->deps, &report.flow);
+	backend = find_backend_of_flow(&probes->deps, &report.flow);
 	if (hf_forwarding_should_probe_mtu(probes->deps.forwarding, &report, backend))
 		hf_pmtu_search_start_if_idle(&probes->search[backend], HF_PMTU_FAST_INTERVAL_MS,
 					     now);
@@ -194,8 +196,8 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_deps *deps)
 {
 	probes->deps = *deps;
-	hf_icmp_listener_start(&probes->reports, deps->loop, on_too_big_report, probes);
-	hf_icmp_listener_start(&probes->pings, deps->loop, on_ping_message, probes);
+	hf_icmp_listener_start(&probes->report_listener, deps->loop, on_too_big_report, probes);
+	hf_icmp_listener_start(&probes->ping_listener, deps->loop, on_ping_message, probes);
 	uv_timer_init(deps->loop, &probes->timer);
 	probes->timer.data = probes;
 	return uv_timer_start(&probes->timer, on_tick, TICK_MS, TICK_MS);
@@ -203,8 +205,8 @@ int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_pro
 
 void hf_path_probes_stop(struct hf_path_probes *probes)
 {
-	hf_icmp_listener_stop(&probes->reports);
-	hf_icmp_listener_stop(&probes->pings);
+	hf_icmp_listener_stop(&probes->report_listener);
+	hf_icmp_listener_stop(&probes->ping_listener);
 	uv_close((uv_handle_t *)&probes->timer, NULL);
 }
 

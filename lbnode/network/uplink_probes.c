@@ -23,9 +23,9 @@ struct hf_uplink_probes {
 	uv_timer_t timer;
 	/* The key and the secret change with each interval. A tunnel probe carries the secret plus
 	 * its path's index. */
-	uint8_t key[HF_PATH_ECHO_KEY];
+	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
 	uint32_t secret;
-	bool is_full; /* no more probe rounds can be added in this interval */
+	bool is_round_table_full; /* no more probe rounds can be added in this interval */
 	bool has_had_lbhost[HF_MAX_BACKENDS];
 	bool has_probe_returned[HF_UPLINKS_MAX];
 };
@@ -91,72 +91,74 @@ static void on_ping_reply(void *context, const struct hf_address *receiver, cons
 
 /* Returns the path's next hop. Also has the kernel resolve the gateway, which it may not have done
  * if nothing has used it yet. */
-static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struct hf_route *path)
+static struct hf_nexthop resolve_path(const struct hf_forwarding *forwarding,
+				      const struct hf_route *path)
 {
-	const struct hf_network *network = &f->network;
+	const struct hf_network *network = &forwarding->network;
 	const struct hf_neighbour *known = hf_network_neighbour(network, path->ifindex, &path->via);
 
 	if (!known || (!known->managed && !known->permanent))
-		hf_netlink_manage_neighbour(f->netlink, path->ifindex, &path->via, known);
+		hf_netlink_manage_neighbour(forwarding->netlink, path->ifindex, &path->via, known);
 	return hf_network_nexthop(network, path);
 }
 
 static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_round *round,
-		       const struct hf_route *path, uint32_t index)
+		       const struct hf_route *path, uint32_t path_index)
 {
 	const uint16_t id = round->backend;
-	const struct hf_forwarding *f = probes->forwarding;
-	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
-	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
-	const struct hf_backend entry = hf_forwarding_entry_for_path(f, id, path);
-	const struct hf_nexthop hop = resolve_path(f, path);
+	const struct hf_forwarding *forwarding = probes->forwarding;
+	const struct hf_address *to = &hf_backends_get(forwarding->backends, id)->address;
+	const struct hf_address *vip = hf_pools_vip_to_probe(forwarding->pools, id);
+	const struct hf_backend entry = hf_forwarding_entry_for_path(forwarding, id, path);
+	const struct hf_nexthop hop = resolve_path(forwarding, path);
 	const struct hf_return_probe_params probe = { &entry,
 						      &hop,
 						      vip ? *vip : *to,
 						      id,
-						      probes->secret + index,
+						      probes->secret + path_index,
 						      .entropy = randombytes_random() };
 	uint8_t ping[HF_PATH_ECHO_BYTES], frame[HF_PATH_ECHO_FRAME_MAX];
 
 	if (!hop.ifindex)
 		return;
-	hf_path_echo_write(to->family, probes->key, id, index, ping);
-	hf_resender_send(&f->dataplane->resender, &hop, frame,
+	hf_path_echo_write(to->family, probes->key, id, path_index, ping);
+	hf_resender_send(&forwarding->dataplane->resender, &hop, frame,
 			 hf_path_echo_frame(frame, &hop, &path->source, to, ping));
 	if (probes->has_had_lbhost[id])
-		hf_return_probe_send(&f->dataplane->resender, &probe,
-				     &probes->has_probe_returned[round->uplink[index]]);
+		hf_return_probe_send(&forwarding->dataplane->resender, &probe,
+				     &probes->has_probe_returned[round->uplink[path_index]]);
 }
 
 /* Whether the backend is reached through an uplink that is in no probe round yet. */
-static bool needs_probing(const struct hf_forwarding *f, uint16_t id)
+static bool needs_probing(const struct hf_forwarding *forwarding, uint16_t id)
 {
-	const struct hf_backend_info *record = hf_backends_get(f->backends, id);
-	const struct hf_route *route = &f->route[id];
+	const struct hf_backend_info *backend_info = hf_backends_get(forwarding->backends, id);
+	const struct hf_route *route = &forwarding->route[id];
 	const struct hf_uplink *uplink;
 
-	if (record->state != HF_BACKEND_SERVING || record->encapsulation == HF_CONFIG_DIRECT ||
-	    !route->ifindex || route->is_local || hf_route_is_on_link(route, &record->address))
+	if (backend_info->state != HF_BACKEND_SERVING ||
+	    backend_info->encapsulation == HF_CONFIG_DIRECT || !route->ifindex || route->is_local ||
+	    hf_route_is_on_link(route, &backend_info->address))
 		return false;
-	uplink = hf_forwarding_uplink(f, id);
+	uplink = hf_forwarding_uplink(forwarding, id);
 	return !uplink || !uplink->is_in_round;
 }
 
 static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 {
-	const struct hf_forwarding *f = probes->forwarding;
-	const struct hf_address *to = &hf_backends_get(f->backends, id)->address;
+	const struct hf_forwarding *forwarding = probes->forwarding;
+	const struct hf_address *to = &hf_backends_get(forwarding->backends, id)->address;
 	struct hf_probe_round *round = NULL;
 	struct hf_fib_match match;
 
-	if (probes->is_full || !needs_probing(f, id))
+	if (probes->is_round_table_full || !needs_probing(forwarding, id))
 		return;
-	if (hf_netlink_route_paths(f->netlink, to, &match) == 0)
+	if (hf_netlink_route_paths(forwarding->netlink, to, &match) == 0)
 		round = hf_uplinks_add_round(probes->uplinks, &match, to->family);
-	probes->is_full = !round;
+	probes->is_round_table_full = !round;
 	/* With one path and without BGP, no action could follow from the result, so send
 	 * nothing. */
-	if (!round || (match.path_count < 2 && !f->plan->config->bgp.local_as))
+	if (!round || (match.path_count < 2 && !forwarding->plan->config->bgp.local_as))
 		return;
 	round->backend = id;
 	round->expects_answer = probes->has_had_lbhost[id];
@@ -165,31 +167,32 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 }
 
 /* Starts at a random backend, so that a dead one is not probed again and again. */
-static void probe_backends(struct hf_uplink_probes *probes, bool are_down)
+static void probe_backends(struct hf_uplink_probes *probes, bool select_down)
 {
 	const struct hf_backends *backends = probes->forwarding->backends;
 	const uint32_t first = randombytes_uniform(backends->id_end);
 
 	for (uint32_t i = 0; i < backends->id_end; i++) {
 		const uint16_t id = (first + i) % backends->id_end;
-		const struct hf_backend_info *record = hf_backends_get(backends, id);
+		const struct hf_backend_info *backend_info = hf_backends_get(backends, id);
 
 		probes->has_had_lbhost[id] =
-			hf_backend_exists(record) &&
-			(probes->has_had_lbhost[id] || record->host.return_support);
-		if (record->is_down == are_down)
+			hf_backend_exists(backend_info) &&
+			(probes->has_had_lbhost[id] || backend_info->host.return_support);
+		if (backend_info->is_down == select_down)
 			probe_backend(probes, id);
 	}
 }
 
-const char *hf_uplink_describe(const struct hf_uplink *u, char text[HF_FORMAT_SIZE])
+const char *hf_uplink_describe(const struct hf_uplink *uplink, char text[HF_FORMAT_SIZE])
 {
 	char name[IF_NAMESIZE] = "?";
 
-	if_indextoname(u->ifindex, name);
-	return hf_format(text, "the uplink to %s on %s %s", HF_ADDRESS_STR(&u->via), name,
-			 u->has_failed ? "loses packets for backends, so this node uses another one"
-				       : "works again");
+	if_indextoname(uplink->ifindex, name);
+	return hf_format(text, "the uplink to %s on %s %s", HF_ADDRESS_STR(&uplink->via), name,
+			 uplink->has_failed
+				 ? "loses packets for backends, so this node uses another one"
+				 : "works again");
 }
 
 static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks *after)
@@ -197,14 +200,14 @@ static void log_uplinks(const struct hf_uplinks *before, const struct hf_uplinks
 	char text[HF_FORMAT_SIZE];
 
 	for (uint32_t i = 0; i < HF_UPLINKS_MAX; i++) {
-		const struct hf_uplink *u = &after->uplink[i];
+		const struct hf_uplink *uplink = &after->uplink[i];
 
-		if (!u->ifindex || u->has_failed == before->uplink[i].has_failed)
+		if (!uplink->ifindex || uplink->has_failed == before->uplink[i].has_failed)
 			continue;
-		if (u->has_failed)
-			hf_warning("%s", hf_uplink_describe(u, text));
+		if (uplink->has_failed)
+			hf_warning("%s", hf_uplink_describe(uplink, text));
 		else
-			hf_notice("%s", hf_uplink_describe(u, text));
+			hf_notice("%s", hf_uplink_describe(uplink, text));
 	}
 }
 
@@ -221,7 +224,7 @@ static void on_round_timer(uv_timer_t *timer)
 	hf_rerouting_update_detours(probes->forwarding);
 	randombytes_buf(probes->key, sizeof(probes->key));
 	probes->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
-	probes->is_full = false;
+	probes->is_round_table_full = false;
 	for (uint32_t i = 0; i < before.round_count; i++)
 		if (hf_probe_round_is_clean(&before.rounds[i]))
 			probe_backend(probes, before.rounds[i].backend);

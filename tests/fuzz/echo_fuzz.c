@@ -13,7 +13,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
-static const uint8_t key[HF_PATH_ECHO_KEY] = { 1, 2, 3 };
+static const uint8_t key[HF_PATH_ECHO_KEY_SIZE] = { 1, 2, 3 };
 
 static void must(bool condition)
 {

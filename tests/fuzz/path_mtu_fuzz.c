@@ -27,7 +27,7 @@ static void read_as(uint32_t family, const uint8_t *bytes, size_t length)
 		memcpy(receiver.word, bytes + length - 16, 16);
 	if (hf_path_mtu_read(family, message, length, &receiver, &news)) {
 		must(news.mtu % 4 == 0);
-		must(news.mtu >= (family == 4 ? HF_PATH_MTU_LEAST4 : HF_PATH_MTU_LEAST6));
+		must(news.mtu >= (family == 4 ? HF_PATH_MTU_MIN_IPV4 : HF_PATH_MTU_MIN_IPV6));
 		must(news.source.family == family && news.destination.family == family);
 		must(family == 4 || memcmp(&news.source, &receiver, sizeof(receiver)) == 0);
 	}

@@ -23,14 +23,14 @@ struct ping {
 };
 
 _Static_assert(sizeof(struct ping) == HF_PATH_ECHO_BYTES, "no padding");
-_Static_assert(HF_PATH_ECHO_KEY == crypto_shorthash_KEYBYTES, "the key is SipHash's");
+_Static_assert(HF_PATH_ECHO_KEY_SIZE == crypto_shorthash_KEYBYTES, "the key is SipHash's");
 
 static void make_secret(const uint8_t *key, uint16_t backend, uint8_t *secret)
 {
 	crypto_shorthash(secret, (const uint8_t *)&backend, sizeof(backend), key);
 }
 
-void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY], uint16_t backend,
+void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE], uint16_t backend,
 			uint16_t size, uint8_t bytes[HF_PATH_ECHO_BYTES])
 {
 	struct ping ping = { .type = family == 4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST,
@@ -50,45 +50,46 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 			  const uint8_t bytes[HF_PATH_ECHO_BYTES])
 {
 	const bool is_ipv4 = to->family == 4;
-	const size_t length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	const size_t ip_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], header[sizeof(struct ipv6hdr) / 4];
-	const size_t l2 = hf_write_ethernet(ethernet, hop, htons(is_ipv4 ? ETH_P_IP : ETH_P_IPV6)) -
-			  (void *)ethernet;
+	const size_t l2_length =
+		hf_write_ethernet(ethernet, hop, htons(is_ipv4 ? ETH_P_IP : ETH_P_IPV6)) -
+		(void *)ethernet;
 	struct hf_outer_header ip = { .protocol = is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6 };
-	uint64_t sum = htons(IPPROTO_ICMPV6 + HF_PATH_ECHO_BYTES);
+	uint64_t pseudo_header_sum = htons(IPPROTO_ICMPV6 + HF_PATH_ECHO_BYTES);
 	struct ping ping;
 
 	memcpy(&ping, bytes, sizeof(ping));
 	for (int i = 0; i < 4; i++) {
-		sum += ip.source[i] = from->word[i];
-		sum += ip.destination[i] = to->word[i];
+		pseudo_header_sum += ip.source[i] = from->word[i];
+		pseudo_header_sum += ip.destination[i] = to->word[i];
 	}
 	if (is_ipv4) {
-		hf_write_ipv4((void *)header, &ip, length + sizeof(ping));
+		hf_write_ipv4((void *)header, &ip, ip_length + sizeof(ping));
 	} else {
 		hf_write_ipv6((void *)header, &ip, sizeof(ping));
-		ping.checksum =
-			hf_checksum_fold(sum + (uint16_t)~hf_checksum_of(&ping, sizeof(ping)));
+		ping.checksum = hf_checksum_fold(pseudo_header_sum +
+						 (uint16_t)~hf_checksum_of(&ping, sizeof(ping)));
 	}
-	memcpy(frame, ethernet, l2);
-	memcpy(frame + l2, header, length);
-	memcpy(frame + l2 + length, &ping, sizeof(ping));
-	return l2 + length + sizeof(ping);
+	memcpy(frame, ethernet, l2_length);
+	memcpy(frame + l2_length, header, ip_length);
+	memcpy(frame + l2_length + ip_length, &ping, sizeof(ping));
+	return l2_length + ip_length + sizeof(ping);
 }
 
-enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
+enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
 					 const void *message, size_t length,
 					 struct hf_path_echo *echo)
 {
-	size_t header = family == 4 ? IPV4_HEADER : 0;
+	size_t header_length = family == 4 ? IPV4_HEADER : 0;
 	uint8_t secret[crypto_shorthash_BYTES];
 	struct ping ping;
 
 	echo->mtu = hf_path_mtu_of_ping(family, message, length, &ping, sizeof(ping));
 	if (!echo->mtu) {
-		if (length < header + sizeof(ping))
+		if (length < header_length + sizeof(ping))
 			return HF_PATH_ECHO_NOTHING;
-		memcpy(&ping, (const uint8_t *)message + header, sizeof(ping));
+		memcpy(&ping, (const uint8_t *)message + header_length, sizeof(ping));
 	}
 	make_secret(key, ping.backend, secret);
 	if (sodium_memcmp(ping.secret, secret, sizeof(secret)) != 0)

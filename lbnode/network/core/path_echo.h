@@ -13,7 +13,7 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/net/address.h"
 
-#define HF_PATH_ECHO_KEY 16
+#define HF_PATH_ECHO_KEY_SIZE 16
 /* A ping's ICMP header and data; the rest of the packet is zeros. */
 #define HF_PATH_ECHO_BYTES     20
 #define HF_PATH_ECHO_FRAME_MAX 100
@@ -29,7 +29,7 @@ struct hf_path_echo {
 	uint16_t mtu;		/* the reported MTU, for HF_PATH_ECHO_TOO_BIG */
 };
 
-void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY], uint16_t backend,
+void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE], uint16_t backend,
 			uint16_t size, uint8_t ping[HF_PATH_ECHO_BYTES]);
 
 /* Wraps a ping from hf_path_echo_write() in an Ethernet frame to a next hop. Returns the frame's
@@ -40,7 +40,7 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 
 /* Parses a message from a raw socket, aligned to 4 bytes. An ICMP message includes its IPv4
  * header. */
-enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],
+enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
 					 const void *message, size_t length,
 					 struct hf_path_echo *echo);
 

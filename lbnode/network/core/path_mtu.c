@@ -9,20 +9,21 @@
 #include "lbnode/network/core/checksum.h"
 #include "lib/packet/icmp.h"
 
-#define IPV6_MIN 1280
+#define MIN_IPV6_LINK_MTU 1280
 
 /* Locates the ICMP message, and verifies its checksum for IPv4. The kernel does that only for
  * ICMPv6. */
-static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *p)
+static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *outer)
 {
 	size_t length = (char *)end - (char *)start;
 
 	if (family == 4)
-		return hf_parse_ipv4(p, start, end, length) == HF_PARSED_OTHER &&
-		       p->protocol == IPPROTO_ICMP &&
-		       hf_checksum_of(hf_l4_header(p, start), p->length - p->l4_offset) == 0;
-	p->family = 6;
-	p->length = length;
+		return hf_parse_ipv4(outer, start, end, length) == HF_PARSED_OTHER &&
+		       outer->protocol == IPPROTO_ICMP &&
+		       hf_checksum_of(hf_l4_header(outer, start),
+				      outer->length - outer->l4_offset) == 0;
+	outer->family = 6;
+	outer->length = length;
 	return true;
 }
 
@@ -30,12 +31,12 @@ static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf
  * IPv6 path is below IPv6's minimum (RFC 8201 section 4). */
 static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 {
-	uint32_t mtu = ntohs(icmp->mtu), min = HF_PATH_MTU_LEAST4;
+	uint32_t mtu = ntohs(icmp->mtu), min = HF_PATH_MTU_MIN_IPV4;
 
 	if (family == 6) {
-		if (icmp->type != HF_ICMP6_TOO_BIG || icmp->rest || mtu < IPV6_MIN)
+		if (icmp->type != HF_ICMP6_TOO_BIG || icmp->rest || mtu < MIN_IPV6_LINK_MTU)
 			return 0;
-		min = HF_PATH_MTU_LEAST6;
+		min = HF_PATH_MTU_MIN_IPV6;
 	} else if (icmp->type != HF_ICMP4_UNREACHABLE || icmp->code != HF_ICMP4_TOO_BIG_CODE) {
 		return 0;
 	}
@@ -44,13 +45,14 @@ static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 
 /* Parses the message's outer packet into `p`. Returns the MTU that it reports, or 0 if it reports
  * none. */
-static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_packet *p)
+static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_packet *outer)
 {
 	const struct hf_icmp *icmp;
 
-	if ((char *)end - (char *)start > UINT16_MAX || !parse_icmp_packet(family, start, end, p))
+	if ((char *)end - (char *)start > UINT16_MAX ||
+	    !parse_icmp_packet(family, start, end, outer))
 		return 0;
-	icmp = hf_l4_header(p, start);
+	icmp = hf_l4_header(outer, start);
 	return (void *)(icmp + 1) > end ? 0 : reported_mtu(family, icmp);
 }
 
@@ -99,11 +101,11 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		      const struct hf_address *receiver, struct hf_path_mtu_report *report)
 {
 	void *start = (void *)message, *end = (char *)start + length;
-	struct hf_packet p = { 0 }, quoted = { 0 }, flow = { 0 };
-	uint32_t mtu = read_report(family, start, end, &p);
+	struct hf_packet outer = { 0 }, quoted = { 0 }, flow = { 0 };
+	uint32_t mtu = read_report(family, start, end, &outer);
 
-	if (!mtu || !is_tunnel(hf_parse_quoted(&p, start, end, &quoted), &quoted) ||
-	    memcmp(quoted.source, family == 4 ? p.destination : receiver->word,
+	if (!mtu || !is_tunnel(hf_parse_quoted(&outer, start, end, &quoted), &quoted) ||
+	    memcmp(quoted.source, family == 4 ? outer.destination : receiver->word,
 		   sizeof(quoted.source)) != 0)
 		return false;
 	quoted.family = family;
@@ -126,11 +128,11 @@ uint16_t hf_path_mtu_of_ping(uint32_t family, const void *message, size_t length
 			     size_t ping_length)
 {
 	void *start = (void *)message, *end = (char *)start + length;
-	struct hf_packet p = { 0 }, quoted = { 0 };
-	uint32_t mtu = read_report(family, start, end, &p);
+	struct hf_packet outer = { 0 }, quoted = { 0 };
+	uint32_t mtu = read_report(family, start, end, &outer);
 	const void *found;
 
-	if (!mtu || hf_parse_quoted(&p, start, end, &quoted) != HF_PARSED_OTHER ||
+	if (!mtu || hf_parse_quoted(&outer, start, end, &quoted) != HF_PARSED_OTHER ||
 	    quoted.protocol != (family == 4 ? IPPROTO_ICMP : IPPROTO_ICMPV6))
 		return 0;
 	found = hf_bytes_at(hf_l4_header(&quoted, start), ping_length, end);

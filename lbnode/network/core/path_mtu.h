@@ -18,8 +18,8 @@
 /* The smallest path MTUs, in bytes; a smaller reported value is raised to these. IPv6 clients must
  * be able to send 1,280 bytes (RFC 8200 section 5), to which the largest tunnel header adds 32 over
  * IPv4 and 52 over IPv6. */
-#define HF_PATH_MTU_LEAST4 1312
-#define HF_PATH_MTU_LEAST6 1332
+#define HF_PATH_MTU_MIN_IPV4 1312
+#define HF_PATH_MTU_MIN_IPV6 1332
 
 struct hf_path_mtu_report {
 	struct hf_address source;      /* source of the tunnel packet: this node */

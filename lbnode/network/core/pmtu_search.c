@@ -24,81 +24,82 @@ static uint16_t next_smaller_mtu(uint16_t size)
 	return 0;
 }
 
-static void finish_search(struct hf_pmtu_search *s, struct hf_ms now)
+static void finish_search(struct hf_pmtu_search *search, struct hf_ms now)
 {
-	*s = (struct hf_pmtu_search){ .due_at = HF_MS(now.ms + HF_PMTU_INTERVAL_MS) };
+	*search = (struct hf_pmtu_search){ .due_at = HF_MS(now.ms + HF_PMTU_INTERVAL_MS) };
 }
 
-static void try_size(struct hf_pmtu_search *s, int phase, uint16_t size)
+static void try_size(struct hf_pmtu_search *search, int phase, uint16_t size)
 {
-	s->phase = phase;
-	s->size = size;
-	s->tries = 0;
+	search->phase = phase;
+	search->size = size;
+	search->tries = 0;
 }
 
-uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *s, uint16_t mtu, struct hf_ms now)
+uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct hf_ms now)
 {
-	if (now.ms < s->due_at.ms || !mtu)
+	if (now.ms < search->due_at.ms || !mtu)
 		return 0;
 	/* Start over if the route's MTU has changed: pings that were lost meanwhile say nothing
 	 * about the path. */
-	if (!s->size || s->route_mtu != mtu) {
-		s->route_mtu = s->upper_bound = mtu;
-		s->has_small_reply = false;
-		try_size(s, HF_PMTU_FULL, mtu);
-	} else if (s->tries == (s->has_small_reply ? 1 : TRIES - 1) &&
-		   (s->phase == HF_PMTU_FULL || s->phase == HF_PMTU_REPORTED)) {
-		try_size(s, HF_PMTU_SMALL, SMALL_SIZE);
-	} else if (s->tries == TRIES) {
-		try_size(s, s->phase,
-			 s->phase == HF_PMTU_STEP_DOWN ? next_smaller_mtu(s->size) : 0);
+	if (!search->size || search->route_mtu != mtu) {
+		search->route_mtu = search->upper_bound = mtu;
+		search->has_small_reply = false;
+		try_size(search, HF_PMTU_FULL, mtu);
+	} else if (search->tries == (search->has_small_reply ? 1 : TRIES - 1) &&
+		   (search->phase == HF_PMTU_FULL || search->phase == HF_PMTU_REPORTED)) {
+		try_size(search, HF_PMTU_SMALL, SMALL_SIZE);
+	} else if (search->tries == TRIES) {
+		try_size(search, search->phase,
+			 search->phase == HF_PMTU_STEP_DOWN ? next_smaller_mtu(search->size) : 0);
 	}
-	if (!s->size) {
-		finish_search(s, now);
+	if (!search->size) {
+		finish_search(search, now);
 		return 0;
 	}
-	s->tries++;
-	s->due_at.ms = now.ms + REPLY_TIMEOUT_MS;
-	return s->size;
+	search->tries++;
+	search->due_at.ms = now.ms + REPLY_TIMEOUT_MS;
+	return search->size;
 }
 
-bool hf_pmtu_search_on_reply(struct hf_pmtu_search *s, uint16_t size, struct hf_ms now,
+bool hf_pmtu_search_on_reply(struct hf_pmtu_search *search, uint16_t size, struct hf_ms now,
 			     uint16_t *limit)
 {
-	if (!s->size || size != s->size)
+	if (!search->size || size != search->size)
 		return false;
 	/* The backend may have been down until now, so try the large ping once more. */
-	if (s->phase == HF_PMTU_SMALL && !s->has_small_reply) {
-		try_size(s, s->upper_bound == s->route_mtu ? HF_PMTU_FULL : HF_PMTU_REPORTED,
-			 s->upper_bound);
-		s->has_small_reply = true;
-		s->due_at = now;
+	if (search->phase == HF_PMTU_SMALL && !search->has_small_reply) {
+		try_size(search,
+			 search->upper_bound == search->route_mtu ? HF_PMTU_FULL : HF_PMTU_REPORTED,
+			 search->upper_bound);
+		search->has_small_reply = true;
+		search->due_at = now;
 		return false;
 	}
-	if (s->phase == HF_PMTU_SMALL) {
-		try_size(s, HF_PMTU_STEP_DOWN, next_smaller_mtu(s->upper_bound));
-		s->due_at = now;
+	if (search->phase == HF_PMTU_SMALL) {
+		try_size(search, HF_PMTU_STEP_DOWN, next_smaller_mtu(search->upper_bound));
+		search->due_at = now;
 		*limit = MIN_PATH_MTU;
-		return s->upper_bound > MIN_PATH_MTU;
+		return search->upper_bound > MIN_PATH_MTU;
 	}
-	*limit = s->phase == HF_PMTU_FULL ? 0 : size;
-	finish_search(s, now);
+	*limit = search->phase == HF_PMTU_FULL ? 0 : size;
+	finish_search(search, now);
 	return true;
 }
 
-bool hf_pmtu_search_on_too_big(struct hf_pmtu_search *s, uint16_t size, uint16_t mtu,
+bool hf_pmtu_search_on_too_big(struct hf_pmtu_search *search, uint16_t size, uint16_t mtu,
 			       struct hf_ms now)
 {
-	if (!s->size || size != s->size || mtu >= size)
+	if (!search->size || size != search->size || mtu >= size)
 		return false;
-	s->upper_bound = mtu;
-	try_size(s, HF_PMTU_REPORTED, mtu);
-	s->due_at = now;
+	search->upper_bound = mtu;
+	try_size(search, HF_PMTU_REPORTED, mtu);
+	search->due_at = now;
 	return true;
 }
 
-void hf_pmtu_search_start_if_idle(struct hf_pmtu_search *s, uint32_t idle_ms, struct hf_ms now)
+void hf_pmtu_search_start_if_idle(struct hf_pmtu_search *search, uint32_t idle_ms, struct hf_ms now)
 {
-	if (!s->size && s->due_at.ms - now.ms <= HF_PMTU_INTERVAL_MS - (int64_t)idle_ms)
-		s->due_at = now;
+	if (!search->size && search->due_at.ms - now.ms <= HF_PMTU_INTERVAL_MS - (int64_t)idle_ms)
+		search->due_at = now;
 }

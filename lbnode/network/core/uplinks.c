@@ -12,10 +12,11 @@
 const struct hf_uplink *hf_uplinks_find(const struct hf_uplinks *uplinks,
 					const struct hf_route *route, uint32_t family)
 {
-	for (const struct hf_uplink *u = uplinks->uplink; u < uplinks->uplink + HF_UPLINKS_MAX; u++)
-		if (u->ifindex && u->ifindex == route->ifindex && u->family == family &&
-		    hf_address_equal(&u->via, &route->via))
-			return u;
+	for (const struct hf_uplink *uplink = uplinks->uplink;
+	     uplink < uplinks->uplink + HF_UPLINKS_MAX; uplink++)
+		if (uplink->ifindex && uplink->ifindex == route->ifindex &&
+		    uplink->family == family && hf_address_equal(&uplink->via, &route->via))
+			return uplink;
 	return NULL;
 }
 
@@ -69,25 +70,26 @@ static void evaluate_round(struct hf_uplinks *uplinks, const struct hf_probe_rou
 	const uint32_t answered = answered_paths(round);
 
 	for (uint32_t i = 0; i < round->path_count; i++) {
-		struct hf_uplink *u = &uplinks->uplink[round->uplink[i]];
+		struct hf_uplink *uplink = &uplinks->uplink[round->uplink[i]];
 
-		u->was_answered = answered;
-		u->silent_rounds = !answered && round->expects_answer ? u->silent_rounds + 1 : 0;
+		uplink->was_round_answered = answered;
+		uplink->silent_rounds =
+			!answered && round->expects_answer ? uplink->silent_rounds + 1 : 0;
 		if (answered)
-			u->loss_history = u->loss_history << 1 | !(answered & 1U << i);
+			uplink->loss_history = uplink->loss_history << 1 | !(answered & 1U << i);
 	}
 }
 
-static void update_uplink(struct hf_uplink *u)
+static void update_uplink(struct hf_uplink *uplink)
 {
-	u->idle_intervals = u->is_in_round ? 0 : u->idle_intervals + 1;
-	u->is_in_round = false;
-	if (u->idle_intervals >= IDLE_INTERVALS_MAX)
-		*u = (struct hf_uplink){ .ifindex = 0 };
-	else if ((u->loss_history & FALL_MASK) == FALL_MASK)
-		u->has_failed = true;
-	else if (__builtin_popcount((uint16_t)~u->loss_history) >= HF_UPLINK_RISE)
-		u->has_failed = false;
+	uplink->idle_intervals = uplink->is_in_round ? 0 : uplink->idle_intervals + 1;
+	uplink->is_in_round = false;
+	if (uplink->idle_intervals >= IDLE_INTERVALS_MAX)
+		*uplink = (struct hf_uplink){ .ifindex = 0 };
+	else if ((uplink->loss_history & FALL_MASK) == FALL_MASK)
+		uplink->has_failed = true;
+	else if (__builtin_popcount((uint16_t)~uplink->loss_history) >= HF_UPLINK_RISE)
+		uplink->has_failed = false;
 }
 
 bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
@@ -97,11 +99,12 @@ bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
 	for (uint32_t i = 0; i < uplinks->round_count; i++)
 		evaluate_round(uplinks, &uplinks->rounds[i]);
 	uplinks->round_count = 0;
-	for (struct hf_uplink *u = uplinks->uplink; u < uplinks->uplink + HF_UPLINKS_MAX; u++) {
-		const bool had_failed = u->has_failed;
+	for (struct hf_uplink *uplink = uplinks->uplink; uplink < uplinks->uplink + HF_UPLINKS_MAX;
+	     uplink++) {
+		const bool had_failed = uplink->has_failed;
 
-		update_uplink(u);
-		has_changed |= u->has_failed != had_failed;
+		update_uplink(uplink);
+		has_changed |= uplink->has_failed != had_failed;
 	}
 	return has_changed;
 }
@@ -115,11 +118,11 @@ const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < match->path_count; i++) {
-		const struct hf_uplink *u = hf_uplinks_find(uplinks, &match->path[i], family);
+		const struct hf_uplink *uplink = hf_uplinks_find(uplinks, &match->path[i], family);
 
-		if (!u || !u->has_failed)
+		if (!uplink || !uplink->has_failed)
 			good[count++] = &match->path[i];
-		else if (!(u->loss_history & 1))
+		else if (!(uplink->loss_history & 1))
 			recovering = &match->path[i];
 	}
 	return count ? good[hash % count] : recovering;

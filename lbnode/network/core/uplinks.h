@@ -34,7 +34,7 @@ struct hf_uplink {
 	uint32_t silent_rounds;
 	uint32_t idle_intervals; /* intervals since the uplink was last in a round */
 	bool is_in_round, has_failed;
-	bool was_answered; /* the uplink's last round got a reply, on any path */
+	bool was_round_answered; /* the uplink's last round got a reply, on any path */
 };
 
 struct hf_probe_round {

@@ -141,13 +141,13 @@ static int add_missing(const struct hf_detour *detours, uint32_t count, uint32_t
 	int err = 0;
 
 	for (uint32_t i = 0; i < count && !err; i++) {
-		const struct hf_detour *d = &detours[i];
+		const struct hf_detour *detour = &detours[i];
 
-		if (!has_rule[d->to.family == 6])
-			err = count_added(change_rule(RTM_NEWRULE, d->to.family), added);
-		has_rule[d->to.family == 6] = true;
+		if (!has_rule[detour->to.family == 6])
+			err = count_added(change_rule(RTM_NEWRULE, detour->to.family), added);
+		has_rule[detour->to.family == 6] = true;
 		if (!err)
-			err = count_added(change_route(&d->to, &d->path), added);
+			err = count_added(change_route(&detour->to, &detour->path), added);
 	}
 	return err;
 }

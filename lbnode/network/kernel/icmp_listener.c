@@ -14,13 +14,13 @@
 #define MESSAGE_MAX 2048
 #define READ_BATCH  64 /* limit on the messages that are read at once */
 
-bool hf_icmp_listener_open(struct hf_icmp_listener *l, bool is_for_pings)
+bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings)
 {
 	const int type = SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, on = 1;
 	/* The kernel neither fragments nor refuses large pings. */
 	const int pmtu_mode = IP_PMTUDISC_PROBE;
-	const int fd4 = l->sockets[0].fd = socket(AF_INET, type, IPPROTO_ICMP);
-	const int fd6 = l->sockets[1].fd = socket(AF_INET6, type, IPPROTO_ICMPV6);
+	const int fd4 = listener->sockets[0].fd = socket(AF_INET, type, IPPROTO_ICMP);
+	const int fd6 = listener->sockets[1].fd = socket(AF_INET6, type, IPPROTO_ICMPV6);
 	struct icmp_filter blocked = { ~(1U << ICMP_DEST_UNREACH) };
 	struct icmp6_filter wanted;
 
@@ -42,14 +42,14 @@ bool hf_icmp_listener_open(struct hf_icmp_listener *l, bool is_for_pings)
 	return fd4 >= 0 && (fd6 >= 0 || errno == EAFNOSUPPORT);
 }
 
-void hf_icmp_listener_close(struct hf_icmp_listener *l)
+void hf_icmp_listener_close(struct hf_icmp_listener *listener)
 {
 	for (int i = 0; i < 2; i++)
-		if (l->sockets[i].fd >= 0)
-			close(l->sockets[i].fd);
+		if (listener->sockets[i].fd >= 0)
+			close(listener->sockets[i].fd);
 }
 
-static void read_messages(struct hf_icmp_listener *l, uint32_t family)
+static void read_messages(struct hf_icmp_listener *listener, uint32_t family)
 {
 	for (int i = 0; i < READ_BATCH; i++) {
 		uint32_t message[MESSAGE_MAX / sizeof(uint32_t)];
@@ -59,7 +59,7 @@ static void read_messages(struct hf_icmp_listener *l, uint32_t family)
 				    .msg_iovlen = 1,
 				    .msg_control = control,
 				    .msg_controllen = sizeof(control) };
-		ssize_t length = recvmsg(l->sockets[family == 6].fd, &m, 0);
+		ssize_t length = recvmsg(listener->sockets[family == 6].fd, &m, 0);
 		struct hf_address receiver = { .family = family };
 
 		if (length < 0)
@@ -69,38 +69,39 @@ static void read_messages(struct hf_icmp_listener *l, uint32_t family)
 				memcpy(receiver.word,
 				       &((struct in6_pktinfo *)CMSG_DATA(c))->ipi6_addr,
 				       sizeof(receiver.word));
-		l->handler(l->context, &receiver, message, length);
+		listener->handler(listener->context, &receiver, message, length);
 	}
 }
 
 static void on_message(uv_poll_t *handle, int status, int events)
 {
-	struct hf_icmp_listener *l = handle->data;
+	struct hf_icmp_listener *listener = handle->data;
 
 	(void)events;
-	read_messages(l, handle == &l->sockets[0].poll ? 4 : 6);
+	read_messages(listener, handle == &listener->sockets[0].poll ? 4 : 6);
 	/* libuv stops polling a socket in error. Reading has cleared the error. */
 	if (status < 0)
 		uv_poll_start(handle, UV_READABLE, on_message);
 }
 
-void hf_icmp_listener_start(struct hf_icmp_listener *l, uv_loop_t *loop, hf_icmp_handler handler,
-			    void *context)
+void hf_icmp_listener_start(struct hf_icmp_listener *listener, uv_loop_t *loop,
+			    hf_icmp_handler handler, void *context)
 {
-	l->handler = handler;
-	l->context = context;
-	for (struct hf_icmp_socket *sock = l->sockets; sock < l->sockets + 2; sock++) {
+	listener->handler = handler;
+	listener->context = context;
+	for (struct hf_icmp_socket *sock = listener->sockets; sock < listener->sockets + 2;
+	     sock++) {
 		if (sock->fd < 0)
 			continue;
 		uv_poll_init(loop, &sock->poll, sock->fd);
-		sock->poll.data = l;
+		sock->poll.data = listener;
 		uv_poll_start(&sock->poll, UV_READABLE, on_message);
 	}
 }
 
-void hf_icmp_listener_stop(struct hf_icmp_listener *l)
+void hf_icmp_listener_stop(struct hf_icmp_listener *listener)
 {
 	for (int i = 0; i < 2; i++)
-		if (l->sockets[i].fd >= 0)
-			uv_close((uv_handle_t *)&l->sockets[i].poll, NULL);
+		if (listener->sockets[i].fd >= 0)
+			uv_close((uv_handle_t *)&listener->sockets[i].poll, NULL);
 }

@@ -106,7 +106,7 @@ static void parse_link_kind(const struct nlattr *info, struct hf_link *link)
 static int apply_link_message(const struct nlmsghdr *message, struct hf_network *network)
 {
 	const struct ifinfomsg *info = mnl_nlmsg_get_payload(message);
-	const struct nlattr *a[IFLA_MAX + 1] = { 0 };
+	const struct nlattr *attrs[IFLA_MAX + 1] = { 0 };
 	struct hf_link link = {
 		.ifindex = info->ifi_index,
 		.up = (info->ifi_flags & IFF_UP) && (info->ifi_flags & IFF_RUNNING),
@@ -119,14 +119,15 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 		hf_network_remove_link(network, info->ifi_index);
 		return 0;
 	}
-	hf_netlink_parse_attrs(message, sizeof(*info), a, IFLA_MAX);
-	link.mtu = hf_netlink_attr_u32(a[IFLA_MTU]);
-	link.parent = hf_netlink_attr_u32(a[IFLA_LINK]);
-	link.master = hf_netlink_attr_u32(a[IFLA_MASTER]);
-	if (a[IFLA_ADDRESS] && mnl_attr_get_payload_len(a[IFLA_ADDRESS]) == sizeof(link.mac))
-		memcpy(link.mac, mnl_attr_get_payload(a[IFLA_ADDRESS]), sizeof(link.mac));
-	if (a[IFLA_LINKINFO])
-		parse_link_kind(a[IFLA_LINKINFO], &link);
+	hf_netlink_parse_attrs(message, sizeof(*info), attrs, IFLA_MAX);
+	link.mtu = hf_netlink_attr_u32(attrs[IFLA_MTU]);
+	link.parent = hf_netlink_attr_u32(attrs[IFLA_LINK]);
+	link.master = hf_netlink_attr_u32(attrs[IFLA_MASTER]);
+	if (attrs[IFLA_ADDRESS] &&
+	    mnl_attr_get_payload_len(attrs[IFLA_ADDRESS]) == sizeof(link.mac))
+		memcpy(link.mac, mnl_attr_get_payload(attrs[IFLA_ADDRESS]), sizeof(link.mac));
+	if (attrs[IFLA_LINKINFO])
+		parse_link_kind(attrs[IFLA_LINKINFO], &link);
 	return hf_network_set_link(network, &link);
 }
 
@@ -135,7 +136,7 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_network *network)
 {
 	const struct ndmsg *nd = mnl_nlmsg_get_payload(message);
-	const struct nlattr *a[NDA_MAX + 1] = { 0 };
+	const struct nlattr *attrs[NDA_MAX + 1] = { 0 };
 	struct hf_neighbour neighbour = {
 		.ifindex = nd->ndm_ifindex,
 		.usable = (nd->ndm_state & NUD_USABLE) != 0,
@@ -144,28 +145,30 @@ static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_net
 
 	if (nd->ndm_family != AF_INET && nd->ndm_family != AF_INET6)
 		return 0;
-	hf_netlink_parse_attrs(message, sizeof(*nd), a, NDA_MAX);
-	if (!hf_netlink_attr_address(a[NDA_DST], nd->ndm_family, &neighbour.address))
+	hf_netlink_parse_attrs(message, sizeof(*nd), attrs, NDA_MAX);
+	if (!hf_netlink_attr_address(attrs[NDA_DST], nd->ndm_family, &neighbour.address))
 		return 0;
 	if (message->nlmsg_type == RTM_DELNEIGH) {
 		hf_network_remove_neighbour(network, neighbour.ifindex, &neighbour.address);
 		return 0;
 	}
-	if (a[NDA_LLADDR] && mnl_attr_get_payload_len(a[NDA_LLADDR]) == sizeof(neighbour.mac))
-		memcpy(neighbour.mac, mnl_attr_get_payload(a[NDA_LLADDR]), sizeof(neighbour.mac));
+	if (attrs[NDA_LLADDR] &&
+	    mnl_attr_get_payload_len(attrs[NDA_LLADDR]) == sizeof(neighbour.mac))
+		memcpy(neighbour.mac, mnl_attr_get_payload(attrs[NDA_LLADDR]),
+		       sizeof(neighbour.mac));
 	else
 		neighbour.usable = false;
-	neighbour.managed = hf_netlink_attr_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	neighbour.managed = hf_netlink_attr_u32(attrs[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
 /* Whether hf_netlink_hold_address() has added the address. */
 static bool is_held(const struct nlmsghdr *message)
 {
-	const struct nlattr *a[IFA_MAX + 1] = { 0 };
+	const struct nlattr *attrs[IFA_MAX + 1] = { 0 };
 
-	hf_netlink_parse_attrs(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
-	return a[IFA_PROTO] && mnl_attr_get_u8(a[IFA_PROTO]) == HELD_PROTO;
+	hf_netlink_parse_attrs(message, sizeof(struct ifaddrmsg), attrs, IFA_MAX);
+	return attrs[IFA_PROTO] && mnl_attr_get_u8(attrs[IFA_PROTO]) == HELD_PROTO;
 }
 
 struct event_context {
@@ -353,13 +356,14 @@ struct held_addresses {
 static int collect_held_address(const struct nlmsghdr *message, void *data)
 {
 	const struct ifaddrmsg *ifa = mnl_nlmsg_get_payload(message);
-	const struct nlattr *a[IFA_MAX + 1] = { 0 };
+	const struct nlattr *attrs[IFA_MAX + 1] = { 0 };
 	struct held_addresses *held = data;
 
-	hf_netlink_parse_attrs(message, sizeof(*ifa), a, IFA_MAX);
+	hf_netlink_parse_attrs(message, sizeof(*ifa), attrs, IFA_MAX);
 	if (is_held(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
 	    held->count < HELD_MAX &&
-	    hf_netlink_attr_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
+	    hf_netlink_attr_address(attrs[IFA_ADDRESS], ifa->ifa_family,
+				    &held->address[held->count]))
 		held->ifindex[held->count++] = ifa->ifa_index;
 	return MNL_CB_OK;
 }

@@ -19,7 +19,7 @@ static bool has_native_program(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_DRV;
 }
 
-static bool cannot_send(uint32_t ifindex)
+static bool is_veth_that_drops(uint32_t ifindex)
 {
 	char name[IF_NAMESIZE];
 
@@ -32,6 +32,6 @@ bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo)
 	uint64_t features;
 
 	if (!hf_xdp_read_features(ifindex, &features))
-		return has_native_program(ifindex) && !cannot_send(ifindex);
+		return has_native_program(ifindex) && !is_veth_that_drops(ifindex);
 	return (features & needed) == needed;
 }

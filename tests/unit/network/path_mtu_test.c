@@ -124,10 +124,10 @@ static void nobody_makes_us_send_crumbs(void **state)
 	(void)state;
 	message(&f, false, 3, 4, 68, IPPROTO_IPIP);
 	assert_true(read_frame(&f));
-	assert_int_equal(news.mtu, HF_PATH_MTU_LEAST4);
+	assert_int_equal(news.mtu, HF_PATH_MTU_MIN_IPV4);
 	message(&f, true, 2, 0, 1280, IPPROTO_IPIP);
 	assert_true(read_frame(&f));
-	assert_int_equal(news.mtu, HF_PATH_MTU_LEAST6);
+	assert_int_equal(news.mtu, HF_PATH_MTU_MIN_IPV6);
 	message(&f, true, 2, 0, 1279, IPPROTO_IPIP);
 	assert_false(read_frame(&f));
 	message(&f, false, 3, 4, 1491, IPPROTO_IPIP);

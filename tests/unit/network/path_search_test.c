@@ -153,7 +153,8 @@ static void a_report_has_the_path_measured_at_once(void **state)
 /* As ICMPv6 gives it back. */
 static void only_the_ping_itself_is_an_answer(void **state)
 {
-	static const uint8_t key[HF_PATH_ECHO_KEY] = { 1 }, other[HF_PATH_ECHO_KEY] = { 2 };
+	static const uint8_t key[HF_PATH_ECHO_KEY_SIZE] = { 1 },
+			     other[HF_PATH_ECHO_KEY_SIZE] = { 2 };
 	uint8_t ping[HF_PATH_ECHO_BYTES];
 	struct hf_path_echo echo;
 
