@@ -389,7 +389,7 @@ static int start_own_backend(struct hf_parts *p)
 		.home_updater = p->home_updater,
 		.interfaces = &p->interfaces,
 		.l2_announcer = &p->l2_announcer,
-		.checking = &p->checks.runner,
+		.check_runner = &p->checks.runner,
 	};
 
 	hf_own_backend_init(&p->own_backend, &deps);

@@ -35,12 +35,12 @@
 #define RESTART_DELAY_MS 3000
 #define EXIT_NOT_FOUND	 127 /* the child's exit status if lbhost is not installed */
 /* Wait after a drain for a fresh connection count; lists come every 5 s. */
-#define FIRST_COUNT_MS 6000
+#define FRESH_COUNT_WAIT_MS 6000
 
-static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable *u)
+static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable *backend)
 {
-	return hf_forwarding_is_own_backend(o->deps.forwarding,
-					    hf_backends_id(o->deps.backends, u->member.identity));
+	return hf_forwarding_is_own_backend(
+		o->deps.forwarding, hf_backends_id(o->deps.backends, backend->member.identity));
 }
 
 static const struct hf_usable *find_own_member(const void *own_backend,
@@ -55,9 +55,10 @@ static const struct hf_usable *find_own_member(const void *own_backend,
 	return NULL;
 }
 
-static const char *lbhost_instance_name(const char *node, char name[80])
+static const char *lbhost_instance_name(const char *lbnode_instance, char name[80])
 {
-	snprintf(name, 80, strcmp(node, "default") == 0 ? "lbhost" : "%.58s-host", node);
+	snprintf(name, 80, strcmp(lbnode_instance, "default") == 0 ? "lbhost" : "%.58s-host",
+		 lbnode_instance);
 	return name;
 }
 
@@ -183,7 +184,7 @@ static void save_options(struct hf_own_backend *o, char *options)
 static void save_remaining_vips(struct hf_own_backend *o, char *options)
 {
 	if (options && !options[0]) {
-		o->has_drained = true;
+		o->has_drained_all_vips = true;
 		free(options);
 		return;
 	}
@@ -213,7 +214,7 @@ static void reap_lbhost(struct hf_own_backend *o)
 }
 
 /* Returns whether the operator has configured or started an lbhost of their own. */
-static bool has_other_lbhost(const struct hf_own_backend *o)
+static bool has_external_lbhost(const struct hf_own_backend *o)
 {
 	char options[HF_LBHOST_OPTIONS_SIZE] = "", name[80];
 
@@ -235,8 +236,8 @@ static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
  * have none, which shows in lbhost not being attached at this lbnode's first tick. */
 static bool is_draining_vips(const struct hf_own_backend *o)
 {
-	return !o->has_drained &&
-	       hf_now().ms < o->options_changed.ms + o->deps.lbnode->config->timeouts.drain_ms &&
+	return !o->has_drained_all_vips &&
+	       hf_now().ms < o->options_changed_at.ms + o->deps.lbnode->config->timeouts.drain_ms &&
 	       (o->command || is_lbhost_attached(o->deps.lbnode->instance));
 }
 
@@ -251,7 +252,7 @@ static void terminate_child(const struct hf_own_backend *o)
 static void supervise_lbhost(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
-	const bool is_external = has_other_lbhost(o), is_draining = is_draining_vips(o);
+	const bool is_external = has_external_lbhost(o), is_draining = is_draining_vips(o);
 	const bool is_unneeded =
 		!o->wanted_options[0] && (!is_draining || !deps->forwarding->own_backend_ifindex);
 
@@ -281,15 +282,15 @@ static void supervise_lbhost(struct hf_own_backend *o)
 /* Drains the own backend when the node starts to drain, and undrains it while the node serves.
  * After a restart, only a hold (a named drain that the cluster stores) keeps the node drained. */
 static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_pool *pool,
-				 const struct hf_usable *u)
+				 const struct hf_usable *backend)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
-	const struct hf_drainer drainer = { deps->checking, deps->lbnode->config->node.name };
+	const struct hf_drainer drainer = { deps->check_runner, deps->lbnode->config->node.name };
 
 	if (!deps->readiness->draining)
-		hf_auto_drain_end(&drainer, pool, u, HF_DRAIN_WITH_NODE);
-	else if (!o->was_draining)
-		hf_auto_drain_start(&drainer, pool, u, HF_DRAIN_WITH_NODE,
+		hf_auto_drain_end(&drainer, pool, backend, HF_DRAIN_WITH_NODE);
+	else if (!o->was_node_draining)
+		hf_auto_drain_start(&drainer, pool, backend, HF_DRAIN_WITH_NODE,
 				    deps->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
 }
 
@@ -299,21 +300,21 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 static bool lacks_own_address(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
-	bool is_backend = false;
+	bool is_still_listed = false;
 
 	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
-		const struct hf_backend_info *record = hf_backends_get(deps->backends, id);
+		const struct hf_backend_info *info = hf_backends_get(deps->backends, id);
 
-		if (!hf_backend_exists(record))
+		if (!hf_backend_exists(info))
 			continue;
 		if (hf_forwarding_is_own_backend(deps->forwarding, id)) {
-			o->address = record->address;
+			o->address = info->address;
 			o->address_last_seen = hf_now();
 			return false;
 		}
-		is_backend |= hf_address_equal(&record->address, &o->address);
+		is_still_listed |= hf_address_equal(&info->address, &o->address);
 	}
-	return is_backend &&
+	return is_still_listed &&
 	       hf_now().ms < o->address_last_seen.ms + deps->lbnode->config->timeouts.drain_ms;
 }
 
@@ -325,7 +326,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_home_updater_host(deps->home_updater, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(deps->forwarding->pools, id) &&
-		      hf_now().ms > o->options_changed.ms + RESTART_DELAY_MS)))
+		      hf_now().ms > o->options_changed_at.ms + RESTART_DELAY_MS)))
 			return true;
 	return false;
 }
@@ -349,15 +350,15 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	     pool < plan->pools + plan->config->pool_count; pool++)
 		if (find_own_member(o, pool))
 			sync_drain_with_node(o, pool, find_own_member(o, pool));
-	o->was_draining = deps->readiness->draining;
+	o->was_node_draining = deps->readiness->draining;
 	reap_lbhost(o);
 	if (!o->active_options ||
 	    (!deps->forwarding->own_backend_ifindex && !o->active_options[0]) ||
 	    lacks_own_address(o))
 		return;
 	if (replace_text(&o->wanted_options, hf_host_options_build(plan, find_own_member, o))) {
-		o->options_changed = hf_now();
-		o->has_drained = false;
+		o->options_changed_at = hf_now();
+		o->has_drained_all_vips = false;
 	}
 	if (deps->forwarding->own_backend_ifindex && hf_node_link_ensure() == 0)
 		hf_interfaces_add_node_link(deps->interfaces);
@@ -424,7 +425,8 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 		const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, id);
 
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
-		    (hf_wall_clock() - (int64_t)deps->readiness->drain.at_ms < FIRST_COUNT_MS ||
+		    (hf_wall_clock() - (int64_t)deps->readiness->drain.at_ms <
+			     FRESH_COUNT_WAIT_MS ||
 		     (host->can_list ? host->connections
 				     : hf_home_updater_has_flows(deps->home_updater, id))))
 			return true;

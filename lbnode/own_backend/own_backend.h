@@ -27,7 +27,7 @@ struct hf_own_backend_deps {
 	const struct hf_home_updater *home_updater;
 	struct hf_interfaces *interfaces;
 	struct hf_l2_announcer *l2_announcer;
-	struct hf_check_runner *checking;
+	struct hf_check_runner *check_runner;
 };
 
 /* The `char *` fields are NULL or allocated. */
@@ -37,13 +37,13 @@ struct hf_own_backend {
 	char *wanted_options; /* lbhost options for the plan's VIPs (plan/core/host_options.h) */
 	/* The wanted options plus those of draining VIPs; "": lbhost is not attached. */
 	char *active_options;
-	struct hf_ms options_changed; /* when `wanted_options` last changed */
-	char *command;		      /* the child's command line */
-	pid_t child;		      /* the lbhost process; 0: none runs */
-	struct hf_ms restart_at;      /* earliest time at which the child may be started again */
-	const char *problem, *remedy; /* static texts; NULL: lbhost works, or is not needed */
-	bool has_drained;	      /* no VIP of `active_options` is needed any more */
-	bool was_draining;
+	struct hf_ms options_changed_at; /* when `wanted_options` last changed */
+	char *command;			 /* the child's command line */
+	pid_t child;			 /* the lbhost process; 0: none runs */
+	struct hf_ms restart_at;	 /* earliest time at which the child may be started again */
+	const char *problem, *remedy;	 /* static texts; NULL: lbhost works, or is not needed */
+	bool has_drained_all_vips;	 /* no VIP of `active_options` is needed any more */
+	bool was_node_draining;
 	bool is_detaching;	   /* `child` is `lbhost --detach`, which must not be interrupted */
 	struct hf_address address; /* address of this machine's backend */
 	struct hf_ms address_last_seen; /* when `address` was last found to be local */
