@@ -368,7 +368,7 @@ static int open_passive_health(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.health = p->health,
 		.home_updater = p->home_updater,
-		.answers = &p->flows.answer_rates,
+		.answer_rates = &p->flows.answer_rates,
 		.arrivals = p->flows.arrivals,
 		.presences = &p->presences,
 		.path_probes = p->path_probes,

@@ -41,17 +41,17 @@ struct hf_passive {
 	struct hf_ms last_logged[LOGGED_MAX];
 	struct hf_penalties penalties;
 	/* The data plane's entries for this round. */
-	struct hf_penalty_entry entry[HF_PENALTY_ENTRIES];
+	struct hf_penalty_entry entries[HF_PENALTY_ENTRIES];
 	uint32_t entry_count;
 
 	/* The pool that hf_passive_select_pool() has selected: */
 	const struct hf_plan_pool *pool;
 	struct hf_answer_rate pool_counts; /* connection counts, summed over all its backends */
 	uint32_t service_count, peer_count;
-	const struct hf_config_service *service[HF_CONFIG_SERVICES_MAX];
+	const struct hf_config_service *services[HF_CONFIG_SERVICES_MAX];
 	bool has_answered[HF_CONFIG_SERVICES_MAX];
 	/* One extra, since the list may include the member under evaluation. */
-	uint16_t peer[HF_PEERS_MAX + 1];
+	uint16_t peers[HF_PEERS_MAX + 1];
 };
 
 static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_usable *u)
@@ -77,7 +77,7 @@ static bool has_penalty(const struct hf_passive *passive, const struct hf_usable
 }
 
 /* The order of preference in which backends are selected as peers. */
-enum peer_rank { PEER_HEALTHY, PEER_TROUBLED, PEER_PENALISED, PEER_RANKS };
+enum peer_rank { PEER_HEALTHY, PEER_SUSPECT, PEER_PENALISED, PEER_RANKS };
 
 static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 {
@@ -90,20 +90,20 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 
 		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
 		    rank == (has_penalty(passive, u)	? PEER_PENALISED
-			     : host->has_report_pending ? PEER_TROUBLED
+			     : host->has_report_pending ? PEER_SUSPECT
 							: PEER_HEALTHY))
-			passive->peer[passive->peer_count++] = id;
+			passive->peers[passive->peer_count++] = id;
 	}
 }
 
 static void add_service(struct hf_passive *passive, const struct hf_config_service *service)
 {
-	const struct hf_service *known =
+	const struct hf_service *forwarded =
 		hf_pools_service_of(passive->deps.forwarding->pools, service);
 
 	passive->has_answered[passive->service_count] =
-		known && hf_arrivals_has_answered(&passive->deps.arrivals[known->id]);
-	passive->service[passive->service_count++] = service;
+		forwarded && hf_arrivals_has_answered(&passive->deps.arrivals[forwarded->id]);
+	passive->services[passive->service_count++] = service;
 }
 
 void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_pool *pool)
@@ -118,7 +118,8 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 			add_service(passive, &config->services[i]);
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_answer_rate *counts =
-			&passive->deps.answers->backend[id_of_member(passive, &pool->backends[i])];
+			&passive->deps.answer_rates
+				 ->backend[id_of_member(passive, &pool->backends[i])];
 
 		passive->pool_counts.last =
 			hf_connections_add(&passive->pool_counts.last, &counts->last);
@@ -133,10 +134,10 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const s
 {
 	const uint16_t id = id_of_member(passive, u);
 	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
-	const struct hf_answer_rate *counts = &passive->deps.answers->backend[id];
+	const struct hf_answer_rate *counts = &passive->deps.answer_rates->backend[id];
 	const struct hf_stamp stamp = hf_health_stamp(passive->deps.health, hf_now());
 	struct hf_evidence e = {
-		.services = passive->service,
+		.services = passive->services,
 		.service_count = passive->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_PER_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
@@ -152,13 +153,13 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const s
 		.connections_answered = counts->last_two.answered,
 		.has_answered = passive->has_answered,
 	};
-	int error;
+	int ignored_error;
 
 	e.report = hf_reports_get(passive->reports, id, &e.error);
 	for (uint32_t i = 0; i < passive->peer_count && e.peer_count < HF_PEERS_MAX; i++)
-		if (passive->peer[i] != id)
+		if (passive->peers[i] != id)
 			e.peer[e.peer_count++] =
-				hf_reports_get(passive->reports, passive->peer[i], &error);
+				hf_reports_get(passive->reports, passive->peers[i], &ignored_error);
 	hf_penalties_limit_evidence(&passive->penalties, key_of_member(passive->pool, u), &e,
 				    stamp);
 	return e;
@@ -200,7 +201,7 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 {
 	const uint16_t id = id_of_member(passive, u);
 	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
-	const struct hf_conn_counters *last = &passive->deps.answers->backend[id].last;
+	const struct hf_conn_counters *last = &passive->deps.answer_rates->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(passive->deps.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
@@ -215,7 +216,7 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 static void request_from_peers(const struct hf_passive *passive, const struct hf_report_key *key)
 {
 	for (uint32_t i = 0; i < passive->peer_count; i++)
-		hf_reports_request(passive->reports, passive->peer[i], key);
+		hf_reports_request(passive->reports, passive->peers[i], key);
 }
 
 /* Returns the service's key in reports. A range of addresses or ports is represented by its first
@@ -231,7 +232,7 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_u
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
 	const struct hf_penalty *penalty;
-	const uint32_t penalties =
+	const uint32_t penalty_count =
 		hf_penalties_find(&passive->penalties, key_of_member(passive->pool, u), &penalty);
 	const bool is_compared = u->state != HF_USABLE_DOWN;
 	const uint16_t id = id_of_member(passive, u);
@@ -240,7 +241,7 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_u
 	if (!e.had_lbhost)
 		return;
 	hf_reports_request(passive->reports, id, NULL);
-	for (uint32_t i = 0; i < penalties; i++) {
+	for (uint32_t i = 0; i < penalty_count; i++) {
 		if (!penalty[i].finding.key.vip.family)
 			continue;
 		hf_reports_request(passive->reports, id, &penalty[i].finding.key);
@@ -253,11 +254,11 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_u
 			request_from_peers(passive, &e.report->service[i].key);
 	for (uint32_t i = 0;
 	     is_compared && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
-		const struct hf_config_service *c = passive->service[i];
+		const struct hf_config_service *service = passive->services[i];
 
-		key = key_of_service(c);
-		if (c->protocol != IPPROTO_TCP || c->port != c->last_port ||
-		    !hf_prefix_is_host(&c->vips))
+		key = key_of_service(service);
+		if (service->protocol != IPPROTO_TCP || service->port != service->last_port ||
+		    !hf_prefix_is_host(&service->vips))
 			continue;
 		hf_reports_request(passive->reports, id, &key);
 		request_from_peers(passive, &key);
@@ -281,10 +282,10 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 
 	for (uint32_t i = 0;
 	     e.had_lbhost && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
-		const struct hf_report_key key = key_of_service(passive->service[i]);
+		const struct hf_report_key key = key_of_service(passive->services[i]);
 		const struct hf_service_report *service = hf_report_find(e.report, &key);
 
-		if (passive->service[i]->protocol != IPPROTO_TCP)
+		if (passive->services[i]->protocol != IPPROTO_TCP)
 			continue;
 		hf_reports_request(passive->reports, id_of_member(passive, u), &key);
 		if (service && has_recent_clients(service))
@@ -348,7 +349,7 @@ static void add_penalty_entry(struct hf_passive *passive, uint64_t key,
 			      const struct hf_penalty *penalty)
 {
 	if (passive->entry_count < HF_PENALTY_ENTRIES)
-		passive->entry[passive->entry_count++] =
+		passive->entries[passive->entry_count++] =
 			(struct hf_penalty_entry){ key, penalty->share };
 }
 
@@ -421,7 +422,7 @@ void hf_passive_tick(struct hf_passive *passive)
 		passive->entry_count = 0;
 		visit_suspects(passive, evaluate_member);
 		hf_penalties_end_round(&passive->penalties);
-		hf_penalty_map_write(passive->deps.forwarding->dataplane->bpf, passive->entry,
+		hf_penalty_map_write(passive->deps.forwarding->dataplane->bpf, passive->entries,
 				     passive->entry_count);
 	} else if (elapsed >= ROUND_MS) {
 		passive->is_round_evaluated = false;

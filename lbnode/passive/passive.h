@@ -24,7 +24,7 @@ struct hf_passive_deps {
 	/* The sources of evidence: */
 	struct hf_health *health;
 	struct hf_home_updater *home_updater;
-	const struct hf_answer_rates *answers;
+	const struct hf_answer_rates *answer_rates;
 	const struct hf_arrival_history *arrivals; /* indexed by service ID */
 	const struct hf_presences *presences;
 	const struct hf_path_probes *path_probes;

@@ -39,9 +39,9 @@ struct report_fetch {
 
 struct hf_reports {
 	const struct hf_home_updater *home_updater;
-	TAILQ_HEAD(, reporting_host) hosts;
-	uint32_t count;
-	struct reporting_host *host[HF_MAX_BACKENDS];
+	TAILQ_HEAD(, reporting_host) queue;
+	uint32_t queue_length;
+	struct reporting_host *host_by_id[HF_MAX_BACKENDS];
 	struct report_fetch fetch[FETCHES_MAX];
 };
 
@@ -77,7 +77,7 @@ struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater)
 	if (!r)
 		return NULL;
 	r->home_updater = home_updater;
-	TAILQ_INIT(&r->hosts);
+	TAILQ_INIT(&r->queue);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + FETCHES_MAX; f++)
 		f->client = (struct hf_host_client){ .on_data = on_report_data,
 						     .on_done = on_report_ended,
@@ -102,21 +102,21 @@ static void free_reporting_host(struct reporting_host *h)
 void hf_reports_delete(struct hf_reports *r)
 {
 	for (uint32_t id = 0; r && id < HF_MAX_BACKENDS; id++)
-		free_reporting_host(r->host[id]);
+		free_reporting_host(r->host_by_id[id]);
 	free(r);
 }
 
 void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_report_key *key)
 {
-	struct reporting_host *h = r->host[backend];
+	struct reporting_host *h = r->host_by_id[backend];
 
 	if (!h) {
-		h = r->host[backend] = calloc(1, sizeof(*h));
+		h = r->host_by_id[backend] = calloc(1, sizeof(*h));
 		if (!h)
 			return;
 		h->backend = backend;
-		TAILQ_INSERT_HEAD(&r->hosts, h, link);
-		r->count++;
+		TAILQ_INSERT_HEAD(&r->queue, h, link);
+		r->queue_length++;
 	}
 	h->is_requested = true;
 	h->requested_at = hf_now();
@@ -162,26 +162,26 @@ static struct report_fetch *find_free_fetch(struct hf_reports *r, const struct r
 void hf_reports_tick(struct hf_reports *r)
 {
 	const struct hf_ms now = hf_now();
-	struct reporting_host *h = TAILQ_FIRST(&r->hosts), *next;
+	struct reporting_host *h = TAILQ_FIRST(&r->queue), *next;
 	struct report_fetch *f;
 
 	for (int i = 0; i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
 			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
-	for (uint32_t remaining = r->count; remaining; remaining--, h = next) {
+	for (uint32_t remaining = r->queue_length; remaining; remaining--, h = next) {
 		next = TAILQ_NEXT(h, link);
 		if (h->is_fetching)
 			continue;
 		if (now.ms - h->requested_at.ms > HOST_IDLE_MS) {
-			TAILQ_REMOVE(&r->hosts, h, link);
-			r->count--;
-			r->host[h->backend] = NULL;
+			TAILQ_REMOVE(&r->queue, h, link);
+			r->queue_length--;
+			r->host_by_id[h->backend] = NULL;
 			free_reporting_host(h);
 		} else if (h->is_requested &&
 			   (!h->error || now.ms - h->fetched_at.ms >= RETRY_MS) &&
 			   (f = find_free_fetch(r, h))) {
-			TAILQ_REMOVE(&r->hosts, h, link);
-			TAILQ_INSERT_TAIL(&r->hosts, h, link);
+			TAILQ_REMOVE(&r->queue, h, link);
+			TAILQ_INSERT_TAIL(&r->queue, h, link);
 			start_fetch(r, f, h);
 		}
 	}
@@ -190,7 +190,7 @@ void hf_reports_tick(struct hf_reports *r)
 const struct hf_host_report *hf_reports_get(const struct hf_reports *r, uint16_t backend,
 					    int *error)
 {
-	const struct reporting_host *h = r->host[backend];
+	const struct reporting_host *h = r->host_by_id[backend];
 
 	*error = h ? h->error : 0;
 	return h && hf_now().ms - h->fetched_at.ms < REPORT_TTL_MS ? h->report : NULL;

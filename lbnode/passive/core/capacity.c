@@ -50,11 +50,12 @@ static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s
 {
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
 		const uint16_t *count = s->second[i].count;
-		const uint32_t waited = count[HF_RESULT_ABANDONED] + count[HF_RESULT_WAITING];
+		const uint32_t unanswered = count[HF_RESULT_ABANDONED] + count[HF_RESULT_WAITING];
 		const uint32_t failed = s->second[i].syn_retries + count[HF_RESULT_CUT];
 
-		sum->total += failed + waited + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
-		sum->failed += failed + (hf_service_wait_is_failure(s) ? waited : 0);
+		sum->total +=
+			failed + unanswered + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
+		sum->failed += failed + (hf_service_wait_is_failure(s) ? unanswered : 0);
 	}
 }
 
@@ -67,7 +68,7 @@ static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
 }
 
 double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-			     double share)
+			     double weight_share)
 {
 	struct outcomes pool = { 0 }, service = { 0 };
 
@@ -76,17 +77,18 @@ double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlie
 		add_outcomes(&service, hf_report_find(e->peer[i], &f->key), HF_REPORT_SECONDS);
 	}
 	if (service.total && pool.total)
-		share *= service.total / pool.total;
+		weight_share *= service.total / pool.total;
 	/* Adds two failures and two passes, because a few connections that all passed don't show
 	 * that none fails (Agresti and Coull, 1998). */
-	return share * (1 - f->pass_rate) + (1 - share) * (pool.failed + 2) / (pool.total + 4);
+	return weight_share * (1 - f->pass_rate) +
+	       (1 - weight_share) * (pool.failed + 2) / (pool.total + 4);
 }
 
 /* Whether the peers fail significantly more than `baseline` in the last `seconds`. Most peers must
  * be affected, since a fault of just one more backend is not caused by the penalty. */
 static bool fails_more_within(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
-	uint32_t active = 0, worse = 0;
+	uint32_t peers_with_clients = 0, worse_peers = 0;
 	double expected = 0, excess = 0;
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
@@ -95,12 +97,12 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 		add_peer_outcomes(&peer, e, e->peer[i], seconds);
 		if (!peer.total)
 			continue;
-		active++;
-		worse += peer.failed > peer.total * baseline;
+		peers_with_clients++;
+		worse_peers += peer.failed > peer.total * baseline;
 		expected += peer.total * baseline;
 		excess += peer.failed - peer.total * baseline;
 	}
-	return 2 * worse > active && excess >= EXCESS_FAILURES_MIN &&
+	return 2 * worse_peers > peers_with_clients && excess >= EXCESS_FAILURES_MIN &&
 	       excess * excess > DEVIATIONS * DEVIATIONS * expected * (1 - baseline);
 }
 

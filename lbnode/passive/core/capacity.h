@@ -18,7 +18,7 @@ bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
 /* Estimates the fraction of the pool's new connections that fail while the backend is in use.
  * `share` is the backend's fraction of the pool's weights. */
 double hf_pool_failing_share(const struct hf_evidence *evidence,
-			     const struct hf_outlier_finding *finding, double share);
+			     const struct hf_outlier_finding *finding, double weight_share);
 
 /* Whether a significantly greater fraction of connections than `baseline` fails now, in a way that
  * load can cause. Only the last `seconds` count. */
