@@ -271,7 +271,7 @@ static int open_planner(struct hf_parts *p)
 	const struct hf_planner_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
-		.checking = &p->checks.runner,
+		.check_runner = &p->checks.runner,
 		.worker = p->plan_worker,
 		.sync = &p->sync.status,
 		.on_applied = hf_on_plan_applied,

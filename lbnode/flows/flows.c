@@ -265,7 +265,7 @@ void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_report *up
 	if (digest != f->nodes_digest)
 		hf_sharing_nodes_changed(&f->sharing, hf_now());
 	f->nodes_digest = digest;
-	f->do_peers_have_lbnode = !hf_cluster_queries_bare_syncd(table, update);
+	f->do_peers_have_lbnode = !hf_cluster_queries_node_without_lbnode(table, update);
 	hf_cluster_find_owned(update, &f->sharing.owned);
 	hf_cluster_find_led_by_others(update, &f->sharing.counted_elsewhere);
 }

@@ -60,7 +60,7 @@ struct hf_planner *hf_planner_new(const struct hf_planner_deps *deps)
 	if (!planner)
 		return NULL;
 	planner->deps = *deps;
-	planner->health = deps->checking->health;
+	planner->health = deps->check_runner->health;
 	return planner;
 }
 
@@ -97,7 +97,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	if (err)
 		return err;
 	hf_node_tunnels_assign(members, planner->health, &planner->deps.forwarding->cluster);
-	err = hf_check_runner_configure(planner->deps.checking, members);
+	err = hf_check_runner_configure(planner->deps.check_runner, members);
 	if (err)
 		return err;
 	plan = hf_plan_new(members, planner->health, hf_now());
@@ -113,7 +113,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->last_planned = hf_now();
-	hf_health_setup_mark_local_backends(planner->deps.checking, planner->deps.forwarding);
+	hf_health_setup_mark_local_backends(planner->deps.check_runner, planner->deps.forwarding);
 	return 0;
 }
 
@@ -126,7 +126,7 @@ static int apply_discovered_members(struct hf_planner *planner,
 	int err = members ? apply_members(planner, members, old_members) : -ENOMEM;
 
 	if (err) {
-		hf_check_runner_configure(planner->deps.checking, old_members);
+		hf_check_runner_configure(planner->deps.check_runner, old_members);
 		hf_all_members_delete(members);
 	}
 	for (uint32_t i = 0; i < config->pool_count && !err; i++)
@@ -156,7 +156,7 @@ static int apply_discovery(struct hf_planner *planner, const struct hf_all_membe
 
 /* Applies planner->next, whose Maglev tables the worker has computed. On failure, the old plan
  * stays active, and the next change tries again. */
-static void on_choices_ready(void *context)
+static void on_maglev_tables_ready(void *context)
 {
 	struct hf_planner *planner = context;
 	struct hf_plan *plan = planner->next;
@@ -186,7 +186,7 @@ static void replan(struct hf_planner *planner)
 	}
 	planner->next = plan;
 	hf_plan_worker_begin(planner->deps.worker);
-	hf_plan_worker_build_choices(planner->deps.worker, plan, on_choices_ready, planner);
+	hf_plan_worker_build_choices(planner->deps.worker, plan, on_maglev_tables_ready, planner);
 }
 
 static void on_plan_timer(uv_timer_t *timer)
@@ -203,7 +203,7 @@ static void on_plan_timer(uv_timer_t *timer)
 		replan(planner);
 	planner->members_changed = false;
 	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
-	hf_check_runner_reschedule(planner->deps.checking);
+	hf_check_runner_reschedule(planner->deps.check_runner);
 }
 
 void hf_planner_schedule(void *context)

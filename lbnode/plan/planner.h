@@ -19,7 +19,7 @@ struct hf_planner;
 struct hf_planner_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
-	struct hf_check_runner *checking;
+	struct hf_check_runner *check_runner;
 	struct hf_plan_worker *worker;
 	const struct hf_sync_status *sync;
 	/* Called when a plan has become active. */

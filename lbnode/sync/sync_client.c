@@ -278,8 +278,8 @@ static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_mem
 		.is_recently_lost = from->lost,
 		.can_announce = from->can_announce,
 		.weight = from->weight,
-		.config = from->config,
-		.lacks = from->lacks,
+		.config_digest = from->config,
+		.missing_vips = from->lacks,
 	};
 	to->address.family = from->address.len == 4 ? 4 : 6;
 	if (from->address.len != hf_address_length(to->address.family))
@@ -320,7 +320,7 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 	for (const struct hf_cluster_member *m = update->member;
 	     m < update->member + update->member_count; m++) {
 		status->has_lost_node |= m->gone;
-		if (m->id != update->self && !m->gone && m->config)
+		if (m->id != update->self && !m->gone && m->config_digest)
 			status->live_peers[status->live_peer_count++] = m->id;
 	}
 }

@@ -171,8 +171,8 @@ int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_clust
 		const struct hf_cluster_member *m = &report->member[i];
 
 		if (m->can_announce)
-			speaker[count++] =
-				(struct hf_speaker){ m->id, m->weight, m->config, m->lacks };
+			speaker[count++] = (struct hf_speaker){ m->id, m->weight, m->config_digest,
+								m->missing_vips };
 	}
 	return hf_speakers_set(speakers, report ? report->self : 0, speaker, count);
 }

@@ -40,7 +40,7 @@ static bool index_address(struct hf_cluster *c, uint16_t peer)
 static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m,
 		      const struct hf_address *self)
 {
-	const struct hf_backend_info record = {
+	const struct hf_backend_info info = {
 		.state = HF_BACKEND_SERVING,
 		.identity = m->id,
 		.address = m->address,
@@ -49,7 +49,7 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 	};
 	const struct hf_prefix source = { *self, hf_address_length(self->family) * 8 };
 
-	*peer = hf_backend_entry(&record, &source, 0);
+	*peer = hf_backend_entry(&info, &source, 0);
 }
 
 #define NO_MEMBER 0xffff
@@ -64,22 +64,23 @@ struct candidate_list {
 	uint32_t self;
 };
 
-static void add_candidate(struct candidate_list *l, uint16_t member)
+static void add_candidate(struct candidate_list *list, uint16_t member)
 {
-	if (member == l->self || l->count == HF_CANDIDATES_MAX)
+	if (member == list->self || list->count == HF_CANDIDATES_MAX)
 		return;
-	for (uint32_t i = 0; i < l->count; i++)
-		if (l->shard->candidate[i] == member + 1)
+	for (uint32_t i = 0; i < list->count; i++)
+		if (list->shard->candidate[i] == member + 1)
 			return;
-	l->shard->candidate[l->count++] = member + 1;
+	list->shard->candidate[list->count++] = member + 1;
 }
 
-static void add_owners(struct candidate_list *l, const uint16_t *owners, bool ready)
+static void add_owners(struct candidate_list *list, const uint16_t *owners, bool ready)
 {
-	for (uint32_t i = 0; owners && i < l->report->replicas; i++)
-		if (owners[i] < l->report->member_count && !l->report->member[owners[i]].gone &&
-		    l->report->member[owners[i]].ready == ready)
-			add_candidate(l, owners[i]);
+	for (uint32_t i = 0; owners && i < list->report->replicas; i++)
+		if (owners[i] < list->report->member_count &&
+		    !list->report->member[owners[i]].gone &&
+		    list->report->member[owners[i]].ready == ready)
+			add_candidate(list, owners[i]);
 }
 
 static bool contains_member(const uint16_t *owners, uint32_t count, uint32_t member)
@@ -91,43 +92,43 @@ static bool contains_member(const uint16_t *owners, uint32_t count, uint32_t mem
 }
 
 /* If all owners are gone, adds those that fell silent a moment ago. */
-static void add_recently_lost(struct candidate_list *l, const uint16_t *owners)
+static void add_recently_lost(struct candidate_list *list, const uint16_t *owners)
 {
-	const struct hf_cluster_report *report = l->report;
+	const struct hf_cluster_report *report = list->report;
 
 	for (uint32_t i = 0; i < report->replicas; i++)
 		if (owners[i] < report->member_count && !report->member[owners[i]].gone)
 			return;
 	for (uint32_t i = 0; i < report->replicas; i++)
 		if (owners[i] < report->member_count && report->member[owners[i]].is_recently_lost)
-			add_candidate(l, owners[i]);
+			add_candidate(list, owners[i]);
 }
 
-static void add_old_candidates(struct candidate_list *l, const struct hf_shard *old)
+static void add_old_candidates(struct candidate_list *list, const struct hf_shard *old)
 {
 	for (uint32_t i = 0; i < HF_CANDIDATES_MAX; i++) {
-		uint16_t member = l->member_by_old_peer[old->candidate[i] % HF_MAX_PEERS];
+		uint16_t member = list->member_by_old_peer[old->candidate[i] % HF_MAX_PEERS];
 
-		if (member != NO_MEMBER && !l->report->member[member].gone)
-			add_candidate(l, member);
+		if (member != NO_MEMBER && !list->report->member[member].gone)
+			add_candidate(list, member);
 	}
 }
 
-static void fill_shard(struct candidate_list l, uint32_t number, const struct hf_shard *old)
+static void fill_shard(struct candidate_list list, uint32_t shard_index, const struct hf_shard *old)
 {
-	const struct hf_cluster_report *report = l.report;
-	const uint16_t *current = report->owners + number * report->replicas;
-	const uint16_t *previous = report->previous_owners
-					   ? report->previous_owners + number * report->replicas
-					   : NULL;
-	bool owns = contains_member(current, report->replicas, l.self);
+	const struct hf_cluster_report *report = list.report;
+	const uint16_t *current = report->owners + shard_index * report->replicas;
+	const uint16_t *previous =
+		report->previous_owners ? report->previous_owners + shard_index * report->replicas
+					: NULL;
+	bool is_owner = contains_member(current, report->replicas, list.self);
 
 	for (int ready = 1; ready >= 0; ready--) {
-		add_owners(&l, owns ? previous : current, ready);
-		add_owners(&l, owns ? current : previous, ready);
+		add_owners(&list, is_owner ? previous : current, ready);
+		add_owners(&list, is_owner ? current : previous, ready);
 	}
-	add_recently_lost(&l, previous ? previous : current);
-	add_old_candidates(&l, old);
+	add_recently_lost(&list, previous ? previous : current);
+	add_old_candidates(&list, old);
 }
 
 static uint16_t find_member(const struct hf_cluster_report *report, const struct hf_backend *peer)
@@ -171,12 +172,12 @@ int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *repor
 	return 0;
 }
 
-bool hf_cluster_queries_bare_syncd(const struct hf_cluster *c,
-				   const struct hf_cluster_report *report)
+bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *c,
+					    const struct hf_cluster_report *report)
 {
 	for (const struct hf_shard *shard = c->shard; shard < c->shard + HF_SHARDS; shard++)
 		for (uint32_t i = 0; i < HF_CANDIDATES_MAX && shard->candidate[i]; i++)
-			if (!report->member[shard->candidate[i] - 1].config)
+			if (!report->member[shard->candidate[i] - 1].config_digest)
 				return true;
 	return false;
 }

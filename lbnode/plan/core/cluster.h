@@ -32,8 +32,9 @@ struct hf_cluster_member {
 	bool can_announce;     /* the node serves, and a router receives VIP routes from it */
 	uint32_t weight;
 	/* Digest of its configuration; 0: no lbnode has reported to its syncd yet. */
-	uint64_t config;
-	uint64_t lacks; /* bitmap of the VIPs that it can't announce (lib/cluster/speakers.h) */
+	uint64_t config_digest;
+	/* Bitmap of the VIPs that it can't announce (lib/cluster/speakers.h). */
+	uint64_t missing_vips;
 };
 
 /* syncd's report of the nodes and the shards' owners. An owner is an index into `member`; an index
@@ -56,8 +57,8 @@ int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_report 
 
 /* Returns whether the table, built from `report`, queries a node whose syncd has had no lbnode
  * since it started. That node's data plane may know flows that were never replicated. */
-bool hf_cluster_queries_bare_syncd(const struct hf_cluster *cluster,
-				   const struct hf_cluster_report *report);
+bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *cluster,
+					    const struct hf_cluster_report *report);
 
 /* Returns whether this node owns a shard, or is a previous owner that has not handed over yet. */
 bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report);

@@ -35,9 +35,9 @@ const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, 
 	return member;
 }
 
-int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *fresh)
+int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *membership)
 {
-	if (hf_memberships_find(m, fresh->pool, fresh->backend))
+	if (hf_memberships_find(m, membership->pool, membership->backend))
 		return 0;
 	if (m->count + 1 >= m->capacity) {
 		uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
@@ -49,9 +49,9 @@ int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *fre
 		m->all = all;
 		m->capacity = capacity;
 	}
-	m->all[++m->count] = *fresh;
-	m->all[m->count].next = m->first[fresh->backend];
-	m->first[fresh->backend] = m->count;
+	m->all[++m->count] = *membership;
+	m->all[m->count].next = m->first[membership->backend];
+	m->first[membership->backend] = m->count;
 	return 0;
 }
 
@@ -118,20 +118,20 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 	return m;
 }
 
-static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t id,
+static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t pool_id,
 		    const struct hf_backends *backends, struct hf_ms now)
 {
 	int err = 0;
 
 	for (uint32_t i = 0; i < pool->backend_count && !err; i++) {
 		const struct hf_usable *u = &pool->backends[i];
-		struct hf_membership fresh = membership_of(u, now);
+		struct hf_membership membership = membership_of(u, now);
 
-		fresh.pool = id;
-		fresh.backend = hf_backends_id(backends, u->member.identity);
+		membership.pool = pool_id;
+		membership.backend = hf_backends_id(backends, u->member.identity);
 		/* A backend without an id has finished draining. */
-		if (fresh.backend != HF_NO_BACKEND)
-			err = hf_memberships_add(m, &fresh);
+		if (membership.backend != HF_NO_BACKEND)
+			err = hf_memberships_add(m, &membership);
 	}
 	return err;
 }
@@ -139,20 +139,20 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 /* Adds an old membership to the pool `successor` as draining, unless the backend is already in that
  * pool. A drain in progress continues, but not beyond `until`. */
 static int carry_over_membership(struct hf_memberships *m, const struct hf_membership *old,
-				 uint16_t successor, struct hf_ms until, bool is_worker)
+				 uint16_t successor, struct hf_ms until, bool is_kubernetes_worker)
 {
-	struct hf_membership fresh = *old;
+	struct hf_membership copy = *old;
 
-	fresh.pool = successor;
-	fresh.is_in_plan = false;
-	fresh.has_no_server |= is_worker;
-	if (hf_membership_is_in_use(&fresh)) {
-		fresh.member_state = HF_IN_POOL_DRAINING;
-		fresh.until = until;
-	} else if (fresh.until.ms > until.ms) {
-		fresh.until = until;
+	copy.pool = successor;
+	copy.is_in_plan = false;
+	copy.has_no_server |= is_kubernetes_worker;
+	if (hf_membership_is_in_use(&copy)) {
+		copy.member_state = HF_IN_POOL_DRAINING;
+		copy.until = until;
+	} else if (copy.until.ms > until.ms) {
+		copy.until = until;
 	}
-	return hf_memberships_add(m, &fresh);
+	return hf_memberships_add(m, &copy);
 }
 
 static bool is_remembered(const struct hf_membership *member, const struct hf_backends *backends,
@@ -200,15 +200,15 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 			   const uint16_t *pool_ids, const struct hf_backends *backends,
 			   struct hf_ms now)
 {
-	struct server *ended;
+	struct server *terminated;
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
 		count += hf_plan_total_backends(&plan->pools[p]);
-	ended = calloc(count + 1, sizeof(*ended));
-	if (!ended)
+	terminated = calloc(count + 1, sizeof(*terminated));
+	if (!terminated)
 		return -ENOMEM;
-	count = list_terminated_servers(ended, plan, pool_ids);
+	count = list_terminated_servers(terminated, plan, pool_ids);
 	for (uint32_t i = 1; i <= m->count; i++) {
 		struct hf_membership *member = &m->all[i];
 		const struct server server = {
@@ -216,23 +216,23 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 		};
 
 		if (member->member_state != HF_IN_POOL_DRAINING || member->is_in_plan ||
-		    !bsearch(&server, ended, count, sizeof(*ended), compare_servers))
+		    !bsearch(&server, terminated, count, sizeof(*terminated), compare_servers))
 			continue;
 		member->member_state = HF_IN_POOL_REMOVED;
 		member->until = now;
 	}
-	free(ended);
+	free(terminated);
 	return 0;
 }
 
 /* Lets UDP flows leave the pool's removed backends whose servers have stopped. */
-static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t id,
-			 const struct hf_backends *backends)
+static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *pool,
+			 uint16_t pool_id, const struct hf_backends *backends)
 {
 	for (uint32_t i = pool->backend_count; i < hf_plan_total_backends(pool); i++) {
 		const struct hf_usable *u = &pool->backends[i];
-		const struct hf_membership *member =
-			hf_memberships_find(m, id, hf_backends_id(backends, u->member.identity));
+		const struct hf_membership *member = hf_memberships_find(
+			m, pool_id, hf_backends_id(backends, u->member.identity));
 
 		if (member && !member->is_in_plan)
 			m->all[member - m->all].has_no_server = u->has_stopped;
@@ -262,33 +262,33 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const struct hf_pool_successor *successors, uint32_t successor_count,
 			 struct hf_ms now)
 {
-	struct hf_memberships fresh = { .has_down_elsewhere = m->has_down_elsewhere };
+	struct hf_memberships rebuilt = { .has_down_elsewhere = m->has_down_elsewhere };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
 	uint32_t first_successor[HF_MAX_POOLS]; /* by pool id: its first index in `successors` */
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		err = add_pool(&fresh, &plan->pools[i], pool_ids[i], backends, now);
+		err = add_pool(&rebuilt, &plan->pools[i], pool_ids[i], backends, now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		first_successor[i] = successor_count;
-	for (uint32_t h = successor_count; h-- > 0;)
-		first_successor[successors[h].pool] = h;
+	for (uint32_t j = successor_count; j-- > 0;)
+		first_successor[successors[j].pool] = j;
 	for (uint32_t i = 1; i <= m->count && !err; i++)
 		if (is_remembered(&m->all[i], backends, now))
-			for (uint32_t h = first_successor[m->all[i].pool];
-			     h < successor_count && successors[h].pool == m->all[i].pool && !err;
-			     h++)
-				err = carry_over_membership(&fresh, &m->all[i],
-							    successors[h].successor, HF_MS(until),
+			for (uint32_t j = first_successor[m->all[i].pool];
+			     j < successor_count && successors[j].pool == m->all[i].pool && !err;
+			     j++)
+				err = carry_over_membership(&rebuilt, &m->all[i],
+							    successors[j].successor, HF_MS(until),
 							    plan->config->is_for_kubernetes);
 	if (!err)
-		err = end_old_tunnels(&fresh, plan, pool_ids, backends, now);
+		err = end_old_tunnels(&rebuilt, plan, pool_ids, backends, now);
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		mark_stopped(&fresh, &plan->pools[i], pool_ids[i], backends);
-	mark_new_members(&fresh, m, now);
-	free(err ? fresh.all : m->all);
+		mark_stopped(&rebuilt, &plan->pools[i], pool_ids[i], backends);
+	mark_new_members(&rebuilt, m, now);
+	free(err ? rebuilt.all : m->all);
 	if (!err)
-		*m = fresh;
+		*m = rebuilt;
 	return err;
 }
 

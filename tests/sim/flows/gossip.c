@@ -203,7 +203,7 @@ void start_gossip(void)
 	for (uint32_t i = 0; i < w.node_count; i++)
 		news.member[i] = (struct hf_cluster_member){
 			.id = BACKENDS + i,
-			.config = 1,
+			.config_digest = 1,
 			.address = { .family = 4, .word = { ADDRESS_OF(BACKENDS + i) } },
 		};
 }

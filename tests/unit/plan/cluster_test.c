@@ -161,9 +161,9 @@ static void only_a_node_that_is_asked_needs_an_agent(void **state)
 	(void)state;
 	begin(0, 1);
 	candidates_are(1, -1, -1);
-	assert_true(hf_cluster_queries_bare_syncd(&c, &news));
-	news.member[1].config = 7;
-	assert_false(hf_cluster_queries_bare_syncd(&c, &news));
+	assert_true(hf_cluster_queries_node_without_lbnode(&c, &news));
+	news.member[1].config_digest = 7;
+	assert_false(hf_cluster_queries_node_without_lbnode(&c, &news));
 }
 
 static void members_are_found_by_their_addresses(void **state)
