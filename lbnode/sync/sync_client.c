@@ -47,12 +47,12 @@ static void flush_records(struct hf_sync_client *c)
 	Holdfast__Export body = HOLDFAST__EXPORT__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_CLIENT_BATCH)];
 
-	if (!c->batch_count)
+	if (!c->record_count)
 		return;
 	body.packed.data = packed;
-	body.packed.len = hf_aged_records_pack(c->batch, c->batch_count, packed);
+	body.packed.len = hf_aged_records_pack(c->records, c->record_count, packed);
 	if (SEND(c, EXPORT, export, &body))
-		c->batch_count = 0;
+		c->record_count = 0;
 }
 
 bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *record,
@@ -60,11 +60,12 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 {
 	if (!c->status.connected || (!c->credit && !(record->key & HF_RECORD_EXCEPTION)))
 		return false;
-	if (c->batch_count == HF_CLIENT_BATCH)
+	if (c->record_count == HF_CLIENT_BATCH)
 		flush_records(c);
-	if (c->batch_count == HF_CLIENT_BATCH || !c->status.connected)
+	if (c->record_count == HF_CLIENT_BATCH || !c->status.connected)
 		return false;
-	c->batch[c->batch_count++] = (struct hf_aged_record){ record->key, record->backend, age };
+	c->records[c->record_count++] =
+		(struct hf_aged_record){ record->key, record->backend, age };
 	if (c->credit)
 		c->credit--;
 	return true;
@@ -150,7 +151,7 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 		publish_all(c);
 	flush_records(c);
 	flush_queries(c);
-	return !c->batch_count;
+	return !c->record_count;
 }
 
 void hf_sync_client_fetch_again(struct hf_sync_client *c)
@@ -365,7 +366,7 @@ static void on_syncd_gone(void *context, int err)
 	c->status.live_peer_count = 0;
 	c->sharing->can_export = false;
 	hf_flow_queries_clear(&c->queries);
-	c->credit = c->batch_count = 0;
+	c->credit = c->record_count = 0;
 	c->calls.connected(c->calls.context, false);
 }
 

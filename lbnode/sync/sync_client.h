@@ -74,8 +74,8 @@ struct hf_sync_client {
 	bool kv_due;	/* all KV entries must be sent again */
 	bool hello_due;
 	uint32_t credit; /* number of records that syncd can still accept */
-	struct hf_aged_record batch[HF_CLIENT_BATCH];
-	uint32_t batch_count;
+	struct hf_aged_record records[HF_CLIENT_BATCH];
+	uint32_t record_count;
 	struct hf_flow_queries queries;
 };
 
