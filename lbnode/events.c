@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbnode's event handlers. Each one passes an event on to the components (parts.h) that must react
- * to it. syncd is the local gossip daemon, which replicates a key-value (KV) store between nodes.
- * The plan is the current set of pools, backends and weights, from which the data plane's tables
- * are built. */
+/*
+ * lbnode's event handlers. Each one passes an event on to the components that must react to it.
+ * `struct hf_parts` holds all components, and the logic is in them.
+ *
+ * Terms:
+ * - syncd is the local gossip daemon. It reports which nodes are alive, and replicates a key-value
+ *   (KV) store between them.
+ * - The plan is the current set of pools, backends and weights, from which the data plane's tables
+ *   are built.
+ * - The lease tells the BGP agent which VIPs this node can serve. The L2 announcer answers ARP and
+ *   ND requests for VIPs and virtual next hops.
+ * - The home updater tracks which backend has the existing connections of each Maglev bucket.
+ * - The own backend is a backend that runs on this node itself.
+ * - The probe tunnel carries health checks to the backends.
+ */
 #include "lbnode/events.h"
 
 #include "lbnode/announce/rx_probes.h"
@@ -61,7 +72,8 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 		uv_poll_start(handle, UV_READABLE, on_netlink_readable);
 }
 
-/* Updates the node's report for holdfast-feed, which writes service files from Kubernetes. */
+/* Updates this node's report to holdfast-feed, the program that generates Holdfast's services from
+ * those of Kubernetes. */
 static void report_to_feed(struct hf_parts *p)
 {
 	const struct hf_feed_inputs inputs = {
@@ -80,6 +92,7 @@ static void restore_kernel_state(struct hf_parts *p)
 	HF_TIMED_STEP("restoring filters and addresses");
 	const struct hf_netlink_changes changes = hf_reconcile_pop_changes(&p->reconcile);
 
+	/* Netlink does not report changes of tcx programs, so with tcx check every time. */
 	if (changes.filters || hf_tc_has_tcx()) {
 		hf_interfaces_restore_filters(&p->interfaces);
 		if (p->checks.tunnel)
@@ -126,6 +139,7 @@ static void on_tick(uv_timer_t *timer)
 	const struct hf_drainer drainer = { &p->checks.runner, p->lbnode.config->node.name };
 
 	hf_readiness_poll_shadow_mode(&p->readiness);
+	/* True if this node has just started or stopped draining. */
 	if (hf_readiness_update_drain(&p->readiness))
 		hf_own_backend_tick(&p->own_backend);
 	hf_forwarding_flush(p->forwarding);
@@ -138,21 +152,26 @@ static void on_tick(uv_timer_t *timer)
 	if (hf_readiness_has_forwarded(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
 	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_node_missing(p->changes));
-	/* Wait until the node is in sync: right after its start it may not know the cluster's
-	 * health verdicts yet. */
+	/* In active/standby pools, a backend that has taken over stays active (no preemption).
+	 * Update that choice only when this node is in sync with the cluster: right after its start
+	 * it may not know yet which backends the other nodes consider healthy. */
 	if (p->readiness.is_synced)
 		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
 					      hf_readiness_has_had_clients(&p->readiness));
+	/* The result is not needed: the call polls the packet counter, which keeps the idle time of
+	 * a draining node precise. */
 	if (p->readiness.draining)
 		hf_readiness_idle_time(&p->readiness);
 	hf_vip_probes_tick(&p->vip_probes);
 	hf_traffic_history_tick(&p->traffic_history, p->dataplane, p->backends,
 				p->forwarding->pools);
+	/* True if this slice has completed a sweep. */
 	if (hf_flows_tick(&p->flows))
 		run_once_a_second(p);
 }
 
-/* Runs before the loop waits for the next event. */
+/* Runs after each iteration of the event loop. Any handler may have changed a table, so this
+ * invalidates the data plane's per-CPU caches of forwarding decisions. */
 static void on_loop_prepare(uv_prepare_t *handle)
 {
 	struct hf_parts *p = handle->data;
@@ -199,6 +218,8 @@ static void on_syncd_connected(void *context, bool connected)
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
+/* `nodes` are the ids of the cluster's nodes, `self` is this node's id, and `clock` is the
+ * cluster's shared time. */
 static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
 			 uint32_t count)
 {
@@ -211,6 +232,7 @@ static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, co
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
+/* Handles KV entries that other nodes have published. */
 static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_kv_entry *entries,
 			  uint32_t count)
 {
@@ -250,8 +272,8 @@ static void on_cluster_update(void *context, const struct hf_cluster_report *upd
 	hf_check_runner_reschedule(&p->checks.runner);
 }
 
-/* Called when no other node knows a flow that this one has queried; or, unless `all` have replied,
- * none so far. */
+/* This node has asked the others for the backend of a flow, and none of the replies knows the flow.
+ * `all_replied` is false while more replies may come. */
 static void on_flow_unknown(void *context, const struct hf_flow_query *query, bool all_replied)
 {
 	struct hf_parts *p = context;
@@ -284,8 +306,8 @@ void hf_on_health_changed(void *context)
 {
 	struct hf_parts *p = context;
 
-	/* Saved KV entries are loaded before the planner exists. Its first plan uses them
-	 * anyway. */
+	/* At the start, loading the saved health state calls this before the planner exists.
+	 * Nothing is missed, since the first plan is built from that state. */
 	if (p->planner)
 		hf_planner_schedule(p->planner);
 }

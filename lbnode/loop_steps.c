@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The second phase of lbnode's start (steps.h): opens the event loop, and starts each component on
- * it. Most functions only collect a component's dependencies in its `*_needs` struct. They run in
- * the order of the table at the end of this file, and are undone in reverse. */
+ * it. `struct hf_parts` holds all components, most of which open_steps.c has already created. Most
+ * functions here only collect a component's dependencies in its `*_deps` struct. They run in the
+ * order of the table at the end of this file, and are undone in reverse. */
 #include "lbnode/announce/start_grace.h"
 #include "lbnode/config/changes.h"
 #include "lbnode/control/control.h"
@@ -25,8 +26,8 @@ static int open_loop(struct hf_parts *p)
 	return err;
 }
 
-/* The components that were stopped earlier have closed their handles, so the loop must run once
- * more to finish that. */
+/* The components that were stopped earlier have called uv_close() on their handles. libuv completes
+ * those calls only in the loop, so run the loop once more. */
 static void close_loop(struct hf_parts *p)
 {
 	if (!p->lbnode.is_running)
@@ -36,7 +37,7 @@ static void close_loop(struct hf_parts *p)
 	uv_loop_close(&p->loop);
 }
 
-/* Stops the component that tracks when slots (Maglev buckets) have settled after a change. */
+/* The home updater tracks which backend has the existing connections of each Maglev bucket. */
 static void stop_home_updater(struct hf_parts *p)
 {
 	hf_home_updater_stop(p->home_updater);
@@ -198,6 +199,7 @@ static void stop_service_probes(struct hf_parts *p)
 	hf_service_probes_stop(&p->service_probes);
 }
 
+/* This function and the next ones collect the dependencies of each group of lbctl's commands. */
 static struct hf_drain_answers_deps drain_answers_deps(struct hf_parts *p)
 {
 	return (struct hf_drain_answers_deps){
@@ -310,8 +312,7 @@ static struct hf_import_deps import_deps(struct hf_parts *p)
 	};
 }
 
-/* Starts answering lbctl's commands. The functions above collect the dependencies of each kind of
- * command. */
+/* Starts answering lbctl's commands on the control socket. */
 static int start_control(struct hf_parts *p)
 {
 	const struct hf_control_deps deps = {
@@ -367,8 +368,9 @@ static void stop_uplink_probes(struct hf_parts *p)
 	hf_uplink_probes_stop(p->uplink_probes);
 }
 
-/* The start has succeeded: ends its grace period, and allows the next start to have one
- * (start_grace.h). */
+/* During a grace period, the previous lbnode's VIPs and next hops have stayed on this host
+ * (start_grace.h). The start has now succeeded, so end that period, and allow the next start to
+ * have one. */
 static int finish_start_grace(struct hf_parts *p)
 {
 	hf_start_grace_mark_started(p->lbnode.instance);
@@ -376,7 +378,7 @@ static int finish_start_grace(struct hf_parts *p)
 	return 0;
 }
 
-/* Sets up the case in which this node is also a backend. */
+/* Sets up the handling of a backend that runs on this node itself, if there is one. */
 static int start_own_backend(struct hf_parts *p)
 {
 	const struct hf_own_backend_deps deps = {
@@ -401,6 +403,7 @@ static void stop_own_backend(struct hf_parts *p)
 	hf_own_backend_stop(&p->own_backend);
 }
 
+/* Each step has a name for the log, a function that starts it, and one that stops it. */
 const struct hf_start_step hf_loop_steps[] = {
 	{ "event loop", open_loop, close_loop },
 	{ "signals, network and turns", hf_events_start, hf_events_stop },

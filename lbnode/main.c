@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Command line and entry point of lbnode, the daemon that controls the data plane. Depending on
- * argv[0], the same binary runs as the health prober or the DNS resolver. */
+/* Command line and entry point of lbnode, the daemon that controls the load balancer's XDP data
+ * plane. lbnode runs its health prober and its DNS resolver as child processes of the same binary,
+ * which argv[0] selects. */
 #include <stdio.h>
 #include <string.h>
 
@@ -29,6 +30,7 @@ static int detach(void *json, const struct hf_daemon_options *options)
 	return hf_lbnode_detach(options->instance);
 }
 
+/* Called with a configuration that has been loaded without errors, so it only prints it. */
 static int check_config(const char *path, const struct hf_config *config)
 {
 	hf_show_config(stdout, path, config);
@@ -71,6 +73,7 @@ int main(int argc, char **argv)
 		.check = check_config,
 		.run = run_lbnode,
 	};
+	/* Whether --json was given. The callbacks above get a pointer to it as their context. */
 	static bool json;
 
 	if (strcmp(argv[0], HF_PROBER_NAME) == 0)

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The first phase of lbnode's start (steps.h), before the event loop exists: creates each
- * component, populates the data plane, attaches it and drops privileges. Most functions only
- * collect a component's dependencies in its `*_needs` struct. They run in the order of the table at
- * the end of this file, and are undone in reverse. */
+/*
+ * The first phase of lbnode's start (steps.h), before the event loop exists: creates each
+ * component, populates the data plane, attaches it and drops privileges. `struct hf_parts` holds
+ * all components. Most functions only collect a component's dependencies in its `*_deps` struct.
+ * They run in the order of the table at the end of this file, and are undone in reverse.
+ *
+ * This is a warm start: the data plane of the previous lbnode process, if any, keeps forwarding
+ * until the new one is attached.
+ */
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
@@ -34,6 +39,7 @@ static int check_kernel(struct hf_parts *p)
 {
 	(void)p;
 	hf_preflight_raise_file_limit();
+	/* true: check what a node needs, and not what a backend's agent needs. */
 	return hf_kernel_check_requirements(true);
 }
 
@@ -75,8 +81,8 @@ static void close_netlink(struct hf_parts *p)
 	hf_netlink_close(p->netlink);
 }
 
-/* Keeps the previous lbnode's next hops and VIPs on this host while this one starts
- * (start_grace.h). */
+/* Begins the grace period: the previous lbnode's virtual next hops and VIPs stay on this host while
+ * this lbnode starts (start_grace.h). */
 static int begin_start_grace(struct hf_parts *p)
 {
 	p->in_start_grace = hf_start_grace_begin(p->lbnode.instance, p->lbnode.config, p->netlink);
@@ -101,6 +107,7 @@ static void delete_backends(struct hf_parts *p)
 	hf_backends_delete(p->backends);
 }
 
+/* Returns the client certificate for the pool's health checks. */
 static struct hf_certificate find_certificate(void *context, const struct hf_config_pool *pool)
 {
 	const struct hf_parts *p = context;
@@ -237,6 +244,7 @@ static int open_flows(struct hf_parts *p)
 	return 0;
 }
 
+/* Creates the component that decides whether this node is ready to attract traffic. */
 static int open_readiness(struct hf_parts *p)
 {
 	const struct hf_readiness_deps deps = {
@@ -253,6 +261,7 @@ static int open_readiness(struct hf_parts *p)
 	return 0;
 }
 
+/* Creates the worker that computes Maglev tables outside the event loop. */
 static int open_plan_worker(struct hf_parts *p)
 {
 	p->plan_worker = hf_plan_worker_new(&p->lbnode, p->forwarding->pools);
@@ -311,6 +320,7 @@ static void close_reload(struct hf_parts *p)
 	hf_reload_close(&p->reload);
 }
 
+/* Creates the queue of configuration requests: reload, confirm and rollback. */
 static int open_changes(struct hf_parts *p)
 {
 	const struct hf_changes_deps deps = {
@@ -336,7 +346,8 @@ static int apply_first_plan(struct hf_parts *p)
 	return hf_warm_start_apply_plan(&p->lbnode, p->forwarding, p->planner);
 }
 
-/* Creates the component that tracks when slots (Maglev buckets) have settled after a change. */
+/* Creates the home updater, which tracks which backend has the existing connections of each Maglev
+ * bucket. */
 static int open_home_updater(struct hf_parts *p)
 {
 	const struct hf_home_updater_deps deps = {
@@ -383,6 +394,7 @@ static void close_passive_health(struct hf_parts *p)
 	hf_passive_delete(p->passive);
 }
 
+/* Sets up the exchange of draining services and backends with the other nodes. */
 static int open_drain_sync(struct hf_parts *p)
 {
 	p->drain_sync = (struct hf_drain_sync){
@@ -419,8 +431,9 @@ static void close_vip_probes(struct hf_parts *p)
 	hf_vip_probes_free(&p->vip_probes);
 }
 
-/* Attaches the data plane. After -ERESTART the start is repeated, and that attempt gets a grace
- * period, too. */
+/* Attaches the data plane. -ERESTART means that a driver has refused native XDP, and that the whole
+ * start will be repeated with the tc hook. Only a start that follows a successful one gets a grace
+ * period, so mark this one as successful. */
 static int attach_interfaces(struct hf_parts *p)
 {
 	const int err = hf_interfaces_attach(&p->interfaces, p->forwarding);
@@ -430,12 +443,13 @@ static int attach_interfaces(struct hf_parts *p)
 	return err;
 }
 
-/* Joins the readers' group first: without its capabilities, even root needs that group to reach the
- * sockets of syncd and lbbgp. */
+/* Joins the group that may read the daemons' status first. Once root has dropped its capabilities,
+ * it needs that group to reach the sockets of syncd (gossip) and lbbgp (BGP). */
 static int drop_privileges(struct hf_parts *p)
 {
 	(void)p;
 	hf_user_join_group(HF_GROUP_READERS);
+	/* true: keep the right to start child processes as other users. */
 	return hf_preflight_drop_capabilities(true);
 }
 
@@ -452,6 +466,7 @@ static void flush_state_writer(struct hf_parts *p)
 	hf_state_flush();
 }
 
+/* Each step has a name for the log, a function that starts it, and one that undoes it. */
 const struct hf_start_step hf_open_steps[] = {
 	{ "kernel and rights", check_kernel, NULL },
 	{ "keys", read_keys, wipe_keys },

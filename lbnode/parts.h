@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* All components ("parts") of a running lbnode, in one struct. Only events.c, and the files that
- * start and stop the components (steps.h), may include this header. */
+ * start and stop the components (steps.h), are allowed to include this header. Other code gets
+ * pointers to just the components that it depends on. */
 #ifndef HF_LBNODE_PARTS_H
 #define HF_LBNODE_PARTS_H
 
@@ -31,7 +32,8 @@ struct hf_parts {
 	struct hf_lbnode lbnode;
 	struct hf_key_ring keys;
 	int lock_fd;
-	/* Held addresses outlast their lease while lbnode starts (start_grace.h). */
+	/* lbnode is starting, and keeps the previous process's VIPs and virtual next hops on their
+	 * interfaces meanwhile (start_grace.h). */
 	bool in_start_grace;
 
 	/* The event loop: */
@@ -45,37 +47,50 @@ struct hf_parts {
 	struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
+	/* Computes Maglev tables in a worker thread. */
 	struct hf_plan_worker *plan_worker;
+	/* Derives the plan (usable backends and their weights) from configuration and health. */
 	struct hf_planner *planner;
 	struct hf_reload reload;
+	/* The queue of configuration requests: reload, confirm and rollback. */
 	struct hf_changes *changes;
 
 	/* The flow table, and the state shared with other nodes: */
 	struct hf_flows flows;
+	/* Tracks which backend has the existing connections of each Maglev bucket. */
 	struct hf_home_updater *home_updater;
+	/* Exchanges draining services and backends with the other nodes. */
 	struct hf_drain_sync drain_sync;
+	/* The connection to syncd, the gossip daemon. */
 	struct hf_sync_client sync;
+	/* Which other nodes are alive or missing. */
 	struct hf_presences presences;
 
 	/* Health of backends: */
 	struct hf_health_setup checks;
 	struct hf_health *health; /* shortcut to the health state inside `checks` */
+	/* Passive health checks, based on the clients' traffic. */
 	struct hf_passive *passive;
+	/* A backend that runs on this node itself. */
 	struct hf_own_backend own_backend;
 
 	/* Interfaces, routes and paths: */
 	struct hf_netlink *netlink;
 	struct hf_interfaces interfaces;
+	/* Restores routes and settings that other programs have changed. */
 	struct hf_reconcile reconcile;
 	struct hf_path_probes *path_probes;
 	struct hf_uplink_probes *uplink_probes;
+	/* Monitors the backends that are reached without a tunnel. */
 	struct hf_direct_monitor direct_monitor;
 
 	/* Announcing and probing VIPs: */
 	struct hf_readiness readiness;
 	struct hf_announcer announcer;
+	/* Tells lbbgp, the BGP agent, which VIPs this node can serve, and for how long. */
 	struct hf_lease_client lease;
 	struct hf_l2_announcer l2_announcer;
+	/* This node's report to holdfast-feed, which generates services from Kubernetes. */
 	struct hf_feed_report feed_report;
 	struct hf_vip_probes vip_probes;
 

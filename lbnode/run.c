@@ -26,28 +26,35 @@
 #include "lib/daemon/preflight.h"
 #include "lib/nic/other_nics.h"
 
-/* Whether the NIC drivers accept native XDP shows only at the end of the start. If one refuses
- * (-ERESTART), the whole start is repeated with the tc hook. */
+/* Whether the NIC drivers accept native XDP shows only at the end of the start. If one refuses,
+ * hf_steps_run() returns -ERESTART with the reason in `xdp_obstacle`. The whole start is then
+ * repeated, and that reason makes it use the tc hook. */
 int hf_lbnode_run(const char *config_path, const char *instance)
 {
 	char xdp_obstacle[HF_NIC_TEXT_SIZE] = "", load_path[PATH_MAX];
 	int err;
 
+	/* Undo a configuration change that was never confirmed. Sets `load_path` to the file to
+	 * load. */
 	hf_rollback_file_restore_at_start(instance, config_path, load_path);
 	err = hf_steps_run(config_path, load_path, instance, xdp_obstacle);
 	return err == -ERESTART ? hf_steps_run(config_path, load_path, instance, xdp_obstacle)
 				: err;
 }
 
+/* Fails while an lbnode of the instance runs, since that holds the lock. */
 int hf_lbnode_detach(const char *instance)
 {
 	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbnode", instance), err;
+	/* Whether the link to a backend on this node itself was in use. Only the attached data
+	 * plane shows that, so check before it is removed. */
 	const bool had_node_link = hf_interfaces_had_node_link(instance);
 	const struct hf_config *config;
 
 	if (lock < 0)
 		return lock;
 	hf_bpf_log_open();
+	/* Stop attracting traffic first, both by BGP and by ARP or ND. */
 	hf_lease_withdraw_all(instance);
 	config = hf_saved_config_load(instance);
 	hf_l2_announcer_release_all(config);

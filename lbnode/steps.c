@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbnode's life cycle: loads the configuration, runs the start steps of open_steps.c and
- * loop_steps.c, runs the event loop, and undoes the steps in reverse order. */
+ * loop_steps.c, runs the event loop, and undoes the steps in reverse order. Each step sets up one
+ * of the components in `struct hf_parts`. */
 #include "lbnode/steps.h"
 
 #include <errno.h>
@@ -17,8 +18,8 @@
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/preflight.h"
 
-/* Runs the steps until one fails. Sets *count to the number of steps that stop_steps() must
- * undo. */
+/* Runs the steps until one fails. Sets *count to the number of steps that stop_steps() must undo,
+ * which includes the failed one. */
 static int start_steps(const struct hf_start_step *steps, struct hf_parts *p, size_t *count)
 {
 	int err = 0;
@@ -29,7 +30,8 @@ static int start_steps(const struct hf_start_step *steps, struct hf_parts *p, si
 		if (err == -ENOMEM)
 			hf_error("out of memory at the start of: %s", steps[*count].name);
 	}
-	/* -EINVAL is reserved for an invalid configuration. */
+	/* To the caller, -EINVAL means an invalid configuration file, so a failed step must not
+	 * return it. */
 	return err == -EINVAL ? -EIO : err;
 }
 
@@ -40,6 +42,7 @@ static void stop_steps(const struct hf_start_step *steps, struct hf_parts *p, si
 			steps[count].stop(p);
 }
 
+/* Completes a successful start, and runs the event loop until a signal stops it. */
 static void run_loop(struct hf_parts *p)
 {
 	hf_hook_choice_save(&p->interfaces);
@@ -49,15 +52,15 @@ static void run_loop(struct hf_parts *p)
 	hf_preflight_unblock_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();
-	/* Return the megabytes that libbpf has freed since it loaded the programs. */
+	/* Return to the kernel the megabytes of heap that libbpf used to load the BPF programs. */
 	malloc_trim(0);
 	uv_run(&p->loop, UV_RUN_DEFAULT);
 }
 
-/* lbnode's arrays are sized for the maximum number of ids, and only the pages that are written
- * should use memory. Two defaults would defeat that: glibc raises its mmap threshold by itself,
- * after which calloc() clears large blocks; and one write populates a whole transparent huge
- * page. */
+/* lbnode's arrays are sized for the maximum number of backends and pools, and are mostly unused.
+ * Only the pages that are written should take memory. Two defaults would defeat that. First, glibc
+ * raises its mmap threshold over time, and calloc() then clears large blocks by writing to them.
+ * Second, one write populates a whole transparent huge page. */
 static void tune_memory_for_sparse_arrays(void)
 {
 	mallopt(M_MMAP_THRESHOLD, 256 << 10);
@@ -76,6 +79,8 @@ static struct hf_parts *alloc_parts(const char *config_path, const char *instanc
 	return p;
 }
 
+/* Loads the configuration from `load_path`, which is `config_path` or a saved copy. `xdp_obstacle`
+ * is input and output: the reason why native XDP can't be used, or "". */
 int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
 		 char xdp_obstacle[HF_NIC_TEXT_SIZE])
 {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Starts lbnode's components in the order of two tables of steps, runs the event loop (events.h),
- * and then stops the components in reverse order. All of the data plane's tables are populated
- * before it is attached.
+ * and then stops the components in reverse order. `struct hf_parts` holds all components.
  */
 #ifndef HF_LBNODE_STEPS_H
 #define HF_LBNODE_STEPS_H
@@ -19,18 +18,22 @@ struct hf_start_step {
 	void (*stop)(struct hf_parts *parts); /* NULL: nothing to undo */
 };
 
+/* hf_open_steps runs first, without an event loop: it creates the components, populates the data
+ * plane's tables, and then attaches it. hf_loop_steps starts the components on the event loop. */
 extern const struct hf_start_step hf_open_steps[], hf_loop_steps[];
 
-/* Ends the grace period in which the previous lbnode's addresses are kept (start_grace.h), if it
- * still runs. */
+/* While lbnode starts, the previous lbnode's VIPs and virtual next hops stay on their interfaces
+ * (start_grace.h). Ends that grace period, if it still runs. */
 void hf_steps_end_grace(struct hf_parts *parts);
 
 /*
  * Starts lbnode, and runs it. Returns 0 after a signal to stop, or a logged negative errno.
  *
- * `xdp_obstacle` says why native XDP can't be used, or is "". It is filled in when -ERESTART is
- * returned. `load_path` is the configuration file to start with. It differs from `config_path` if
- * that file must not be loaded (lbnode/config/rollback_file.h).
+ * `load_path` is the configuration file to start with. It is `config_path`, or a saved copy if that
+ * file has a change that was never confirmed (lbnode/config/rollback_file.h).
+ *
+ * `xdp_obstacle` is "" in the first call. If a driver refuses native XDP, the reason is written
+ * there, and -ERESTART is returned. A second call with that reason uses the tc hook.
  */
 int hf_steps_run(const char *config_path, const char *load_path, const char *instance,
 		 char xdp_obstacle[HF_NIC_TEXT_SIZE]);

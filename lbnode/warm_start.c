@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Populates a new data plane before it replaces that of the previous lbnode, so that a restart
- * keeps existing connections. The three public functions are called in the order in which they
- * appear. */
+/*
+ * Warm start: populates a new data plane before it replaces that of the previous lbnode process, so
+ * that a restart keeps existing connections. The three public functions are called in the order in
+ * which they appear.
+ *
+ * If the previous data plane is still loaded and compatible, its flow table and backend ids are
+ * reused, and `took_over` is set. Otherwise, as after a reboot, the earlier Maglev tables are
+ * rebuilt from the configurations that lbnode has saved on disk.
+ */
 #include "lbnode/warm_start.h"
 
 #include <errno.h>
@@ -23,6 +29,8 @@
 
 #define NEIGHBOURS_WAIT_MS 1000 /* the retransmission timer of ARP and ND */
 
+/* Called for each backend of the previous data plane. The backend keeps its id, since the flow
+ * table refers to it. */
 static void adopt_backend(void *context, uint16_t id, const struct hf_backend *entry)
 {
 	const struct hf_warm_start_deps *deps = context;
@@ -50,7 +58,7 @@ int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *deps,
 	randombytes_buf(settings.limit_key, sizeof(settings.limit_key));
 	hf_key_derive(&lbnode->keys->flow, HF_KEY_MARK, settings.secret, sizeof(settings.secret));
 	err = hf_dataplane_open(dataplane, &settings, adopt_backend, (void *)deps);
-	/* Set the time of day now, since the data plane's cookies depend on it from the first
+	/* Set the time of day now: the data plane needs it for its TCP cookies from the first
 	 * packet on. */
 	if (!err)
 		hf_dataplane_update_time(*dataplane);
@@ -71,8 +79,8 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 	hf_forwarding_set_interfaces(f, deps->interfaces->names, deps->interfaces->count,
 				     hf_interfaces_send_by_kernel(deps->interfaces));
 	hf_forwarding_set_keys(f, lbnode->keys);
-	/* Backend ids, the mapping of flow hashes to slots (Maglev buckets) and the maps' values
-	 * keep their meaning only if the old data plane was taken over. */
+	/* The previous lbnode's tables of peers and pools refer to its backend ids and its flow
+	 * hash. So they can be reused only if its data plane was taken over. */
 	if (dataplane->took_over) {
 		hf_peers_take_over(f, lbnode->instance);
 		hf_pools_take_over(f->pools, lbnode->instance, lbnode->config, hf_now());
@@ -97,7 +105,8 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
 			     struct hf_planner *planner)
 {
-	/* Saved configurations, the older one first. */
+	/* [1] is the configuration that the previous lbnode ran. [0] is the one before that, if its
+	 * removed backends may still be draining. Either may be NULL. */
 	const struct hf_config *old_config[2] = { NULL, NULL };
 	struct hf_plan *plan[2] = { NULL, NULL };
 	int err;
@@ -107,8 +116,8 @@ int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwardin
 			lbnode->instance, HF_MS(lbnode->config->timeouts.drain_ms));
 	old_config[1] = hf_saved_config_load(lbnode->instance);
 	/* If no data plane was taken over, replay the saved configurations. Nothing is attached
-	 * yet, so their only effect is that each slot (Maglev bucket) of the new tables knows its
-	 * previous backend. */
+	 * yet, so no packet is affected. But each Maglev bucket then remembers its previous
+	 * backend, which may still have connections. */
 	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {
 		if (old_config[i])
 			plan[i] = hf_plan_of_config(old_config[i], NULL, hf_now());
