@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the lease (the VIPs that this node can serve and lbbgp may announce) from the plan, the
- * health checks and the routes to the backends. Passes the same VIPs to the L2 announcer, and
- * lbbgp's reply on to syncd. */
+/*
+ * Builds the lease: the list of VIPs that this node can serve, which lbbgp (the daemon that
+ * controls BIRD) is then allowed to announce by BGP. The inputs are the plan (the pools' backends
+ * and their states), the health checks, and the routes to the backends.
+ *
+ * The same VIPs go to the L2 announcer, which announces them by ARP. lbbgp's reply goes on to
+ * syncd, the gossip daemon, so that the other nodes learn whether this node can announce VIPs.
+ */
 #include "lbnode/announce/announcer.h"
 
 #include <errno.h>
@@ -20,10 +25,10 @@
 #include "lib/config/config.h"
 #include "lib/kernel/netlink.h"
 
-/* Returns whether nothing comes back from the backend and this node seems to be at fault. `check`
- * is NULL if this node does not check the backend. When a check fails, the other nodes normally
- * show whose fault that is. On an isolated node the check alone may be wrong, so probes must be
- * unanswered, too. */
+/* Returns whether no reply comes back from the backend `id`, and the fault seems to be on this
+ * node's side. `check` is this node's health check of the backend; NULL: it has none. The uplink is
+ * the router through which the backend is reached; NULL: the backend is on-link, or the router is
+ * not known. */
 static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 			   const struct hf_health_target *check)
 {
@@ -31,9 +36,13 @@ static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
 
 	if (!check)
 		return hf_uplink_is_silent(uplink);
+	/* If the check fails, the other nodes' checks normally show whose fault that is. Only a
+	 * node that has lost contact with its cluster must decide alone. */
 	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
 	    !hf_health_has_lost_cluster(deps->health))
 		return false;
+	/* A failed check alone is not enough for that: the probes of the path must be unanswered,
+	 * too. */
 	return uplink ? !uplink->was_round_answered
 		      : !hf_path_probes_has_replied(deps->path_probes, id);
 }
@@ -48,6 +57,8 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 	const uint16_t id = hf_backends_id(deps->backends, member->identity);
 	const bool is_checked = target && target->is_checked_here;
 
+	/* A backend can be a load balancer node itself, which that node publishes in the gossiped
+	 * KV store. If the pool has only one active backend, the VIP should go to that node. */
 	return (struct hf_lease_path){
 		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
 		.passes_checks =
@@ -75,7 +86,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		free(vips);
 		return false;
 	}
-	/* A hold (named drain) may have arrived with the latest KV entries. */
+	/* The latest gossip may have brought a hold, which is a named drain of this node. */
 	hf_readiness_update_drain(deps->readiness);
 	hf_l2_announcer_set_cut_off(deps->l2_announcer, hf_lease_is_cut_off(vips, (uint32_t)count));
 	*lease = (struct hf_lease){
@@ -88,8 +99,11 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.vips = vips,
 		.count = hf_lease_add_draining(vips, count, draining, plan->config->bgp.vip_nodes),
 	};
+	/* Whether an operator has drained the VIP on all nodes. */
 	for (uint32_t i = 0; i < lease->count; i++)
 		vips[i].drain = hf_vip_drain_read(hf_health_kv_store(deps->health), &vips[i].vips);
+	/* In shadow mode the node runs beside keepalived, and must not answer ARP requests for any
+	 * VIP. */
 	hf_l2_announcer_set_vips(deps->l2_announcer, vips,
 				 hf_readiness_is_shadow_mode(deps->readiness) ? 0 : lease->count);
 	return true;
@@ -99,9 +113,12 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 {
 	const struct hf_announcer_deps *deps = context;
 
+	/* Routers may send VIP traffic on any link with a BGP session, so propose those links for
+	 * the data plane. */
 	for (size_t i = 0; i < reply.uncovered_link_count; i++)
 		hf_auto_interfaces_offer(deps->interfaces,
 					 hf_netlink_get_ifindex(reply.uncovered_links[i]));
+	/* A node that yields its addresses to other nodes must not be elected to hold them. */
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
 		reply.missing_vips);
@@ -112,8 +129,11 @@ void hf_announcer_configure(struct hf_announcer *a)
 {
 	const struct hf_config_bgp *bgp = &a->deps.lbnode->config->bgp;
 
+	/* The node runs lbbgp only if it has an AS number. */
 	hf_lease_client_set_lease_time(a->deps.lease_client, HF_MS(bgp->lease_time_ms),
 				       bgp->local_as);
+	/* Without a lease time no lease is sent and no reply comes, so report here that nothing can
+	 * be announced. */
 	if (!bgp->lease_time_ms)
 		on_lbbgp_reply(&a->deps, (struct hf_lease_reply){ .can_announce = false });
 }

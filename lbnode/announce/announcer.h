@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * This folder makes routers and clients send the packets for VIPs to this node. readiness.h decides
- * whether the node can serve at all. lease_client.h sends lbbgp the lease: the list of VIPs that it
- * may announce by BGP, valid for a limited time. l2_announcer.h holds addresses on the L2 segment,
- * by ARP. Start here, and then read core/lease.h and core/l2_election.h.
+ * whether the node can serve at all. lease_client.h sends lbbgp, the daemon that controls BIRD, the
+ * lease: the list of VIPs that lbbgp is allowed to announce by BGP, valid for a limited time.
+ * l2_announcer.h attracts traffic without BGP, by answering ARP requests on the L2 segment. Start
+ * here, and then read core/lease.h and core/l2_election.h.
  *
  * This file finds the VIPs that this node can serve, and passes them to the lease client and to the
  * L2 announcer.
@@ -34,7 +35,8 @@ struct hf_announcer {
 void hf_announcer_start(struct hf_announcer *announcer, const struct hf_announcer_deps *deps);
 void hf_announcer_stop(struct hf_announcer *announcer);
 
-/* Applies the lease time and the BGP settings. Call it when the configuration has changed. */
+/* Passes the configured lease time, and whether the node uses BGP, to the lease client. Call it
+ * when the configuration has changed. */
 void hf_announcer_configure(struct hf_announcer *announcer);
 
 #endif

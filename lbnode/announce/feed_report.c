@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Periodically writes a file with one line for each service: served, down, unannounced, or its VIP
- * in use by another host. holdfast-feed turns the lines into Kubernetes Events. */
+/* Periodically writes a file with one line for each service: served, down, unannounced (no node
+ * announces its address family by BGP), or in conflict (another host uses its VIP). holdfast-feed,
+ * the Kubernetes controller, turns the lines into Kubernetes Events. */
 #include "lbnode/announce/feed_report.h"
 
 #include <string.h>
@@ -13,8 +14,8 @@
 #include "lib/daemon/preflight.h"
 #include "lib/discovery/node_report.h"
 
-/* The report has a directory of its own, so that the feed's container needs no access to the
- * daemons' sockets. */
+/* The report has a directory of its own, so that the container of holdfast-feed can read it without
+ * access to the daemons' sockets. */
 #define REPORT_DIRECTORY HF_RUN_DIRECTORY "/feed"
 
 static const char *get_service_state(const struct hf_feed_inputs *inputs,
@@ -33,6 +34,7 @@ static void print_report(FILE *out, const void *context)
 {
 	const struct hf_feed_inputs *inputs = context;
 	const struct hf_config *c = inputs->plan->config;
+	/* Index 0 is for IPv4, and index 1 for IPv6. */
 	const bool is_unannounced[] = { hf_obstacle_is_unannounced(c, inputs->speakers, 4),
 					hf_obstacle_is_unannounced(c, inputs->speakers, 6) };
 

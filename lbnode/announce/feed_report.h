@@ -6,10 +6,15 @@
 
 #include "lib/base/time.h"
 
+/* What the report is computed from. */
 struct hf_feed_inputs {
+	/* Name of this lbnode instance, which also names the file. */
 	const char *instance;
+	/* The services, and the states of their backends. */
 	const struct hf_plan *plan;
+	/* Knows whether another host answers ARP requests for a VIP. */
 	struct hf_l2_election *election;
+	/* The nodes that can announce VIPs by BGP. */
 	const struct hf_speakers *speakers;
 };
 

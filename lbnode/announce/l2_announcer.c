@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Does the I/O for the election of the nodes that hold virtual next hops and VIPs on an L2 segment
- * (core/l2_election.h): finds each address's interface, adds and removes it in the kernel, and
- * sends and receives ARP and neighbour discovery frames. A "claim" is a frame by which a host says
- * that it has an address. */
+/*
+ * Does the I/O for the election (core/l2_election.h) that decides which node holds each virtual
+ * next hop and VIP on an L2 segment. To hold an address is to answer ARP and neighbour discovery
+ * for it, as a VRRP master does. A virtual next hop is a gateway address that routers' static
+ * routes point to; `bgp.steady` configures them. VIPs take part if the configuration has `by_arp`.
+ *
+ * This file finds each address's interface, adds the address to it with a limited lifetime, and
+ * sends and receives the frames. A **probe** asks who has an address. A **claim** is a reply or a
+ * gratuitous announcement by which a host, the claimant, says that it has the address. A node's
+ * **presence** says whether it is alive, according to the gossip between the nodes.
+ */
 #include "lbnode/announce/l2_announcer.h"
 
 #include <errno.h>
@@ -30,8 +37,8 @@ static const struct hf_config *get_config(const struct hf_l2_announcer *l2)
 	return l2->deps.lbnode->config;
 }
 
-/* Returns whether lbnode itself answers requests for the address, instead of adding it to the
- * host's interface. */
+/* Returns whether lbnode itself answers ARP and neighbour discovery for the address. Otherwise
+ * lbnode adds the address to the interface, and the kernel answers. */
 static bool is_answered_by_lbnode(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && get_config(l2)->is_for_kubernetes;
@@ -52,6 +59,8 @@ static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
 		       : NULL;
 }
 
+/* Makes this host answer for the address during the next `lifetime`; 0 releases the address.
+ * Returns 0 or a negative errno. */
 static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_ms lifetime)
 {
 	const struct hf_l2_announcer *l2 = context;
@@ -63,12 +72,14 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 				       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
-/* Errors are ignored: the kernel may have removed the address already. */
+/* Stops answering for the address. Errors are ignored, because the kernel may have removed the
+ * address already. */
 static void release_address(void *context, const struct hf_l2_addr *addr)
 {
 	hold_address(context, addr, HF_MS(0));
 }
 
+/* Sends a probe or a claim for the address on its segment. */
 static void send_frame(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr)
 {
 	const struct hf_l2_announcer *l2 = context;
@@ -79,6 +90,8 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 
 	if (!link)
 		return;
+	/* Join the multicast group for duplicate address detection, to receive the probes of other
+	 * nodes that want the same address. */
 	if (!addr->is_held)
 		hf_l2_socket_join_dad_group(&l2->socket, addr->ifindex, &addr->address);
 	/* RFC 5227 allows ARP probes only before an address is in use, so routine queries are sent
@@ -89,6 +102,7 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 						    link->mac, NULL);
 	else
 		length = hf_neighbour_write(frame, kind, &addr->address, link->mac);
+	/* The frame starts with its destination MAC address. */
 	if (is_unicast)
 		memcpy(frame, addr->claimant_mac, sizeof(addr->claimant_mac));
 	hf_l2_socket_send(&l2->socket, addr->ifindex, frame, length);
@@ -102,8 +116,8 @@ static const struct hf_l2_election_ops election_ops = {
 
 static void on_election_timer(uv_timer_t *timer);
 
-/* Runs the election's tick, and sets the timer for the next one. Reads the socket first: if lbnode
- * was late, a reply may be waiting there. */
+/* Runs the election's tick, and sets the timer for the next one. Reads the socket first: if the
+ * event loop was delayed, an unread reply would otherwise count as missing. */
 static void run_election(void *context)
 {
 	struct hf_l2_announcer *l2 = context;
@@ -132,8 +146,8 @@ bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct h
 	return addr && hf_l2_addr_is_abandoned(addr);
 }
 
-/* Records whether the host that claims the address is a node of this cluster. A host that was once
- * found to be a node stays one, even if gossip loses it. */
+/* Records whether the claimant with this MAC address is a node of this cluster, or a foreign host.
+ * A claimant that was once found to be a node stays one, even if gossip loses contact with it. */
 static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
 			      const uint8_t mac[6])
 {
@@ -145,8 +159,8 @@ static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_add
 		addr->claimant_kind = kind;
 }
 
-/* Returns the gossip state (such as alive or dead) of the node that gossips from this MAC
- * address. */
+/* Returns the presence of the node with this MAC address. The kernel's neighbour table maps the MAC
+ * address to the IP address from which that node gossips. */
 static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
 					     const uint8_t mac[6])
 {
@@ -162,6 +176,8 @@ static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, u
 	return presence;
 }
 
+/* Updates the presence of the last claimant of each VIP that this node does not hold, and elects
+ * the holders again. */
 void hf_l2_announcer_on_nodes_change(struct hf_l2_announcer *l2)
 {
 	for (struct hf_l2_addr *addr = l2->election.addrs;
@@ -173,6 +189,8 @@ void hf_l2_announcer_on_nodes_change(struct hf_l2_announcer *l2)
 	hf_l2_announcer_reassign(l2);
 }
 
+/* Handles an ARP or neighbour discovery frame about `address` from the host with the MAC address
+ * `mac`. */
 static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool is_unicast,
 			       uint32_t ifindex, const struct hf_address *address,
 			       const uint8_t mac[6])
@@ -186,6 +204,7 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 		presence = find_presence_by_mac(l2, ifindex, mac);
 		hf_l2_election_set_presence(addr, presence, hf_now());
 	}
+	/* A reply in the name of a node that is gone may come from a switch's ARP cache. */
 	if (is_unicast && (presence == HF_PRESENCE_DEAD || presence == HF_PRESENCE_LEFT))
 		hf_l2_election_on_stale_reply(&l2->election, ifindex, address, mac, hf_now());
 	else
@@ -193,6 +212,8 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 	if (kind != HF_NEIGHBOUR_CLAIM)
 		return;
 	hf_direct_monitor_on_frame(l2->deps.direct_monitor, address, mac);
+	/* A host that is not a node can later be probed, to test whether this node still receives
+	 * frames. */
 	if (!addr && hf_presences_find(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
@@ -211,8 +232,8 @@ static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf
 		       : 0;
 }
 
-/* Returns whether none of the range's interfaces exists here. All nodes have the same VIP ranges,
- * but their NICs may have different names. */
+/* Returns whether none of the interfaces that the configuration names for this range of VIPs exists
+ * on this host. All nodes have the same configuration, but their NICs may have different names. */
 static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
 {
 	for (uint32_t i = 0; i < range->interface_count; i++)
@@ -221,6 +242,9 @@ static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
 	return true;
 }
 
+/* Returns the index of the interface on which to hold the VIP, or 0. That is normally the interface
+ * whose subnet contains the VIP. The configured range that contains the VIP can name other
+ * interfaces. */
 static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struct ifaddrs *ifaddrs,
 				   const struct hf_l2_addr *addr)
 {
@@ -234,11 +258,17 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 
 	if (!range->by_arp)
 		return 0;
+	/* The VIP is on no subnet of this host. In Kubernetes, if ARP is the only way to announce
+	 * it, use the data plane's first interface. */
 	if (err == -ENOENT && !range->interface_count && get_config(l2)->is_for_kubernetes &&
 	    hf_config_has_only_arp(get_config(l2)))
 		return usable_ifindex(l2, addr, l2->deps.interfaces->names[0]);
+	/* -EADDRINUSE: the VIP is this host's own address, which must not take part in the
+	 * election. */
 	if (!range->interface_count || err == -EADDRINUSE)
 		return err ? 0 : usable_ifindex(l2, addr, interface);
+	/* Of the range's interfaces, prefer the one on the VIP's subnet, and otherwise use the
+	 * first usable one. */
 	for (uint32_t i = 0; i < range->interface_count && !err; i++)
 		if (strcmp(range->interfaces[i], interface) == 0)
 			return usable_ifindex(l2, addr, interface);
@@ -272,9 +302,10 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
 	return err ? 0 : usable_ifindex(l2, addr, interface);
 }
 
-/* Returns whether the IPv4 address `held` is listed before the host's own on its interface. That
- * misleads programs that take the first address for the host's own. It happens if an older release
- * added the held address, or if the host's own was added again. */
+/* Returns whether the kernel lists the held IPv4 address `held` before the host's own address on
+ * that interface. Programs that use an interface's first address as the host's would then get the
+ * wrong one. The order is wrong if an older release added the held address, or if the host's own
+ * address was removed and added again. */
 static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifaddrs *held)
 {
 	bool has_seen_held = false;
@@ -305,9 +336,10 @@ static struct hf_address find_own_address(const struct ifaddrs *ifaddrs,
 	return (struct hf_address){ .family = 0 };
 }
 
-/* Finds the interface of each election address, and compares the kernel's addresses with those that
- * should be held. `was_removed`: the kernel has reported that an address was removed. Call this
- * before held addresses are renewed, which would hide the removal. */
+/* Finds the interface of each address in the election, and compares the kernel's addresses with
+ * those that this node should hold. `was_removed`: the kernel has reported that a held address was
+ * removed. Call this before held addresses are renewed, because a renewal adds them again and would
+ * hide the removal. */
 static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 {
 	struct ifaddrs *ifaddrs;
@@ -326,11 +358,15 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
 		if (link)
 			hf_l2_election_set_mac(addr, link->mac, hf_now());
+		/* Skip copies of the address on other interfaces. */
 		while (entry && if_nametoindex(entry->ifa_name) != addr->ifindex)
 			entry = hf_ifaddr_find(entry->ifa_next, &addr->address);
+		/* Adopt an address that the previous lbnode process held. Held addresses are
+		 * recognized by their prefix length of /32 or /128. */
 		addr->is_held |= !old_ifindex && entry && hf_ifaddr_has_no_subnet(entry);
 		l2->was_address_removed |=
 			was_removed && addr->is_held && !entry && !is_answered_by_lbnode(l2, addr);
+		/* Adding the address again puts it after the host's own. */
 		if (addr->is_held && entry && precedes_own_address(ifaddrs, entry)) {
 			release_address(l2, addr);
 			hold_address(l2, addr, l2->election.lifetime);
@@ -350,8 +386,8 @@ void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 	run_election(l2);
 }
 
-/* Announces the host's own IPv4 addresses, because neighbours may have learnt another NIC's MAC
- * address for them. */
+/* Sends gratuitous ARP for the host's own IPv4 addresses on the election's interfaces. Neighbours
+ * may have learnt another NIC's MAC address for them. */
 static void announce_own_addresses(struct hf_l2_announcer *l2)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
@@ -370,15 +406,15 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 	}
 }
 
-/* Keeps the host's NICs without the data plane from answering ARP requests for other NICs'
- * addresses. */
+/* By default, Linux answers ARP requests for any of its addresses on any NIC. Turns that off on the
+ * "other" NICs, which lack the data plane. `node.sets_up` allows lbnode to change such settings. */
 static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
 	const uint32_t old_count = l2->other_nic_count;
 
-	/* The kernel does not report changes of the NICs' settings, so poll while there are other
-	 * NICs. */
+	/* The kernel does not report changes of a NIC's ARP settings, so repeat this on every call
+	 * as long as any NIC lacks the data plane. */
 	if ((l2->are_nics_current && !l2->other_nic_count) || !l2->election.count ||
 	    !get_config(l2)->node.sets_up)
 		return;
@@ -390,6 +426,7 @@ static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
 		announce_own_addresses(l2);
 }
 
+/* Restores held addresses that another program has removed. Called about once a second. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 {
 	suppress_arp_on_other_nics(l2);
@@ -408,6 +445,9 @@ void hf_l2_announcer_set_cut_off(struct hf_l2_announcer *l2, bool is_cut_off)
 	l2->is_cut_off = is_cut_off;
 }
 
+/* Returns whether this node should leave its addresses to other nodes: it is draining, it is cut
+ * off from backends that other nodes reach, or lbbgp (the BGP daemon) reports that its VIP routes
+ * are withdrawn. */
 bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 {
 	const bool has_next_hops = get_config(l2)->bgp.steady.next_hops;
@@ -418,9 +458,13 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 		l2->deps.lease_client->withdrawn);
 }
 
-/* A node that can't announce by BGP, but could serve, keeps the next hops that it holds, since
- * other nodes announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves no
- * address. */
+/*
+ * Elects the holders again. The candidates are the speakers: the nodes that can announce VIPs.
+ *
+ * A node that could serve is not a speaker while its lbnode, syncd, lbbgp or BIRD restarts. It then
+ * runs the election as if it knew no other node, and so keeps the addresses that it holds. That is
+ * safe, because the other nodes' BGP routes have the same next hops.
+ */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 {
 	const struct hf_speakers *speakers = &l2->deps.lease_client->speakers, unknown = { 0 };
@@ -454,8 +498,9 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 	hf_l2_announcer_reassign(l2);
 }
 
-/* Copies each VIP's drain state and active node into the election. Returns whether any VIP's active
- * node has changed. */
+/* Copies two facts about each VIP into the election: whether it was removed and only drains, and
+ * which node, if any, is itself the VIP's only active backend. Returns whether that node has
+ * changed for any VIP. */
 static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
 			       uint32_t count)
 {
@@ -480,6 +525,7 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_
 	bool differs = false;
 
 	for (uint32_t i = 0; i < count && get_config(l2)->by_arp; i++) {
+		/* Only single addresses can be announced by ARP, not prefixes. */
 		if (!hf_prefix_is_host(&vips[i].vips) || host_count == HF_CONFIG_ARP_VIPS_MAX)
 			continue;
 		differs |= !hf_address_equal(&l2->vips[host_count], &vips[i].vips.address);
@@ -528,11 +574,15 @@ void hf_l2_announcer_stop(struct hf_l2_announcer *l2)
 	uv_close((uv_handle_t *)&l2->timer, NULL);
 }
 
+/* Releases all addresses before the data plane is removed, and sleeps until other nodes have had
+ * time to take them over. */
 void hf_l2_announcer_release_all(const struct hf_config *config)
 {
 	struct hf_netlink *netlink = NULL;
 	int held = hf_netlink_open(&netlink);
 
+	/* `held` is a negative errno, or else the number of addresses that are released by setting
+	 * their lifetime to 0. */
 	if (!held)
 		held = hf_netlink_hold_all(netlink, 0);
 	if (held < 0)
@@ -544,9 +594,10 @@ void hf_l2_announcer_release_all(const struct hf_config *config)
 		hf_notice("released %d next hops and VIPs; other nodes take them over", held);
 		sleep(HF_L2_HANDOVER_S);
 	} else if (config && config->by_arp) {
-		/* A VIP may just have expired. Its packets then still arrive, and without the data
-		 * plane the kernel of a node that is also a backend would reset the connections of
-		 * all other backends. */
+		/* Nothing was held, but a VIP may have expired a moment ago, so that its packets
+		 * still arrive here. Without the data plane, a node that is also a backend would
+		 * pass them to its own kernel, which would reset the connections of all other
+		 * backends. */
 		sleep(HF_L2_VIP_HANDOVER_S);
 	}
 }

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Holds this node's share of the virtual next hops and VIPs on its L2 segments, as a VRRP master
- * does. A virtual next hop is a gateway address of the routers' static routes that moves between
- * nodes. announce/core/l2_election.h elects the holders; this file connects it to the packet
- * socket, the kernel's addresses, and the gossiped state of the other nodes. */
+/*
+ * Holds this node's share of the virtual next hops and VIPs on its L2 segments. To hold an address
+ * is to answer ARP and neighbour discovery for it, as a VRRP master does. A virtual next hop is a
+ * gateway address that routers' static routes point to, and that moves between nodes.
+ *
+ * announce/core/l2_election.h elects the node that holds each address. This file connects that
+ * election to the packet socket, the kernel's addresses, and the other nodes' state, which syncd
+ * learns by gossip.
+ */
 #ifndef HF_LBNODE_ANNOUNCE_L2_ANNOUNCER_H
 #define HF_LBNODE_ANNOUNCE_L2_ANNOUNCER_H
 
@@ -17,30 +22,34 @@ struct hf_l2_announcer_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_forwarding *forwarding;
 	const struct hf_interfaces *interfaces;
+	/* Whether each other node is alive. */
 	const struct hf_presences *presences;
 	const struct hf_lease_client *lease_client;
 	struct hf_readiness *readiness;
 	struct hf_check_runner *check_runner;
-	struct hf_direct_monitor *direct_monitor; /* shares the segment's socket */
+	/* Also gets the ARP and neighbour discovery frames that the announcer receives. */
+	struct hf_direct_monitor *direct_monitor;
 };
 
 struct hf_l2_announcer {
 	struct hf_l2_announcer_deps deps;
+	/* Fires at the election's next tick. */
 	uv_timer_t timer;
 	struct hf_l2_socket socket;
+	/* The VIPs that take part in the election. */
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
 	bool is_cut_off;	  /* this node can't reach backends that other nodes reach */
 	bool is_subnet_missing;	  /* no interface is on the next hops' subnet; logged once */
 	bool was_address_removed; /* another program has removed an address that this node holds */
-	bool are_nics_current;	  /* no link has changed since `other_nic_count` was counted */
+	bool are_nics_current;	  /* no route has changed since `other_nic_count` was updated */
 	bool are_routers_current; /* no route has changed since the routers were looked up */
 	uint32_t other_nic_count; /* number of NICs without the data plane (lib/nic/other_nics.h) */
 	struct hf_l2_election election;
 };
 
-/* Returns whether this node should leave its addresses to other nodes, because it does not serve
- * VIPs, or serves them worse than they do. */
+/* Returns whether this node should leave its addresses to other nodes: it is draining, it is cut
+ * off from backends, or its BGP routes are withdrawn. */
 bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *announcer);
 
 /* Sets whether this node is cut off from backends that other nodes reach. */
@@ -50,8 +59,8 @@ void hf_l2_announcer_set_cut_off(struct hf_l2_announcer *announcer, bool is_cut_
  * when syncd goes down. */
 void hf_l2_announcer_on_nodes_change(struct hf_l2_announcer *announcer);
 
-/* Opens the sockets. Call it before privileges are dropped; without the sockets no address is
- * held. */
+/* Opens the packet sockets. Call it before lbnode drops its privileges. If opening fails, the node
+ * holds no address. */
 void hf_l2_announcer_open(struct hf_l2_announcer *announcer, const struct hf_config *config);
 void hf_l2_announcer_close(struct hf_l2_announcer *announcer);
 
@@ -61,7 +70,7 @@ void hf_l2_announcer_start(struct hf_l2_announcer *announcer,
  * over. */
 void hf_l2_announcer_stop(struct hf_l2_announcer *announcer);
 
-/* Applies the configuration. Call it when that has changed. */
+/* Applies a changed configuration. */
 void hf_l2_announcer_configure(struct hf_l2_announcer *announcer);
 /* Sets the VIPs that the node serves. With announce.arp, those that are single addresses take part
  * in the election. */
@@ -70,18 +79,20 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *announcer, const struct hf
 /* Reacts to the kernel's reports of changed routes and addresses. */
 void hf_l2_announcer_on_network_change(struct hf_l2_announcer *announcer,
 				       const struct hf_netlink_changes *changes);
-/* Restores held addresses that another program has removed. Call it about once a second. */
+/* Restores held addresses that another program has removed, and keeps NICs without the data plane
+ * from answering ARP requests. Call it about once a second. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *announcer);
 /* Recomputes which node should hold each address. Call it when a node may have become able or
  * unable to hold addresses. */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *announcer);
 
-/* Releases all addresses, and waits until other nodes have taken them over. Used to remove a data
- * plane while no lbnode runs. `config` is the last active configuration, or NULL. */
+/* Releases all addresses, and sleeps until other nodes have had time to take them over. Call it
+ * before the data plane is removed, while no lbnode daemon runs. `config` is the last active
+ * configuration, or NULL. */
 void hf_l2_announcer_release_all(const struct hf_config *config);
 
-/* Returns whether the VIP was removed from the configuration and another host uses it, so that it
- * need not drain (hf_l2_addr_is_abandoned()). */
+/* Returns whether the VIP was removed from the configuration, and a host outside the cluster
+ * answers ARP requests for it. Such a VIP has no connections to drain. */
 bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *announcer,
 				      const struct hf_address *vip);
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Sends lbbgp the lease (the VIPs that this node can serve, valid for a limited time), renews it on
- * a timer, and passes lbbgp's replies to a callback. The messages are in proto/bgp.proto. */
+/*
+ * lbnode's connection to lbbgp, the daemon that controls BIRD. Sends lbbgp the lease: the VIPs that
+ * this node can serve, valid for a limited time. Renews the lease on a timer, and passes lbbgp's
+ * replies to a callback. The messages are in proto/bgp.proto.
+ *
+ * A node that announces only by ARP has no lbbgp, and `client` is NULL. It still builds leases,
+ * because the callback that builds them also updates the ARP announcements.
+ */
 #include "lbnode/announce/lease_client.h"
 
 #include <errno.h>
@@ -15,7 +21,7 @@
 
 #define VIPS_PER_MESSAGE      512
 #define MAX_RENEW_INTERVAL_MS 1000
-#define RENEWALS_PER_LEASE    4	   /* three renewals in a row may get lost */
+#define RENEWALS_PER_LEASE    4	   /* the lease survives the loss of three renewals in a row */
 #define COALESCE_MS	      5	   /* changes within this time are sent together */
 #define WITHDRAW_TIMEOUT_MS   2000 /* how long lbbgp has to withdraw all VIPs */
 
@@ -118,12 +124,14 @@ static void on_lease_timer(uv_timer_t *timer)
 	set_lease_timer(c, interval < MAX_RENEW_INTERVAL_MS ? interval : MAX_RENEW_INTERVAL_MS);
 	if (!c->build_lease(c->context, &lease))
 		return;
+	/* Without lbbgp, make up its reply. */
 	if (!c->client)
 		c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = lease.ready &&
 										 !lease.draining });
 	if (c->connected)
 		c->lease_expires.ms = hf_now().ms + c->lease_time.ms;
-	/* If the lease can't be sent now, it is sent again on the next connection. */
+	/* If the lease can't be sent now, reconnect: each new connection starts with a complete
+	 * lease. */
 	if (c->connected && !send_lease(c, &lease))
 		hf_client_disconnect(c->client, -EAGAIN);
 	free(lease.vips);
@@ -146,13 +154,14 @@ static void on_lbbgp_disconnected(void *context, int err)
 		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_strerror(err));
 	c->connected = c->has_reply = false;
 	c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = false });
-	/* No socket means that lbbgp has never run, since its socket stays after it exits. So no
-	 * lease is in effect. */
+	/* lbbgp's socket file stays after lbbgp exits. So if the file is missing, lbbgp has never
+	 * run, and no lease is in effect. */
 	if (err == -ENOENT)
 		c->lease_expires.ms = 0;
 }
 
-/* Handles lbbgp's reply to a lease. Each reply replaces the previous one. */
+/* Handles lbbgp's reply to a lease, the message LeaseTaken. Any other message is a protocol
+ * error. */
 static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 {
 	const Holdfast__FromBgp *m = (const Holdfast__FromBgp *)message;
@@ -236,6 +245,8 @@ void hf_lease_client_stop(struct hf_lease_client *c)
 	uv_close((uv_handle_t *)&c->timer, NULL);
 }
 
+/* Returns whether BIRD announces no VIP of this node. Without a reply from lbbgp, that is certain
+ * only once the last lease has expired. */
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *c)
 {
 	return !c->client || (c->has_reply ? c->withdrawn : hf_now().ms >= c->lease_expires.ms);
@@ -255,6 +266,8 @@ static void ignore_reply(void *context, struct hf_lease_reply reply)
 	(void)reply;
 }
 
+/* Sends empty leases, in an event loop of its own, until lbbgp reports that all VIPs are withdrawn.
+ * Runs before the data plane is removed. */
 void hf_lease_withdraw_all(const char *instance)
 {
 	const struct timespec convergence_time = { .tv_sec = 1 };
@@ -276,8 +289,9 @@ void hf_lease_withdraw_all(const char *instance)
 	hf_lease_client_stop(&c);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	uv_loop_close(&loop);
-	/* BIRD has withdrawn the VIPs, but routers keep sending for a moment, and a kernel without
-	 * the data plane would reset these connections. */
+	/* BIRD has withdrawn the VIPs, but routers keep sending their packets here for a moment.
+	 * Keep the data plane for that long, since the kernel would answer the packets with
+	 * resets. */
 	if (was_announced)
 		nanosleep(&convergence_time, NULL);
 }

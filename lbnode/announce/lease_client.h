@@ -14,6 +14,9 @@
 #include "lib/socket/client.h"
 
 struct hf_lease {
+	/* ready: the node can serve.
+	 * draining: an operator has drained the node.
+	 * is_forced: the drain withdraws VIPs even if no other node announces them. */
 	bool ready, draining, is_forced;
 	const char *not_ready_reason; /* why the node is not ready, if it is not */
 	struct hf_lease_vip *vips;    /* array to be freed with free(); NULL: none */
@@ -25,9 +28,9 @@ struct hf_lease {
 /* lbbgp's reply to a lease. */
 struct hf_lease_reply {
 	bool can_announce; /* a router receives VIP routes from this node */
-	/* Bitmap of the VIPs that it can't announce (lib/cluster/speakers.h). */
+	/* Bitmap of the VIPs that this node can't announce (lib/cluster/speakers.h). */
 	uint64_t missing_vips;
-	/* Interfaces with a BGP session, but without the data plane. */
+	/* Names of the interfaces that have a BGP session, but lack the data plane. */
 	char *const *uncovered_links;
 	size_t uncovered_link_count;
 };
@@ -45,13 +48,15 @@ struct hf_lease_client {
 	struct hf_client *client; /* connection to lbbgp; NULL: the node runs without lbbgp */
 	const char *instance;
 	bool connected;
-	/* Whether lbbgp has replied on this connection, and two flags of its last reply: BIRD
-	 * announces no VIP; a VIP stays announced because no other node takes over. */
+	/* has_reply: lbbgp has replied on this connection, so the other two flags are valid.
+	 * withdrawn: BIRD announces no VIP of this node.
+	 * is_last_announcer: a VIP stays announced because no other node takes it over. */
 	bool has_reply, withdrawn, is_last_announcer;
 	struct hf_ms lease_time; /* how long a lease lasts */
-	/* When the last lease expires, even if lbbgp is down; monotonic clock. */
+	/* When the last lease that was sent expires, on the monotonic clock. A restart of lbbgp
+	 * does not end a lease. */
 	struct hf_ms lease_expires;
-	/* The nodes that can announce VIPs, as syncd reports them. */
+	/* The nodes that can announce VIPs, as syncd (the gossip daemon) reports them. */
 	struct hf_speakers speakers;
 	hf_lease_build_fn build_lease;
 	hf_lease_reply_fn on_reply;
@@ -65,25 +70,27 @@ void hf_lease_client_start(struct hf_lease_client *client, uv_loop_t *loop, cons
 			   void *context);
 void hf_lease_client_stop(struct hf_lease_client *client);
 
-/* Sets how long a lease lasts; 0 stops the renewals. Without lbbgp, leases are built but not sent,
- * and on_reply() is told whether the node is ready and not draining. */
+/* Sets how long a lease lasts; 0 stops the renewals. `has_lbbgp` is false on a node that uses only
+ * ARP. Leases are then built but not sent, and on_reply() gets can_announce = true while the node
+ * is ready and not draining. */
 void hf_lease_client_set_lease_time(struct hf_lease_client *client, struct hf_ms lease_time,
 				    bool has_lbbgp);
 
 /* Returns whether BIRD announces no VIP of this node, according to lbbgp. While lbbgp is down,
- * returns false until the last lease expires, because a restarted lbbgp may still take over what
- * that lease allowed. */
+ * returns false until the last lease expires, because a restarted lbbgp would continue to announce
+ * the VIPs of that lease. */
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *client);
 
-/* Updates the speakers from syncd's report of the nodes. `report` is NULL if syncd is down. */
+/* Updates the list of nodes that can announce VIPs from syncd's report. `report` is NULL if syncd
+ * is down. */
 void hf_lease_client_set_speakers(struct hf_lease_client *client,
 				  const struct hf_cluster_report *report);
 
 /* Schedules a renewal within milliseconds. Call it when something in the lease may have changed. */
 void hf_lease_client_renew_soon(struct hf_lease_client *client);
 
-/* Makes lbbgp, if it runs, withdraw all VIPs, and waits until routers have converged, for three
- * seconds at most. Used before the data plane is removed. */
+/* Makes lbbgp, if it runs, withdraw all VIPs, and blocks for up to three seconds while routers
+ * converge. Call it before the data plane is removed. */
 void hf_lease_withdraw_all(const char *instance);
 
 #endif

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides whether this node is ready to serve, and tracks whether an operator has drained it. After
- * a start, a node waits for its interfaces, its configuration, the open connections of the cluster,
- * and the discovery sources of its pools. */
+/*
+ * Decides whether this node is ready to serve, and tracks whether an operator has drained it.
+ *
+ * After lbnode starts, the node waits for its interfaces, its configuration, the cluster's open
+ * connections (it is then "synced"), and the discovery sources of its pools, such as DNS. An lbnode
+ * that took over a running data plane (`took_over`) skips most of these waits. In shadow mode,
+ * which a flag file turns on, the node runs beside keepalived and is never ready.
+ *
+ * The node drains while it has a **hold**, which is a named drain that the cluster stores, or the
+ * **unnamed drain**, which ends with this process.
+ */
 #include "lbnode/announce/readiness.h"
 
 #include <stdio.h>
@@ -21,8 +29,8 @@
 #include "lib/config/config.h"
 #include "lib/system/shadow_mode.h"
 
-/* How long after lbnode's start it waits for a missed configuration, and for its pools' discovery
- * sources. */
+/* The longest waits, counted from lbnode's start: for a configuration that was applied while the
+ * node was down, and for the pools' discovery sources. */
 #define CATCH_UP_TIMEOUT_MS	30000
 #define POOL_SOURCES_TIMEOUT_MS 120000
 
@@ -38,6 +46,8 @@ bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 	return r->deps.forwarding->pools->is_shadow_mode;
 }
 
+/* Ends shadow mode once its flag file is gone. If the data plane can't be updated, the next call
+ * tries again. */
 void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
@@ -54,8 +64,9 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 	hf_lease_client_renew_soon(r->deps.lease_client);
 }
 
-/* Returns whether all service files have been read. A node that was already serving stays ready if
- * its configuration names one more file that does not exist yet. */
+/* Returns whether all service files (files that define further services) have been read. A missing
+ * file is tolerated on a node that was already serving, so that a newly configured file does not
+ * take it out of service. */
 static bool has_read_service_files(const struct hf_readiness_deps *deps)
 {
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
@@ -72,9 +83,9 @@ static bool is_catching_up(const struct hf_readiness *r)
 	       hf_now().ms - r->started.ms < CATCH_UP_TIMEOUT_MS;
 }
 
-/* Returns a pool whose discovery source has not confirmed its stored backends, and that differs
- * from the other nodes' pool; or NULL. Stored backends are good enough if the other nodes have the
- * same. */
+/* Returns a pool whose backends may be stale, or NULL. After a restart, a pool uses the backends
+ * that were saved on disk until its discovery source confirms them. That is good enough if the
+ * other nodes have the same backends. */
 static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwarding *f)
 {
 	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
@@ -88,7 +99,8 @@ static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwar
 }
 
 /* Returns a text that names the discovery source that the node waits for, or NULL. The node waits
- * only while other nodes serve, and only until it is ready for the first time. */
+ * only while there are speakers (nodes that announce VIPs) to serve in its place, and only until it
+ * is ready for the first time. */
 static const char *find_awaited_source(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
@@ -105,6 +117,8 @@ static const char *find_awaited_source(struct hf_readiness *r)
 	return r->awaited_source;
 }
 
+/* Returns why this node is not ready, or NULL if it is. Waits that have ended once are not
+ * repeated. */
 const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 {
 	const char *interface_problem = hf_interfaces_problem(r->deps.interfaces);
@@ -122,6 +136,8 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 			hf_now().ms - r->started.ms >= r->deps.lbnode->config->bgp.sync_timeout_ms;
 	if (r->is_synced)
 		return find_awaited_source(r);
+	/* Open connections are learnt from two sources: the other nodes' records (replicated flow
+	 * entries), which syncd fetches, and lists from the backends. */
 	return r->deps.sync->status.ready ? "backends have not listed their connections yet"
 					  : "syncd has not fetched the other nodes' records yet";
 }
@@ -181,7 +197,8 @@ bool hf_readiness_update_drain(struct hf_readiness *r)
 	return update_drain(r, "", "");
 }
 
-/* The drain command is also repeated just to wait for the drain, so a forced drain stays forced. */
+/* Starts the unnamed drain. Operators also repeat the drain command just to wait for the drain to
+ * finish, so a repeat keeps the first author, and a forced drain stays forced. */
 void hf_readiness_drain(struct hf_readiness *r, const struct hf_node_drain *drain)
 {
 	if (!r->has_unnamed_drain)
@@ -199,6 +216,7 @@ void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char
 	update_drain(r, author, reason);
 }
 
+/* Returns whether a packet has been forwarded since the last call, and updates `idle_since`. */
 bool hf_readiness_has_forwarded(struct hf_readiness *r)
 {
 	const uint64_t old_count = r->forwarded_packets;

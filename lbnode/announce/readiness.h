@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tracks whether this node can serve (it is ready), and whether it should (it is not draining). A
- * node drains while it has a hold (a drain with a name, which the cluster stores) or the unnamed
- * drain, which ends with this process. */
+/*
+ * Tracks whether this node can serve (it is ready), and whether it should (it is not draining).
+ *
+ * An operator can drain a node in two ways. A **hold** is a drain with a name; the cluster stores
+ * it in its gossiped key-value (KV) store, so it survives restarts. The **unnamed drain** is kept
+ * only in this process, and ends with it.
+ */
 #ifndef HF_LBNODE_READINESS_H
 #define HF_LBNODE_READINESS_H
 
@@ -25,7 +29,7 @@ struct hf_node_drain {
 	uint64_t at_ms; /* Unix time */
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
-	/* Name of the hold; "": the drain ends with this process. */
+	/* Name of the hold; "" for the unnamed drain. */
 	char hold[HF_HOLD_NAME_MAX + 1];
 	bool is_leaving; /* `lbctl leave` started the drain */
 	bool is_forced;	 /* VIPs are withdrawn even if no other node announces them */
@@ -34,19 +38,25 @@ struct hf_node_drain {
 struct hf_readiness {
 	struct hf_readiness_deps deps;
 	struct hf_ms started; /* when lbnode started */
-	/* The node has the other nodes' records (replicated flow entries), or has waited long
-	 * enough. */
+	/* The node has learnt the cluster's open connections from the other nodes and the backends,
+	 * or has waited long enough for them. */
 	bool is_synced;
+	/* The data plane has forwarded at least one packet. */
 	bool has_had_clients;
-	bool has_service_files;	  /* all service files have been read, at some time */
-	bool has_pool_sources;	  /* the node no longer waits for its pools' discovery sources */
-	char awaited_source[128]; /* text that names the source it waits for */
+	/* All files that define further services have been read; never reset. */
+	bool has_service_files;
+	/* The node no longer waits for its pools' discovery sources, such as DNS. */
+	bool has_pool_sources;
+	/* not-ready reason that names the source that the node waits for. */
+	char awaited_source[128];
+	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
 	bool draining;
 	struct hf_node_drain drain; /* while draining: the hold, or else `unnamed_drain` */
 	bool has_unnamed_drain;
 	struct hf_node_drain unnamed_drain;
 	uint64_t forwarded_packets; /* the data plane's counter at the last poll */
+	/* When `forwarded_packets` or `draining` last changed. */
 	struct hf_ms idle_since;
 };
 
@@ -58,8 +68,9 @@ void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *readiness);
 void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
 
-/* Returns why this node is not ready, or NULL if it is. Once a node has the other nodes' records it
- * stays ready, since a restart of syncd does not change what the data plane knows. */
+/* Returns why this node is not ready, or NULL if it is. A restart of syncd, the gossip daemon, does
+ * not make a synced node unready, because the data plane keeps the connections that it has
+ * learnt. */
 const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
 
 /* Start and end the unnamed drain. The author and the reason are logged; either may be "". A
@@ -67,8 +78,8 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
  * hold. */
 void hf_readiness_drain(struct hf_readiness *readiness, const struct hf_node_drain *drain);
 void hf_readiness_undrain(struct hf_readiness *readiness, const char *author, const char *reason);
-/* Rereads the node's holds, and notifies syncd and lbbgp if the node starts or stops draining.
- * Returns whether it did. Call it when the KV store has changed, or 20 times a second. */
+/* Rereads the node's holds. If the node starts or stops draining, notifies the daemons syncd and
+ * lbbgp, and returns true. Call it when the KV store has changed, or 20 times a second. */
 bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
 /* Returns whether a packet has been forwarded since the last call of this function or of
@@ -76,15 +87,16 @@ bool hf_readiness_update_drain(struct hf_readiness *readiness);
 bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
 /* Returns whether any packet has been forwarded since the start. */
 bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
-/* Returns how long no packet has been forwarded. The counter is polled by these calls, so their
- * frequency limits the precision. */
+/* Returns the time since a packet was last forwarded. The packet counter is read only by this
+ * function and hf_readiness_has_forwarded(), so the result is only as precise as their calls are
+ * frequent. */
 struct hf_ms hf_readiness_idle_time(struct hf_readiness *readiness);
 
 /* Sets whether this node has missed an `lbctl apply`, and is about to catch up. */
 void hf_readiness_set_config_outdated(struct hf_readiness *readiness, bool is_config_outdated);
 
-/* Marks the node as synced. Call it once syncd has the other nodes' records, and this node has the
- * backends' connection lists. */
+/* Marks the node as synced. Call it once the node has fetched the other nodes' replicated flow
+ * entries, and each backend's list of its open connections. */
 void hf_readiness_set_synced(struct hf_readiness *readiness);
 
 #endif

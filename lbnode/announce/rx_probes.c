@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Probes neighbours on the L2 segments, so that the node knows whether it still receives frames.
- * core/rx_check.h decides when and whom to probe; this file finds the routers and sends the
- * frames. */
+/*
+ * Probes neighbours on the L2 segments with ARP or neighbour discovery requests, so that the node
+ * knows whether it still receives frames. core/rx_check.h decides when and whom to probe; this file
+ * finds the routers and sends the frames.
+ *
+ * Two modules use the result. The election, which assigns VIPs and virtual next hops (gateway
+ * addresses) to nodes, takes no address from a silent node unless this node can receive. The health
+ * module uses it to tell whether this node is isolated.
+ */
 #include "lbnode/announce/rx_probes.h"
 
 #include <arpa/inet.h>
@@ -42,6 +48,7 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 
 	if (!link)
 		return;
+	/* Without an address in the neighbour's subnet, send a probe that has no source address. */
 	if (find_source_address(ifindex, neighbour, &source))
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
@@ -50,6 +57,7 @@ static void send_neighbour_request(void *context, uint32_t ifindex,
 	hf_l2_socket_send(&announcer->socket, ifindex, frame, length);
 }
 
+/* Pings the IPv6 all-nodes group from the interface's link-local address (fe80::). */
 static void ping_all_hosts(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
@@ -63,8 +71,9 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 				  hf_neighbour_write_ping(frame, &source, link->mac));
 }
 
-/* Returns whether the interface has a virtual next hop or VIP, or there are none at all. Frames on
- * a management network prove nothing about the switch that carries client traffic. */
+/* Returns whether a VIP or virtual next hop is announced by ARP on this interface. If the node has
+ * no such addresses, every interface counts. The purpose is to ignore a management network, whose
+ * frames prove nothing about the switch that carries client traffic. */
 static bool may_carry_client_traffic(const struct hf_l2_election *election, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < election->count; i++)
@@ -73,6 +82,8 @@ static bool may_carry_client_traffic(const struct hf_l2_election *election, uint
 	return !election->count;
 }
 
+/* Records a received frame in the receive check. If the health module is waiting for a sign of life
+ * from the network, notifies it, too. */
 static void on_frame_received(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
@@ -92,7 +103,8 @@ void hf_rx_probes_init(struct hf_l2_announcer *announcer)
 	announcer->election.rx_check.send_request = send_neighbour_request;
 	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
 	announcer->election.rx_check.context = announcer;
-	/* Until the first tick sets the real value. */
+	/* Assume that another node is unreachable, until hf_rx_probes_tick() sets the real
+	 * value. */
 	announcer->election.rx_check.is_node_missing = true;
 }
 

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Does the I/O for the check that this node still receives frames (announce/core/rx_check.h): finds
- * the routers, sends ARP or neighbour discovery requests to neighbours, and reports received frames
- * to the health module. */
+/* Does the I/O for the check that this node still receives frames (announce/core/rx_check.h). A
+ * node that can't receive would wrongly conclude that other nodes and backends are dead. This file
+ * finds the routers, probes them and other neighbours with ARP or neighbour discovery requests, and
+ * reports received frames to the health module. */
 #ifndef HF_LBNODE_ANNOUNCE_RX_PROBES_H
 #define HF_LBNODE_ANNOUNCE_RX_PROBES_H
 
 #include "lbnode/announce/l2_announcer.h"
 
-/* Installs the callbacks. */
+/* Gives the announcer's receive check its functions for sending probes, and makes the announcer's
+ * packet socket report each received frame to that check. */
 void hf_rx_probes_init(struct hf_l2_announcer *announcer);
 
-/* Looks up the routers, unless no route has changed since the last lookup. Call it before the
- * election first queries an address: without a router, a node assumes that it can receive. */
+/* Looks up the routers to probe, unless no route has changed since the last lookup. Call it before
+ * the node first tries to take over an address: a node that knows no router assumes that it can
+ * receive. */
 void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer);
 
-/* Probes neighbours if the health module needs that. Call it several times a second.
- * `is_node_missing`: a node of the cluster, which may hold addresses, is missing. */
+/* Probes neighbours while the health module needs to know whether this node is isolated. Call it
+ * several times a second. `is_node_missing`: another node of the cluster is unreachable, or that is
+ * not known yet. */
 void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing);
 
 #endif

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* While lbnode starts, extends the lifetime of the addresses (virtual next hops and VIPs) that the
- * previous process left on the interfaces, so that they don't expire and move to other nodes. */
+/* lbnode adds VIPs and virtual next hops (gateway addresses for routers) to its interfaces with a
+ * lifetime of bgp.lease_time, and keeps renewing these "held" addresses. While a new lbnode starts,
+ * this file extends their lifetime, so that they don't expire and move to other nodes. */
 #include "lbnode/announce/start_grace.h"
 
 #include <fcntl.h>
@@ -24,6 +25,9 @@ static int extend_held_addresses(const struct hf_config *config, struct hf_netli
 	return hf_netlink_hold_all(netlink, howmany(lease_times * config->bgp.lease_time_ms, 1000));
 }
 
+/* Returns whether any address was extended. Only the first start after a completed one extends
+ * them, so that an lbnode in a crash loop does not block a takeover. `bgp.steady` configures the
+ * virtual next hops. */
 bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 			  struct hf_netlink *netlink)
 {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A grace period that keeps the previous lbnode process's virtual next hops and VIPs on their
- * interfaces while this process starts. The kernel may need longer than bgp.lease_time to verify
- * the BPF programs, and the previous data plane forwards meanwhile.
+ * A grace period that keeps a restarting lbnode's addresses from moving to other nodes. lbnode adds
+ * VIPs and virtual next hops (gateway addresses for routers) to its interfaces with a lifetime of
+ * bgp.lease_time, and keeps renewing them. A start can take longer than that, while the kernel
+ * verifies the BPF programs. The previous process's data plane forwards meanwhile, so the addresses
+ * should stay.
  *
  * Only the first start after a working lbnode gets the grace period. Otherwise an lbnode in a crash
  * loop would keep other nodes from taking over the addresses.
@@ -15,8 +17,9 @@
 struct hf_config;
 struct hf_netlink;
 
-/* Extends the lifetime of the held addresses, and returns whether there were any. If so, call
- * hf_start_grace_end() when the start has failed or succeeded. */
+/* Extends the lifetime of the addresses that the previous process left on the interfaces. Returns
+ * whether it has extended any. If so, call hf_start_grace_end(), which restores the normal
+ * lifetime, when the start has failed or succeeded. */
 bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 			  struct hf_netlink *netlink);
 void hf_start_grace_end(const struct hf_config *config, struct hf_netlink *netlink);

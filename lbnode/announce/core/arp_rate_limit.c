@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A sliding-window rate limit for the ARP frames that a node sends for VIPs. Routine frames also
- * reserve send times that are spaced out, which leaves capacity for urgent ones. */
+/* A sliding-window rate limit for the ARP frames that a node sends for VIPs, because switches with
+ * ARP inspection shut down ports that send too many. `expires` is a ring buffer of the times at
+ * which the last frames leave the window. Routine frames also reserve send times that are spaced
+ * out, which leaves capacity for the urgent frames of a takeover. */
 #include "lbnode/announce/core/arp_rate_limit.h"
 
 #include <sys/param.h>

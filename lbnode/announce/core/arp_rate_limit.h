@@ -3,9 +3,10 @@
  * Limits the rate of a node's ARP frames for VIPs, because switches with ARP inspection shut down
  * ports that send too many (see HF_PACED_VIPS_MAX). No I/O.
  *
- * At most HF_ARP_FRAMES_PER_SECOND are sent in any second. Only three of them may be routine
- * frames, for which no client waits. That leaves capacity for a takeover, and for the replies of
- * the queried host.
+ * At most HF_ARP_FRAMES_PER_SECOND are sent in any second. At most three of them are routine
+ * frames, such as the periodic requests that check whether another node still answers for a VIP.
+ * The remaining capacity is for the urgent frames of a takeover, and for ARP replies, which the
+ * switch counts, too.
  */
 #ifndef HF_LBNODE_ANNOUNCE_ARP_RATE_LIMIT_H
 #define HF_LBNODE_ANNOUNCE_ARP_RATE_LIMIT_H
@@ -18,9 +19,12 @@
 
 /* A sliding window over the last frames. Zero-initialize it. */
 struct hf_arp_limiter {
-	/* ring: when each of the last frames is a second old. */
+	/* Ring buffer with one element for each of the last frames: when that frame leaves the
+	 * window. */
 	struct hf_ms expires[HF_ARP_FRAMES_PER_SECOND];
+	/* Index of the oldest frame in `expires`. */
 	uint32_t oldest;
+	/* The earliest send time that the next routine frame can get. */
 	struct hf_ms next_reservation;
 };
 

@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The state machine that decides which virtual next hops and VIPs this node holds on its L2
- * segments; l2_election.h has the overview. Each address has a primary node and a backup, chosen by
- * hashing. A node queries an address by ARP or neighbour discovery, and acquires it only if nobody
- * replies. A "claim" is a frame that says "I have this address". The primary's queries preempt:
- * they make another node that holds the address release it. No I/O. */
+/*
+ * The state machine that decides which addresses this node holds (answers ARP and neighbour
+ * discovery for) on its L2 segments. The addresses are VIPs and virtual next hops, which are
+ * gateway addresses in routers' static routes. No I/O.
+ *
+ * Hashing gives each address a **primary** node and a **backup**. On the remaining nodes its role
+ * is OTHER, or UNKNOWN if the node knows no other nodes. A node queries an address, and acquires it
+ * only after MAX_UNANSWERED queries in a row got no reply. `due` is the time of the address's next
+ * frame. There are four kinds of frames:
+ *
+ * PROBE: a query, "who has this address?"
+ * PREEMPT: the primary's query, which also makes any other node release the address.
+ * RELEASE: the old holder's response to PREEMPT; the primary then acquires the address at once.
+ * CLAIM: a reply or gratuitous announcement, "I have this address". Its sender is the claimant.
+ *
+ * Nodes also monitor each other by gossip. `claimant_presence` is what gossip says about the last
+ * claimant; a holder is **lost** if gossip considers it suspect, dead or left.
+ */
 #include "lbnode/announce/core/l2_election.h"
 
 #include <string.h>
@@ -13,29 +26,34 @@
 #include "lib/base/log.h"
 
 #define MAX_UNANSWERED 3 /* unanswered queries before a takeover, since a frame may get lost */
-/* The time between two queries; a reply takes less than a millisecond. The backup queries less
- * often, so that the primary can acquire the address first, and the segment carries fewer
- * frames. */
+/* The time between two unanswered queries; a reply would take less than a millisecond. The short
+ * gap is for the primary, and for a VIP's backup that can serve. Other nodes use the long gap, so
+ * that those two can acquire the address first, and the segment carries fewer frames. */
 #define PRIMARY_QUERY_GAP     HF_MS(100)
 #define BACKUP_QUERY_GAP      HF_MS(2000)
-#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* if gossip has lost the holder, too */
-/* The time from a reply to the next query. The holder may not know yet that it is no longer the
- * primary, or it may not be a node at all. */
+#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* replaces PRIMARY_QUERY_GAP if the holder is lost */
+/* The time until the primary queries again after another host has replied. That host has kept the
+ * address either because it does not know yet that it is no longer the primary, or because it is
+ * not a node at all. */
 #define GAP_AFTER_REPLY HF_MS(300)
-/* A VIP's primary also queries after GAP_AFTER_REPLY, for the first MAX_FAST_RETRIES replies. But
- * all VIPs together cause at most one query per GAP_PER_VIP. */
+/* A VIP's primary retries after GAP_AFTER_REPLY at most MAX_FAST_RETRIES times. With many VIPs it
+ * waits longer, so that all VIPs together cause at most one query per GAP_PER_VIP. */
 #define GAP_PER_VIP	 HF_MS(10)
 #define MAX_FAST_RETRIES 10
-/* A backup polls one VIP of each holder, the **sentinel**, and queries the holder's other VIPs only
- * if the sentinel gets no reply. It polls often only if gossip does not monitor the holder on this
- * segment, or has lost it. These are the minimum times between a backup's queries then, and between
- * the queries of a node that is neither primary nor backup. */
+/*
+ * To save frames, a node that is ready to take over several VIPs of one holder polls only one of
+ * them, the **sentinel**. It queries the others as soon as the sentinel gets no reply.
+ *
+ * SENTINEL_GAP is the minimum average time between a node's queries for all its sentinels together.
+ * OTHER_NODE_GAP is the same for the VIPs that the node is not ready to take over.
+ */
 #define SENTINEL_GAP   HF_MS(150)
 #define OTHER_NODE_GAP HF_MS(250)
 /* How long a node that gossip considers dead has to prove that it lives, by announcing its VIP. */
 #define LIVENESS_TIMEOUT HF_MS(600)
-/* The time between two announcements. A router may miss one, or ignore it within a second of the
- * last (Linux: locktime). */
+/* A new holder announces its address ANNOUNCE_COUNT times, because a router may miss an
+ * announcement. The first gap is over a second, because Linux ignores an update within a second of
+ * the last one (locktime). */
 #define ANNOUNCE_GAP   HF_MS(1100)
 #define ANNOUNCE_COUNT 4
 /* How often a holder checks for other hosts with the same address. */
@@ -64,6 +82,8 @@ static void log_move(const struct hf_l2_addr *addr, const char *action, const ch
 		hf_debug("%s next hop %s: %s", action, HF_ADDRESS_STR(&addr->address), reason);
 }
 
+/* Returns whether frames for the address go through the ARP rate limiter. With many VIPs the
+ * limiter is off, because it would delay a takeover too much. */
 static bool is_rate_limited(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && addr->address.family == 4 && e->ipv4_vip_count <= HF_PACED_VIPS_MAX;
@@ -102,6 +122,8 @@ void hf_l2_election_set_interface(struct hf_l2_election *e, struct hf_l2_addr *a
 	addr->unanswered = 0;
 }
 
+/* Records the MAC address of the address's interface. If it has changed, a held address is
+ * announced again. */
 void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struct hf_ms now)
 {
 	static const uint8_t unknown[6];
@@ -119,6 +141,8 @@ void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence prese
 	const bool polls_slowly =
 		addr->is_sentinel || (addr->role == HF_L2_ROLE_OTHER && !addr->is_held);
 
+	/* A node polls slowly only as long as gossip finds the holder alive. When that ends, query
+	 * at once. */
 	if (polls_slowly && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
 	    presence != HF_PRESENCE_ALIVE)
 		addr->due = now;
@@ -156,10 +180,11 @@ void hf_l2_election_configure(struct hf_l2_election *e, const struct hf_config_s
 		if (old.addrs[i].is_held && !hf_l2_election_find(e, &old.addrs[i].address))
 			release_address(e, &old.addrs[i], "it is not in the configuration any more",
 					now);
+	/* Make the next tick renew the held addresses, with the new lifetime. */
 	e->last_renewal.ms = now.ms - lifetime.ms / RENEWALS_PER_LIFETIME;
 }
 
-/* A speaker (a node that can announce) as a candidate for holding an address. */
+/* A speaker (a node that can announce VIPs) as a candidate for holding an address. */
 struct candidate {
 	const struct hf_speaker *speaker;
 	uint64_t score;
@@ -174,6 +199,7 @@ static bool is_better_candidate(const struct candidate *a, const struct candidat
 
 	if (!b->speaker)
 		return true;
+	/* Compare (VIPs + 1) / weight, cross-multiplied to avoid the division. */
 	load_a = (*a->vip_count + 1ULL) * b->speaker->weight;
 	load_b = (*b->vip_count + 1ULL) * a->speaker->weight;
 	if (is_vip && load_a != load_b)
@@ -181,8 +207,14 @@ static bool is_better_candidate(const struct candidate *a, const struct candidat
 	return hf_speaker_outweighs(a->speaker, a->score, b->speaker, b->score);
 }
 
-/* Elects the primary and the backup for the address at `index`, and returns this node's role. All
- * nodes elect the same ones. A node gets the same next hops in both families. */
+/*
+ * Elects the primary and the backup for the address at `index`, and returns this node's role. All
+ * nodes elect the same ones. vip_counts[i] counts the VIPs assigned to speaker i so far. The n-th
+ * next hops of IPv4 and IPv6 go to the same node.
+ *
+ * A VIP's `active_node` is a node that is itself the VIP's only active backend. That node becomes
+ * the primary, whatever the hash says.
+ */
 static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 				  const struct hf_speakers *speakers, uint32_t index,
 				  uint32_t *vip_counts)
@@ -211,8 +243,9 @@ static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 	}
 	if (!speakers->self || !best.speaker)
 		return HF_L2_ROLE_UNKNOWN;
-	*best.vip_count += addr->is_vip; /* counted even if the active node wins, so that a
-					    switch-over moves no other VIP */
+	/* Count the VIP for the hash's winner even if the active node overrides it below, so that a
+	 * change of the active node moves no other VIP. */
+	*best.vip_count += addr->is_vip;
 	if (active.speaker && active.speaker != best.speaker) {
 		runner_up = best;
 		best = active;
@@ -240,32 +273,37 @@ void hf_l2_election_assign_roles(struct hf_l2_election *e, const struct hf_speak
 		e->addrs[i].is_sentinel = false;
 		if (!e->addrs[i].is_held)
 			e->addrs[i].due = now;
-		/* The active node may be back from a pause, and hold the VIP, too. */
+		/* This node holds the VIP. Its active node may have resumed after a pause, and
+		 * still hold the VIP, too, so send the next frame soon. */
 		else if (e->addrs[i].active_node)
 			e->addrs[i].due.ms = MIN(e->addrs[i].due.ms, now.ms + GAP_AFTER_REPLY.ms);
 	}
 }
 
+/* Returns whether this node, if it holds the address, keeps it when another host asks for it or
+ * claims it. */
 static bool should_keep(const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY || addr->role == HF_L2_ROLE_UNKNOWN;
 }
 
-/* Returns whether this node acquires the address within a moment if nobody replies for it. */
+/* Returns whether this node acquires the address within a moment if nobody replies for it.
+ * Otherwise it sends its queries slowly, so that other nodes come first. */
 static bool is_ready_to_acquire(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY ||
 	       (addr->is_vip && e->can_serve && addr->role != HF_L2_ROLE_OTHER);
 }
 
+/* Returns whether `a` is another VIP that was last claimed by the same host as `b`. */
 static bool has_same_holder(const struct hf_l2_addr *a, const struct hf_l2_addr *b)
 {
 	return a != b && a->is_vip && !a->is_held && a->claimed_at.ms && a->ifindex == b->ifindex &&
 	       memcmp(a->claimant_mac, b->claimant_mac, sizeof(a->claimant_mac)) == 0;
 }
 
-/* Returns whether the VIP is held by another node, as it should be, and gossip would detect that
- * node's death. */
+/* Returns whether the VIP is rightly held by another node, and gossip monitors that node. Gossip
+ * would then detect the node's death, so the VIP can be polled less often. */
 static bool is_holder_monitored(const struct hf_l2_addr *addr)
 {
 	return addr->claimant_presence == HF_PRESENCE_ALIVE && !should_keep(addr);
@@ -300,21 +338,24 @@ static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr
 		   holders * SENTINEL_GAP.ms);
 }
 
-/* Returns the time in ms until the next query for a VIP, on a node that is not about to acquire
- * it. */
+/* Returns the time in ms until the next query for a VIP, on a node that is not ready to take it
+ * over. */
 static int64_t other_node_query_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return MAX(is_holder_monitored(addr) ? CONFLICT_CHECK_GAP.ms : BACKUP_QUERY_GAP.ms,
 		   e->vip_count * OTHER_NODE_GAP.ms);
 }
 
-/* Handles a claim: another host has the address, or is about to acquire it. */
+/* Handles another host's claim of the address, and schedules this node's next frame. */
 static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr,
 			 const uint8_t mac[6], struct hf_ms now)
 {
 	addr->unanswered = 0;
 	addr->claimed_at = now;
 	memcpy(addr->claimant_mac, mac, 6);
+	/* The primary soon tries again to preempt the claimant: always for a next hop, and for a
+	 * VIP if the reply seems stale or fast retries are left. After that it polls the VIP like a
+	 * backup. */
 	if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY &&
 	    (!addr->is_vip || addr->stale_replies_since.ms ||
 	     (!is_holder_lost(addr) && addr->claims_seen++ < MAX_FAST_RETRIES))) {
@@ -324,8 +365,9 @@ static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr
 			now.ms + (is_ready_to_acquire(e, addr) ? update_sentinel(e, addr)
 							       : other_node_query_gap(e, addr));
 	} else if (addr->is_held && addr->announcement_count >= ANNOUNCE_COUNT) {
-		/* Announce the address once more, after a moment in which the other host may
-		 * release it. */
+		/* Two hosts have the address. Announce it once more, after a moment in which the
+		 * other host can release it, so that routers end up with this node's MAC
+		 * address. */
 		addr->announcement_count = ANNOUNCE_COUNT - 1;
 		addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	}
@@ -341,33 +383,37 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 		return;
 	if (kind == HF_NEIGHBOUR_RELEASE) {
 		if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY) {
-			/* The releasing node keeps its other VIPs. */
+			/* Acquire the address at once, without further queries. Clear the presence,
+			 * or a lost holder's other VIPs would be taken over, too, although it has
+			 * released only this one. */
 			addr->claimant_presence = HF_PRESENCE_UNKNOWN;
 			addr->unanswered = MAX_UNANSWERED;
 			addr->due = now;
 		}
 		return;
 	}
+	/* Yield to the primary's PREEMPT, or to another host's CLAIM. */
 	if (addr->is_held && !should_keep(addr)) {
 		release_address(e, addr, "it moves to another node", now);
 		addr->due = HF_MS(now.ms + BACKUP_QUERY_GAP.ms);
 		if (kind == HF_NEIGHBOUR_PREEMPT)
 			send_frame(e, HF_NEIGHBOUR_RELEASE, addr, now);
 	}
-	/* Reply with a claim: the other node may consider this one dead, and distrust the reply of
-	 * its kernel. */
+	/* This node keeps the VIP, so announce it. The kernel's ordinary reply is not enough: if
+	 * the other node considers this one dead, it discards that reply as stale. */
 	if (kind == HF_NEIGHBOUR_PREEMPT && addr->is_held && addr->is_vip)
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
-	/* A switch that replies from its cache also sends a holder its own MAC address; ignore
-	 * that. */
+	/* A switch that replies from its ARP cache answers the holder's own query with the holder's
+	 * MAC address. That is not a claim by another host. */
 	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, addr->mac, sizeof(addr->mac)) == 0)
 		return;
 	addr->stale_replies_since.ms = 0;
 	handle_claim(e, addr, mac, now);
 }
 
-/* Returns for how many ms replies with a lost node's MAC address still count. A node that has left
- * may be restarting all its daemons, and only its kernel replies meanwhile. */
+/* Returns for how many ms replies with a lost node's MAC address are still believed. The time is
+ * longer for a node that has left the cluster in an orderly way: it may be restarting all its
+ * daemons, and only its kernel can reply meanwhile. */
 static int64_t liveness_timeout(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->claimant_presence == HF_PRESENCE_LEFT
@@ -375,6 +421,9 @@ static int64_t liveness_timeout(const struct hf_l2_election *e, const struct hf_
 		       : LIVENESS_TIMEOUT.ms;
 }
 
+/* Handles a reply with the MAC address of a node that is dead or has left. A switch may have sent
+ * it from its ARP cache, so a VIP's primary ignores such replies after the liveness timeout, and
+ * then takes over. */
 void hf_l2_election_on_stale_reply(struct hf_l2_election *e, uint32_t ifindex,
 				   const struct hf_address *address, const uint8_t mac[6],
 				   struct hf_ms now)
@@ -398,6 +447,8 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 
 	addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	addr->unanswered = 0;
+	/* Don't acquire a VIP that was removed from the configuration and that a foreign host has
+	 * claimed. */
 	if (hf_l2_addr_is_abandoned(addr))
 		return;
 	addr->claimant_kind = HF_CLAIMANT_UNKNOWN;
@@ -432,15 +483,18 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
 		}
 }
 
-/* Returns whether this VIP's unanswered queries also count for its holder's other VIPs. If gossip
- * has lost the holder, the queries for one VIP decide for all. Any other holder may have released
- * just this VIP, so only the first query counts, and the other VIPs are then queried, too. */
+/* Returns whether this VIP's unanswered queries also count for its holder's other VIPs. If the
+ * holder is lost, the queries for one VIP decide for all. A holder that is not lost may have
+ * released just this VIP. Then only the sentinel's first unanswered query counts, which makes this
+ * node query each of the other VIPs. */
 static bool should_propagate(const struct hf_l2_addr *addr)
 {
 	return is_holder_lost(addr) ? addr->unanswered >= MAX_UNANSWERED
 				    : addr->is_sentinel && addr->unanswered == 1;
 }
 
+/* Returns whether this node is about to acquire the address, because its queries get no replies, or
+ * only stale ones. */
 static bool is_takeover_in_progress(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return is_ready_to_acquire(e, addr) &&
@@ -448,8 +502,8 @@ static bool is_takeover_in_progress(const struct hf_l2_election *e, const struct
 		(addr->stale_replies_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
 }
 
-/* Returns whether another VIP of the same lost holder is being probed, which will decide for this
- * one. */
+/* Returns whether this VIP need not be queried, because another VIP of the same lost holder is
+ * being taken over, and the result will apply to both. */
 static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) ||
@@ -461,15 +515,18 @@ static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_
 	return false;
 }
 
-/* Returns whether clients may be waiting for the address's next frame. */
+/* Returns whether clients may be without service until the address's next frame is sent. Such a
+ * frame does not wait behind routine frames. */
 static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	if (addr->is_held)
 		return !addr->announcement_count;
 	if (!is_ready_to_acquire(e, addr))
 		return false;
+	/* No host is known to hold the address. */
 	if (!addr->claimed_at.ms && should_keep(addr))
 		return true;
+	/* The holder may be dead, and this VIP is the one whose queries will show that. */
 	return is_takeover_in_progress(e, addr) ||
 	       (addr->is_sentinel && !is_holder_monitored(addr)) ||
 	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));
@@ -485,8 +542,8 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 		return now;
 	if (is_urgent(e, addr))
 		return hf_arp_limiter_next_allowed(&e->arp_limiter, now);
-	/* A holder that gossip has lost is being polled already, and replies twice to each
-	 * preempting query, so such a frame reserves a full second. */
+	/* A routine frame reserves a send time. For a lost holder it reserves a full second: that
+	 * holder is being polled already, and if it is alive, it replies twice to each PREEMPT. */
 	if (!addr->reserved_time.ms)
 		addr->reserved_time =
 			hf_arp_limiter_reserve(&e->arp_limiter, is_holder_lost(addr), now);
@@ -494,8 +551,9 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 					   HF_MS(MAX(addr->reserved_time.ms, now.ms)));
 }
 
-/* Returns whether the next query may be sent. The last query before a takeover is sent only when
- * this node knows that it would receive the reply. */
+/* Returns whether the next query can be sent. If this node's own reception seems broken, missing
+ * replies prove nothing. The node then probes its neighbours, and holds back the last query before
+ * a takeover until some frame arrives. */
 static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *addr,
 			   struct hf_ms now)
 {
@@ -525,10 +583,15 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
 	send_frame(e, is_primary ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE, addr, now);
 }
 
-/* Announces a held address, or checks for other hosts that have it. A holder that should not keep
- * the address announces it instead of querying. So after a partition has healed, the primary
- * receives the announcement, and announces itself to the routers again. The reply to a query would
- * reach this node alone. */
+/*
+ * Announces a held address with exponential backoff, and after that checks periodically for other
+ * hosts that have it.
+ *
+ * The check is normally a query. A holder that is not the primary sends an announcement instead,
+ * for the case that a partition has healed and the primary holds the address, too. The primary
+ * responds to an announcement by announcing itself to the routers again, whereas its reply to a
+ * query would reach only this node.
+ */
 static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
 {
 	if (addr->announcement_count < ANNOUNCE_COUNT) {
@@ -584,6 +647,7 @@ static void log_held(struct hf_l2_election *e)
 	e->logged_hop_count = held;
 }
 
+/* Sends the frames and renews the addresses that are due. Returns when to call it again. */
 struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 {
 	struct hf_ms next;
@@ -599,13 +663,16 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 	for (uint32_t i = 0; i < e->count; i++) {
 		struct hf_l2_addr *addr = &e->addrs[i];
 
+		/* Keep track of whether the router replies, which a later takeover from this holder
+		 * depends on. */
 		if (!addr->is_held && addr->claimed_at.ms)
 			hf_rx_check_probe_routinely(&e->rx_check, addr->ifindex, now);
-		/* Other nodes' next hops are not queried, but their VIPs are: a VIP's primary and
-		 * backup may not be on its segment. */
+		/* With the role OTHER, a next hop is not queried. A VIP still is, because its
+		 * primary and backup may have no interface on its segment. */
 		if (!addr->ifindex ||
 		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))
 			continue;
+		/* The rate limit may postpone a frame that is due. */
 		if (now.ms >= addr->due.ms)
 			addr->due = schedule_frame(e, addr, now);
 		if (now.ms >= addr->due.ms && addr->is_held)

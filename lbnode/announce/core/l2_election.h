@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Elects the node that holds each **L2 address** of a segment: the virtual next hops, which
- * routers' static routes point to, and the VIPs that are announced by ARP
+ * Elects the node that holds each **L2 address** of a segment: the virtual next hops, which are
+ * gateway addresses in routers' static routes, and the VIPs that are announced by ARP
  * (docs/setup/static-routes.md). The caller passes in the time and the received frames. Addresses
  * to hold and frames to send go out through callbacks. No I/O.
  *
- * The speakers (nodes that can announce, lib/cluster/speakers.h) determine by hashing which node
- * should hold an address: its **primary**. The actual **holder** is whichever host replies to
- * queries (ARP or neighbour discovery) for it. So a node never takes an address from a live holder,
- * however stale or wrong its view of the other nodes is. Nor does it take one while it may merely
- * be unable to receive the replies (rx_check.h).
+ * Each node hashes the list of speakers (the nodes that can announce VIPs, lib/cluster/speakers.h)
+ * to find the node that should hold an address, its **primary**, and the next in line, its
+ * **backup**. The actual **holder** is whichever host replies to queries (ARP or neighbour
+ * discovery) for it. So a node never takes an address from a live holder, however stale or wrong
+ * its view of the other nodes is. A node also takes no address while its own reception may be
+ * broken (rx_check.h). A **claim** is a reply or a gratuitous announcement by which a host says
+ * that it has an address.
  *
  *                 nobody replies, and this node is the primary;
  *                 or nobody replies for long, and this node is the backup
@@ -36,12 +38,15 @@
 #include "lib/net/neighbour_frame.h"
 
 #define HF_L2_ADDRS_MAX (128 + HF_CONFIG_ARP_VIPS_MAX) /* next hops of both families, and VIPs */
-/* Time for other nodes to take over what a node without lbnode releases. */
+/* How long to keep forwarding after all addresses were released, so that other nodes can take them
+ * over. */
 #define HF_L2_HANDOVER_S 8
 
-#define HF_L2_VIP_HANDOVER_S 3 /* handover time for a VIP, which is queried more often */
+/* The handover time for VIPs alone, which other nodes query more often than next hops. */
+#define HF_L2_VIP_HANDOVER_S 3
 
-/* Address lifetimes for which a starting lbnode keeps the addresses. */
+/* A starting lbnode extends the previous process's addresses to this many times their normal
+ * lifetime. */
 #define HF_L2_GRACE_LIFETIMES 3
 
 enum hf_l2_role {
@@ -51,8 +56,7 @@ enum hf_l2_role {
 	HF_L2_ROLE_PRIMARY, /* this node should hold the address */
 };
 
-/* A virtual next hop or VIP. Its claimant is the last other host that said that it has the
- * address. */
+/* A virtual next hop or VIP. Its claimant is the last other host that claimed it. */
 struct hf_l2_addr {
 	struct hf_address address;
 	uint32_t ifindex; /* interface on the address's segment; 0: this node has none */
@@ -64,26 +68,34 @@ struct hf_l2_addr {
 	struct hf_ms first_query_at;  /* when the first unanswered query was sent */
 	uint32_t announcement_count;  /* announcements sent since this node acquired the address */
 	struct hf_ms due;	      /* when the next query or announcement is due */
-	/* Send time that the rate limiter has reserved (arp_rate_limit.h); 0: none. */
+	/* Send time that the rate limiter (arp_rate_limit.h) has reserved for the next frame; 0:
+	 * none. */
 	struct hf_ms reserved_time;
-	uint32_t claims_seen; /* claims by other hosts since `role` last changed */
-	bool is_sentinel;     /* this VIP is polled on behalf of all VIPs with the same holder */
-	/* Since when only a dead node's MAC address has replied; 0: not the case. */
+	/* Claims by other hosts since `role` last changed; limits the primary's fast retries. */
+	uint32_t claims_seen;
+	/* This node polls this VIP to detect the death of its holder, in place of all that holder's
+	 * VIPs. */
+	bool is_sentinel;
+	/* Since when all replies have come from the MAC address of a dead node, as they do from a
+	 * switch's ARP cache; 0: they don't. */
 	struct hf_ms stale_replies_since;
 	uint8_t claimant_mac[6]; /* MAC address of the last other host that claimed the address */
 	struct hf_ms claimed_at; /* time of the last claim; 0: never */
-	/* The claimant's gossip state, if it is a node that gossips on this segment. */
+	/* Whether the claimant is alive according to gossip; unknown unless it is a node that
+	 * gossips on this segment. */
 	enum hf_presence claimant_presence;
-	/* Set by the caller: */
+	/* The remaining fields are set by the caller. */
 	/* This host's own address in the same subnet; family 0: none. */
 	struct hf_address host_address;
 	bool is_draining; /* a VIP whose services were removed and only drain */
-	/* Node that is the VIP's only active backend, and should hold it; 0: none. */
+	/* Id of the node that is itself the VIP's only active backend, and so should hold the VIP;
+	 * 0: none. */
 	uint64_t active_node;
+	/* Whether the claimant is a node of this cluster, or a foreign host. */
 	enum hf_claimant claimant_kind;
 };
 
-/* Returns whether a host that is not a node has the VIP. */
+/* Returns whether a host outside the cluster answers for the VIP. */
 static inline bool hf_l2_addr_has_conflict(const struct hf_l2_addr *addr)
 {
 	return addr->claimant_kind == HF_CLAIMANT_IS_OTHER && !addr->is_held;
@@ -96,9 +108,9 @@ static inline bool hf_l2_addr_is_abandoned(const struct hf_l2_addr *addr)
 	return addr->is_draining && hf_l2_addr_has_conflict(addr);
 }
 
-/* Returns whether the query is unicast. The first query goes only to the host that replied last, or
- * to which this node has yielded the address. Nobody else needs it, and a switch with ARP
- * suppression would keep a broadcast from that host. */
+/* Returns whether the query that is being sent, which `unanswered` already counts, is unicast. The
+ * first query for an IPv4 VIP goes only to its last claimant. No other host needs that query, and a
+ * switch with ARP suppression would not deliver a broadcast to the claimant. */
 static inline bool hf_l2_addr_is_query_unicast(const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && addr->address.family == 4 && !addr->is_held &&
@@ -123,7 +135,9 @@ struct hf_l2_election {
 	uint32_t vip_count; /* number of VIPs, which come last in `addrs` */
 	uint32_t ipv4_vip_count;
 	struct hf_arp_limiter arp_limiter;
-	struct hf_rx_check rx_check; /* the caller reports received frames to it */
+	/* Whether this node can receive; the caller reports each frame to it. */
+	struct hf_rx_check rx_check;
+	/* This node is ready, and is not yielding its addresses to other nodes. */
 	bool can_serve;
 	struct hf_ms lifetime;	   /* how long a held address lasts without renewal */
 	struct hf_ms last_renewal; /* when all held addresses were last renewed */
@@ -134,8 +148,8 @@ struct hf_l2_election {
 void hf_l2_election_init(struct hf_l2_election *election, const struct hf_l2_election_ops *ops,
 			 void *context);
 
-/* Replaces the addresses with the configuration's next hops and these VIPs, and releases those that
- * are gone. `lifetime`: how long an address outlives an lbnode that does not renew it. */
+/* Replaces the addresses with the next hops of `config` and these VIPs, and releases those that are
+ * gone. `lifetime`: how long the kernel keeps a held address that lbnode does not renew. */
 void hf_l2_election_configure(struct hf_l2_election *election,
 			      const struct hf_config_steady *config, const struct hf_address *vips,
 			      uint32_t vip_count, struct hf_ms lifetime, struct hf_ms now);
@@ -173,8 +187,8 @@ void hf_l2_election_on_frame(struct hf_l2_election *election, enum hf_neighbour_
 			     const uint8_t mac[6], struct hf_ms now);
 
 /* Handles a reply with the MAC address of a node that is dead or has left. A switch may have sent
- * it from its cache. So for a VIP, such replies count only until a live holder would have had time
- * to announce the VIP. */
+ * the reply from its ARP cache. So a VIP's primary believes such replies only for a short time, in
+ * which a holder that is alive after all would announce the VIP. */
 void hf_l2_election_on_stale_reply(struct hf_l2_election *election, uint32_t ifindex,
 				   const struct hf_address *address, const uint8_t mac[6],
 				   struct hf_ms now);

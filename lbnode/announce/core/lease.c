@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Counts the usable and reachable backends of each VIP for the lease, the message from which lbbgp
- * decides which VIPs this node announces by BGP. No I/O. */
+/*
+ * Counts the backends of each VIP for the lease: lbnode's periodic message from which lbbgp, the
+ * daemon that controls BIRD, decides which VIPs this node announces. No I/O.
+ *
+ * A backend is **enabled** unless an operator has disabled it, **resolved** if its next hop is
+ * known, **usable** if the cluster's health checks find it up, and **reachable** if it is usable
+ * and this node can get to it. A path to a backend is **silent** if no reply comes back and this
+ * node seems to be at fault.
+ */
 #include "lbnode/announce/core/lease.h"
 
 #include <errno.h>
@@ -19,8 +26,8 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 	bool has_silent_path = false, has_live_path = false;
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
-	/* While backup backends serve, one is enough: they exist to keep the service going below
-	 * min_backends. */
+	/* If backup backends are serving (the argument `true` counts only those), one backend is
+	 * enough: backups exist to keep the service going below min_backends. */
 	if (hf_usable_count_serving(pool->backends, pool->backend_count, true))
 		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
@@ -30,6 +37,8 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 		if (state == HF_USABLE_DISABLED)
 			continue;
 		path = get_path(context, pool->config, &pool->backends[b].member);
+		/* In an active/standby pool only the active backend has a weight. If that backend
+		 * is also a load balancer node, it should get the VIP. */
 		if (pool->config->has_one_active && pool->backends[b].weight)
 			counts->active_node = path.node_id;
 		counts->enabled++;
@@ -48,10 +57,14 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 	counts->is_cut_off = has_silent_path && !has_live_path;
 }
 
-/* Returns how many backends a service has beyond those that it needs. The service with the fewest
- * represents its VIP. A service whose backends all seem dead is announced anyway if
- * `announce_all_down`. It then gets the highest value, so that it does not hide another service
- * that lacks backends. */
+/*
+ * Returns how many backends a service has beyond those that it needs. Of the services that share a
+ * VIP, the one with the lowest result represents the VIP in the lease.
+ *
+ * With `announce_all_down`, a service whose backends all seem dead is announced anyway. Such a
+ * service gets the highest result, so that it does not hide another service that really lacks
+ * backends.
+ */
 static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announce_all_down)
 {
 	if (!vip->enabled)
@@ -107,6 +120,8 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 		format_service_name(&config->services[i], vips[i].service, sizeof(vips[i].service));
 	}
 	free(counts);
+	/* Merge the services of each VIP. After sorting, the first one has the fewest spare
+	 * backends, and its counts are kept. */
 	qsort(vips, config->service_count, sizeof(*vips), compare_lease_vips);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
@@ -114,13 +129,14 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 		vips[count - 1].node_count =
 			max_node_count(vips[count - 1].node_count, vips[i].node_count);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
-		/* The VIP's services may have different active nodes. All nodes must choose the
-		 * same one. */
+		/* The VIP's services may have different active nodes. Use the highest id, so that
+		 * all nodes choose the same one. */
 		vips[count - 1].active_node = MAX(vips[count - 1].active_node, vips[i].active_node);
 	}
 	return count;
 }
 
+/* Returns whether some VIP has enough usable backends, but this node reaches too few of them. */
 bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
@@ -137,13 +153,14 @@ static bool contains_vip(const struct hf_lease_vip *vips, int count, const struc
 	return false;
 }
 
+/* Adds the VIPs of removed services whose flows still drain. Returns the new number of VIPs. */
 int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 			  const struct hf_service_drains *draining, uint32_t node_count)
 {
 	for (uint32_t i = 0; i < draining->count; i++) {
 		const struct hf_service *s = &draining->all[i].service;
-		/* The counts are dummies: the backends of a draining VIP only keep the connections
-		 * that they have. */
+		/* The counts are dummies that keep the VIP announced. A draining VIP gets no new
+		 * connections, so the health of its backends does not matter. */
 		struct hf_lease_vip vip = {
 			.vips = hf_service_vips(s),
 			.usable = 1,
@@ -162,6 +179,8 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 	return count;
 }
 
+/* Sets the speakers, the nodes that can announce VIPs, from the report of the gossip daemon.
+ * `report` is NULL if that daemon is down. */
 int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_cluster_report *report)
 {
 	struct hf_speaker speaker[HF_MAX_PEERS];

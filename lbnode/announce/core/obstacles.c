@@ -3,6 +3,9 @@
  * family by BGP, or its backends are down. No I/O. */
 #include "lbnode/announce/core/obstacles.h"
 
+/* Returns true only if it is certain that no node announces any VIP of this family (4 or 6).
+ * `speakers` are the nodes that can announce VIPs; `speakers->self` is 0 if nothing is known about
+ * them. */
 bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_speakers *speakers,
 				uint32_t family)
 {
@@ -22,9 +25,10 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 		else
 			other_family_bits |= hf_vip_hash_bit(hf_vip_hash(vips));
 	}
-	/* Each speaker reports the VIPs that it can't announce as a 64-bit bitmap, in which many
-	 * VIPs share a bit. If both families have the same bits, the missing VIPs may be those of
-	 * the other family. */
+	/* Each speaker reports the VIPs that it can't announce as a 64-bit bitmap of VIP hashes, in
+	 * which many VIPs share a bit. So all of this family's bits must be missing, and the other
+	 * family must not be able to explain that: either this family has a bit of its own, or some
+	 * VIP of the other family is announced. */
 	return !(family_bits & announced_bits) &&
 	       ((family_bits & ~other_family_bits) || (other_family_bits & announced_bits));
 }

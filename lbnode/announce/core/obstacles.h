@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tests for what keeps the whole cluster from serving a service. The results go into the report for
- * holdfast-feed (lib/discovery/node_report.h). No I/O. */
+/* Detects two obstacles that keep the whole cluster from serving a service: its VIP is not
+ * announced, or its backends are down. The results go into the report for holdfast-feed, the
+ * Kubernetes controller (lib/discovery/node_report.h). No I/O. */
 #ifndef HF_LBNODE_OBSTACLES_H
 #define HF_LBNODE_OBSTACLES_H
 

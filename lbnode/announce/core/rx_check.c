@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds out whether this node still receives frames on its L2 segments, by tracking received frames
- * and sending requests to the router and other neighbours. A node that does not receive must not
- * take over the addresses of nodes that seem silent. No I/O. */
+/*
+ * Finds out whether this node still receives frames on its L2 segments. No I/O.
+ *
+ * A node takes over a VIP or virtual next hop when the address's holder stops answering ARP
+ * requests. But if the node's own reception is broken, every holder seems dead. Any received frame
+ * rules that out. To provoke one on a quiet segment, the node **probes** a neighbour: it sends an
+ * ARP or neighbour discovery request to the router, or to another host that it has seen there.
+ * Times of 0 mean "never".
+ */
 #include "lbnode/announce/core/rx_check.h"
 
 #include <string.h>
 
-/* The minimum time between two requests, which leaves capacity beside the frames that
- * arp_rate_limit.h allows; the time between two routine requests; and the time after which a silent
- * neighbour counts as gone. */
-#define PROBE_INTERVAL_MS   300
+/* The minimum time between two probes. It is long enough that probes and the ARP frames for VIPs
+ * (arp_rate_limit.h) together stay below a switch's ARP rate limit. */
+#define PROBE_INTERVAL_MS 300
+/* The time between two routine probes, which only track whether the router replies. */
 #define ROUTINE_INTERVAL_MS 10000
-#define HOST_TIMEOUT_MS	    35000
+/* A neighbour that has not replied for this long counts as gone. */
+#define HOST_TIMEOUT_MS 35000
 /* The minimum time between two pings to all hosts. It is long because every host replies. */
 #define PING_ALL_INTERVAL_MS 10000
 
@@ -23,15 +30,16 @@ static struct hf_rx_segment *find_segment(struct hf_rx_check *check, uint32_t if
 	return NULL;
 }
 
-/* Returns whether the host was seen recently enough to expect a reply. Its silence counts against
- * it only while other frames arrive. */
+/* Returns whether the host was seen recently enough to expect a reply. Its age is measured up to
+ * the last received frame, not up to now, so that the host does not time out while this node
+ * receives nothing at all. */
 static bool is_reply_expected(const struct hf_rx_segment *s, const struct hf_rx_host *host)
 {
 	return host->last_seen.ms && s->last_rx.ms - host->last_seen.ms < HOST_TIMEOUT_MS;
 }
 
-/* A known router is kept when `router` is NULL: its route may have vanished just because this node
- * no longer receives. */
+/* Starts to track the segment, or updates its router. A known router is kept when `router` is NULL:
+ * the route through it may have vanished just because this node no longer receives. */
 void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
 			     const struct hf_address *router)
 {
@@ -45,6 +53,8 @@ void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
 		s->router = (struct hf_rx_host){ .address = *router };
 }
 
+/* Records that a frame has arrived on the interface. Returns false if the interface's segment is
+ * not tracked. */
 bool hf_rx_check_on_frame(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
 {
 	struct hf_rx_segment *s = find_segment(check, ifindex);
@@ -54,6 +64,8 @@ bool hf_rx_check_on_frame(struct hf_rx_check *check, uint32_t ifindex, struct hf
 	return s;
 }
 
+/* Makes the host the most recently seen one, and the next to be probed. If the list is full, a new
+ * host evicts the oldest. */
 static void move_host_to_front(struct hf_rx_segment *s, const struct hf_rx_host *host)
 {
 	uint32_t index = 0;
@@ -92,8 +104,8 @@ static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms no
 	return !since.ms || now.ms - since.ms >= interval_ms;
 }
 
-/* Sends a request to the router as long as it replies. Otherwise requests alternate between the
- * router and the other hosts. */
+/* Probes the router as long as it replies, since each reply resets the counter. Otherwise probes
+ * alternate between the router and the other hosts. */
 static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
 				 struct hf_ms now)
 {
@@ -107,12 +119,15 @@ static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment
 		check->send_request(check->context, s->ifindex, &s->router.address);
 }
 
+/* Probes a neighbour, at a limited rate. Called while an address's holder is silent. */
 void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
 {
 	struct hf_rx_segment *s = find_segment(check, ifindex);
 
 	if (!s || !has_elapsed(s->last_request, PROBE_INTERVAL_MS, now))
 		return;
+	/* The last probe got no reply. The router may have died together with the holder, so look
+	 * for any other host. */
 	if (s->last_rx.ms < s->last_request.ms &&
 	    has_elapsed(s->last_ping_all, PING_ALL_INTERVAL_MS, now)) {
 		s->last_ping_all = now;
@@ -129,6 +144,9 @@ void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, st
 		probe_next_neighbour(check, s, now);
 }
 
+/* Returns whether this node's reception seems broken: no frame has arrived since `query_time`, when
+ * the node began to query the silent holder with the MAC address `holder_mac`. Only the silence of
+ * a router counts, since other hosts come and go. */
 bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
 			    const uint8_t holder_mac[6], struct hf_ms query_time)
 {
@@ -136,8 +154,11 @@ bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
 
 	if (!s || s->last_rx.ms >= query_time.ms)
 		return false;
-	if (!s->last_rx.ms) /* reception may have been broken since the start */
+	/* Nothing was ever received, so reception may have been broken from the start. Assume that
+	 * if a router is known, and another node of the cluster is unreachable. */
+	if (!s->last_rx.ms)
 		return s->router.address.family && check->is_node_missing;
+	/* If the silent holder is the router itself, the router's silence proves nothing. */
 	return is_reply_expected(s, &s->router) &&
 	       memcmp(s->router.mac, holder_mac, sizeof(s->router.mac)) != 0;
 }

@@ -2,9 +2,10 @@
 /*
  * Finds out whether this node still receives frames on its L2 segments. No I/O.
  *
- * A node whose NIC or switch port has stopped receiving gets no reply from the nodes that hold
- * virtual next hops and VIPs, and must not take over their addresses. Any frame proves that it
- * still receives, but a segment may be quiet. So the node sends requests to a **neighbour**: the
+ * A node takes over a VIP or virtual next hop when the address's holder stops answering ARP
+ * requests. But if the node's own NIC or switch port has stopped receiving, every holder seems
+ * dead, and the node must not take over. Any frame proves that it still receives, but a segment may
+ * be quiet. So the node **probes** (sends ARP or neighbour discovery requests to) a neighbour: the
  * router, or other hosts that it has seen there. The router may have died together with the holder,
  * so if the router is silent, the node also pings all hosts now and then.
  *
@@ -35,7 +36,9 @@ struct hf_rx_segment {
 	/* When a frame last arrived, a request was last sent, and all hosts were last pinged; 0:
 	 * never. */
 	struct hf_ms last_rx, last_request, last_ping_all;
-	uint32_t requests_since_router_reply; /* requests sent since the router was last seen */
+	/* Requests to any neighbour since the router last replied. */
+	uint32_t requests_since_router_reply;
+	/* Index of the next host to probe, modulo host_count. */
 	uint32_t next_host;
 };
 
@@ -48,28 +51,32 @@ struct hf_rx_check {
 	void (*send_request)(void *context, uint32_t ifindex, const struct hf_address *neighbour);
 	void (*ping_all_hosts)(void *context, uint32_t ifindex);
 	void *context;
-	bool is_node_missing; /* a node of the cluster, which may hold addresses, is missing */
+	/* Another node of the cluster is unreachable, or that is not known yet. */
+	bool is_node_missing;
 };
 
 /* Starts to track the segment, or updates its router. `router` is NULL if none is known. */
 void hf_rx_check_add_segment(struct hf_rx_check *check, uint32_t ifindex,
 			     const struct hf_address *router);
 
-/* Records that any frame has arrived. Returns whether its segment is tracked. */
+/* Records that a frame of any kind has arrived on the interface. Returns false if the interface's
+ * segment is not tracked. */
 bool hf_rx_check_on_frame(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
-/* Records the sender of a frame as a neighbour to probe. Call it only for hosts that are not
- * nodes. */
+/* Records the sender of a frame as a neighbour to probe. Call it only for hosts that are not load
+ * balancer nodes. */
 void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
 			      const struct hf_address *address, const uint8_t mac[6],
 			      struct hf_ms now);
 
-/* Sends a request to a neighbour, unless one was sent a moment ago. */
+/* Probes one neighbour, unless one was probed a moment ago. Call it while an address's holder is
+ * silent. */
 void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
 /* Like hf_rx_check_probe(), but only as often as is needed to know whether the router replies. */
 void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
 
-/* Returns whether no frame has arrived after `since`, although the router should reply. A router
- * with the MAC address `ignored_mac` is not expected to reply. */
+/* Returns whether this node's reception seems broken: no frame has arrived since `query_time`,
+ * although the router should have replied. `holder_mac` is the MAC address of the silent holder; if
+ * that host is the router itself, no reply is expected. */
 bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
 			    const uint8_t holder_mac[6], struct hf_ms query_time);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Encodes and reads the entry of the gossiped KV store that says whether an operator has drained a
- * VIP on all nodes. */
+/* Encodes and reads the entry of the gossiped key-value store that says whether an operator has
+ * drained a VIP, or a prefix of VIPs, on all nodes. The key is one byte for the kind of entry, one
+ * for the prefix length, and then the address. The body is one byte: 1 if the VIP is drained. */
 #include "lbnode/announce/core/vip_drain.h"
 
 #include <string.h>

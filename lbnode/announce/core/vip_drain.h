@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Stores a VIP's last cluster-wide `lbctl drain service` or `lbctl undrain service` as an entry of
- * the gossiped KV store, so that it also reaches a node that was down or reinstalled. The lease
- * (lbnode's message to lbbgp) passes it on, and lbbgp acts on each such decision once
- * (bgp/core/announce.h). No I/O.
+ * Stores whether an operator has drained a VIP on all nodes (`lbctl drain service`, `lbctl undrain
+ * service`). The state is an entry of the key-value (KV) store that nodes share by gossip, so it
+ * also reaches a node that was down or reinstalled. lbnode passes it on to lbbgp, the daemon that
+ * controls BIRD, which applies each version of the entry once (bgp/core/announce.h). No I/O.
  *
  * The key is 'V', the length of the VIP's prefix, and its address of 4 or 16 bytes. The body is one
  * byte: 1 if the VIP is drained.
