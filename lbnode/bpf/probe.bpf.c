@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
- * Sends this node's probes to a VIP through a backend's tunnel. The VIP may be this node's own
- * address, so a socket can't connect to it. Instead, a probe's socket connects to a placeholder
- * address, and has a mark. On egress, the destination is rewritten to the VIP, and the tunnel
- * header is added. The backend replies directly, and on ingress the source is rewritten to the
- * placeholder.
+ * Sends this node's probes (health checks) to a VIP through one backend's tunnel. The VIP may be
+ * this node's own address, so a socket can't connect to it. Instead, a probe's socket connects to a
+ * placeholder address, and its SO_MARK selects the backend and the VIP.
+ *
+ * On egress, the destination is rewritten to the VIP, and the tunnel header is added. The backend
+ * replies directly, and on ingress the reply's source is rewritten to the placeholder.
  */
 #include <linux/bpf.h>
 #include <linux/pkt_cls.h>
@@ -22,8 +23,10 @@ HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
+/* By the lower half of a socket's mark: the backend and the VIP to probe. */
 HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 
+/* The replies that are expected. The value is the placeholder address of the probe's socket. */
 HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_peer,
 	       HF_PROBES_INITIAL);
 
@@ -32,7 +35,7 @@ HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_
 /* Header offsets and fields of a probe or its reply. Neither has IP options or extension
  * headers. */
 struct packet_layout {
-	__u32 source_offset, destination_offset; /* offsets of the addresses */
+	__u32 source_offset, destination_offset; /* offsets of the two IP addresses */
 	__u32 l4_offset;
 	__u8 family, protocol, tos;
 	__be16 source_port, destination_port;
@@ -49,6 +52,7 @@ static __always_inline bool parse_ports(void *data, void *end, struct packet_lay
 	return p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP;
 }
 
+/* Fills *p. Returns false unless the packet is unfragmented TCP or UDP. */
 static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_layout *p)
 {
 	/* Read the field only once: clang 19 would otherwise keep its address, which the verifier
@@ -59,6 +63,7 @@ static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_la
 	const struct ipv6hdr *ip6;
 
 	if (protocol == bpf_htons(ETH_P_IP)) {
+		/* 0x3fff covers the "more fragments" flag and the fragment offset. */
 		if (!ip || ip->ihl != 5 || ip->frag_off & bpf_htons(0x3fff))
 			return false;
 		p->family = 4;
@@ -81,7 +86,8 @@ static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_la
 	return parse_ports(data, end, p);
 }
 
-/* Replaces the address at offset `at`, and updates the checksums. The old address goes to `old`. */
+/* Replaces the IP address at offset `at` by `new`, and updates the checksums. Stores the old
+ * address in `old`. Returns 0 on success. */
 static __always_inline int rewrite_address(struct __sk_buff *skb, const struct packet_layout *p,
 					   __u32 at, __u32 *old, const __u32 *new)
 {
@@ -110,6 +116,8 @@ static __always_inline int rewrite_address(struct __sk_buff *skb, const struct p
 			   : bpf_skb_store_bytes(skb, at, new, 16, BPF_F_RECOMPUTE_CSUM);
 }
 
+/* Adds the backend's tunnel header and the next hop's Ethernet header, and redirects the packet.
+ * Returns a tc action. */
 static __always_inline int encapsulate(struct __sk_buff *skb, const struct packet_layout *p,
 				       const struct hf_backend *backend,
 				       const struct hf_nexthop *nexthop)
@@ -133,6 +141,8 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	eth = hf_bytes_at(data, sizeof(*eth), end);
 	if (!eth || !hf_write_outer(data + L2_LENGTH, end, backend, encapsulation, &in, outer_len))
 		return TC_ACT_SHOT;
+	/* HF_BY_KERNEL flags a device to which XDP can't redirect. tc can, but must use
+	 * `real_macs`, since `macs` then holds no addresses. */
 	if (nexthop->ifindex & HF_BY_KERNEL) {
 		__builtin_memcpy(eth, nexthop->real_macs, sizeof(nexthop->real_macs));
 		skb->mark = 0;
@@ -146,8 +156,9 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	return bpf_redirect(nexthop->ifindex, 0);
 }
 
-/* Egress: sends a packet with the probe mark through the tunnel, or drops it. On any other path, it
- * would prove nothing about the tunnel. */
+/* Egress: sends a packet that has the probe mark through the backend's tunnel. If that is
+ * impossible, the packet is dropped, since a probe that took another path would not test the
+ * tunnel. */
 SEC("tc")
 int holdfast_probe_out(struct __sk_buff *skb)
 {

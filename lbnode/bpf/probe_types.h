@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Types shared by lbnode and the programs that send its probes through tunnels (probe.bpf.c). */
+/* Types shared by lbnode and the tc programs that send its health checks (probes) to a VIP through
+ * one backend's tunnel (probe.bpf.c). A probe's socket connects to a placeholder address, which the
+ * programs translate to and from the VIP. */
 #ifndef HF_LBNODE_BPF_PROBE_TYPES_H
 #define HF_LBNODE_BPF_PROBE_TYPES_H
 
 #include <linux/types.h>
 
-/* The upper half of a probe's mark. The lower half is its index in `targets`. */
+/* The upper 16 bits of the SO_MARK of a probe's socket. The lower 16 bits are an index into the map
+ * `targets`, whose values are struct hf_tunnel_target. */
 #define HF_PROBE_MARK	  0x4846
 #define HF_PROBE_TARGETS  65536
-#define HF_PROBES_INITIAL 4096 /* initial capacity of the map `answers`, which can grow */
+#define HF_PROBES_INITIAL 4096 /* initial capacity of `answers`, the map of expected replies */
 
 /* Where a probe goes: through this backend's tunnel to this VIP. */
 struct hf_tunnel_target {
@@ -18,7 +21,8 @@ struct hf_tunnel_target {
 	__u8 reserved;
 };
 
-/* Identifies the reply to a probe by its source, and by the port of the probe's socket. */
+/* The key of the map `answers`. Identifies the reply to a probe by its source address and port, and
+ * by the port of the probe's socket. */
 struct hf_probe_reply_key {
 	__u32 vip[4];
 	__be16 vip_port, own_port;
@@ -26,7 +30,8 @@ struct hf_probe_reply_key {
 	__u8 reserved[2];
 };
 
-/* The address to which the probe's socket is connected. */
+/* The value of the map `answers`: the placeholder address to which the probe's socket is
+ * connected. */
 struct hf_probe_peer {
 	__u32 address[4];
 };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
- * Samples forwarded packets for `lbctl clients`. This program is loaded only on request, and is
- * tail-called in place of trace.bpf.c (dataplane/tap.h).
+ * Samples forwarded packets for `lbctl clients`. This program is loaded only on request. The data
+ * plane tail-calls it after it has handled a packet, through the entry that otherwise leads to the
+ * packet tracer (dataplane/tap.h). Samples go into a ring, which the daemon, lbnode, reads.
  *
  * The fuller the ring, the fewer packets are sampled: one in `weight`, at random. Each sample
  * carries its weight, so sums of weights are unbiased estimates. Light traffic is counted exactly,
@@ -17,7 +18,8 @@
 
 #define RING_BYTES   (1 << 22)
 #define RECORD_BYTES (sizeof(struct hf_sample) + BPF_RINGBUF_HDR_SZ)
-/* Beyond HF_SAMPLES_EXACT, the weight doubles after this many queued samples. */
+/* While HF_SAMPLES_EXACT or more samples are queued, the weight doubles with each further
+ * SAMPLES_PER_DOUBLING of them. */
 #define SAMPLES_PER_DOUBLING 512
 #define SHIFT_MAX	     31
 
@@ -29,27 +31,32 @@ char LICENSE[] SEC("license") = "Dual BSD/GPL";
 /* When sampling ends, in ns of CLOCK_MONOTONIC. lbnode extends this for as long as it samples. */
 __u64 deadline_ns;
 
-/* The value for `round` in new samples (struct hf_sample). */
+/* How often lbnode has started to read the ring. Each sample carries this number. */
 __u16 current_round;
 
-/* This variable and the next two maps are shared with the data plane. */
+/* This variable and the next two maps are shared with the data plane. It calls this program only
+ * while tracing.is_on is set. `counters` has its packet counters, and `seen` has the metadata of
+ * the current packet. */
 struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
-/* The counters after the previous packet. Only HF_COUNT_FLOWS_NEW is kept up to date. */
+/* A copy of `counters` as they were after the previous packet. Only HF_COUNT_FLOWS_NEW is kept up
+ * to date. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
 /* Whether this program has run on this CPU. */
 HF_MAP(PERCPU_ARRAY, bool, 1) has_run SEC(".maps");
 
-/* The tracer, if there is one. */
+/* One element: the packet tracer, which runs after this program if an operator is tracing, too. */
 HF_MAP(PROG_ARRAY, __u32, 1) next SEC(".maps");
 
 HF_RING(RING_BYTES) samples SEC(".maps");
 
+/* Whether the current packet has incremented the counter of new flows. Updates the copy in
+ * `before`. */
 HF_INLINE bool has_counted_new_flow(void)
 {
 	const __u32 key = HF_COUNT_FLOWS_NEW;
@@ -62,9 +69,9 @@ HF_INLINE bool has_counted_new_flow(void)
 	return true;
 }
 
-/* Whether a backend has sent the packet back, which means that it has been forwarded before. The
- * hot path does not write the packet's metadata, so the flag is cleared here, and is stale on a
- * CPU's first run. */
+/* Whether a backend has sent the packet back. Such a packet has been forwarded before, and must not
+ * be sampled twice. The data plane writes no metadata for most packets, so this function clears the
+ * flag for the next packet. On a CPU's first run, the flag may be stale, and is ignored. */
 HF_INLINE bool test_and_clear_returned(struct hf_packet_meta *meta)
 {
 	const __u32 zero = 0;
@@ -110,9 +117,10 @@ HF_INLINE void sample_packet(hf_context *ctx, bool is_new_flow)
 	const __u32 weight = current_weight();
 	struct hf_sample *sample;
 
+	/* Sample one packet in `weight`, which is a power of two. */
 	if (bpf_get_prandom_u32() & (weight - 1))
 		return;
-	/* lbnode has stopped reading the samples. */
+	/* lbnode has stopped extending the deadline, so end the sampling. */
 	if (bpf_ktime_get_ns() > deadline_ns) {
 		tracing.is_on = false;
 		return;

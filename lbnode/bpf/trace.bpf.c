@@ -6,8 +6,9 @@
  * `tracing` per packet.
  *
  * The counters that a packet has incremented show what happened to it. They are found by comparing
- * this CPU's counters with their values after the previous packet. Packets that the hot path
- * filters out before this program increment only HF_COUNT_FORWARDED.
+ * this CPU's counters with their values after the previous packet. The data plane skips this
+ * program for some forwarded packets that can't match the filter. That does not disturb the
+ * comparison, since those packets increment only HF_COUNT_FORWARDED.
  */
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/hook/verdict.h"
@@ -20,6 +21,7 @@
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
+/* Which packets to trace. lbnode, the daemon, sets this before it loads the program. */
 const volatile struct hf_trace_filter filter;
 
 /* When tracing ends, in ns of CLOCK_MONOTONIC. lbnode extends this for as long as it traces. */
@@ -28,7 +30,9 @@ __u64 deadline_ns;
 /* Number of packets that were not traced because the ring was full. */
 __u64 missed;
 
-/* This variable and the next three maps are shared with the data plane. */
+/* This variable and the next three maps are shared with the data plane. It calls this program only
+ * while tracing.is_on is set. `counters` has its packet counters, `seen` has the metadata of the
+ * current packet, and `quic_id` has that packet's QUIC connection ID. */
 struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
@@ -37,14 +41,16 @@ HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 
-/* The counters after the previous packet. */
+/* A copy of `counters` as they were after the previous packet. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
 /* Scratch space for the trace event of the current packet. */
 HF_MAP(PERCPU_ARRAY, struct hf_trace_event, 1) scratch SEC(".maps");
 
+/* The trace events, for lbnode. */
 HF_RING(1 << 19) traced SEC(".maps");
 
+/* The callback through which the header parser (hf_summary_parse()) reads the frame. */
 HF_INLINE bool hf_summary_load(const void *ctx, __u32 at, void *to, __u32 length)
 {
 	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
@@ -65,9 +71,11 @@ HF_INLINE __u64 find_incremented_counters(struct hf_outcome o)
 		*previous = *now;
 		incremented |= 1ULL << i;
 	}
+	/* This counter may have been incremented by earlier packets that skipped this program. */
 	if (hf_outcome_counter(o) != HF_COUNT_FORWARDED)
 		incremented &= ~(1ULL << HF_COUNT_FORWARDED);
-	/* The kernel reports failed redirects later, so that counter is about earlier packets. */
+	/* The kernel reports a failed redirect only later, so HF_COUNT_DROP_REDIRECT is about
+	 * earlier packets. */
 	return incremented & ~(1ULL << HF_COUNT_DROP_REDIRECT);
 }
 
@@ -84,8 +92,8 @@ HF_INLINE bool matches_endpoint(const volatile struct hf_trace_endpoint *endpoin
 	return !endpoint->port || !has_ports || endpoint->port == port;
 }
 
-/* Whether the packet matches the filter in either direction. This node's replies go to the client,
- * and ICMP errors quote packets to the client. */
+/* Whether the packet matches the filter in either direction. The direction from VIP to client
+ * occurs in this node's own replies, and in the packets that ICMP errors quote. */
 HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 {
 	return (matches_endpoint(&filter.client, p->source, p->family, p->source_port, has_ports) &&
@@ -96,7 +104,8 @@ HF_INLINE bool matches_filter(const struct hf_packet *p, bool has_ports)
 		matches_endpoint(&filter.vip, p->source, p->family, p->source_port, has_ports));
 }
 
-/* Parses the frame into *t. Returns false if the filter excludes it. */
+/* Parses the frame into *event: the outer destination, and the client's packet inside any tunnel.
+ * Returns false if the frame is not IP, or the filter excludes it. */
 HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *event, struct hf_outcome o)
 {
 	struct hf_summary_parser inner = { .is_tunnel =
@@ -119,8 +128,8 @@ HF_INLINE bool parse_and_filter(hf_context *ctx, struct hf_trace_event *event, s
 	return matches_filter(&inner.packet, has_ports);
 }
 
-/* Copies the start of the frame into *t. Linux 6.1's verifier needs two separate comparisons of the
- * length (bpf/other/fragment.h). */
+/* Copies the start of the frame into *event. Linux 6.1's verifier needs two separate comparisons of
+ * the length (bpf/other/fragment.h). */
 HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *event)
 {
 	__u64 length = event->length;
@@ -136,9 +145,9 @@ HF_INLINE void copy_head(hf_context *ctx, struct hf_trace_event *event)
 		event->head_length = length;
 }
 
-/* Whether the trace omits packets with this outcome. Packets for no service go to the kernel, where
- * tcpdump shows them. They are omitted unless the filter names an address, since they include the
- * output of the trace itself. */
+/* Whether the trace omits packets with this outcome. Packets that belong to no service are passed
+ * to the kernel, where tcpdump shows them. They are omitted unless the filter names an address,
+ * because they may include the SSH session that carries the trace's own output. */
 HF_INLINE bool is_outcome_excluded(struct hf_outcome o)
 {
 	enum xdp_action action = hf_outcome_action(o);
@@ -157,7 +166,7 @@ HF_INLINE void trace_packet(hf_context *ctx, struct hf_outcome o)
 	struct hf_trace_event *event;
 	__u32 zero = 0;
 
-	/* lbnode has stopped reading the results. */
+	/* lbnode has stopped extending the deadline, so end the trace. */
 	if (now > deadline_ns) {
 		tracing.is_on = false;
 		return;

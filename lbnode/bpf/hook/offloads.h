@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Declares to the kernel the headers that a tc program adds, because a NIC's offloads depend on
- * them. */
+/* Helpers for tc programs that add tunnel headers and VLAN tags. The kernel must know which headers
+ * were added, because segmentation and checksum offloads depend on them. */
 #ifndef HF_LBNODE_BPF_HOOK_OFFLOADS_H
 #define HF_LBNODE_BPF_HOOK_OFFLOADS_H
 
@@ -22,7 +22,7 @@ HF_INLINE __u64 hf_adjust_room_flags(__u8 encapsulation)
 	}
 }
 
-/* Adds the next hop's VLAN tags, the inner one first. */
+/* Adds the next hop's VLAN tags, the inner one first. Returns false on failure. */
 HF_INLINE bool hf_push_vlan_tags(struct __sk_buff *skb, const struct hf_nexthop *nexthop)
 {
 	if (nexthop->vlan_tags > 1 &&

@@ -1,33 +1,37 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * tc sees packets in forms that never appear on the wire: segments that GRO has merged, and packets
- * from a virtual machine whose checksum is left to the NIC. Such packets of known flows are
- * forwarded as they are.
+ * from a virtual machine whose checksum is left to the NIC. If the flow's backend is known, such a
+ * packet is simply encapsulated and forwarded.
  *
  * BPF can't move such packets from one kind of tunnel to another, turn them into a reply, or send
- * them under another EtherType. So those of all other flows take a detour through the node's veth
- * pair, whose offloads are off. The kernel segments them and completes their checksums, and they
- * arrive again:
+ * them under another EtherType. So packets that may need any of this take a detour through a veth
+ * pair, holdfast-host and holdfast-node, whose offloads are off. The kernel segments them and
+ * completes their checksums, and they arrive again:
  *
  *	eth0: tc --> holdfast-host ==> holdfast-node: tc --> eth0: tc
  *
- * Thus the programs of tail_calls.h see the same packets in both hooks.
+ * Thus the tail-called programs (tail_calls.h) see the same packets in tc as in XDP.
  */
 #ifndef HF_LBNODE_BPF_HOOK_SEGMENTATION_H
 #define HF_LBNODE_BPF_HOOK_SEGMENTATION_H
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* Values of skb->tc_index, which survives the detour. */
+/* What has happened to a packet so far. The value is stored in skb->tc_index, which survives the
+ * detour. */
 enum hf_tc_stage {
-	HF_TC_SEGMENTING = 0x4801, /* skb->mark holds the original ingress interface */
+	/* On the detour; skb->mark holds the original ingress interface. */
+	HF_TC_SEGMENTING = 0x4801,
+	/* Back from the detour. */
 	HF_TC_SEGMENTED,
-	HF_TC_STALE_OFFSETS, /* the kernel does not know where its new headers begin */
+	HF_TC_STALE_OFFSETS, /* headers were added without updating the skb's header offsets */
 };
 
-/* Whether the packet's checksum is still to be computed (CHECKSUM_PARTIAL). No field shows this.
- * But the kernel does not update such a checksum, so this function requests a checksum update of
- * two bytes of the MAC address, and tests whether they changed. */
+/* Whether the packet's checksum is still to be computed (CHECKSUM_PARTIAL). No field shows this to
+ * BPF, but bpf_l4_csum_replace() leaves such a checksum unchanged. So this function passes the
+ * first two bytes of the MAC address off as a checksum, tests whether the helper changes them, and
+ * restores them. */
 HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 {
 	__u16 before = 0, after = 0;
@@ -41,7 +45,8 @@ HF_INLINE bool hf_has_partial_checksum(struct __sk_buff *skb)
 }
 
 /* Redirects the packet to the veth pair if it needs segmentation or a checksum, and returns whether
- * it did. No packet is redirected twice. */
+ * it did. No packet is redirected twice. `host_link_ifindex` is that of holdfast-host, or 0 if
+ * there is no such pair. */
 HF_INLINE bool hf_redirect_to_segment(struct __sk_buff *skb)
 {
 	if (!host_link_ifindex || skb->tc_index == HF_TC_SEGMENTED ||

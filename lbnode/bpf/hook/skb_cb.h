@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Indexes into skb->cb. A tc program stores these results there, because BPF_PROG_TEST_RUN reports
- * them nowhere else. */
+/* Indexes into skb->cb. The data plane's tc programs store these results there for callers of
+ * BPF_PROG_TEST_RUN, which has no other means to report them. */
 #ifndef HF_LBNODE_BPF_HOOK_SKB_CB_H
 #define HF_LBNODE_BPF_HOOK_SKB_CB_H
 

@@ -1,6 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* The tc version of the functions that measure, resize and send frames. xdp.h documents what each
- * must do. */
+/*
+ * The tc version of the functions that measure, resize and send frames. xdp.h has the XDP version.
+ *
+ * Unlike XDP, tc may see GSO packets (merged segments) and packets with an unfinished checksum.
+ * Where that matters, a packet is sent through a veth pair, in which the kernel segments it
+ * (segmentation.h). `node_link_ifindex` is the receiving end of that pair, and skb->tc_index
+ * records how far the packet has come.
+ *
+ * This machine may be a backend, too. The tc program of lbhost, the backends' agent, then runs
+ * after the data plane on `backend_interface`, and decapsulates its packets.
+ */
 #ifndef HF_LBNODE_BPF_HOOK_TC_H
 #define HF_LBNODE_BPF_HOOK_TC_H
 
@@ -12,8 +21,11 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/l2.h"
 
-#define HF_PULLED_MAX	  2048 /* bytes; as much as a driver's first buffer holds in XDP */
-#define HF_OUTER_MAX	  (sizeof(struct ipv6hdr) + HF_GUE_BYTES)
+/* Bytes to make linear; as much as a driver's first buffer holds in XDP. */
+#define HF_PULLED_MAX 2048
+/* The longest tunnel header, without GUE private data. */
+#define HF_OUTER_MAX (sizeof(struct ipv6hdr) + HF_GUE_BYTES)
+/* A length that exceeds every MTU. */
 #define HF_LENGTH_TOO_BIG 0x10000
 
 /* Whether this node has already processed the frame: it comes back from segmentation
@@ -23,6 +35,7 @@ HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 {
 	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link_ifindex)
 		*verdict = hf_reinject_segment(skb);
+	/* Frames for this machine's backend have a special source MAC address. */
 	else if (hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN,
 				      (void *)(long)skb->data_end))
 		*verdict = hf_send_to_own_backend(skb);
@@ -39,8 +52,10 @@ HF_INLINE bool hf_kernel_accepts(const struct __sk_buff *skb)
 	return skb->pkt_type == PACKET_HOST || skb->tc_index == HF_TC_SEGMENTED;
 }
 
-/* Makes the frame readable for the next program. Returns 0 if it is ready, or TC_ACT_REDIRECT if it
- * was sent off for segmentation. Not static, so that the verifier checks it only once. */
+/* Pulls the frame's data into the linear buffer for the next program. If `needs_wire_form`, a GSO
+ * packet or one without a checksum is sent through the veth pair instead. Returns 0 if the frame is
+ * ready, or TC_ACT_REDIRECT if it was sent off. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 needs_wire_form)
 {
 	const __u32 max_pull = skb->gso_size ? HF_HEADERS_MAX : HF_PULLED_MAX, length = skb->len;
@@ -52,9 +67,10 @@ __attribute__((noinline)) int hf_prepare_tail_call(struct __sk_buff *skb, __u32 
 	return 0;
 }
 
-/* Returns the wire length of one segment of a GSO packet. Only plain TCP stays merged in a tunnel.
- * Other packets count as too big, which gets them segmented. Not static, so that the verifier
- * checks it only once. */
+/* Returns the IP length of one segment of a GSO packet whose total length is `length`. Only TCP
+ * without IP options or extension headers can stay merged in a tunnel. For other packets, returns
+ * HF_LENGTH_TOO_BIG, since packets that seem too big get segmented and arrive again. Not static, so
+ * that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_segment_length(struct __sk_buff *skb, __u32 length)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
@@ -72,6 +88,7 @@ __attribute__((noinline)) __u32 hf_segment_length(struct __sk_buff *skb, __u32 l
 	return l3_length + tcp->doff * 4 + skb->gso_size;
 }
 
+/* Returns the length to compare with an MTU, for an IP packet of `length` bytes. */
 HF_INLINE __u32 hf_wire_length(struct __sk_buff *skb, __u16 length)
 {
 	return skb->gso_size ? hf_segment_length(skb, length) : length;
@@ -87,6 +104,8 @@ HF_INLINE void hf_pop_vlan_tags(struct __sk_buff *skb, __u32 l2_length)
 		bpf_skb_vlan_pop(skb);
 }
 
+/* Removes any VLAN tags and `outer_len` bytes of tunnel headers, and sets the EtherType. Returns
+ * false on failure. */
 HF_INLINE bool hf_remove_tunnel(struct __sk_buff *skb, __u32 l2_length, __u32 outer_len,
 				__be16 protocol)
 {
@@ -95,10 +114,14 @@ HF_INLINE bool hf_remove_tunnel(struct __sk_buff *skb, __u32 l2_length, __u32 ou
 	return hf_move_l2(skb, ETH_HLEN, outer_len, protocol);
 }
 
-/* Adds `outer_len` bytes for the tunnel headers. The kernel must know of the tunnel to segment the
- * packet or to complete its checksum. bpf_skb_adjust_room() refuses a packet that was in a tunnel
- * before. Such packets need neither (segmentation.h), nor do packets that get a GUE option, so they
- * use bpf_skb_change_head(). */
+/*
+ * Adds `outer_len` bytes of space for the tunnel headers. Returns false on failure.
+ *
+ * bpf_skb_adjust_room() is preferred, since it declares the tunnel to the kernel, which needs that
+ * to segment the packet or to complete its checksum. But that helper refuses a packet that was in a
+ * tunnel before, and is not used for GUE private data. Packets of both kinds have already been
+ * segmented and checksummed, so bpf_skb_change_head() is enough for them.
+ */
 HF_INLINE bool hf_make_headroom(struct __sk_buff *skb, __u32 l2_length,
 				const struct hf_nexthop *nexthop __attribute__((unused)),
 				__u8 encapsulation, __u32 outer_len)
@@ -113,12 +136,13 @@ HF_INLINE bool hf_make_headroom(struct __sk_buff *skb, __u32 l2_length,
 	return !skb->gso_size && !bpf_skb_change_head(skb, outer_len, 0);
 }
 
-/* VLAN tags are added last, by hf_send_to_nexthop(). */
+/* Writes the Ethernet header without VLAN tags. hf_send_to_nexthop() adds the tags later. */
 #define hf_write_l2 hf_write_untagged
 
-/* Adds the tunnel headers to the checksum of the whole packet that some NICs report. That sum must
- * be right if the packet stays on this host. An IPv4 header adds nothing to it. Not static, so that
- * the verifier checks it only once. */
+/* Adds the tunnel headers to the checksum of the whole packet that some NICs report
+ * (CHECKSUM_COMPLETE). That sum must be right if the packet stays on this host. An IPv4 header
+ * alone sums to zero, so it needs no update. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 outer_len)
 {
 	__u32 word = 0;
@@ -132,8 +156,9 @@ __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 
 	return 0;
 }
 
-/* Delivers the frame to the backend on this machine. lbhost's program simply runs next, unless the
- * frame is on another interface or must be parsed again; then it is redirected. */
+/* Delivers the frame to the backend on this machine. Usually it is enough to let lbhost's program
+ * run next. The frame is redirected to that program's interface if it is on the veth pair, or if
+ * the kernel must parse its new headers. */
 HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 {
 	if (HF_LIKELY(skb->ifindex != node_link_ifindex && skb->tc_index != HF_TC_STALE_OFFSETS))
@@ -142,6 +167,8 @@ HF_INLINE struct hf_outcome hf_deliver_to_own_backend(struct __sk_buff *skb)
 	return hf_final_outcome(XDP_REDIRECT, HF_COUNT_FORWARDED);
 }
 
+/* Adds the next hop's VLAN tags, and returns the outcome that sends the frame. Outcomes use XDP's
+ * actions, which hf_verdict() converts for tc. */
 HF_INLINE struct hf_outcome hf_send_to_nexthop(struct __sk_buff *skb,
 					       const struct hf_nexthop *nexthop)
 {

@@ -16,6 +16,8 @@ HF_INLINE int hf_verdict(struct __sk_buff *skb, enum xdp_action action)
 		return TC_ACT_UNSPEC; /* lets other tc programs run, too */
 	if (action != XDP_TX && action != XDP_REDIRECT)
 		return TC_ACT_SHOT;
+	/* Both actions are a redirect in tc, so store which one it was for callers of
+	 * BPF_PROG_TEST_RUN. For XDP_REDIRECT, the caller has already called bpf_redirect(). */
 	skb->cb[HF_CB_ACTION] = action;
 	return action == XDP_TX ? bpf_redirect(skb->ifindex, 0) : TC_ACT_REDIRECT;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /* The XDP version of the functions that measure, resize and send frames. tc.h defines the same set
- * for tc. Steps that only tc needs are no-ops here. */
+ * for tc, and the comments here apply to both. Steps that only tc needs are no-ops here, because
+ * XDP sees no merged (GSO) packets and no checksum state. */
 #ifndef HF_LBNODE_BPF_HOOK_XDP_H
 #define HF_LBNODE_BPF_HOOK_XDP_H
 
@@ -16,20 +17,21 @@
 /* Whether the kernel has found the frame to be for this host, whatever its MAC address. */
 #define hf_kernel_accepts(ctx) false
 
-/* Makes the frame readable for the next program and, if requested, gives it the form that it has on
- * the wire. Returns 0 if the frame is ready. Otherwise the frame will arrive again, and the program
- * must return this result. */
+/* Makes the frame's data readable for the next program. If `needs_wire_form`, also has the kernel
+ * segment a merged packet and complete its checksum. Returns 0 if the frame is ready. Otherwise the
+ * frame will arrive again, and the program must return this result. */
 #define hf_prepare_tail_call(ctx, needs_wire_form) 0
 
-/* The length that a packet of `length` bytes needs on a wire. */
+/* The length to compare with an MTU, for a packet of `length` bytes. In tc, that of one segment of
+ * a merged packet. */
 #define hf_wire_length(ctx, length) (length)
 
 /* Removes the tunnel headers that follow the Ethernet header, and sets the EtherType. */
 #define hf_remove_tunnel hf_move_l2
 
-/* Returns the length of the next hop's Ethernet header and VLAN tags. The branch is deliberate.
- * After a cache miss in the flow table, the next hop is known late. With a branch, the processor
- * predicts that there are no tags, and continues with the packet meanwhile. */
+/* Returns the length of the next hop's Ethernet header and VLAN tags. The branch is faster than
+ * plain arithmetic: after a cache miss in the flow table, `nexthop` arrives late, and the processor
+ * can meanwhile continue on the prediction that there are no tags. */
 HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 {
 	__u32 length = sizeof(struct ethhdr);
@@ -59,9 +61,9 @@ HF_INLINE bool hf_make_headroom(hf_context *ctx, __u32 l2_length, const struct h
 #define hf_add_outer_to_csum(ctx, outer_len) ((void)0)
 
 /* Whether the packet arrived on a member of the bond `ifindex`. The program runs on a bond's
- * members, but next hops refer to the bond. With XDP_TX the kernel chooses the member
- * (xdp_master_redirect), and often this is the one on which the packet arrived. So fewer packets
- * need a driver that accepts redirected ones. */
+ * members, but next hops refer to the bond. Such a packet can leave by XDP_TX, for which the kernel
+ * chooses the member (xdp_master_redirect). Often that is the member on which the packet arrived,
+ * so it needs no redirect, which not all drivers support. */
 HF_INLINE bool hf_arrived_on_bond(const hf_context *ctx, __u32 ifindex)
 {
 	__u32 member = hf_ingress_ifindex(ctx);
@@ -79,10 +81,13 @@ HF_INLINE struct hf_outcome hf_send_to_nexthop(hf_context *ctx, const struct hf_
 	if (HF_LIKELY(ifindex == hf_ingress_ifindex(ctx)) ||
 	    (nexthop->is_bond && hf_arrived_on_bond(ctx, ifindex)))
 		return hf_final_outcome(XDP_TX, HF_COUNT_FORWARDED);
+	/* The backend is this machine, where a tc program decapsulates the packet. */
 	if (ifindex & HF_OWN_BACKEND)
 		return hf_final_outcome(XDP_PASS, HF_COUNT_FORWARDED);
 	if (bpf_redirect_map(&devices, ifindex, XDP_DROP) == XDP_REDIRECT)
 		return hf_final_outcome(XDP_REDIRECT, HF_COUNT_FORWARDED);
+	/* The flag HF_BY_KERNEL in `ifindex` has made the redirect fail. A tc program sends such
+	 * frames. */
 	if (!(ifindex & HF_BY_KERNEL))
 		return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 	hf_count(HF_COUNT_BY_KERNEL);

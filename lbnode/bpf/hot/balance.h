@@ -1,14 +1,26 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* The general path: selects the backend of a packet, counts the packet, and forwards it. decide.h
- * makes the decision, and this file applies it to the flow's pin (its flow table entry). A flow
- * without a pin goes by its slot (Maglev table entry), whose home is the backend that has the
- * slot's unpinned connections. */
+/*
+ * The general path, for packets that the hot path (hot.h) does not handle: selects a packet's
+ * backend, counts the packet, and forwards it. hf_decide() in decide.h makes the decision, and this
+ * file applies it.
+ *
+ * A pin is a flow's entry in the flow table, and a cell is the place that holds it. A pin is
+ * embryonic while only SYNs were seen. A slot is an entry of a pool's Maglev table. Most TCP
+ * connections have no pin, and go to their slot's home: the backend that has the slot's unpinned
+ * connections. That is safe because a backend returns packets for which it has no connection, if
+ * their outer TTL is HF_RETURN_TTL. The node then searches for the right backend.
+ *
+ * `cached` is the flow's entry in the per-CPU flow cache, where hf_decide() leaves the pin and the
+ * backend. cached->slot_state is not 0 if the slot has a home and no pin overrides it.
+ */
 #ifndef HF_LBNODE_BPF_BALANCE_H
 #define HF_LBNODE_BPF_BALANCE_H
 
 #include "lbnode/bpf/hot/decide.h"
 #include "lbnode/bpf/hot/transmit.h"
 
+/* Returns the active or the previous service table, or NULL. Each is the only element of an inner
+ * map. */
 HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
 {
 	void *table = bpf_map_lookup_elem(&services, &key);
@@ -39,12 +51,15 @@ HF_INLINE struct hf_outcome hf_drop_if_vip(const struct hf_service_table *table,
 	return hf_is_vip(table, p->destination, p->family) ? hf_drop(reason) : hf_pass();
 }
 
+/* Returns the outcome for a packet that matches no service. If it is for another port of a VIP,
+ * `drops_other_ports` decides. */
 HF_INLINE struct hf_outcome hf_handle_no_service(const struct hf_service_table *table,
 						 const struct hf_packet *p)
 {
 	return drops_other_ports ? hf_drop_if_vip(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
 }
 
+/* Counts one packet of `length` bytes, and one flow if `is_new`. `t` may be NULL. */
 HF_INLINE void hf_add_traffic(struct hf_traffic *t, __u16 length, bool is_new)
 {
 	if (!t)
@@ -81,23 +96,26 @@ HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 		return;
 	f->is_new = true;
 	hf_count(HF_COUNT_FLOWS_NEW);
-	/* Export the new connection soon. Otherwise other nodes would apply the earlier
-	 * connection's end to it. */
+	/* Other nodes may have learnt that the earlier connection has ended, and would apply that
+	 * to this one. So have lbnode send them the pin soon. */
 	hf_request_early_export(f->flow_hash);
 }
 
-/* Handles a SYN that goes to its slot's backend although its flow has a pin. Marks that pin as
- * silent (idle), as if its backend had returned a packet, so that a backend's connection list can
- * replace it. */
+/* Handles a SYN that goes to its slot's backend although its flow has a pin from an earlier
+ * connection. Records the bypass in the flow history, so that the next packets follow the SYN. Also
+ * marks the pin as silent (idle), which allows lbnode to replace it once a backend reports the new
+ * connection. */
 HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u64 *cell)
 {
+	/* Forget that the pin's backend has returned a packet of this flow. */
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
 	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
 	hf_pin_swap(cell, cached->pin, hf_pin_as_silent(cached->pin));
 }
 
 /* Applies the decision for an unfragmented packet of the flow in `cached`, and updates the flow's
- * pin. Stores the backend in f->backend_id, or the alternative outcome in f->fallback. */
+ * pin. Stores the backend in f->backend_id. If the packet must be dropped or searched for instead,
+ * stores that outcome in f->fallback. */
 HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow *cached,
 				 enum hf_decision decision)
 {
@@ -107,12 +125,16 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 	f->backend_id = cell || decision == HF_USE_SLOT ? cached->backend : HF_NO_BACKEND;
 	f->goes_to_home = decision == HF_USE_SLOT && cached->slot_state;
 	if (decision == HF_START_SEARCH) {
+		/* Delete a pin whose backend has left the pool. HF_NO_BACKEND then shows the search
+		 * that the flow has no pin. */
 		if (cell && !hf_find_pool_backend(f->service, f->backend_id) &&
 		    hf_pin_swap(cell, cached->pin, 0))
 			f->backend_id = HF_NO_BACKEND;
 		f->fallback = hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	} else if (decision == HF_SELECT_NEW) {
 		hf_select_and_pin(f, cell, cached->pin);
+		/* Where slots have homes, a few new connections get pins as samples for health
+		 * checks. Count this pin against their rate. */
 		if (cached->slot_state && f->is_new)
 			hf_count_sample(f->backend_id, cached->service, f->flow_hash);
 	} else if (decision == HF_USE_PIN && cell) {
@@ -120,12 +142,14 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 			hf_on_syn_with_pin(f, cached->pin);
 		hf_refresh_pin(f, cell, cached->pin);
 	} else if (cached->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
+		/* The decision is HF_USE_SLOT. It leaves a cell only if a SYN bypasses a pin. */
 		if (cell)
 			hf_on_syn_bypassing_pin(cached, cell);
 		hf_count_unpinned(cached, tcp_flags);
 	}
 }
 
+/* Decides where the packet goes, and stores the result in `f` as hf_apply_decision() does. */
 HF_INLINE void hf_select_backend(struct hf_flow *f, struct hf_cached_flow *cached)
 {
 	if (hf_starts_flow(f->packet))
@@ -133,8 +157,8 @@ HF_INLINE void hf_select_backend(struct hf_flow *f, struct hf_cached_flow *cache
 	hf_apply_decision(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
 }
 
-/* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what
- * happens to the packet instead. */
+/* Counts the packet and sends it to f->backend_id. If there is no such backend, returns f->fallback
+ * or, if that is unset, rejects or drops the packet. */
 HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Sends frames to devices to which XDP can't redirect: bridges, macvlans, and NICs without an XDP
- * program of their own. The XDP program passes these frames to the kernel, complete except for
- * their MAC addresses. That field carries the next hop's index and a secret of lbnode instead, so
- * that nobody on the wire can make this node send a frame. The code here runs at tc ingress, writes
- * the real MAC addresses, and redirects the frame to its device.
+ * program of their own. The next hops on such devices have the flag HF_BY_KERNEL.
+ *
+ * The XDP program passes these frames to the kernel, complete except for their MAC addresses. In
+ * their place it writes a struct hf_kernel_mark: the next hop's index, and a secret, so that nobody
+ * on the wire can make this node send a frame. The code here runs at tc ingress, checks the mark,
+ * writes the real MAC addresses, and redirects the frame to its device.
  */
 #ifndef HF_LBNODE_BPF_BY_KERNEL_H
 #define HF_LBNODE_BPF_BY_KERNEL_H
@@ -13,6 +15,7 @@
 #include "lbnode/bpf/maps/maps.h"
 #include "lib/packet/own_backend.h"
 
+/* Compares two pairs of MAC addresses (destination and source), in constant time. */
 HF_INLINE bool hf_macs_equal(const __u8 *a, const __u8 *b)
 {
 	bool same = true;
@@ -23,9 +26,10 @@ HF_INLINE bool hf_macs_equal(const __u8 *a, const __u8 *b)
 	return same;
 }
 
-/* Redirects a frame for the backend on this machine from the node's veth device
- * (`node_link_ifindex`) to the interface where lbhost's program runs. Ignores frames on other
- * devices. */
+/* This machine may be a backend, too. Some frames for that backend arrive on the data plane's veth
+ * device (`node_link_ifindex`), with a special source MAC address. Redirects them to
+ * `backend_interface`, where they are decapsulated. Drops other frames on the veth device, and
+ * ignores those on other devices. */
 HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
 {
 	if (skb->ifindex != node_link_ifindex)
@@ -35,6 +39,7 @@ HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
 		       : TC_ACT_SHOT;
 }
 
+/* Sends the frame if it has a valid mark. Returns a tc action. */
 HF_INLINE int hf_send_by_kernel(struct __sk_buff *skb)
 {
 	const struct hf_nexthop *nexthop;
@@ -45,6 +50,8 @@ HF_INLINE int hf_send_by_kernel(struct __sk_buff *skb)
 		return TC_ACT_UNSPEC;
 	key = mark.nexthop[0] | mark.nexthop[1] << 8;
 	nexthop = bpf_map_lookup_elem(&nexthops, &key);
+	/* With HF_BY_KERNEL, nexthop->macs holds the expected mark. A frame without that mark may
+	 * still be for this machine's own backend. */
 	if (!nexthop || !(nexthop->ifindex & HF_BY_KERNEL) ||
 	    !hf_macs_equal(nexthop->macs, (const __u8 *)&mark))
 		return hf_send_to_own_backend(skb);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Fills the metadata of the current packet (packet_meta.h): its parsed headers, and the service and
- * flow that it belongs to. Later programs read this metadata after a tail call. A pin is a flow
- * table entry. */
+/*
+ * Fills the metadata of the current packet (packet_meta.h): its parsed headers, and the service and
+ * flow that it belongs to. Later programs read this metadata after a tail call.
+ *
+ * A pin is a flow table entry. A flow is unknown if neither a pin nor the Maglev table gives a
+ * reliable backend for it. Other programs then find the backend.
+ */
 #ifndef HF_LBNODE_BPF_CLASSIFY_H
 #define HF_LBNODE_BPF_CLASSIFY_H
 
@@ -44,7 +48,7 @@ __attribute__((noinline)) int hf_parse_icmp_quote(hf_context *ctx, struct hf_pac
 			      : HF_PARSED_MALFORMED;
 }
 
-/* Returns the packet's service, or NULL if it has none. */
+/* Returns the service that the metadata refers to, or NULL if the packet has none. */
 HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *meta)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -57,8 +61,9 @@ HF_INLINE const struct hf_service *hf_service_of(const struct hf_packet_meta *me
 	return &table->cell[cell & (HF_SERVICE_CELLS - 1)];
 }
 
-/* Stores in the metadata that the packet belongs to the flow `f`. `flow` is any packet of that
- * flow. */
+/* Stores in the metadata that the packet belongs to the flow `f`, and resets the fields that record
+ * its path through other nodes and backends. `flow` has the flow's addresses and ports as its
+ * client sends them. For an ICMP error, these differ from the packet's own. */
 HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flow *f,
 				const struct hf_packet *flow, enum hf_packet_kind kind)
 {
@@ -77,15 +82,17 @@ HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flo
 	meta->cookie_backend = HF_NO_BACKEND;
 }
 
-/* Selects the program for a packet of an unknown flow. If the service's packets can identify their
- * backend (QUIC connection ID, MPTCP token, TCP cookie), it is the program that reads that ID.
- * Otherwise it is the search among backends and other nodes. */
+/* Selects the program for a packet of an unknown flow. The service's packets may identify their
+ * backend by a QUIC connection ID, an MPTCP token, or a cookie in their TCP timestamps. If so,
+ * returns the program that reads that ID. Otherwise returns HF_PROG_UNKNOWN, which searches among
+ * backends and other nodes. */
 HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *service,
 						      const struct hf_packet *p, bool has_pin)
 {
 	const struct hf_cookie_format *format;
 	__u32 pool = service->pool;
 
+	/* `has_server_ids` means QUIC for a UDP service, and MPTCP for a TCP service. */
 	if (service->has_server_ids && p->protocol == IPPROTO_UDP)
 		return HF_PROG_QUIC;
 	if (service->has_server_ids && (has_pin || hf_starts_flow(p)))
@@ -101,14 +108,16 @@ HF_INLINE struct hf_outcome hf_hand_over_unknown(struct hf_packet_meta *meta,
 						 const struct hf_flow *f)
 {
 	hf_meta_set_flow(meta, f, &meta->packet, HF_KIND_WHOLE);
+	/* f->backend_id is the backend of the flow's doubtful pin, if it has one. */
 	meta->may_have_pin = f->backend_id != HF_NO_BACKEND;
 	return hf_tail_call_or_drop(
 		hf_program_for_unknown(f->service, &meta->packet, meta->may_have_pin));
 }
 
 /* Looks up the service for the addresses, protocol and ports in `flow`, and stores it and the flow
- * hash in the current packet's metadata. `kind` is an enum hf_packet_kind. Returns false if there
- * is no such service. Not static, so that the verifier checks it only once. */
+ * hash in the current packet's metadata. `kind` is an enum hf_packet_kind. Returns false, and
+ * stores the flow hash 0, if there is no such service. Not static, so that the verifier checks it
+ * only once. */
 __attribute__((noinline)) int hf_classify_flow(const struct hf_packet *flow, __u32 kind)
 {
 	struct hf_flow f = { .table = hf_active_services() };
@@ -134,6 +143,8 @@ HF_INLINE bool hf_classify_quoted_flow(hf_context *ctx)
 
 	if (!hf_has_flow(hf_parse_icmp_quote(ctx, &flow)))
 		return false;
+	/* The quoted packet went from the VIP to the client, but flows are keyed in the other
+	 * direction. */
 	hf_reverse_tuple(&flow);
 	hf_classify_flow(&flow, HF_KIND_ICMP_ERROR);
 	return true;

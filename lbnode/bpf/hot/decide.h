@@ -2,12 +2,17 @@
 /*
  * Decides which backend a packet goes to. The hot path, the general path and ICMP errors all call
  * hf_decide() or its shortcut, which change no pin and no counter. They decide the clear cases.
- * Other packets go on to search.h, which begins with the rule behind both files.
+ * Other packets go on to the search (search.h), which tries backends and other nodes one by one.
  *
- * A pin is a flow table entry. A slot is an entry of a pool's Maglev table. Its choice is the
- * backend for new flows, and its home is the backend that has its unpinned connections. A slot is
- * settled if both are the same. Unpinned TCP is safe because the backend's agent, lbhost, lists its
- * connections for the nodes, and returns packets for which it has no connection.
+ * A pin is a flow table entry. It is embryonic while only SYNs were seen, and closed after a FIN or
+ * RST. A slot is an entry of a pool's Maglev table. Its choice (slot->backend) is the backend for
+ * new flows, and its home is the backend that has its unpinned connections. A slot is settled if
+ * both are the same. A backend has a penalty if it has failed its clients, and then gets fewer new
+ * flows or none.
+ *
+ * Most TCP connections need no pin, thanks to the backend's agent, lbhost. It sends the nodes a
+ * list of its connections, from which they make pins when a slot changes. It also returns a packet
+ * for which it has no connection, if the outer TTL is HF_RETURN_TTL.
  *
  * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
  * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,
@@ -15,8 +20,14 @@
  * flows. A UDP flow leaves a backend that is down, since its client would get no error.
  *
  * Only four of BPF's registers survive a map look-up. So the flow and the result are stored in the
- * flow's cache entry, `cached` (flow_cache.h). `family` is the flow's address family; passing it as
- * a constant makes the code faster.
+ * flow's cache entry, `cached` (flow_cache.h). Three values are often tested:
+ *
+ * - cached->slot_state is 0 (HF_SLOT_HAS_NO_HOME) unless the slot has a home.
+ * - cached->ttl is the outer TTL. It is 0 unless the backend is to return unknown packets.
+ * - service->has_server_ids means that packets can identify their backend (QUIC or MPTCP). The
+ *   programs that read these IDs are reached by HF_START_SEARCH, too.
+ *
+ * `family` is the flow's address family; passing it as a constant makes the code faster.
  */
 #ifndef HF_LBNODE_BPF_DECIDE_H
 #define HF_LBNODE_BPF_DECIDE_H
@@ -30,11 +41,13 @@ enum hf_decision {
 	HF_USE_SLOT, /* send to the slot's backend, cached->backend, and create no pin */
 	/* Select a backend as for a new flow, and replace cached->pin if there is one. */
 	HF_SELECT_NEW,
-	HF_START_SEARCH, /* consult the packet's options, the backends or other nodes */
+	HF_START_SEARCH, /* consult IDs in the packet, the backends or other nodes */
 };
 
-/* Whether a SYN gets a new backend although its flow has this pin. A backend that has left this
- * pool is no longer health-checked for it, so its state in its other pools counts, too. */
+/* Whether a SYN gets a new backend although its flow has this pin. `member_state` is the state of
+ * the pin's backend in this pool; only HF_IN_POOL_REMOVED is above HF_IN_POOL_DOWN. A backend that
+ * has left this pool is no longer health-checked for it, so backend->member_state, its best state
+ * in any pool, counts too. */
 HF_INLINE bool hf_syn_may_replace_pin(__u64 pin, const struct hf_backend *backend,
 				      enum hf_pool_member_state member_state)
 {
@@ -51,8 +64,9 @@ HF_INLINE bool hf_drain_refuses_syn(const struct hf_service *service, __u64 pin)
 	return service->is_draining && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
 }
 
-/* Decides for a flow whose pinned backend is gone. A TCP connection is searched for, since the pin
- * may be left from an earlier connection. */
+/* Decides for a flow whose pinned backend is gone. A SYN or a datagram gets a new backend. Other
+ * TCP packets start a search, since the pin may be left from an earlier connection, and the current
+ * one may be alive elsewhere. So does a SYN that may join an MPTCP connection. */
 HF_INLINE enum hf_decision hf_decide_for_lost_backend(const struct hf_cached_flow *cached,
 						      const struct hf_service *service,
 						      __u8 tcp_flags)
@@ -82,8 +96,8 @@ HF_INLINE const struct hf_slot *hf_slot_of_cached(const struct hf_cached_flow *c
 	return hf_find_slot(service, hf_slot_hash_of(service, &p, cached->flow_hash));
 }
 
-/* Whether the pin may be outdated: other nodes, or the slot's home, may have a newer connection
- * with the same ports. */
+/* Whether the pin may be outdated, because other nodes, or the slot's home, may have a newer
+ * connection with the same ports. Never true for an open pin that has had packets lately. */
 HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
 					const struct hf_service *service, __u8 family)
 {
@@ -92,6 +106,7 @@ HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
 	if (HF_LIKELY((cached->pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW &&
 		      !hf_pin_is_closed(cached->pin)))
 		return false;
+	/* Obsolete: the connection has ended or never got past its SYN, and has been idle since. */
 	if (hf_pin_is_obsolete(cached->pin))
 		return !service->has_server_ids;
 	if (hf_pool_mode_of(service) == HF_POOL_PINS_ALL || !hf_pin_may_be_stale(cached->pin))
@@ -100,14 +115,16 @@ HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
 	return slot && hf_newer_conn_backend(slot, cached->backend) != cached->backend;
 }
 
+/* Whether backend `id` has a penalty on the flow's destination port. Only the port is read, so the
+ * family 4 serves for IPv6, too. */
 HF_INLINE bool hf_is_penalised_for_flow(const struct hf_cached_flow *cached,
 					const struct hf_service *service, __u16 id)
 {
 	return hf_is_penalised(service, hf_cached_tuple(cached, 4).destination_port, id);
 }
 
-/* Whether a new connection can go to the backend without a pin, because it will appear in the
- * backend's connection list. */
+/* Whether a new connection can go to the backend without a pin. The connection must be sure to
+ * appear in the backend's connection list, and the backend must be fit for new flows. */
 HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
 				     const struct hf_service *service,
 				     const struct hf_backend *backend, __u16 id)
@@ -119,8 +136,9 @@ HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
 }
 
 /* Whether packets after the SYN can go to their slot's choice without a pin, because that backend
- * returns packets of connections that it lacks. A choice is always a member of its pool, unless the
- * whole pool has been removed. */
+ * returns packets of connections that it lacks. The backend must not have been removed from the
+ * pool. The slower look-up of its state in this pool is needed only for a draining service, since
+ * the table of any other service has no removed backends. */
 HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
 					const struct hf_backend *choice, __u16 id)
 {
@@ -130,9 +148,9 @@ HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
 			: hf_find_member_state(service, choice, id)) != HF_IN_POOL_REMOVED;
 }
 
-/* Sends a SYN to its slot's choice although its flow has a pin, if that backend needs no pins.
- * Returns whether it did. The pin stays, and its backend returns any packet of the new connection
- * that reaches it. */
+/* Redirects a SYN whose flow has a pin to its slot's choice, if new connections need no pin there.
+ * Returns true if it has stored that backend in `cached`. The old pin stays. If a packet of the new
+ * connection follows it, the pin's backend returns that packet. */
 HF_INLINE bool hf_try_bypass_pin(struct hf_cached_flow *cached, const struct hf_service *service,
 				 __u8 family)
 {
@@ -159,33 +177,44 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
 		if (service->has_server_ids)
 			return HF_START_SEARCH;
+		/* Treat a backend with a penalty like one that this node can't reach: it gets no
+		 * new flows. */
 		if (member_state == HF_IN_POOL_ACTIVE &&
 		    hf_is_penalised_for_flow(cached, service, cached->backend))
 			member_state = HF_IN_POOL_CUT_OFF;
 		if (hf_syn_may_replace_pin(cached->pin, backend, member_state) ||
 		    hf_drain_refuses_syn(service, cached->pin))
 			return HF_SELECT_NEW;
+		/* The client reuses a port. Prefer the slot's choice, where other nodes expect the
+		 * new connection. */
 		if (cached->ttl && cached->slot_state &&
 		    hf_pin_state(cached->pin) != HF_PIN_EMBRYONIC &&
 		    hf_try_bypass_pin(cached, service, family))
 			return HF_USE_SLOT;
 	} else if (HF_UNLIKELY(hf_needs_search(service, backend, cached->pin)) ||
 		   (!cached->ttl && hf_pin_may_be_superseded(cached, service, family))) {
+		/* The pin is only a guess, its backend has stopped responding, or it may be
+		 * outdated and its backend would reset the packet rather than return it. */
 		return HF_START_SEARCH;
 	} else if (!HF_LIKELY(member_state < (cached->protocol == IPPROTO_TCP ? HF_IN_POOL_REMOVED
 									      : HF_IN_POOL_DOWN))) {
+		/* TCP stays until its backend is removed. UDP also leaves a backend that is
+		 * down. */
 		return hf_decide_for_lost_backend(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after_packet(cached->pin, tcp_flags) != cached->pin) {
-		/* An MPTCP connection's first packets carry its keys. For QUIC, the connection ID
-		 * is compared with the pin from time to time. */
+		/* The packet changes the pin, so it is among the flow's first, or the first for a
+		 * while. For MPTCP, such a packet may carry the connection's keys. For QUIC, this
+		 * is the occasion to compare the connection ID with the pin. */
 		return HF_START_SEARCH;
 	}
+	/* The packet follows its pin, so the slot's home does not apply. */
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	return HF_USE_PIN;
 }
 
-/* Whether a packet of an unpinned flow can go to the slot's choice `id` without creating a pin. */
+/* Whether a packet of an unpinned flow can go to the slot's choice `id` without creating a pin.
+ * Also stores that backend and the outer TTL in `cached`. */
 HF_INLINE bool hf_can_go_unpinned(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
 				  __u8 tcp_flags, __u8 family)
 {
@@ -201,14 +230,17 @@ HF_INLINE bool hf_can_go_unpinned(struct hf_cached_flow *cached, const struct hf
 		return !service->is_draining;
 	if (!hf_is_syn(tcp_flags))
 		return hf_can_continue_unpinned(service, choice, id);
+	/* A new connection gets a pin while its slot is changing, or as a sample for passive health
+	 * checks. */
 	return choice->return_support && cached->slot_state != HF_SLOT_CHANGING &&
 	       hf_can_start_unpinned(cached, service, choice, id) &&
 	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports_health);
 }
 
-/* Whether the pool's summary (a compact table of the slots whose home is their choice) may decide
- * for this packet. While a pool changes, it still may for packets without SYN, FIN or RST: all new
- * connections get pins then, but these pins are marked in `pin_ranges`. */
+/* Whether the pool's summary may decide for this packet. The summary is a compact table of the
+ * settled slots. While a pool changes (HF_POOL_HAS_HOMES), all new connections get pins. The
+ * summary then still serves packets without SYN, FIN or RST, because the filter `pin_ranges` shows
+ * which flows may have a pin. */
 HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_flags)
 {
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
@@ -218,8 +250,9 @@ HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_fla
 		!(tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)));
 }
 
-/* Returns the slot's choice if the slot's unpinned flows are on that backend, or else
- * HF_NO_BACKEND. Stores the slot's state in `cached`. */
+/* Returns the slot's choice if the slot's unpinned flows are on that backend: it is also the home,
+ * or the service is stateless. Otherwise returns HF_NO_BACKEND. Stores the slot's state in
+ * `cached`. */
 HF_INLINE __u16 hf_choice_if_home(struct hf_cached_flow *cached, const struct hf_service *service,
 				  __u8 tcp_flags, __u8 family)
 {
@@ -251,8 +284,9 @@ HF_INLINE __u16 hf_choice_if_home(struct hf_cached_flow *cached, const struct hf
 }
 
 /* Decides for a flow that has no pin and can't go by its slot alone. The flow may have begun
- * earlier, on another node. For TCP, the flags show that. For other protocols, it is assumed only
- * if the slot has a flag that puts its choice in doubt. */
+ * earlier, on another node, and then needs a search. For TCP, that is any packet but a SYN. A
+ * datagram does not show whether it is the first, so it starts a search only if its slot has a
+ * flag, which means that flows of the slot may be on other backends. */
 HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cached,
 					      const struct hf_service *service, __u8 tcp_flags,
 					      __u8 family)
@@ -273,10 +307,10 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cache
 		       : HF_SELECT_NEW;
 }
 
-/* Whether the flow's SYN bypassed its pin and went to the slot's choice, so that this packet must
- * do the same. The pin's backend may die at any time, and the new connection's packets would then
- * be lost there. If the SYN was forged, the choice returns the packet, and the pin applies again
- * (unknown.h). */
+/* Whether the flow's SYN bypassed its old pin and went to the slot's choice, so that this packet
+ * must do the same. Following the pin would work only as long as the pin's backend is alive to
+ * return the packets. If the SYN was forged, the choice returns the packet, and the pin applies
+ * again (unknown.h). */
 HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 choice,
 				   __u8 tcp_flags)
 {
@@ -296,6 +330,9 @@ HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct
 		choice && hf_can_go_unpinned(cached, f, choice, tcp_flags, family);
 
 	cached->service = f->service->id;
+	/* Look for a pin, and follow it unless the flow's SYN has bypassed it. The look-up is
+	 * skipped for a stateless service, and if the packet can go to a slot that is neither
+	 * changing nor has exceptions (flows that may be pinned elsewhere). */
 	if ((can_go_unpinned ? cached->slot_state >= HF_SLOT_WITH_EXCEPTIONS
 			     : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
@@ -308,8 +345,9 @@ HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct
 }
 
 /* A shortcut for hf_decide() that covers most packets: those without SYN, FIN or RST, in a settled
- * slot with no pins in their range of flow hashes. It depends on no earlier write to `cached`.
- * Returns true if the decision is HF_USE_SLOT. */
+ * slot, whose flow is known to have no pin. Returns true if it has stored the decision HF_USE_SLOT
+ * in `cached`. Otherwise the caller must call hf_decide(). The flow is read from `f` and `p`, so
+ * the processor need not wait for recent writes to `cached`. */
 HF_INLINE bool hf_try_settled_shortcut(struct hf_cached_flow *cached, const struct hf_flow *f,
 				       const struct hf_packet *p)
 {
@@ -317,6 +355,8 @@ HF_INLINE bool hf_try_settled_shortcut(struct hf_cached_flow *cached, const stru
 	const struct hf_backend *home;
 	__u16 id;
 
+	/* With client affinity (`client_bits`), the client's address selects the slot, not the flow
+	 * hash. */
 	if (!hf_can_use_summary(service, 0) || HF_UNLIKELY(service->client_bits))
 		return false;
 	id = hf_settled_home(service, hf_slot_hash(f->flow_hash));
@@ -342,7 +382,8 @@ HF_INLINE void hf_count_new_flow(__u32 backend, __u32 service)
 		t->flows++;
 }
 
-/* Counts a SYN, FIN or RST that goes to its slot's home without a pin. */
+/* Counts a SYN, FIN or RST that goes to its slot's home without a pin. The map `service_answers`
+ * has each service's connection counters. */
 HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_flags)
 {
 	struct hf_conn_counters *c = bpf_map_lookup_elem(&service_answers, &cached->service);
@@ -352,8 +393,9 @@ HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_f
 		hf_add_conn_events(c, HF_CONN_ANSWERED | HF_CONN_CLOSED);
 	if (!hf_is_syn(tcp_flags))
 		return;
-	/* Keeps its ACK from being dropped as a stray: it may be for a SYN proxy that lbhost can't
-	 * see. */
+	/* In a flood, the node drops strays (packets that no backend has a connection for), except
+	 * those of flows in its history. Add this flow, since its ACK will seem a stray if a SYN
+	 * proxy that lbhost can't see has answered the SYN. */
 	if (hf_is_dropping_strays())
 		hf_history_add(cached->flow_hash, HF_NO_BACKEND);
 	hf_add_conn_events(c, HF_CONN_STARTED);

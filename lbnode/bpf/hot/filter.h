@@ -4,19 +4,24 @@
  * `deny` list contains it. If there are `allow` lists, one of them must contain it, too. The hot
  * path hands packets of such services to the general path, so other services pay only for one read
  * of has_filter[].
+ *
+ * The map `filters` holds one array of cells (filter_types.h). The cell at a service's id locates
+ * up to two `allow` and two `deny` lists. A list is a run of cells, each with the first and last
+ * address of a range. Addresses are 128-bit numbers, in the halves `high` and `low`.
  */
 #ifndef HF_LBNODE_BPF_FILTER_H
 #define HF_LBNODE_BPF_FILTER_H
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* Whether the service has lists. A draining service has no valid id, and accepts no new clients
- * anyway. */
+/* Whether the service has lists. A service that was removed and only drains has an id of
+ * HF_MAX_SERVICES or more. It accepts no new clients anyway. */
 HF_INLINE bool hf_has_filter(const struct hf_service *service)
 {
 	__u64 id = service->id;
 
-	/* Otherwise the compiler compares a copy, and the verifier knows no bound for `id`. */
+	/* Without this barrier, the compiler compares a copy of `id`, and the verifier knows no
+	 * bound for the index. */
 	HF_OPAQUE(id);
 	return id < HF_MAX_SERVICES && has_filter[id];
 }
@@ -81,6 +86,7 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 	if (hf_ranges_contain(lists->deny[0].first, lists->deny[0].count, high, low) ||
 	    hf_ranges_contain(lists->deny[1].first, lists->deny[1].count, high, low))
 		return true;
+	/* `first` is 0 if there is no such list. A list that exists but is empty allows nobody. */
 	return (lists->allow[0].first || lists->allow[1].first) &&
 	       !hf_ranges_contain(lists->allow[0].first, lists->allow[0].count, high, low) &&
 	       !hf_ranges_contain(lists->allow[1].first, lists->allow[1].count, high, low);

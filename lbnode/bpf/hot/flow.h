@@ -3,9 +3,15 @@
  * Looks up backends and slots, selects the backend of a new flow, and creates and updates pins.
  * decide.h determines which of these steps apply to a packet.
  *
- * A pin is a flow table entry. A slot is an entry of a pool's Maglev table. Its choice is the
- * backend for new flows, and its home is the backend that has its unpinned connections. lbhost is
- * the agent on a backend; it can return a packet for which the backend has no connection.
+ * A pin is a flow table entry: one word in a cell of the table. It is embryonic while only SYNs
+ * were seen, and tentative if its backend is only a guess. The daemon, lbnode, exports pins to
+ * other nodes. A slot is an entry of a pool's Maglev table. Its choice (slot->backend) is the
+ * backend for new flows, and its home is the backend that has its unpinned connections. A backend
+ * has a penalty if it has failed its clients, and then gets only a share of its new flows, or none.
+ *
+ * lbhost is the agent on a backend. If the backend has `return_support`, lbhost can return a packet
+ * for which there is no socket, and the node then searches for the right backend. Sockets are
+ * hidden if lbhost can't see them, as in a container.
  */
 #ifndef HF_LBNODE_BPF_FLOW_H
 #define HF_LBNODE_BPF_FLOW_H
@@ -24,8 +30,9 @@ struct hf_flow {
 	__u64 flow_hash;
 	__u16 backend_id;
 	bool is_new;
-	bool goes_to_home;	    /* the packet goes to its slot's home, without a pin */
-	struct hf_outcome fallback; /* what happens to the packet if it does not go to a backend */
+	bool goes_to_home; /* the packet goes to its slot's home, without a pin */
+	/* The outcome if the packet goes to no backend; HF_CONTINUE: none yet. */
+	struct hf_outcome fallback;
 };
 
 HF_INLINE bool hf_is_syn(__u8 tcp_flags)
@@ -38,7 +45,8 @@ HF_INLINE bool hf_starts_flow(const struct hf_packet *p)
 	return hf_is_syn(p->tcp_flags);
 }
 
-/* Returns whether the service's flows always get pins, or can rely on their slot's home. */
+/* Returns whether the service's flows always get pins (HF_POOL_PINS_ALL), or can rely on their
+ * slot's home. Only stateful TCP services can. */
 HF_INLINE enum hf_pool_mode hf_pool_mode_of(const struct hf_service *service)
 {
 	return service->protocol == IPPROTO_TCP && !service->is_stateless
@@ -71,15 +79,17 @@ HF_INLINE bool hf_is_unresponsive(const struct hf_service *service,
 	       hf_were_sockets_visible(service, id);
 }
 
+/* Whether the pin is too doubtful to follow: it is tentative, or its backend is unresponsive. */
 HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
 			       __u64 pin)
 {
 	return hf_pin_needs_search(pin, hf_is_unresponsive(service, backend, hf_pin_backend(pin)));
 }
 
-/* Returns the outer TTL for a packet that goes by its pin; 0 is the default. The pin may be left
- * from an earlier connection with the same ports. So HF_RETURN_TTL requests the backend to return
- * the packet if it lacks the connection, unless hidden sockets could make it return all packets. */
+/* Returns the outer TTL for a packet that follows its pin: HF_RETURN_TTL, or 0 for the default.
+ * HF_RETURN_TTL requests the backend to return the packet if it lacks the connection, since the pin
+ * may be left from an earlier connection with the same ports. That is not requested if the
+ * service's sockets may be hidden, because the backend would return every packet. */
 HF_INLINE __u8 hf_outer_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
 				__u16 id)
 {
@@ -98,8 +108,9 @@ HF_INLINE struct hf_backend *hf_find_backend(__u16 id)
 	return backend && backend->encapsulation != HF_ENCAP_NONE ? backend : NULL;
 }
 
-/* Returns the enum hf_pool_member_state of a backend whose state differs between its pools. Not
- * static, so that the verifier checks it only once. */
+/* Returns the enum hf_pool_member_state of a backend whose state differs between its pools. The map
+ * `standings` has these states by pool and backend. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) __u32 hf_lookup_member_state(__u32 key, __u32 default_state)
 {
 	const __u32 *member_state = hf_growing_lookup(standings, &key);
@@ -127,7 +138,8 @@ HF_INLINE struct hf_backend *hf_find_pool_backend(const struct hf_service *servi
 											   : NULL;
 }
 
-/* Returns the slot hash for client affinity. Not static, so that the verifier checks it only
+/* Returns the slot hash for client affinity, from the first `bits` bits of the client's address.
+ * `low` and `high` are the address's halves. Not static, so that the verifier checks it only
  * once. */
 __attribute__((noinline)) __u32 hf_slot_hash_of_client(__u64 low, __u64 high, __u32 bits)
 {
@@ -159,6 +171,8 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 	return bpf_map_lookup_elem(table, &index);
 }
 
+/* Returns the pool's summary from the map of maps `outer`, or NULL. A summary is a compact copy of
+ * the pool's Maglev table, and the only element of its inner map. */
 HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 {
 	void *table = bpf_map_lookup_elem(outer, &pool);
@@ -167,8 +181,8 @@ HF_INLINE const struct hf_summary *hf_lookup_summary(void *outer, __u32 pool)
 	return HF_LIKELY(table) ? bpf_map_lookup_elem(table, &pool) : NULL;
 }
 
-/* Returns the slot's home if the pool's summary (a compact copy of its table) shows that it is also
- * the slot's choice. Otherwise returns HF_NO_BACKEND. */
+/* Returns the slot's home if the pool's summary shows that the slot is settled, which means that
+ * its home is also its choice. Otherwise returns HF_NO_BACKEND. */
 HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 slot_hash)
 {
 	const __u32 index = hf_slot_index(slot_hash, service->table_size);
@@ -190,7 +204,8 @@ HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 slot_hash
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-/* Tries to find another backend; enough to avoid one that has nine slots in ten. */
+/* How many other slots to try for a new flow that must avoid its slot's choice. That is enough even
+ * if the backend to avoid has nine slots in ten. */
 #define HF_REHASH_ATTEMPTS 64
 
 /* Whether this node has a next hop for the backend and can reach it. */
@@ -202,8 +217,8 @@ HF_INLINE bool hf_is_backend_reachable(const struct hf_service *service, __u16 i
 	       hf_find_member_state(service, backend, id) != HF_IN_POOL_CUT_OFF;
 }
 
-/* Whether the slot's choice was added so recently that other nodes could not yet find a connection
- * on it. */
+/* Whether the slot's choice was added so recently that other nodes may lack it. Their search among
+ * the backends would then miss a TCP connection on it. */
 HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const struct hf_slot *slot)
 {
 	return slot->flags & HF_SLOT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
@@ -235,6 +250,7 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 	for (int i = 0; i < HF_REHASH_ATTEMPTS; i++) {
 		__u16 id;
 
+		/* A linear congruential step, with the 64-bit golden ratio as its factor. */
 		next = next * 0x9e3779b97f4a7c15ULL + 1;
 		id = hf_usable_choice(service, hf_slot_hash(next), port);
 		if (id != HF_NO_BACKEND && id != choice)
@@ -243,9 +259,10 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 	return choice;
 }
 
-/* Returns the backend to use in place of a choice that is too new. With client affinity, only the
- * slot's home qualifies, since a client must not move twice. Not static, so that the verifier
- * checks it only once. */
+/* Returns the backend to use in place of a choice that is too new: the slot's home if that is
+ * usable, or else a rehashed backend. With client affinity there is no rehash, and the choice is
+ * used after all, since a client must not move twice. Not static, so that the verifier checks it
+ * only once. */
 __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_service *service,
 							  const struct hf_slot *slot,
 							  __u32 slot_hash, __be16 port)
@@ -263,8 +280,8 @@ __attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_servic
 }
 
 /* Returns the backend for a new flow. That is its slot's choice, unless the choice is unreachable
- * from this node, has a penalty, or is too new. The flow then gets another backend and an exception
- * pin, which is shared with all nodes, as after a change of the pool. */
+ * from this node, has a penalty, or is too new. The flow then gets another backend, which other
+ * nodes learn from its exported pin. */
 HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 slot_hash,
 					__be16 port)
 {
@@ -273,6 +290,7 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
+	/* A penalty leaves the backend some of HF_PENALTY_PARTS parts of its new flows. */
 	if (!hf_is_backend_reachable(service, choice) ||
 	    slot_hash % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
 		return hf_rehash_choice(service, slot_hash, port, choice);
@@ -282,8 +300,9 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 }
 
 /* Returns the slot's flags (enum hf_slot_flag), plus HF_SLOT_NODES_DIFFER if nodes may choose
- * different backends for it. In that case a datagram starts a new flow only after other nodes were
- * queried. Not static, so that the verifier checks it only once. */
+ * different backends for it. If any flag is set, a datagram without a pin is first passed to other
+ * nodes, which may know its flow. The extra flag is omitted beside nodes of an older release, which
+ * would not send the datagram back. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service *service,
 							__u32 slot_hash, __be16 port)
 {
@@ -313,6 +332,7 @@ HF_INLINE enum hf_pin_state hf_initial_pin_state(const struct hf_packet *p)
 #define HF_CONN_ANSWERED 2U /* the client's first packet after its SYN */
 #define HF_CONN_CLOSED	 4U
 
+/* Increments one counter for each HF_CONN_* bit in `events`. `c` may be NULL. */
 HF_INLINE void hf_add_conn_events(struct hf_conn_counters *c, __u32 events)
 {
 	if (!c)
@@ -322,6 +342,8 @@ HF_INLINE void hf_add_conn_events(struct hf_conn_counters *c, __u32 events)
 	c->ended += events >> 2 & 1;
 }
 
+/* Counts HF_CONN_* events for the backend, and for the flow's service in the map
+ * `service_answers`. */
 HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32 events)
 {
 	__u32 key = backend;
@@ -357,6 +379,8 @@ HF_INLINE void hf_put_pin(__u64 flow_hash, __u64 pin)
 						      : HF_COUNT_PINS_DISPLACED);
 }
 
+/* Pins a flow that has no pin to f->backend_id. Counts the flow as new or, if the packet is from
+ * the middle of a TCP connection, as adopted. */
 HF_INLINE void hf_create_pin(struct hf_flow *f)
 {
 	enum hf_pin_state state = hf_initial_pin_state(f->packet);
@@ -368,8 +392,8 @@ HF_INLINE void hf_create_pin(struct hf_flow *f)
 	hf_put_pin(f->flow_hash, hf_pin(f->flow_hash, f->backend_id, state));
 }
 
-/* Checks a packet whose flow is about to be pinned. Returns HF_CONTINUE or a drop. The tunnel port
- * is refused, since no service uses it. */
+/* Checks a packet whose flow is about to be pinned. Returns HF_CONTINUE, or a drop if the source
+ * address is invalid or the packet is for the GUE port, which no service may use. */
 HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *table,
 						 const struct hf_packet *p)
 {
@@ -387,8 +411,8 @@ HF_INLINE struct hf_outcome hf_reject_or_drop(const struct hf_service *service)
 				: hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
-/* Marks the flow in `pin_ranges`, so that its later packets look up its pin even if its slot is
- * settled (its home is its choice). */
+/* Packets in a settled slot (one whose home is its choice) skip the flow table, unless the filter
+ * `pin_ranges` shows that they may have a pin. Adds the flow to that filter. */
 HF_INLINE void hf_mark_flow_pinned(const struct hf_flow *f)
 {
 	if (f->service && hf_pool_mode_of(f->service) != HF_POOL_PINS_ALL)
@@ -406,6 +430,8 @@ HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_create_pin(f);
 		return;
 	}
+	/* The new pin takes the same cell, so it inherits the flag that says which bucket that
+	 * is. */
 	pin = hf_pin(f->flow_hash, f->backend_id, hf_initial_pin_state(f->packet)) |
 	      (old & HF_PIN_IN_ALTERNATE);
 	f->is_new = true;
@@ -416,7 +442,7 @@ HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
 }
 
 /* Chooses and pins the backend of a new flow, or of a flow whose pin `old` in `cell` is no longer
- * valid. */
+ * valid. Sets f->backend_id, which is HF_NO_BACKEND if the packet is invalid or can't be served. */
 HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	const struct hf_packet *p = f->packet;
@@ -438,9 +464,9 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_pin_new_flow(f, cell, old);
 }
 
-/* Whether a connection on this backend may be impossible to find without its pin: the backend does
- * not return packets, or its slot may move to one that does not, or a penalty may have diverted the
- * connection from its slot's choice. */
+/* Whether other nodes may be unable to find a connection on this backend without its pin. That is
+ * so if the backend returns no packets, if the slot may move to a backend without a tunnel (which
+ * returns none), or if a penalty may have diverted the connection from its slot's choice. */
 HF_INLINE bool hf_conns_depend_on_pin(__u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
@@ -448,8 +474,9 @@ HF_INLINE bool hf_conns_depend_on_pin(__u16 id)
 	return backend && (!backend->return_support || has_direct_backends || has_penalties);
 }
 
-/* Requests lbnode to share a new connection with other nodes soon. Not static, so that the verifier
- * checks it only once. */
+/* Requests lbnode to export a new connection's pin to other nodes soon. `questions` is the ring to
+ * lbnode, and `second_chances` holds the per-CPU rate limiters. Returns whether the request was
+ * queued. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 {
 	struct hf_early_export request = { .flow_hash = flow_hash };
@@ -492,6 +519,7 @@ HF_INLINE void hf_prefetch_new_flow(const struct hf_flow *f)
 	hf_bucket_prefetch(hf_get_flow_table(), primary);
 	hf_bucket_prefetch(hf_get_flow_table(), hf_alternate_bucket(primary, f->flow_hash >> 8));
 	slot = hf_find_slot(f->service, hf_slot_hash(f->flow_hash));
+	/* BPF has no prefetch instruction, so read the slot and discard the value. */
 	if (slot)
 		*(const volatile __u16 *)&slot->backend;
 }

@@ -1,10 +1,27 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The hot path: forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is clear from
- * their pin (flow table entry) or slot (Maglev table entry). It hands all other packets, unchanged
- * and not counted, to the general path (balance.h). Both paths make the same decision (decide.h),
- * and the hot path caches it for the flow's next packets (flow_cache.h). If a packet has changed
- * its pin here and then proves too big, the general path treats it as a retransmission.
+ * The hot path: forwards plain TCP and UDP packets (valid, unfragmented, no IP options) whose
+ * backend is clear. Other packets go to the general path (balance.h), unchanged and not counted.
+ * Both paths decide with hf_decide() (decide.h). Read this file from its end:
+ *
+ *	hf_run_hot_path()              parses, encapsulates and sends the packet
+ *	  hf_hot_get_entry()           finds the flow in the per-CPU cache (flow_cache.h)
+ *	    hf_hot_fill_entry()        on a miss, finds the service and the backend
+ *	      hf_hot_resolve_backend() calls hf_decide(), and writes the pin
+ *
+ * A pin is a flow table entry. A slot is a Maglev table entry. Most TCP connections have no pin,
+ * and go to their slot's home, the backend that has the slot's unpinned connections. A slot is
+ * settled if its new connections go there, too. If neither pin nor slot is reliable, the flow is
+ * unknown, and another program searches for its backend among backends and other nodes.
+ *
+ * `cached` is the flow's cache entry. Three of its fields have special values:
+ *
+ * - `epoch` is the version of the tables for which the decision holds. 0 matches no version, so the
+ *   flow's next packet gets a new decision.
+ * - `bucket` locates the flow's pin. HF_NO_BUCKET: there is no pin.
+ * - `slot_state` is 0 (HF_SLOT_HAS_NO_HOME) unless the packet goes to its slot's home.
+ *
+ * Most functions return an outcome. HF_CONTINUE means that the hot path goes on with the packet.
  *
  * This folder forwards the packets of new and known flows. Start with decide.h, which finds the
  * backend. classify.h runs before it, and transmit.h after it.
@@ -17,7 +34,14 @@
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/packet/plain.h"
 
-/* The header fields that differ between the packets of a flow, packed into one register. */
+/*
+ * The header fields that differ between the packets of a flow, packed into one register:
+ *
+ *	 39       32 31       24 23   16 15          0
+ *	| l2_length | tcp_flags |  tos  |  IP length  |
+ *
+ * To read a field, shift `bits` down and store the result in a variable of the field's width.
+ */
 struct hf_packed_fields {
 	__u64 bits;
 };
@@ -41,8 +65,9 @@ HF_INLINE struct hf_outcome hf_to_general_path(void)
 	return hf_tail_call_or_pass(HF_PROG_GENERAL);
 }
 
-/* Fills the metadata for a packet of a flow without a pin, and hands it to the search for its
- * backend. */
+/* Hands a packet of an unknown flow without a pin to the program that searches for its backend.
+ * That program needs the parsed packet in the per-CPU metadata, so it is rebuilt there from
+ * `cached` and `fields`. */
 HF_INLINE struct hf_outcome hf_hot_hand_over_unknown(const struct hf_cached_flow *cached,
 						     struct hf_packed_fields fields,
 						     struct hf_flow *f, __u8 family)
@@ -62,9 +87,9 @@ HF_INLINE struct hf_outcome hf_hot_hand_over_unknown(const struct hf_cached_flow
 	return hf_hand_over_unknown(meta, f);
 }
 
-/* Selects and pins the backend of a new flow, and stores it in `cached`. Returns whether there is
- * one. Not static, so that the verifier checks it only once, and it takes no registers from the
- * code for other packets. */
+/* Selects and pins the backend of a new flow, and stores it in `cached`. Returns false if there is
+ * no backend. Not static, so that the verifier checks it only once, and so that it takes no
+ * registers from the code for other packets. */
 __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cached,
 						    const struct hf_service_table *table,
 						    const struct hf_service *service,
@@ -84,14 +109,15 @@ __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cache
 	if (!backend)
 		return false;
 	cached->ttl = hf_outer_ttl_for(service, backend, f.backend_id);
+	/* The packet follows its new pin, so the slot's home does not apply. */
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
 		hf_count_new_flow(cached->backend, cached->service);
 	return true;
 }
 
-/* Refreshes the pin for a packet without SYN. Not static, so that the verifier checks it only
- * once. */
+/* Updates the state and idle count of the flow's pin for a packet without SYN. Not static, so that
+ * the verifier checks it only once. */
 __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *cached,
 						 const struct hf_service *service, __u32 tcp_flags)
 {
@@ -105,9 +131,9 @@ __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *ca
 	return 0;
 }
 
-/* Calls hf_decide() and applies the result. Returns HF_CONTINUE if the packet goes to
- * cached->backend. For packets without SYN, FIN or RST, `tcp_flags` is the constant 0, so that they
- * get shorter code of their own. */
+/* Calls hf_decide(), and creates or updates the flow's pin as it says. Returns HF_CONTINUE if the
+ * packet goes to cached->backend. For packets without SYN, FIN or RST, `tcp_flags` is the constant
+ * 0, so that the compiler makes a shorter copy of this function for them. */
 HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached,
 						   struct hf_packed_fields fields,
 						   struct hf_flow *f, __u8 tcp_flags, __u8 family)
@@ -117,26 +143,32 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 		hf_prefetch_new_flow(f);
 	switch (hf_decide(cached, f, tcp_flags, family)) {
 	case HF_USE_PIN:
+		/* Most packets leave their pin as it is. */
 		if (HF_LIKELY(!tcp_flags && hf_pin_after_packet(cached->pin, 0) == cached->pin))
 			return hf_continue();
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_to_general_path();
+		/* The pin is about to change, so don't cache this decision. */
 		cached->epoch = 0;
 		hf_hot_refresh_pin(cached, f->service, tcp_flags);
 		return hf_continue();
 	case HF_SELECT_NEW:
+		/* The flow is about to get a new pin, so don't cache this decision. */
 		cached->epoch = 0;
 		return hf_hot_select_and_pin(cached, f->table, f->service, tcp_flags)
 			       ? hf_continue()
 			       : hf_to_general_path();
 	case HF_USE_SLOT:
-		/* The SYN bypasses a pin, which changes the decision for the flow's next packet. */
+		/* HF_USE_SLOT for a flow that has a pin means that a SYN bypasses the pin of an
+		 * earlier connection. Only the general path records that for the packets that
+		 * follow. */
 		if (cached->bucket != HF_NO_BUCKET)
 			return hf_to_general_path();
 		if (tcp_flags && cached->slot_state)
 			hf_count_unpinned(cached, tcp_flags);
 		return hf_continue();
 	case HF_START_SEARCH:
+		/* A doubtful pin may have to be deleted first, which the general path does. */
 		return cached->bucket == HF_NO_BUCKET
 			       ? hf_hot_hand_over_unknown(cached, fields, f, family)
 			       : hf_to_general_path();
@@ -149,6 +181,8 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cached,
 						struct hf_flow *f, const struct hf_packet *p)
 {
+	/* The nodes' test packets to VIPs come from special ports, and the general path recognises
+	 * them. */
 	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
 		return hf_to_general_path();
 	f->service = hf_service_in_first_cell(f->table, p);
@@ -162,11 +196,12 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 				       ? hf_to_general_path()
 				       : hf_handle_no_service(f->table, &flow);
 	}
+	/* Only the general path applies a service's `allow` and `deny` lists. */
 	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_continue() : hf_to_general_path();
 }
 
-/* Decides where a packet of the flow in `cached` goes, and stores the decision there. Returns
- * HF_CONTINUE if the hot path can forward the packet. */
+/* Fills the cache entry `cached`, which has only its key so far, with the flow hash and the
+ * decision for this packet. Returns HF_CONTINUE if the hot path can forward the packet. */
 HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
 					      struct hf_packed_fields fields,
 					      const struct hf_packet *p)
@@ -176,7 +211,8 @@ HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
 	struct hf_outcome o = hf_hot_find_service(cached, &f, p);
 
 	if (!HF_LIKELY(hf_should_continue(o))) {
-		cached->family = 0; /* invalidate the entry, which has no flow hash */
+		/* The entry has no flow hash, so make its key match no packet. */
+		cached->family = 0;
 		return o;
 	}
 	cached->epoch = epoch;
@@ -185,13 +221,16 @@ HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
 		o = hf_hot_resolve_backend(cached, fields, &f, fields.bits >> 24, p->family);
 	else if (!hf_try_settled_shortcut(cached, &f, p))
 		o = hf_hot_resolve_backend(cached, fields, &f, 0, p->family);
+	/* Another program will handle the packet, so there is no decision to cache. */
 	if (!hf_should_continue(o))
 		cached->epoch = 0;
 	return o;
 }
 
 /* Finds the packet's cache entry, and makes a new decision unless the cached one is still valid.
- * Each family gets its own copy of this code, in which the length of addresses is a constant. */
+ * Sets *cached and *fields. Returns HF_CONTINUE if the packet goes to the entry's backend. Each
+ * address family gets its own inlined copy of this code, in which the length of addresses is a
+ * constant. */
 HF_INLINE struct hf_outcome hf_hot_get_entry(struct hf_flow_cache *cache, const struct hf_packet *p,
 					     struct hf_cached_flow **cached,
 					     struct hf_packed_fields *fields)
@@ -206,8 +245,8 @@ HF_INLINE struct hf_outcome hf_hot_get_entry(struct hf_flow_cache *cache, const 
 	return hf_hot_fill_entry(*cached, *fields, p);
 }
 
-/* Adds the tunnel and Ethernet headers. `encapsulation` must be a constant, so that all lengths are
- * constants. */
+/* Adds the tunnel and Ethernet headers. Returns false if the packet would exceed the next hop's
+ * MTU, or lacks headroom. `encapsulation` must be a constant, so that all lengths are constants. */
 HF_INLINE bool hf_hot_encapsulate_as(hf_context *ctx, const struct hf_cached_flow *cached,
 				     struct hf_packed_fields fields,
 				     const struct hf_backend *backend,
@@ -262,6 +301,8 @@ HF_INLINE const struct hf_nexthop *hf_hot_encapsulate(hf_context *ctx,
 			       : NULL;
 	case HF_ENCAP_DIRECT_IPV4:
 	case HF_ENCAP_DIRECT_IPV6:
+		/* Direct routing adds no outer header, and the EtherType follows the client's
+		 * packet. So one copy of the code serves both families. */
 		return hf_hot_encapsulate_as(ctx, cached, fields, backend, nexthop,
 					     HF_ENCAP_DIRECT_IPV4)
 			       ? nexthop
@@ -271,15 +312,23 @@ HF_INLINE const struct hf_nexthop *hf_hot_encapsulate(hf_context *ctx,
 	}
 }
 
+/* Adds the packet to the traffic of its service and backend. The lowest 16 bits of `fields` are its
+ * length. `false`: a new flow has been counted already. */
 HF_INLINE void hf_hot_account(const struct hf_cached_flow *cached, struct hf_packed_fields fields)
 {
 	hf_add_traffic(bpf_map_lookup_elem(&service_traffic, &cached->service), fields.bits, false);
 	hf_add_traffic(hf_traffic_of_backend(&cached->backend), fields.bits, false);
 }
 
-/* Hands a packet that could not be encapsulated to the general path. If its pin has just been
- * written and there is no next hop, it is dropped here: the general path would select a backend
- * again, and count the flow twice. */
+/*
+ * Hands a packet that could not be encapsulated to the general path. If the hot path has just
+ * created a pin, the general path finds it, as for a retransmitted packet, and does not count the
+ * flow again.
+ *
+ * There is one exception. If the pin has just been written (cached->epoch is 0) and there is no
+ * next hop, the packet is dropped here. The general path would select a backend again, and count
+ * the flow twice.
+ */
 HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *cached,
 						   struct hf_packed_fields fields)
 {
@@ -291,13 +340,18 @@ HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *
 	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 }
 
-/* Whether the packet may match the trace's filter, or has incremented further counters that the
- * tracer must see. */
+/* Whether the tracer must see this packet. `tracing` has a coarse version of the trace's filter, in
+ * which 0 matches any address or port. */
 HF_INLINE bool hf_is_relevant_to_trace(const struct hf_cached_flow *cached,
 				       struct hf_packed_fields fields, struct hf_outcome o)
 {
+	/* The tracer finds out what a packet did by comparing all counters with their previous
+	 * values. So it must see every packet that may have incremented more than
+	 * HF_COUNT_FORWARDED: one that wrote a pin, opened or closed a connection, or was dropped
+	 * or passed to the kernel. */
 	if (!cached->epoch || hf_has_syn_fin_or_rst(fields) || hf_outcome_action(o) < XDP_TX)
 		return true;
+	/* To save comparisons, tracing.address is the sum of an address's two 64-bit halves. */
 	if (tracing.address && tracing.address != cached->source[0] + cached->source[1] &&
 	    tracing.address != cached->destination[0] + cached->destination[1])
 		return false;
@@ -336,6 +390,7 @@ HF_INLINE int hf_run_hot_path(hf_context *ctx)
 		return hf_apply_outcome(ctx, hf_hot_on_send_failure(cached, fields));
 	hf_hot_account(cached, fields);
 	result = hf_send_to_nexthop(ctx, nexthop);
+	/* For the tracer, the outcome's upper 16 bits carry the slot's state. */
 	result.bits |= cached->slot_state << 16;
 	return hf_count_and_trace(ctx, result,
 				  HF_UNLIKELY(tracing.is_on) &&

@@ -2,7 +2,10 @@
 /*
  * The outcome of processing a packet: continue, return an XDP action, or tail-call another program.
  * Functions only return an outcome, and hf_apply_outcome() in tail_calls.h acts on it. The compiler
- * keeps it in registers, since all of these functions are inlined.
+ * keeps an outcome in a register, since these functions are inlined.
+ *
+ * The hot path is the first program, which forwards ordinary TCP and UDP packets. The programs that
+ * it tail-calls handle all others.
  */
 #ifndef HF_LBNODE_BPF_OUTCOME_H
 #define HF_LBNODE_BPF_OUTCOME_H
@@ -18,10 +21,11 @@ enum hf_next_program {
 	/* The other values are the indexes of the programs to tail-call. */
 	HF_PROG_GENERAL, /* a packet that the hot path does not handle */
 	HF_PROG_FRAGMENT,
-	HF_PROG_TUNNEL,	  /* UDP to the tunnel port */
+	HF_PROG_TUNNEL,	  /* UDP to the GUE port, from another node or a backend */
 	HF_PROG_CLAIM,	  /* a backend reports that it has a connection */
 	HF_PROG_RETURNED, /* a backend has sent the packet back, since it lacks the connection */
-	/* These four are for packets of flows that have no pin (flow table entry). */
+	/* The next four are for packets whose backend is not clear from the flow table or the
+	 * Maglev table. The first one searches for it among backends and other nodes. */
 	HF_PROG_UNKNOWN,
 	HF_PROG_QUIC,	 /* the QUIC connection ID may identify the backend */
 	HF_PROG_SUBFLOW, /* the packet may start a subflow of an MPTCP connection */
@@ -29,9 +33,11 @@ enum hf_next_program {
 	HF_PROG_REJECT,	 /* no backend can serve the packet, and its sender gets an error */
 	HF_PROG_TOO_BIG, /* too big for the tunnel; the sender gets an error with the MTU */
 	HF_PROG_TRACE, /* the outcome is final, and an operator is tracing packets (trace.bpf.c) */
-	/* The headers have been pulled into the first buffer, so the hot path starts again. */
+	/* The headers have been pulled into the frame's first buffer, so the first program runs
+	 * again. */
 	HF_PROG_RESTART,
-	HF_PROG_BARE, /* not IP, but perhaps passed on by another node without a tunnel header */
+	/* Not IP, but perhaps a packet that another node passed on without a tunnel header. */
+	HF_PROG_BARE,
 	HF_PROG_COUNT,
 };
 
@@ -41,9 +47,10 @@ enum hf_next_program {
  *	 31            16 15   12 11    8 7        0
  *	|   max_length   | next  | action | counter |
  *
- * If there is no tail call, the program returns the action, an enum xdp_action, and increments the
- * counter, an enum hf_counter. max_length belongs to HF_PROG_TOO_BIG. For a packet that the hot
- * path forwards without a pin, those bits hold an enum hf_slot_state, for tracing.
+ * `next` is an enum hf_next_program. If it is HF_FINAL, or the tail call fails, the program returns
+ * `action`, an enum xdp_action, and increments `counter`, an enum hf_counter. `max_length` is set
+ * only for HF_PROG_TOO_BIG. In a packet that the hot path has forwarded, the same bits give the
+ * tracer the state of the packet's Maglev table entry (enum hf_slot_state).
  */
 struct hf_outcome {
 	__u32 bits;
@@ -92,15 +99,15 @@ HF_INLINE struct hf_outcome hf_pass(void)
 	return hf_final_outcome(XDP_PASS, HF_COUNT_PASSED);
 }
 
-/* Returns the outcome that tail-calls `next`. If an operator has removed that program, the packet
- * is dropped. */
+/* Returns the outcome that tail-calls `next`. If the tail call fails, because the program is
+ * missing from the program array, the packet is dropped. */
 HF_INLINE struct hf_outcome hf_tail_call_or_drop(enum hf_next_program next)
 {
 	return (struct hf_outcome){ next << 12 | XDP_DROP << 8 | HF_COUNT_DROP_INTERNAL };
 }
 
-/* Returns the outcome that tail-calls `next`, for a packet that may not be for a VIP. If that
- * program is missing, the packet is passed to the kernel. */
+/* Returns the outcome that tail-calls `next`, for a packet that might be for the host itself and
+ * not for a VIP. If the tail call fails, the packet is passed to the kernel. */
 HF_INLINE struct hf_outcome hf_tail_call_or_pass(enum hf_next_program next)
 {
 	return (struct hf_outcome){ next << 12 | XDP_PASS << 8 | HF_COUNT_PASSED };

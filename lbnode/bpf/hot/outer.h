@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Writes the headers that a node puts in front of a packet: the tunnel headers
- * (lib/packet/tunnel.h) and the next hop's Ethernet header. Used for clients' packets, and for this
- * node's own probes.
+ * Writes the headers that a node puts in front of a packet: the tunnel headers, IPIP or GUE
+ * (lib/packet/tunnel.h), and the next hop's Ethernet header. With direct routing there is no tunnel
+ * header. Used for clients' packets, and for this node's own health checks.
  */
 #ifndef HF_LBNODE_BPF_OUTER_H
 #define HF_LBNODE_BPF_OUTER_H
@@ -11,32 +11,38 @@
 #include "lib/packet/tunnel.h"
 
 #define HF_FLOW_LABEL_MASK 0x000fffff
-/* Source ports are taken from the dynamic range (RFC 6335), 49152 to 65535, and from its first
- * half: Azure drops packets from port 65330. */
+/* The range of GUE source ports, 49152 to 57343. That is only the first half of the dynamic range
+ * (RFC 6335), because Azure drops packets from port 65330. */
 #define HF_GUE_PORT_MIN	 0xc000
 #define HF_GUE_PORT_MASK 0x1fff
 
 /* The facts about the inner packet that the outer header needs. They are copied, because the inner
  * packet has moved by the time the header is written. */
 struct hf_inner_info {
+	/* Bits of the flow hash. They go into the outer header, so that ECMP and RSS spread the
+	 * tunnel's flows. */
 	__u32 entropy;
+	/* The length of the inner IP packet. */
 	__u16 length;
 	__u8 tos;
 	__u8 family;
+	/* The length of the Ethernet header and VLAN tags with which the packet arrived. */
 	__u8 l2_length;
-	__u8 ttl;	   /* outer TTL, as in struct hf_outer_header */
+	__u8 ttl;	   /* outer TTL; 0: the default */
 	__u8 option_words; /* number of 32-bit words of private data after the GUE header */
 	/* EtherType for a frame without a tunnel; 0: use that of the packet's family. */
 	__be16 ethertype;
 };
 
-/* GUE private data holds an envelope (the header for a packet passed to another node), or a last
- * chance (a second backend for the receiver to try). This is its maximum length. */
+/* The maximum length of the option, which is the private data after a GUE header, in 32-bit words.
+ * The longest option is a last chance: the address of a second backend for the receiver to try, and
+ * a token for its reply. Packets to other nodes have a shorter one. */
 #define HF_OPTION_WORDS_MAX (HF_LAST_CHANCE6_WORDS + HF_TOKEN_WORDS)
 struct hf_gue_option {
 	__u32 word[HF_OPTION_WORDS_MAX];
 };
 
+/* Whether the backend's address, and so any outer header, is IPv4. */
 HF_INLINE bool hf_is_over_ipv4(__u8 encapsulation)
 {
 	return encapsulation == HF_ENCAP_IPIP_OVER_IPV4 ||
@@ -59,6 +65,7 @@ HF_INLINE __u8 hf_as_gue(__u8 encapsulation)
 	return hf_is_over_ipv4(encapsulation) ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
 }
 
+/* Returns the length of the tunnel headers without any option; 0 for direct routing. */
 HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 {
 	switch (encapsulation) {
@@ -191,7 +198,8 @@ HF_INLINE void *hf_write_ethernet(void *data, const struct hf_nexthop *nexthop, 
 	return vlan + 2;
 }
 
-/* Writes the option after the GUE header, in front of the inner packet. */
+/* Writes `words` words of the option at `at`, between the GUE header and the inner packet. Returns
+ * false if the frame is too short. */
 HF_INLINE bool hf_write_option(void *at, void *end, const struct hf_gue_option *option, __u32 words)
 {
 	for (__u32 i = 0; i < HF_OPTION_WORDS_MAX && i < words; i++) {

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /* Sends a packet through a tunnel: puts the outer header (outer.h) in front of the client's packet,
- * which does not change, and a new Ethernet header in front of that. */
+ * which does not change, and a new Ethernet header in front of that. An option is private data
+ * after a GUE header. */
 #ifndef HF_LBNODE_BPF_TRANSMIT_H
 #define HF_LBNODE_BPF_TRANSMIT_H
 
 #include "lbnode/bpf/hook/frame.h"
 
+/* Copies what the outer header needs to know about the packet. The lowest 8 bits of the flow hash
+ * are left out, since the flow table does not store them. */
 HF_INLINE struct hf_inner_info hf_inner_of(const struct hf_packet *p, __u64 flow_hash)
 {
 	return (struct hf_inner_info){
@@ -39,9 +42,10 @@ HF_INLINE bool hf_write_tunnel(hf_context *ctx, const struct hf_inner_info *in,
 	return true;
 }
 
-/* Sends the packet through the tunnel to a backend or node. If this returns HF_PROG_TOO_BIG, the
- * packet is unchanged. `encapsulation` is the backend's own, or GUE over the same family. `option`
- * is read only if in->option_words is not 0. */
+/* Sends the packet through the tunnel to `backend`, which may also describe another node. If the
+ * packet would exceed the MTU, it stays unchanged, and the outcome is HF_PROG_TOO_BIG with the
+ * largest length that fits. `encapsulation` is the backend's own, or GUE over the same family.
+ * `option` is read only if in->option_words is not 0. */
 HF_INLINE struct hf_outcome hf_transmit(hf_context *ctx, const struct hf_inner_info *in,
 					const struct hf_backend *backend, __u8 encapsulation,
 					const struct hf_gue_option *option)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Looks up in the table of the cluster's nodes whether an address belongs to another node (a peer).
- * For both BPF and user space. */
+/* Looks up whether an address belongs to another node of the cluster (a peer). For both BPF and
+ * user space. The cluster table has an array of peers, and a hash table, `by_address`, of indexes
+ * into that array. The hash table uses linear probing, and index 0 marks an empty cell. */
 #ifndef HF_LBNODE_BPF_CLUSTER_H
 #define HF_LBNODE_BPF_CLUSTER_H
 

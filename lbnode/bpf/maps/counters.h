@@ -4,12 +4,19 @@
  * increments one of the DROP counters. Each event that an operator may have to explain has a
  * counter, too.
  *
- * X(NAME, "explanation"): `lbnode --stats` prints the explanation beside the number.
+ * X(NAME, "explanation"): `lbnode --stats` prints the explanation beside the number. The
+ * explanations use these terms:
  *
- * Terms: a pin is a flow table entry, and a record is its copy on other nodes, the flow's owners. A
- * slot's choice is the backend in a Maglev table entry. An envelope is the tunnel in which a node
- * passes a packet of an unknown flow to another node. A claim is a backend's report that it has a
- * connection.
+ * - A slot is a Maglev table entry, and its choice is the backend that it gives new flows.
+ * - A pin is a flow table entry. It is weak until its flow has proved to be alive, and silent while
+ *   the flow is idle. A record is a pin's copy on other nodes, the flow's owners.
+ * - A flow is unknown if neither a pin nor its slot gives a reliable backend. The node then tries
+ *   backends, which send the packet back if they lack the connection.
+ * - In a second chance, the node passes such a packet to another node, in a tunnel header called an
+ *   envelope. A tag authenticates the envelope.
+ * - In a last chance, a backend forwards the packet to a second one if it lacks the connection. The
+ *   backend that has it reports so in a claim, which a token from the node authenticates.
+ * - A cookie is a backend's ID, encoded in its TCP timestamps.
  */
 #ifndef HF_LBNODE_BPF_COUNTERS_H
 #define HF_LBNODE_BPF_COUNTERS_H
@@ -85,7 +92,8 @@
 
 enum hf_counter { HF_COUNTERS(HF_COUNTER_ENUM) HF_COUNTER_END };
 
-/* lbnode's own counters, of the records and queries that it exchanges with other nodes. */
+/* The counters of the daemon, lbnode, for the records and queries that it exchanges with other
+ * nodes. The daemon syncd carries these messages. */
 #define HF_SHARING_COUNTERS(X)                                                                    \
 	X(RECORDS_EXPORTED, "records of this node's flows, given to syncd for the first time")    \
 	X(RECORDS_EXCEPTIONS, "of those, records whose backend is not the slot's choice")         \

@@ -17,17 +17,20 @@ struct hf_filter_key {
 	__u64 high, low;
 };
 
-/* Locates a list's ranges of one address family. They are consecutive cells in ascending order, and
- * don't overlap. */
+/* Locates the ranges that one list has for one address family. They are consecutive cells in
+ * ascending order, and don't overlap. */
 struct hf_filter_list {
 	__u32 first; /* index of the first cell; 0: there is no such list */
 	__u32 count;
 };
 
+/* An element of the array. Its index determines which half of the union applies. */
 union hf_filter_cell {
+	/* A service's cell. The service can have two lists of each kind. */
 	struct {
 		struct hf_filter_list allow[2], deny[2];
 	};
+	/* A range of addresses, including both ends. */
 	struct {
 		struct hf_filter_key first, last;
 	};

@@ -2,16 +2,19 @@
 /*
  * A per-CPU cache of recent flows and their forwarding decisions. Packets of a flow arrive in
  * trains, and the costly results are the same for all of them: the flow hash, the service and the
- * backend. The cache is per CPU, so nobody can read a half-written entry.
+ * backend. The cache is per CPU, so nobody can read a half-written entry. It is direct-mapped, and
+ * stored in the map `recent`.
  *
  * A decision depends only on these inputs, whose changes are detected as follows:
  *
  * - Addresses, ports and protocol are compared.
  * - Packets with SYN, FIN or RST always get a new decision.
  * - The flow's pin (flow table entry) is compared, since other CPUs change pins as well.
- * - If a flow is wrongly cached as having no pin, the backend sends the packet back.
- * - Only lbnode writes services, Maglev tables, and the states and next hops of backends. It
- *   increments `epoch` after each iteration of its event loop, whatever it has done.
+ * - A pin that is created later goes unnoticed. That is harmless: if the cached backend is wrong,
+ *   it sends the packet back, and the node searches for the right one.
+ * - Only the daemon, lbnode, writes services, Maglev tables, and the states and next hops of
+ *   backends. It increments the global variable `epoch` after each iteration of its event loop,
+ *   whatever it has done. A decision is valid only for the epoch in its entry; 0 there means none.
  *
  * The addresses, VLAN tags and MTU for sending are not cached, but read for each packet.
  */
@@ -35,8 +38,9 @@ HF_INLINE struct hf_flow_cache *hf_get_flow_cache(void)
 	return bpf_map_lookup_elem(&recent, &zero);
 }
 
-/* Returns the entry to which the packet's flow hashes. The factor spreads consecutive ports and
- * addresses evenly, although they are in network order. */
+/* Returns the cache entry for the packet's flow. This cheap hash covers only the ports and the last
+ * word of the source address. Its factor spreads consecutive ports and addresses evenly, although
+ * they are in network order. */
 HF_INLINE struct hf_cached_flow *hf_cache_entry_for(struct hf_flow_cache *cache,
 						    const struct hf_packet *p)
 {
@@ -68,8 +72,8 @@ HF_INLINE void hf_cache_set_key(struct hf_cached_flow *cached, const struct hf_p
 	cached->family = p->family;
 }
 
-/* Returns the entry's addresses, ports and protocol. They are read again, so that the compiler does
- * not keep them on the stack. */
+/* Returns a packet that has only the entry's addresses, ports and protocol. The barrier makes the
+ * compiler read them from the entry again, instead of holding earlier copies on the stack. */
 HF_INLINE struct hf_packet hf_cached_tuple(const struct hf_cached_flow *cached, __u8 family)
 {
 	struct hf_packet p = { .family = family };
@@ -102,22 +106,26 @@ HF_INLINE struct hf_cached_flow *hf_cache_lookup(const struct hf_packet *p)
 	return cached;
 }
 
-/* Returns the flow table cell of the entry's pin, or NULL if it has none. */
+/* Returns the place in the flow table that holds the entry's pin, or NULL if it has no pin. In that
+ * case cached->bucket is HF_NO_BUCKET, for which the look-up fails. */
 HF_INLINE __u64 *hf_cached_pin_cell(const struct hf_cached_flow *cached)
 {
-	/* Linux 6.1 accepts no map key inside a global function's argument. */
+	/* Copy the key to the stack. Linux 6.1's verifier refuses a map key that points into an
+	 * argument of a global function. */
 	const __u32 key = cached->bucket;
 	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &key);
 
 	return bucket ? hf_cell_at(bucket, cached->position) : NULL;
 }
 
+/* A kernel type that exists only on x86. It serves to detect the architecture when the program is
+ * loaded. */
 struct cpuinfo_x86 {
 };
 
-/* Returns the current epoch, which must be read before any table. Only x86 keeps loads in order by
- * itself; it is detected by the kernel type cpuinfo_x86. Elsewhere an atomic exchange serves as the
- * barrier that BPF lacks. */
+/* Returns the current epoch. It must be read before any table, or an old decision could be cached
+ * under a new epoch. Only x86 keeps loads in order by itself. Elsewhere, an atomic exchange on a
+ * dummy variable serves as the memory barrier that BPF lacks. */
 HF_INLINE __u32 hf_read_epoch(void)
 {
 	const __u32 now = *(volatile __u32 *)&epoch;
@@ -127,12 +135,14 @@ HF_INLINE __u32 hf_read_epoch(void)
 	return now;
 }
 
-/* Whether the entry's decision is still valid. */
+/* Whether the entry's decision is still valid: the epoch is the same, and so is the flow's pin, if
+ * it had one. */
 HF_INLINE bool hf_cache_is_valid(const struct hf_cached_flow *cached)
 {
 	struct hf_bucket *bucket;
 
-	/* No table is read for a decision here, so no barrier is needed. */
+	/* Unlike hf_read_epoch(), this read needs no memory barrier, since no new decision is made
+	 * from the tables. */
 	if (cached->epoch != *(volatile __u32 *)&epoch)
 		return false;
 	bucket = bpf_map_lookup_elem(&flows, &cached->bucket);

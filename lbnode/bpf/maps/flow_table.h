@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Look-up and insertion in the flow table, for both BPF and user space. Each entry, a pin, is one
- * 64-bit word in a cell of the flow's primary or alternate bucket. The tag is the part of the flow
- * hash that the pin stores. A pin is assured once its flow has proved to be alive, as in conntrack.
- * pin.h has the details.
+ * Look-up and insertion in the flow table, for both BPF and user space. It is a lock-free hash
+ * table with two buckets per flow, a primary and an alternate one. A bucket has eight cells.
+ *
+ * A cell holds 0, or an entry, which is called a pin: one 64-bit word that is replaced by
+ * compare-and-swap. A pin has a tag (a part of the flow hash), a backend, a state, and an idle
+ * count from 0 to 15, which rises while the flow has no packets. As in conntrack, an established
+ * pin is assured once its flow has proved to be alive. pin.h has the details.
  */
 #ifndef HF_LBNODE_BPF_FLOW_TABLE_H
 #define HF_LBNODE_BPF_FLOW_TABLE_H
@@ -53,6 +56,8 @@ HF_INLINE __u32 hf_bucket_search(const struct hf_bucket *bucket, __u64 tag)
 
 	HF_UNROLL
 	for (int i = HF_BUCKET_PINS - 1; i >= 0; i--) {
+		/* If the tags are equal, this wraps around and sets the top bit, which is shifted
+		 * into `matches`. */
 		__u64 difference = (hf_pin_tag(hf_pin_read(&bucket->pin[i])) ^ tag) - 1;
 
 		HF_OPAQUE(difference); /* otherwise the compiler would turn this into branches */
@@ -71,8 +76,9 @@ HF_INLINE void hf_bucket_prefetch(struct hf_flow_table table, __u32 index)
 		hf_pin_read(bucket->pin);
 }
 
-/* Returns the cell with this tag in the bucket at `index`, or NULL. Checks the tag's preferred cell
- * first (hf_bucket_cheapest()), where most pins are. */
+/* Returns the cell with this tag in the bucket at `index`, or NULL. Stores the pin that it has read
+ * in *pin, and the cell's position in *position. Most pins are in their preferred cell, which the
+ * tag's lowest bits select, so that cell is checked first. */
 HF_INLINE __u64 *hf_bucket_find(struct hf_flow_table table, __u32 index, __u64 tag, __u64 *pin,
 				__u32 *position)
 {
@@ -86,7 +92,8 @@ HF_INLINE __u64 *hf_bucket_find(struct hf_flow_table table, __u32 index, __u64 t
 	*pin = hf_pin_read(cell);
 	if (HF_LIKELY(hf_pin_has_tag(*pin, tag)))
 		return cell;
-	/* The flow is probably unknown, so both of its buckets are needed. */
+	/* The preferred cell is empty, so the flow probably has no pin, and its other bucket will
+	 * have to be searched, too. */
 	if (!*pin)
 		hf_bucket_prefetch(table, hf_alternate_bucket(index, tag));
 	*position = hf_bucket_search(bucket, tag);
@@ -117,18 +124,20 @@ HF_INLINE __u64 *hf_flow_find(struct hf_flow_table table, __u64 flow_hash, __u64
 	return hf_flow_locate(table, flow_hash, pin, &bucket, &position);
 }
 
-/* The cost of evicting a pin. Free cells cost nothing. Then come pins in states that are never
- * assured, unassured established pins, and assured pins. Within each class, the longest idle is the
- * cheapest. Each value is the lowest cost of its class. */
+/* The cost of evicting a pin. There are four classes, from cheap to costly: free cells (0), pins in
+ * states that can't become assured, such as half-open ones (1 to 16), unassured established pins
+ * (17 to 32), and assured pins (41 to 48). Within a class, the pin that has been idle longest is
+ * the cheapest. Each enumerator is the lowest cost of its class. */
 enum hf_eviction_cost {
 	HF_COST_ESTABLISHED = 17,
 	HF_COST_ASSURED = 41,
-	/* assured, and used in the last step of its idle count: never evicted. */
+	/* Assured, and its idle count has only just begun to rise. Such a pin is never evicted. */
 	HF_COST_ACTIVE = 45,
 };
 
-/* Returns the cost of evicting the pin. Branch-free: a processor could not predict the branches,
- * and the verifier would follow each. */
+/* Returns the cost of evicting the pin: 0 for a free cell, or else 16 per class, less the idle
+ * count. Branch-free: a processor could not predict the branches, and the verifier would follow
+ * each. */
 HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 {
 	__u64 is_used = (pin | -pin) >> 63,
@@ -138,15 +147,17 @@ HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 	       (16 * (1 + can_be_assured + hf_pin_is_assured(pin)) - (pin & HF_PIN_IDLE_MASK));
 }
 
-/* Returns the index of the bucket's cheapest cell, and stores its cost in *cost. The tag chooses
- * among equally cheap cells. Otherwise all new flows of a flood would take the same cell, and each
- * would replace the one before it. */
+/* Returns the index of the bucket's cheapest cell, and stores its cost in *cost. Among equally
+ * cheap cells, the tag's preferred one wins. Without this, all new flows of a flood would take the
+ * same cell, and each would evict the one before it. */
 HF_INLINE __u32 hf_bucket_cheapest(const struct hf_bucket *bucket, __u64 tag, __u32 *cost)
 {
 	__s64 best = (__s64)64 << 8; /* above any cost */
 
 	HF_UNROLL
 	for (int i = 0; i < HF_BUCKET_PINS; i++) {
+		/* Minimise cost << 8 | rank. The rank is 0 for the preferred cell, and another XOR
+		 * with the tag turns it back into the index. */
 		__u64 rank = i ^ (tag & (HF_BUCKET_PINS - 1));
 		__s64 difference =
 			(__s64)(hf_pin_eviction_cost(hf_pin_read(&bucket->pin[i])) << 8 | rank) -
@@ -209,9 +220,10 @@ HF_INLINE enum hf_insert_result hf_flow_insert(struct hf_flow_table table, __u64
 					  : HF_INSERT_FAILED;
 }
 
-/* Moves the established pin in `cell`, of the bucket at `index`, to its alternate bucket, and puts
- * `pin` in its place. Pins only move out of their primary bucket, so a look-up that misses one
- * there during the move finds it in the alternate bucket. */
+/* Makes space for `pin` in `cell`, which is in the bucket at `index`, by moving the established pin
+ * there to its alternate bucket. Fails if that pin is already in its alternate bucket. Pins move
+ * only in this direction, so a concurrent look-up, which reads the primary bucket first, can't miss
+ * one. */
 HF_INLINE enum hf_insert_result hf_flow_relocate(struct hf_flow_table table, __u32 index,
 						 __u64 *cell, __u64 pin)
 {
@@ -229,16 +241,17 @@ HF_INLINE enum hf_insert_result hf_flow_relocate(struct hf_flow_table table, __u
 		return HF_INSERT_FAILED;
 	if (hf_pin_swap(cell, resident, pin))
 		return old ? HF_INSERTED_EVICTING : HF_INSERTED;
-	/* undo: a packet has changed the original pin meanwhile. */
+	/* A packet has changed the original pin meanwhile, so remove its copy again. */
 	hf_pin_swap(&alternate->pin[position], moved, 0);
 	return HF_INSERT_FAILED;
 }
 
-#define HF_RELOCATE_ATTEMPTS 2 /* one of two pins can nearly always move */
+#define HF_RELOCATE_ATTEMPTS 2 /* at least one of two pins can nearly always move */
 
-/* Inserts a pin for which hf_flow_insert() has found no cell. Relocates an established pin or, if
- * that fails, evicts the cheapest pin whose cost is below `limit`. A flood gains only one such cell
- * per bucket, because its next packet evicts its own last pin. */
+/* Inserts a pin for which hf_flow_insert() has found only established pins. Moves one of them to
+ * its alternate bucket or, if that fails, evicts the cheapest one if its cost is below `limit`. A
+ * flood can evict only one established pin per bucket, because from then on the flood's own pin is
+ * the cheapest there. */
 HF_INLINE enum hf_insert_result hf_flow_force_insert(struct hf_flow_table table, __u64 flow_hash,
 						     __u64 pin, enum hf_eviction_cost limit)
 {
@@ -249,6 +262,8 @@ HF_INLINE enum hf_insert_result hf_flow_force_insert(struct hf_flow_table table,
 	if (!bucket)
 		return HF_INSERT_FAILED;
 	position = hf_bucket_cheapest(bucket, hf_pin_tag(pin), &cost);
+	/* The bucket has a cheap cell, so hf_flow_insert() only lost a race with another CPU. That
+	 * is no reason to disturb an established pin. */
 	if (cost < HF_COST_ESTABLISHED)
 		return HF_INSERT_FAILED;
 	for (__u32 i = 0; i < HF_RELOCATE_ATTEMPTS && inserted == HF_INSERT_FAILED; i++)

@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * All maps and global variables of the data plane. Only `flows` and `marks` outlive their program.
- * A new lbnode fills all others before it switches to them and to its program in one step
- * (lbnode/dataplane/dataplane.h). Where a size is written as 1, lbnode sets it from the
- * configuration.
+ * All maps and global variables of the data plane. The daemon, lbnode, loads and fills them. Only
+ * `flows` and `marks` are shared with the program of the next lbnode. A new lbnode fills all others
+ * before it switches to them and to its program in one step (lbnode/dataplane/dataplane.h). lbnode
+ * also sets the sizes of these two maps and of the inner tables, which are written as 1 here.
+ *
+ * - A pin is a flow table entry. lbnode exports pins to other nodes.
+ * - A slot is an entry of a pool's Maglev table. Most TCP connections have no pin, and go by their
+ *   slot alone.
+ * - lbhost is the agent on a backend. It reports a list of its connections, and returns (sends
+ *   back) a packet for which it has no connection. The node then tries other backends.
+ * - A cookie is a backend's server ID, encoded in its TCP timestamps.
  *
  * This folder has the data plane's state, and the look-ups in it. lbnode includes most of its
- * headers, too. Read types.h and pin.h next. A pin is a flow table entry, a slot is an entry of a
- * pool's Maglev table, and lbhost is the agent on a backend.
+ * headers, too. Read types.h and pin.h next.
  */
 #ifndef HF_LBNODE_BPF_MAPS_H
 #define HF_LBNODE_BPF_MAPS_H
@@ -29,12 +35,14 @@
  * tc (lib/bpf/skeleton.h). */
 
 /* Constants that lbnode sets before it loads the program, so that the verifier knows their values.
- */
+ * `flow_key` is the key of the flow hash. */
 const volatile struct hf_sip_key flow_key = {};
 /* Key for hashing sources to their cells in `limits`. */
 const volatile struct hf_sip_key limit_key = {};
+/* The number of buckets in `flows`. */
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
 const volatile __u32 jiffy_us = 1000; /* length of a jiffy, which BPF can't find out */
+/* The AES tables for decoding encrypted QUIC connection IDs. */
 const volatile struct hf_aes_box aes_encrypt = {};
 const volatile struct hf_aes_box aes_decrypt = {};
 /* Whether to drop packets for a VIP's ports that have no service. Set if VIPs are not local
@@ -44,39 +52,45 @@ const volatile bool drops_other_ports = false;
 /* This node's MAC addresses, written by lbnode; 0 ends the list. */
 __u64 macs[HF_MACS_MAX] = {};
 
-/* Written by lbnode: the kernel's id of the map `devices`, and the inode number of the network
- * namespace. */
+/* The kernel's id of the map `devices`, and the inode number of this node's network namespace. With
+ * these, tracepoints recognise this node's packets (other/lost.h). */
 __u32 devices_id = 0;
 __u32 own_namespace = 0;
 
 /* The time of day minus CLOCK_MONOTONIC, in milliseconds. */
 __u32 realtime_offset_ms = 0;
 
-/* The version of the tables, which invalidates the flow cache (flow_cache.h). lbnode increments it
- * after each change. Never 0. */
+/* The version of the tables. lbnode increments it after each change, which invalidates the flow
+ * cache (flow_cache.h). Never 0. */
 __u32 epoch = 1;
 
-/* Per-pool state, indexed by pool id and written by lbnode. */
+/* By pool id: whether the pool's TCP flows need pins. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
+/* By pool id: the backends whose connection list this node lacks. */
 struct hf_unlisted_backends unlisted_backends[HF_MAX_POOLS] = {};
+/* Each pool's backends that return packets. */
 struct hf_returning_backends returning_backends = {};
-bool has_failed_over[HF_MAX_POOLS] = {}; /* result of hf_usable_has_failed_over() */
-/* By pool id: whether other nodes may choose different backends, in any slot
+/* By pool id: whether a backend is down and its connections are being reset, while at most one
+ * backend is left that may have connections. */
+bool has_failed_over[HF_MAX_POOLS] = {};
+/* By pool id: whether other nodes may have another Maglev table for the pool
  * (flows/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
 
-/* By backend id, written by lbnode: the services whose sockets its lbhost has seen. Like
+/* By backend id: a mask of the services whose sockets its lbhost has seen (hf_service_bit()). Like
  * `visible_services` in struct hf_backend, but not reset when lbhost restarts. */
 __u32 ever_visible_services[HF_MAX_BACKENDS] = {};
 
+/* A filter that shows which flows may have a pin (pin_ranges.h). */
 struct hf_pin_ranges pin_ranges = {};
 
-/* Derived from `backends`: whether any backend has ever returned packets, had no tunnel, or been on
- * a link of this node. `tunnel_sources` has the hf_address_hash() of each tunnel's source, indexed
- * by that hash modulo HF_SOURCE_CELLS. */
+/* Whether any backend has ever returned packets, had no tunnel, or been on a link of this node.
+ * lbnode derives these from `backends`. */
 bool has_returning_backends = false;
 bool has_direct_backends = false;
 bool has_backends_on_link = false;
+/* The hf_address_hash() of each source address of this node's tunnels, at the index of that hash
+ * modulo HF_SOURCE_CELLS. Returned packets are addressed to these. */
 __u32 tunnel_sources[HF_SOURCE_CELLS] = {};
 
 /* The interface on which this machine's lbhost receives tunnel packets; 0: this machine is not a
@@ -85,36 +99,43 @@ __u32 backend_interface = 0;
 /* The ifindexes of HF_NODE_LINK and HF_HOST_LINK, the two ends of the node's veth pair. */
 __u32 node_link_ifindex = 0;
 __u32 host_link_ifindex = 0;
-/* The length of the longest packet that was too big, until lbnode has read it. */
+/* The length of the longest packet that was too big for its tunnel since lbnode last read this
+ * variable. */
 __u32 longest_too_big = 0;
-/* hf_address_hash() of the source of the last packet that was too big; 0: that packet was
- * fragmented. */
+/* The hf_address_hash() of the sender of the last packet that was too big for its tunnel; 0 if
+ * lbnode fragmented that packet. */
 __u32 too_big_sender = 0;
 /* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns = 0;
-/* Whether some node may run a release that never sends a packet back to the node that passed it
- * on. */
+/* Whether some node may run an older release. Such a node never sends a packet of an unknown flow
+ * back to the node that passed it on. */
 bool has_older_peers = false;
-/* Whether lbnode has stopped, or can't send the fragments that it makes. */
+/* Set if oversized IPv4 packets can't be fragmented, because lbnode has stopped or can't send the
+ * fragments. */
 bool lacks_fragmenter = false;
 /* When lbnode last finished an iteration of its event loop, as hf_clock_ms(); 0: never. */
 __u32 lbnode_heartbeat_ms = 0;
 
-/* A lossy set of recently seen flows (rate_limit.h). One part of a flow hash selects the cell,
- * which stores another part. */
+/* The size of `flow_history`, a lossy set of recent events of flows (rate_limit.h). One part of a
+ * flow hash selects the cell, which stores another part. */
 #define HF_HISTORY_CELLS (1 << 18)
 __u16 flow_history[HF_HISTORY_CELLS] = {};
-/* Stray packets were dropped shortly before this value of `epoch`. */
+/* When a flood of stray packets (which no backend has a connection for) counts as over, as a value
+ * of `epoch`. Each stray that is dropped moves it ahead. */
 __u32 stray_drop_end_epoch = 0;
 
-/* Node-wide rate limiters: the time up to which each rate has been used (rate_limit.h). */
+/* Rate limiters for the whole node (rate_limit.h): for tries of all backends of a pool, for packets
+ * that lbnode fragments, and for those that it fragments without reporting them. Each holds the
+ * time up to which its rate has been used. */
 __u64 pool_tries_until = 0;
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
 
-/* trace.bpf.c shares this variable, which has a map of its own. */
+/* Whether packets are being traced, and which ones. The variable has its own section, and so its
+ * own map, which the tracer (trace.bpf.c) shares. */
 struct hf_trace_gate tracing SEC(".data.trace");
 
+/* The flow table: an array of buckets of pins (pin.h). */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);
@@ -123,8 +144,8 @@ struct {
 	__type(value, struct hf_bucket);
 } flows SEC(".maps");
 
-/* The export state of each pin, parallel to `flows` and with as many entries. Only lbnode uses it.
- * Like `flows`, it outlives the program. */
+/* For each pin in `flows`, at the same index: when it was last exported to other nodes. Only lbnode
+ * uses this map. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);
@@ -133,7 +154,8 @@ struct {
 	__type(value, struct hf_bucket_export_state);
 } marks SEC(".maps");
 
-/* lbnode's counters, which are not per CPU. */
+/* lbnode's counters of the pins and queries that it exchanges with other nodes, by enum
+ * hf_sharing_counter. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);
@@ -161,7 +183,7 @@ struct service_table {
 	__uint(value_size, sizeof(struct hf_service_table));
 };
 
-/* The active service table, and sometimes the previous one. */
+/* The active service table and, for a while after some changes, the previous one. */
 HF_MAP_OF_MAPS(struct service_table, HF_SERVICE_TABLES) services SEC(".maps");
 
 struct filter_table {
@@ -172,8 +194,8 @@ struct filter_table {
 	__uint(value_size, sizeof(union hf_filter_cell));
 };
 
-/* One element, or none: the table of `allow` and `deny` lists. has_filter[] shows by service id
- * whether a service has any. */
+/* One element, or none: the table of all services' `allow` and `deny` lists. has_filter[] shows by
+ * service id whether a service has any such list. */
 HF_MAP_OF_MAPS(struct filter_table, 1) filters SEC(".maps");
 bool has_filter[HF_MAX_SERVICES] = {};
 
@@ -204,12 +226,13 @@ struct small_summary {
 	__uint(value_size, HF_SMALL_SUMMARY_BYTES);
 };
 
-/* By pool id: the summary (struct hf_summary), for pools whose flows may go without pins. There are
- * two maps, because the kernel inlines the look-up only if all of a map's tables have the same
- * size. */
+/* By pool id: a compact copy of its Maglev table (struct hf_summary), for pools whose flows may go
+ * without pins. Small and large copies have separate maps, because the kernel inlines the look-up
+ * only if all of a map's inner tables have the same size. */
 HF_MAP_OF_MAPS(struct small_summary, HF_MAX_POOLS) small_summaries SEC(".maps");
 HF_MAP_OF_MAPS(struct pool_summary, HF_MAX_POOLS) summaries SEC(".maps");
 
+/* By backend id: its address, tunnel and state. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);
@@ -218,15 +241,17 @@ struct {
 	__type(value, struct hf_backend);
 } backends SEC(".maps");
 
-/* By hf_member_state_key() of pool and backend: an enum hf_pool_member_state. Only backends with
- * `has_per_pool_state` have entries: their pools share a tunnel endpoint, but not its state. */
+/* The state of a backend in one pool (enum hf_pool_member_state), by hf_member_state_key(). Only
+ * backends whose state differs between their pools have entries; they have the flag
+ * `has_per_pool_state`. */
 HF_GROWING_MAP(standings, HASH, BPF_F_NO_PREALLOC, __u32, __u32, 16384);
 
-/* The share of new flows that a backend gets while it has a penalty, or has just had one
- * (penalties.h). */
+/* The share of new flows that a backend gets while it has a penalty for failing its clients, or has
+ * just had one (penalties.h). */
 HF_SPARSE_MAP(__u64, __u32, HF_PENALTY_ENTRIES) penalties SEC(".maps");
 bool has_penalties = false;
 
+/* The next hops of backends and other nodes, indexed by `nexthop` in struct hf_backend. */
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
 /* By pool id: the format of QUIC connection IDs, for pools in which these identify the backend. */
@@ -235,7 +260,8 @@ HF_SPARSE_MAP(__u32, struct hf_quic_formats, HF_MAX_POOLS) quic_formats SEC(".ma
 /* By pool id: the format of its TCP timestamp cookies. */
 HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
 
-/* By a part of the flow hash: the last flow that was routed by its cookie, and when (old_host/). */
+/* By a part of the flow hash: the last flow that was routed by its cookie, and when. Only for
+ * backends whose lbhost is too old to return packets (old_host/cookie_return.h). */
 HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
 
 /* Maps the server ID in a QUIC connection ID or a cookie to a backend id. */
@@ -251,7 +277,7 @@ struct cluster_table {
 	__uint(value_size, sizeof(struct hf_cluster));
 };
 
-/* One element: the cluster as lbnode last reported it, or none. */
+/* One element, or none: the table of the cluster's nodes. */
 HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 
 /* One element: the current packet's metadata, for the program that is tail-called. */
@@ -260,25 +286,28 @@ HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 /* One element: this CPU's flow cache (flow_cache.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_flow_cache, 1) recent SEC(".maps");
 
-/* To lbnode: struct hf_flow_query, struct hf_urgent_export and struct hf_early_export. */
+/* The ring for the data plane's requests to lbnode: queries for a flow's backend (struct
+ * hf_flow_query), and requests to export a pin (struct hf_urgent_export, struct
+ * hf_early_export). */
 HF_RING(1 << 18) questions SEC(".maps");
 
-/* To lbnode: struct hf_claim_event, and probes. This ring is separate so that backends that send
- * too many claims can't crowd out queries. */
+/* The ring for claims, in which backends report that they have a connection (struct
+ * hf_claim_event), and for probes that have arrived. It is separate from `questions`, so that
+ * backends can't crowd out queries. */
 HF_RING(1 << 16) claims SEC(".maps");
 
-/* By a part of the flow hash: the last flow for which a query was sent to lbnode, and when
- * (unknown.h). */
+/* The map `asked` limits how often lbnode is queried about one flow (unknown.h). A part of the flow
+ * hash selects the cell, which holds the last such flow and the time. */
 #define HF_QUERY_TIME_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_QUERY_TIME_CELLS) asked SEC(".maps");
 
-/* By a part of the flow hash: the last flow whose next packet is to be rejected
- * (deferred_reject.h). */
+/* The map `refusals` holds flows whose next packet is to be rejected (deferred_reject.h). A part of
+ * the flow hash selects the cell. */
 #define HF_REFUSAL_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_REFUSAL_CELLS) refusals SEC(".maps");
 
-/* By a part of the flow hash: the last flow that began on a port whose previous connection still
- * has a pin, and when (subflow.h). */
+/* The map `handshakes` holds MPTCP flows that have begun on a port whose previous connection still
+ * has a pin, and the time of their SYN (subflow.h). A part of the flow hash selects the cell. */
 #define HF_HANDSHAKE_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_HANDSHAKE_CELLS) handshakes SEC(".maps");
 
@@ -297,22 +326,27 @@ struct {
  * source has used its rate (rate_limit.h). */
 HF_MAP(ARRAY, __u64, HF_LIMIT_CELLS) limits SEC(".maps");
 
-/* Per-CPU rate limiters for all sources together, indexed by enum hf_cpu_limit. */
+/* Per-CPU rate limiters for all sources together, indexed by enum hf_cpu_limit. The map is named
+ * for the first of them, which limits second chances: packets that are passed to other nodes. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_CPU_LIMITS) second_chances SEC(".maps");
 
-/* Rate limiters for new connections that get a pin only as a sample: by backend, then by service,
- * and then one for all. */
+/* Rate limiters for sampled connections, which get a pin only so that passive health checks can
+ * watch them. There is one per backend id, then one per service id, and then one for the whole
+ * node. */
 HF_MAP(ARRAY, __u64, HF_SAMPLE_CELL_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */
 HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_datagram_entry, 2048);
 
-/* To lbnode: packets for it to queue, or to fragment. */
+/* The ring for packets that lbnode is to queue for a while, or to fragment. */
 HF_RING(1 << 20) held SEC(".maps");
 
+/* The packet counters, by enum hf_counter. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
+/* By service id: its traffic, and how many of its TCP connections began, were answered and
+ * ended. */
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_MAX_SERVICES) service_answers SEC(".maps");
@@ -352,7 +386,7 @@ HF_INLINE struct hf_conn_counters *hf_connections_of_backend(const __u32 *id)
 	return &extra->connections;
 }
 
-/* A coarse clock, used only off the hot path. */
+/* Returns the time in microseconds, with the resolution of a jiffy. The hot path reads no clock. */
 HF_INLINE __u64 hf_coarse_us(void)
 {
 	return bpf_jiffies64() * jiffy_us;
@@ -363,11 +397,14 @@ HF_INLINE __u32 hf_clock_ms(void)
 	return bpf_ktime_get_ns() / 1000000;
 }
 
+/* Whether lbnode's event loop has not run for more than `ms` milliseconds. */
 HF_INLINE bool hf_is_lbnode_stalled_for(__s32 ms)
 {
 	return lbnode_heartbeat_ms && (__s32)(hf_clock_ms() - lbnode_heartbeat_ms) > ms;
 }
 
+/* Returns the number of the current period of 67 s. The tokens that authenticate backends' replies
+ * are computed from it, and so expire. */
 HF_INLINE __u32 hf_token_window(void)
 {
 	return hf_coarse_us() >> HF_TOKEN_SHIFT;

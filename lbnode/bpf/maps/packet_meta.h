@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Metadata of the current packet. The first program fills it before a tail call, and all later
- * programs on the same CPU read it. It holds no pointers, so a map can store it.
+ * Metadata of the current packet, in a per-CPU map. The first BPF program fills it before a tail
+ * call, and all later programs read it. It holds no pointers, so a map can store it.
+ *
+ * Most fields serve the search for the backend of a flow that the node does not know. In that
+ * search, the packet is sent to backends, which send it back if they lack the connection, and is
+ * passed to other nodes. The origin is the node that got the packet from the router.
  */
 #ifndef HF_LBNODE_BPF_MAPS_PACKET_META_H
 #define HF_LBNODE_BPF_MAPS_PACKET_META_H
@@ -21,20 +25,21 @@ struct hf_packet_meta {
 	struct hf_packet packet;
 	__u8 parsed; /* enum hf_parsed */
 	__u8 kind;   /* enum hf_packet_kind */
+	/* The flow's IP protocol. For an ICMP error, that of the quoted packet. */
 	__u8 flow_protocol;
 	bool may_have_pin;  /* false: the flow is known to have no pin (flow table entry) */
 	__u64 flow_hash;    /* for a non-first fragment, the same as datagram_key */
 	__u64 datagram_key; /* for a fragment: its key in the map `fragments` */
-	__u32 service;	    /* index of the flow's service in the service table */
-	__u32 origin;	    /* id of the node that first received the packet from the router */
+	__u32 service;	    /* the service's index in the service table, or HF_NO_SERVICE */
+	__u32 origin;	    /* id of the origin */
 	__u16 max_length;   /* if the packet is too big: the largest length that fits the tunnel */
 	__u8 hops;	    /* number of times that one node has passed the packet to another */
-	bool was_held;	    /* lbnode has queued the packet while it queried other nodes */
+	bool was_held;	    /* the daemon has queued the packet while it queried other nodes */
 	__u32 outcome;	    /* the packet's struct hf_outcome, for tracing */
 	__u32 slot_hash;    /* selects the flow's slot in the Maglev table */
 	/* hf_address_hash() of the backend that has just sent the packet back, or 0. */
 	__u32 returned_by;
-	/* The backend that the packet's TCP cookie identifies, or HF_NO_BACKEND. */
+	/* The backend whose ID is encoded in the packet's TCP timestamps, or HF_NO_BACKEND. */
 	__u32 cookie_backend;
 	/* Send the packet back to `origin` if no node knows its flow (HF_ENVELOPE_SEND_BACK). */
 	bool origin_wants_back;

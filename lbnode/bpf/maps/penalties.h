@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Looks up penalties. Passive health checks give a penalty to a backend that fails its clients,
- * which then gets no new flows, or only a share (lbnode/passive/core/penalty.h). Penalties don't
- * change the Maglev table: a new flow that must avoid its backend gets a flow table entry for
- * another one (flow.h).
+ * Looks up penalties. Passive health checks give a penalty to a backend that fails its clients. The
+ * backend then gets no new flows, or only a share of them (lbnode/passive/core/penalty.h). A
+ * penalty applies to one TCP port of a service, or to a whole pool. It does not change the Maglev
+ * table: a new flow that must avoid the backend gets a flow table entry for another one (flow.h).
  */
 #ifndef HF_LBNODE_BPF_PENALTIES_H
 #define HF_LBNODE_BPF_PENALTIES_H
 
 #include "lbnode/bpf/maps/maps.h"
 
+/* Shares range from 0 to HF_PENALTY_PARTS, where the full share means that a penalty has just
+ * ended. This value means that there has been none lately. */
 #define HF_NO_PENALTY (HF_PENALTY_PARTS + 1)
 
 /* Returns the share of its new flows that the backend gets, in units of 1 / HF_PENALTY_PARTS, or
- * HF_NO_PENALTY. Not static, so that the verifier checks it only once. */
+ * HF_NO_PENALTY. If both the port and the pool have a penalty, the smaller share applies. Not
+ * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_lookup_penalty_share(const struct hf_service *service,
 							__be16 port, __u16 backend)
 {

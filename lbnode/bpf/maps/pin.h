@@ -16,16 +16,18 @@
  *   8..63 of the hash. Two flows share a pin with probability 2^-40 per comparison, and a pin can
  *   be turned back into its flow hash (hf_pin_flow_hash).
  * - If its primary bucket is full, a pin goes to its alternate bucket in the same 4 KiB page, and
- *   gets the flag A. So a look-up reads a second cache line only if the first one lacks the pin. If
- *   both are full, an assured pin in its primary bucket moves to its own alternate bucket. So a
- *   table that is two thirds full of established pins has room for nearly all of them
- *   (tests/unit/flows/flow_table_test.c).
- * - The idle count is not a clock. A packet sets it to 0. lbnode's sweeper raises it step by step
- *   and removes the pin at the end of its state's timeout. So the fast path reads no clock, and
- *   writes a pin only once per step. No pin expires while lbnode is not running.
- * - In the states that can be assured, the idle count also shows whether the pin is assured. Anyone
- *   can forge a SYN and an ACK, so a pin is assured only once packets have arrived both before and
- *   after a sweep:
+ *   gets the flag A (HF_PIN_IN_ALTERNATE). So a look-up reads a second cache line only if the first
+ *   one lacks the pin. If both are full, an established pin makes space by moving to its own
+ *   alternate bucket. So a table that is two thirds full of established pins has room for nearly
+ *   all of them (tests/unit/flows/flow_table_test.c).
+ * - The idle count is not a clock. A packet sets it to 0. The daemon, lbnode, sweeps the table
+ *   regularly, raises the count step by step, and removes the pin at the end of its state's
+ *   timeout. So the fast path reads no clock, and writes a pin only once per step. No pin expires
+ *   while lbnode is not running.
+ * - As in conntrack, an assured pin belongs to a flow that has proved to be alive, and is evicted
+ *   last. In the states that can be assured, the idle count also shows whether the pin is. A pin is
+ *   silent if its flow has had no packet for a while. Anyone can forge a SYN and an ACK, so a pin
+ *   is assured only once packets have arrived both before and after a sweep:
  *
  *	idle   0  packets have arrived since the last sweep, and before it  assured
  *	       1  new                                                       unassured
@@ -70,9 +72,10 @@ struct hf_bucket_export_state {
  *     +-------------> UDP_NEW ---------------------> UDP
  *                          seen again by the sweeper
  *
- * In every TCP state, a FIN leads to CLOSING and a RST to RESET. Each state has a timeout, after
- * which the pin is removed. ESTABLISHED, CLOSING and UDP can be assured. Unassured pins are evicted
- * when new flows need space (flow_table.h).
+ * TENTATIVE means that the backend is a guess, since this node did not see the SYN. In every TCP
+ * state, a FIN leads to CLOSING and a RST to RESET. Each state has a timeout, after which the pin
+ * is removed. ESTABLISHED, CLOSING and UDP can be assured. Unassured pins are evicted when new
+ * flows need space (flow_table.h).
  *
  * A RST may be forged or stray, so the flow's next packet undoes it.
  */
@@ -88,6 +91,7 @@ enum hf_pin_state {
 	HF_PIN_STATES,
 };
 
+/* A bit for each state in which a pin can be assured. */
 #define HF_ASSURED_STATES (1U << HF_PIN_ESTABLISHED | 1U << HF_PIN_CLOSING | 1U << HF_PIN_UDP)
 
 #define HF_PIN_IN_ALTERNATE 0x10ULL
@@ -101,6 +105,7 @@ enum hf_pin_state {
 #define HF_PIN_IDLE_EXPIRED   15
 #define HF_ASSURED_IDLES      0xfdU /* a bit for each assured idle count: 0, and 2 to 7 */
 
+/* Builds a new pin. */
 HF_INLINE __u64 hf_pin(__u64 flow_hash, __u16 backend, enum hf_pin_state state)
 {
 	return (flow_hash << 16 & 0xffffffffff000000ULL) | (__u64)backend << 8 | (__u64)state << 5 |
@@ -127,15 +132,16 @@ HF_INLINE __u64 hf_pin_with_state(__u64 pin, enum hf_pin_state state)
 	return (pin & ~0xe0ULL) | (__u64)state << 5;
 }
 
-/* Branch-free, because hf_pin_eviction_cost() must be. */
+/* Tests the bit for the pin's state and the bit for its idle count. Branch-free, because
+ * hf_pin_eviction_cost() must be. */
 HF_INLINE bool hf_pin_is_assured(__u64 pin)
 {
 	return HF_ASSURED_STATES >> hf_pin_state(pin) &
 	       HF_ASSURED_IDLES >> (pin & HF_PIN_IDLE_MASK) & 1;
 }
 
-/* Returns the pin with an idle count above 1. The flow's next packet then changes the pin, and so
- * can be detected. */
+/* Returns the pin with an idle count above HF_PIN_IDLE_NEW, so that the flow's next packet changes
+ * the pin and can be detected. An assured pin stays assured, and an unassured one unassured. */
 HF_INLINE __u64 hf_pin_armed(__u64 pin)
 {
 	__u64 idle = pin & HF_PIN_IDLE_MASK;
@@ -148,8 +154,8 @@ HF_INLINE __u64 hf_pin_armed(__u64 pin)
 			      : HF_PIN_IDLE_SILENT);
 }
 
-/* Whether no packet has arrived for a while. HF_PIN_IDLE_UNASSURED does not count: an unassured pin
- * gets it in its first sweep, although its packets have just arrived. */
+/* Whether no packet has arrived for a while. The idle count HF_PIN_IDLE_UNASSURED does not show
+ * that: an unassured pin jumps to it in its first sweep, even if packets have just arrived. */
 HF_INLINE bool hf_pin_is_silent(__u64 pin)
 {
 	return (pin & HF_PIN_IDLE_MASK) >= HF_PIN_IDLE_SILENT &&
@@ -157,7 +163,7 @@ HF_INLINE bool hf_pin_is_silent(__u64 pin)
 		!(HF_ASSURED_STATES >> hf_pin_state(pin) & 1));
 }
 
-/* Returns the pin with its idle count raised just enough for hf_pin_is_silent(). */
+/* Returns the pin with its idle count raised just enough for hf_pin_is_silent() to be true. */
 HF_INLINE __u64 hf_pin_as_silent(__u64 pin)
 {
 	return hf_pin_armed(pin) + !hf_pin_is_silent(hf_pin_armed(pin));
@@ -179,7 +185,8 @@ HF_INLINE bool hf_pin_is_obsolete(__u64 pin)
 	return hf_pin_is_closed(pin) && hf_pin_is_silent(pin);
 }
 
-/* Whether the search for the flow's backend runs although the flow has this pin. */
+/* Whether the pin is too doubtful to follow, so that the node searches for the flow's backend among
+ * backends and other nodes. */
 HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_unresponsive)
 {
 	return hf_pin_state(pin) == HF_PIN_TENTATIVE || is_backend_unresponsive;
@@ -197,7 +204,7 @@ HF_INLINE __u32 hf_primary_bucket(__u64 flow_hash, __u32 buckets)
 {
 	__u64 product = (flow_hash >> 32) * buckets;
 
-	HF_OPAQUE(product); /* otherwise the verifier has 3 % more to do */
+	HF_OPAQUE(product); /* without this barrier, the verifier checks 3 % more instructions */
 	return product >> 32;
 }
 
@@ -214,9 +221,9 @@ HF_INLINE __u64 hf_bucket_first_hash(__u32 index, __u32 buckets)
 	return (((__u64)index << 32) + buckets - 1) / buckets;
 }
 
-/* Reconstructs the flow hash of a pin in bucket `index`, except its lowest 8 bits, which are 0. At
- * most 2^16 upper halves have the same primary bucket, and the tag holds the last 16 bits of the
- * right one. */
+/* Reconstructs the flow hash of a pin in bucket `index`, except its lowest 8 bits, which are 0. The
+ * tag has bits 8 to 47. The rest follows from the bucket: at most 2^16 consecutive values of the
+ * hash's upper half share a primary bucket, and only one of them ends in the tag's top 16 bits. */
 HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 {
 	__u64 tag = hf_pin_tag(pin);
@@ -227,9 +234,10 @@ HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 	return upper << 32 | (tag & 0xffffff) << 8;
 }
 
-/* Returns the pin as it must be after a packet of its flow. A SYN changes no state, since it may be
- * forged. A silent pin that changes its state becomes unassured again: whoever forges a SYN can
- * also forge an ACK a minute later. */
+/* Returns the pin as it must be after a packet of its flow: with its new state, and its idle count
+ * reset. A SYN changes no state, since it may be forged. A silent pin that changes its state gets
+ * the idle count of a new pin, and so is unassured: whoever forges a SYN can also forge an ACK a
+ * minute later. */
 HF_INLINE __u64 hf_pin_after_packet(__u64 pin, __u8 tcp_flags)
 {
 	enum hf_pin_state state = hf_pin_state(pin);
@@ -250,6 +258,7 @@ HF_INLINE __u64 hf_pin_read(const __u64 *cell)
 	return *(const volatile __u64 *)cell;
 }
 
+/* Compare-and-swap. Returns false if the cell no longer holds `old`. */
 HF_INLINE bool hf_pin_swap(__u64 *cell, __u64 old, __u64 new)
 {
 	return __sync_val_compare_and_swap(cell, old, new) == old;

@@ -2,13 +2,18 @@
 /*
  * A filter that saves most packets the look-up in the flow table. For both BPF and user space.
  *
- * In a settled slot (a Maglev table entry whose backend has not changed lately), only a few flows
- * have a pin (flow table entry) for another backend. So packets there read the flow table only if
- * their range of flow hashes is marked for their pool. A mark lasts for HF_RANGE_SWEEPS sweeps, or
- * up to twice as long. The sweeper renews it while its pin is needed (homes/core/exceptions.h).
+ * Most TCP flows have no pin (flow table entry), and go by the Maglev table alone. The filter shows
+ * which flows may have one. It divides all flow hashes into 65,536 ranges, and ranges->pools has a
+ * byte for each. Each pool is assigned one of the eight bits, so several pools may share a bit. A
+ * range is marked for a pool if that bit is set, and only then do the pool's packets read the flow
+ * table.
  *
- * If a mark is missing, the packet goes to its slot's backend, which sends it back to the node. So
- * no lock is needed.
+ * lbnode sweeps the flow table regularly, and marks the range of each pin that is still needed
+ * again (homes/core/exceptions.h). ranges->renewed collects these marks, and replaces ranges->pools
+ * every HF_RANGE_SWEEPS sweeps. So a mark lasts for that many sweeps, or up to twice as long.
+ *
+ * No lock is needed, since a lost mark does no harm: the packet goes to the Maglev table's backend,
+ * which lacks the connection and sends the packet back to the node.
  */
 #ifndef HF_LBNODE_BPF_PIN_RANGES_H
 #define HF_LBNODE_BPF_PIN_RANGES_H
@@ -24,12 +29,14 @@ HF_INLINE __u32 hf_pin_range(__u64 flow_hash)
 	return flow_hash >> 48;
 }
 
+/* Returns the position of the pool's bit. It follows from the pool's id, plus an offset by which
+ * lbnode can move the pool to a less busy bit. */
 HF_INLINE __u32 hf_pool_bit_number(const struct hf_pin_ranges *ranges, __u32 pool)
 {
 	return (pool + ranges->shift[pool & (HF_MAX_POOLS - 1)]) % HF_POOL_BITS;
 }
 
-/* Returns the pool's bit in a range's marks. Several pools may share a bit. */
+/* Returns the mask of the pool's bit in a range's byte. */
 HF_INLINE __u8 hf_pool_bit(const struct hf_pin_ranges *ranges, __u16 pool)
 {
 	return 1U << hf_pool_bit_number(ranges, pool);
@@ -40,8 +47,8 @@ HF_INLINE bool hf_may_have_pin(const struct hf_pin_ranges *ranges, __u64 flow_ha
 	return ranges->pools[hf_pin_range(flow_hash)] & hf_pool_bit(ranges, pool);
 }
 
-/* Marks the flow's range for these pools. Writes only if needed, since a write takes the cache line
- * away from all other CPUs. */
+/* Marks the flow's range for the pools whose bits are set in `pools`. Writes only if needed, since
+ * a write takes the cache line away from all other CPUs. */
 HF_INLINE void hf_mark_pin_range(struct hf_pin_ranges *ranges, __u64 flow_hash, __u8 pools)
 {
 	const __u32 range = hf_pin_range(flow_hash);
@@ -58,11 +65,14 @@ HF_INLINE void hf_mark_pool_pin_range(struct hf_pin_ranges *ranges, __u64 flow_h
 }
 
 #ifndef __bpf__
+/* Moves the pool to another bit. `bit` is a mask with that one bit set. */
 static inline void hf_set_pool_bit(struct hf_pin_ranges *ranges, __u16 pool, __u8 bit)
 {
 	ranges->shift[pool] = (__u32)(__builtin_ctz(bit) - pool) % HF_POOL_BITS;
 }
 
+/* Makes all packets read the flow table, until the marks are next aged after HF_RANGE_SWEEPS
+ * sweeps. */
 static inline void hf_mark_all_pin_ranges(struct hf_pin_ranges *ranges)
 {
 	__builtin_memset(ranges->pools, HF_ALL_POOLS, HF_PIN_RANGES);

@@ -3,7 +3,13 @@
  * The data plane's rate limiters, and a small lossy history of recent flows. Most limits are per
  * source, for packets that could harm others: ICMP errors, each of which costs a backend a look-up;
  * replies, which hit the owner of a forged source address; and fragments that must be queued, for
- * which there is little space. Each *_US is the interval between events, in microseconds.
+ * which there is little space. Each *_US is the interval between events, in microseconds, and each
+ * *_BURST is the number of events that may come at once.
+ *
+ * Other limits bound the search for an unknown flow, whose backend this node does not know. Its
+ * packets are sent to one backend after another, which send them back if they lack the connection,
+ * or are passed to other nodes. The map `limits` has the limiters per source, `second_chances`
+ * those per CPU, and `watched` those for samples. lbnode is the daemon.
  *
  * This is the generic cell rate algorithm (ITU-T I.371): a cell holds the time up to which a source
  * has used its rate. Sources that hash to the same cell share its rate. The hash is strongly
@@ -30,18 +36,20 @@
 #define HF_LIMIT_UNKNOWN_US    100
 #define HF_LIMIT_UNKNOWN_BURST 16384
 
-/* Packets passed to other nodes: 250,000 per second and CPU, for all sources together, since these
- * may be forged. The ownership of flows is spread over all nodes. So a node receives no more than
- * that per CPU, and as many again on their second hop, however large the flood is. */
+/* Packets passed to other nodes: 250,000 per second and CPU. The limit is for all sources together,
+ * since sources may be forged. These packets are spread evenly over all nodes. So however large a
+ * flood is, a node receives at most this rate on their first hop, and the same again on their
+ * second. */
 #define HF_LIMIT_PEER_US    4
 #define HF_LIMIT_PEER_BURST 65536
 
-/* Packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills half of the ring, and
- * the fragments that queue behind them fill the rest. */
+/* Oversized packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills only half
+ * of the ring to lbnode, which leaves space for later fragments of the same datagrams. */
 #define HF_LIMIT_OVERSIZED_US	 200
 #define HF_LIMIT_OVERSIZED_BURST 320
 
-/* Up to 50 fragmented packets per second are not reported to operators. */
+/* lbnode warns operators of oversized packets that it has to fragment, but only beyond 50 per
+ * second. */
 #define HF_LIMIT_UNREPORTED_US	  20000
 #define HF_LIMIT_UNREPORTED_BURST 50
 
@@ -49,28 +57,31 @@
 #define HF_LIMIT_STRAYS_US    1000
 #define HF_LIMIT_STRAYS_BURST 4096
 
-/* Trying every backend of a pool multiplies a packet, so all CPUs share 100,000 tries per
- * second. */
+/* A pool scan sends one packet to every backend of a pool in succession, which multiplies the
+ * packet. So all CPUs together make at most 100,000 such tries per second. */
 #define HF_LIMIT_POOL_TRIES_US	  10
 #define HF_LIMIT_POOL_TRIES_BURST 262144
 
-/* Requests to lbnode to export a new connection early, per CPU. */
+/* Requests to lbnode to send a new connection's flow table entry to other nodes early, per CPU. */
 #define HF_LIMIT_EXPORTS_US    200
 #define HF_LIMIT_EXPORTS_BURST 4096
 
-/* Sampled connections, which get a pin (flow table entry) only for passive health checks and
- * metrics. */
+/* Sampled connections, per backend and per service. Most TCP connections need no pin (flow table
+ * entry), but a sample gets one, so that passive health checks and metrics can watch it. */
 #define HF_SAMPLE_US	100000
 #define HF_SAMPLE_BURST 20
 
-/* For some seconds, a sampled connection makes all its pool's flows in the same range of flow
- * hashes read the flow table. So beyond 200 samples per second, they come from only one range in
- * 64, or after 10 s without any. */
+/* Samples slow other packets down: flow hashes are divided into ranges, and for some seconds all of
+ * a pool's flows in a sample's range must read the flow table (pin_ranges.h). So only 200 samples
+ * per second may come from any range. Beyond that, samples come from one range in 64, unless a
+ * backend or service has had none for 10 s. */
 #define HF_SAMPLE_ANY_RANGE_US	  5000
 #define HF_SAMPLE_ANY_RANGE_BURST 400
 #define HF_SAMPLE_MAX_GAP_US	  10000000
 #define HF_SAMPLE_RANGE_STRIDE	  64
 
+/* What a limiter per source counts: ICMP errors, this node's replies, queued fragments, unknown
+ * flows, reports from backends, and new MPTCP connections. */
 enum hf_limit_kind {
 	HF_LIMITED_ERRORS,
 	HF_LIMITED_REPLIES,
@@ -85,6 +96,7 @@ enum hf_limit_kind {
 HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
 	__u64 product = (limit_key.k0 + source[0]) * (limit_key.k1 + source[1]);
+	/* The offsets give each kind and family of one source its own cell. */
 	__u32 key = ((product >> 48) + kind * 8191 + family) % HF_LIMIT_CELLS;
 
 	return bpf_map_lookup_elem(&limits, &key);
@@ -135,9 +147,9 @@ HF_INLINE bool hf_source_exceeds_rate(const __u32 *source, __u8 family, enum hf_
 	}
 }
 
-/* Counts an ICMP error about one flow, whatever its source, which may be forged. Returns true if
- * that exceeds the rate. The hash 0 stands for all unknown flows. A flow hash is keyed already, so
- * it needs no further hashing. */
+/* Counts an ICMP error against the limit of the flow that it quotes, since its source may be
+ * forged. Returns true if that exceeds the rate. Callers pass the hash 0 for all unknown flows. A
+ * flow hash is keyed already, so it needs no further hashing. */
 HF_INLINE bool hf_exceeds_flow_icmp_rate(__u64 flow_hash)
 {
 	__u32 key = flow_hash % HF_LIMIT_CELLS;
@@ -167,11 +179,13 @@ HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 	       hf_source_exceeds_rate(source, family, HF_LIMITED_UNKNOWN);
 }
 
-/* How long hf_is_dropping_strays() stays true: some minutes, or seconds if lbnode is busy. */
+/* For how many epochs hf_is_dropping_strays() stays true after a drop. lbnode increments `epoch` in
+ * each iteration of its event loop, so this is some minutes, or seconds if lbnode is busy. */
 #define HF_STRAY_EPOCHS 4096
 
-/* The flow history is a lossy set of pairs of a flow hash and a key. A new pair may overwrite
- * another. */
+/* Returns the history's cell for a pair of a flow hash and a key, which says what has happened to
+ * the flow. The cell stores 16 other bits of the hash. The history is lossy: a new pair may
+ * overwrite another. */
 HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 key)
 {
 	return &flow_history[((flow_hash >> 8) + key) & (HF_HISTORY_CELLS - 1)];
@@ -195,7 +209,8 @@ HF_INLINE void hf_history_remove(__u64 flow_hash, __u16 key)
 		*hf_history_cell(flow_hash, key) = ~(flow_hash >> 32);
 }
 
-/* Returns the history key which records that a SYN has bypassed the flow's pin to this backend. */
+/* Returns the history key which records that a SYN went to another backend, although the flow had a
+ * pin for this one. */
 HF_INLINE __u16 hf_history_key_bypass(__u16 backend)
 {
 	return ~backend;
@@ -215,12 +230,15 @@ HF_INLINE bool hf_may_scan_pool(void)
 				 HF_LIMIT_POOL_TRIES_BURST / 2);
 }
 
+/* Counts one try of a pool scan against the rate, and records it in the history. */
 HF_INLINE void hf_record_scan_try(__u64 flow_hash, __u16 backend)
 {
 	hf_exceeds_rate(&pool_tries_until, HF_LIMIT_POOL_TRIES_US, HF_LIMIT_POOL_TRIES_BURST);
 	hf_history_add(flow_hash, hf_history_key_scan(backend));
 }
 
+/* Whether a stray packet was dropped within the last HF_STRAY_EPOCHS epochs. The unsigned
+ * subtraction allows for wrap-around. */
 HF_INLINE bool hf_is_dropping_strays(void)
 {
 	return stray_drop_end_epoch - epoch - 1 < HF_STRAY_EPOCHS;
@@ -248,6 +266,8 @@ HF_INLINE __u64 *hf_sample_cell(__u32 key)
 	return bpf_map_lookup_elem(&watched, &key);
 }
 
+/* Whether the backend or service with the limiter `key` may have another sample. If `is_throttled`,
+ * only after HF_SAMPLE_MAX_GAP_US without one. */
 HF_INLINE bool hf_is_sample_due(__u32 key, bool is_throttled)
 {
 	const __u64 *cell = hf_sample_cell(key);
@@ -257,8 +277,9 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_throttled)
 }
 
 /* Whether a new connection that needs no pin gets one anyway, as a sample. Pins show whether
- * clients get a reply, so each backend and each service has up to ten samples per second. A backend
- * that reports its own health needs fewer. */
+ * clients get a reply, so each backend and each service gets up to ten samples per second. The
+ * node's limit for samples from any range applies only to backends whose agent reports their
+ * health, since these depend less on samples. */
 HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bool reports_health)
 {
 	const bool is_throttled =
@@ -270,6 +291,7 @@ HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bo
 	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_throttled);
 }
 
+/* Counts a sample against the limits that hf_wants_sample() tests. */
 HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 flow_hash)
 {
 	if (hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE)

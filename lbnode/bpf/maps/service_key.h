@@ -1,6 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Converts configured services to keys of the data plane's service table (a hash table of cells),
- * and finds their cells. Used by lbnode. */
+/*
+ * Converts configured services to keys of the data plane's service table, and finds their cells.
+ * Used by lbnode.
+ *
+ * The table is a hash table with linear probing. A key and a cell are both a struct hf_service. The
+ * data plane finds a packet's service in up to several look-ups, called passes: one for single
+ * addresses, and an extra one for each prefix length, and for draining (removed) services. A cell's
+ * `pass_id` says which pass finds it, and is 0 in an empty cell.
+ */
 #ifndef HF_LBNODE_BPF_SERVICE_KEY_H
 #define HF_LBNODE_BPF_SERVICE_KEY_H
 
@@ -12,8 +19,8 @@
 
 _Static_assert(HF_PROTOCOL_ALL == HF_OTHER_PROTOCOLS, "one number for both");
 
-/* Returns the key of the service's cell. A service of all protocols has several cells, and this is
- * the key of the last one. */
+/* Returns the key of the service's cell. A service for all protocols has cells for TCP, for UDP and
+ * for all other protocols; this is the key of the last one. */
 static inline struct hf_service hf_service_key(const struct hf_config_service *s)
 {
 	struct hf_service key = {
@@ -28,7 +35,7 @@ static inline struct hf_service hf_service_key(const struct hf_config_service *s
 	return key;
 }
 
-/* The VIPs of a cell. */
+/* Returns the prefix of the VIPs that a cell serves. */
 static inline struct hf_prefix hf_service_vips(const struct hf_service *s)
 {
 	struct hf_prefix vips = { .address.family = s->family, .length = s->vip_bits };
@@ -37,8 +44,8 @@ static inline struct hf_prefix hf_service_vips(const struct hf_service *s)
 	return vips;
 }
 
-/* Returns the number of the look-up pass (struct hf_lookup_pass) that finds cells with this key, or
- * 0 if there is none. */
+/* Returns the id of the pass that finds cells with this key, or 0 if the table has no such pass.
+ * The pass for single addresses has the address family, 4 or 6, as its id. */
 static inline uint8_t hf_service_pass_of(const struct hf_service_table *table,
 					 const struct hf_service *key)
 {
@@ -60,6 +67,7 @@ static inline int hf_service_cell_index(const struct hf_service_table *table,
 	const struct hf_service_query wanted = { hf_get_word_pair(key->address),
 						 hf_get_word_pair(key->address + 2), key->port,
 						 key->protocol, hf_service_pass_of(table, key) };
+	/* A service on a range of ports is hashed with port 0. */
 	uint32_t at = hf_service_hash(table->seed, &wanted,
 				      key->port == key->last_port ? key->port : (__be16)0);
 

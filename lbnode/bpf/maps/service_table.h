@@ -3,11 +3,24 @@
  * The service look-up, for both BPF and user space: finds the service for a packet's destination.
  * Services may overlap, and the most specific one wins: an address before a prefix, a longer prefix
  * before a shorter one; then a port before a range, and a narrower range before a wider one; then
- * one protocol before all protocols.
+ * one protocol before all protocols. A draining service, which has left the configuration, is found
+ * only if there is no other one.
  *
- * Most packets are for a service on one port of one address, which is usually found in the first
- * cell of the hash table. Each prefix length needs a further pass over the table (struct
- * hf_lookup_pass). A draining service is found only if there is no other one.
+ * All services are cells of one hash table with linear probing. A packet may need several look-ups
+ * in it, which are called passes. The first pass uses the whole destination address. table->passes
+ * lists the extra ones: one for each prefix length in use, which masks the address first, and then
+ * those for draining services. A cell's key includes the id of the pass that is to find it:
+ *
+ *	0                        the cell is empty
+ *	4 or 6                   the first pass, for that address family
+ *	HF_FIRST_EXTRA_PASS + i  table->passes[i]
+ *
+ * The table also answers whether an address is a VIP at all. For that, each VIP or prefix of VIPs
+ * has a marker cell with protocol 0 and port 0, and a bit in the bitmap table->has_vip.
+ *
+ * The entry points are hf_service_find() and hf_is_vip(). The hot path, which forwards ordinary TCP
+ * and UDP packets, calls the cheapest steps itself: hf_service_in_first_cell(), hf_may_be_vip(),
+ * and then hf_service_find_tcp_udp().
  */
 #ifndef HF_LBNODE_BPF_SERVICE_TABLE_H
 #define HF_LBNODE_BPF_SERVICE_TABLE_H
@@ -23,9 +36,10 @@ struct hf_service_query {
 	__u8 pass_id;
 };
 
-/* Multiplicative hashing (Knuth, TAOCP 6.4) with odd constants from the fractions of primes' square
- * roots. The operator chooses the keys, not an attacker, who can at worst cause HF_SERVICE_PROBES
- * probes. Services on several ports are hashed with port 0. */
+/* Returns the index of the first cell to probe. `port` is 0 for services on a range of ports, and
+ * for marker cells. This is multiplicative hashing (Knuth, TAOCP 6.4), with odd constants from the
+ * fractions of primes' square roots. It need not be secure: the operator chooses the keys, and an
+ * attacker can at worst cause HF_SERVICE_PROBES probes. */
 HF_INLINE __u32 hf_service_hash(__u64 seed, const struct hf_service_query *query, __be16 port)
 {
 	__u64 h = seed;
@@ -57,6 +71,8 @@ HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
 HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_table *table,
 						      const struct hf_service_query *query)
 {
+	/* s->ports holds a cell's first and last port in one word. The multiplication puts the
+	 * wanted port into both halves. */
 	__u32 at = hf_service_hash(table->seed, query, query->port),
 	      port_range = query->port * 0x10001U;
 
@@ -90,8 +106,9 @@ HF_INLINE const struct hf_service *hf_service_on_range(const struct hf_service_t
 	return NULL;
 }
 
-/* Whether HF_OTHER_PROTOCOLS includes the protocol. It does not include ICMP, because the node
- * answers pings itself, nor tunnels, which nobody may send to it. */
+/* Whether a cell with the wildcard protocol HF_OTHER_PROTOCOLS matches this protocol. TCP and UDP
+ * have cells of their own. ICMP is excluded because the node answers pings itself, and IPIP because
+ * nobody may send tunnel packets to a VIP. */
 HF_INLINE bool hf_is_other_protocol(__u8 protocol)
 {
 	return protocol && protocol != IPPROTO_TCP && protocol != IPPROTO_UDP &&
@@ -107,9 +124,10 @@ HF_INLINE bool hf_is_other_protocol(__u8 protocol)
 #define HF_SERVICE_FUNCTION HF_INLINE
 #endif
 
-/* Runs one look-up pass. From its lowest bit on, `packed_key` holds the port, the protocol and the
- * number of the pass (struct hf_lookup_pass). Returns the cell's index + 1, or 0 if there is no
- * match. */
+/* Runs one pass: looks for a service on the single port, then on a range of ports, then for all
+ * protocols. `low` and `high` are the halves of the address. A BPF function has at most five
+ * arguments, so `packed_key` holds the port (bits 0 to 15), the protocol (16 to 23) and the pass id
+ * (24 to 31). Returns the cell's index + 1, or 0 if there is no match. */
 HF_SERVICE_FUNCTION __u32 hf_service_run_pass(const struct hf_service_table *table, __u64 low,
 					      __u64 high, __u32 packed_key)
 {
@@ -129,8 +147,8 @@ HF_SERVICE_FUNCTION __u32 hf_service_run_pass(const struct hf_service_table *tab
 	return s ? s - table->cell + 1 : 0;
 }
 
-/* Runs all passes in the table's list: those for prefixes, and those for draining services.
- * `packed_key` has the family in place of the pass number. */
+/* Runs the extra passes of the address's family, until one finds a service. The top byte of
+ * `packed_key` is that family. Returns the same as hf_service_run_pass(). */
 HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_table *table,
 						      __u64 low, __u64 high, __u32 packed_key)
 {
@@ -141,6 +159,7 @@ HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_ta
 	for (__u32 i = 0; !found && i < HF_PASSES_MAX; i++) {
 		const struct hf_lookup_pass *pass = &table->passes[i];
 
+		/* Family 0 ends the list. */
 		if (!pass->family)
 			break;
 		if (pass->family == packed_key >> 24)
@@ -152,6 +171,7 @@ HF_SERVICE_FUNCTION __u32 hf_service_run_extra_passes(const struct hf_service_ta
 	return found;
 }
 
+/* Returns the `packed_key` for the first pass, whose id is the address family. */
 HF_INLINE __u32 hf_pack_service_key(__u8 family, __be16 port, __u8 protocol)
 {
 	return (__u32)family << 24 | protocol << 16 | port;
@@ -164,6 +184,7 @@ HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_servic
 	return found ? &table->cell[(found - 1) & (HF_SERVICE_CELLS - 1)] : NULL;
 }
 
+/* The complete look-up: the first pass, and then the extra ones. Returns the cell, or NULL. */
 HF_INLINE const struct hf_service *hf_service_run_all_passes(const struct hf_service_table *table,
 							     const __u32 address[4], __u8 family,
 							     __be16 port, __u8 protocol)
@@ -178,8 +199,9 @@ HF_INLINE const struct hf_service *hf_service_run_all_passes(const struct hf_ser
 	return hf_service_from_result(table, found);
 }
 
-/* Checks only the first cell. That finds most services: those on one port of one address, unless
- * they have collided. */
+/* A shortcut that checks only the first cell of the first pass. That finds most services: those on
+ * one port of one address, unless their hash has collided. NULL means that the complete look-up is
+ * needed. */
 HF_INLINE const struct hf_service *hf_service_in_first_cell(const struct hf_service_table *table,
 							    const struct hf_packet *p)
 {
@@ -189,16 +211,17 @@ HF_INLINE const struct hf_service *hf_service_in_first_cell(const struct hf_serv
 	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &query, query.port)];
 
 	HF_OPAQUE(s);
+	/* The cell's first and last port, which share one word, must both be the wanted port. */
 	return HF_LIKELY(s->ports == query.port * 0x10001U && hf_service_matches(s, &query)) ? s
 											     : NULL;
 }
 
-/* Returns the service of a packet of any protocol, or NULL. Protocols other than TCP and UDP have
- * no ports here. Protocol 0 is not used by IPv4 and marks VIPs in the table, so packets with it
- * have no service. */
+/* Returns the service of a packet of any protocol, or NULL. For protocols other than TCP and UDP,
+ * the packet's ports are 0. */
 HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table *table,
 						   const struct hf_packet *p)
 {
+	/* Protocol 0 would match a VIP's marker cell, which is not a service. */
 	if (!p->protocol)
 		return NULL;
 	return hf_service_in_first_cell(table, p)
@@ -206,7 +229,8 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 						    p->destination_port, p->protocol);
 }
 
-/* Like hf_service_find(), but for the hot path, which handles only TCP and UDP. */
+/* Like hf_service_find(), but only for TCP and UDP. The first pass is inlined, which saves the hot
+ * path a function call. */
 HF_INLINE const struct hf_service *hf_service_find_tcp_udp(const struct hf_service_table *table,
 							   const struct hf_packet *p)
 {
@@ -225,8 +249,9 @@ HF_INLINE const struct hf_service *hf_service_find_tcp_udp(const struct hf_servi
 			       hf_pack_service_key(p->family, p->destination_port, p->protocol)));
 }
 
-/* Tests the bitmap of VIPs; false means that the address is not a VIP. Nearly all addresses that
- * are looked up are not, and the bitmap takes 4 KB where the cells take 1 MB. */
+/* Tests the address's bit in the bitmap of VIPs; false means that it is not a VIP. Nearly all
+ * addresses that are tested are not VIPs, and the bitmap's 4 KB stay in the CPU cache, unlike the
+ * cells' 1 MB. */
 HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
 			       const struct hf_service_query *query)
 {
@@ -235,8 +260,9 @@ HF_INLINE bool hf_test_vip_bit(const struct hf_service_table *table,
 	return table->has_vip[at / 64] >> at % 64 & 1;
 }
 
-/* Whether the address may be in a prefix of VIPs. Each prefix has a bit for its first address in
- * the bitmap. The cells that mark VIPs are never draining. */
+/* Whether the address may be in a prefix of VIPs. A prefix sets the bit of its first address, so
+ * each prefix length in use needs one test. Passes for draining services are skipped, since marker
+ * cells never belong to those. */
 HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
 					      __u64 high)
 {
@@ -253,8 +279,9 @@ HF_SERVICE_FUNCTION __u32 hf_may_be_in_prefix(const struct hf_service_table *tab
 	return false;
 }
 
-/* Returns the first address of the widest allowed prefix that contains this address. Each prefix of
- * VIPs also sets the bit for that address, so one test serves for all lengths. */
+/* The configuration allows no prefix of VIPs wider than /16, or /32 for IPv6. Returns the first
+ * address of the block of that size around `address`. Each prefix of VIPs also sets the bit of its
+ * block, so one test rules out prefixes of all lengths. */
 HF_INLINE struct hf_service_query hf_widest_prefix_of(const __u32 address[4], __u8 family)
 {
 	return (struct hf_service_query){
@@ -273,11 +300,14 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 a
 						0, family };
 	const struct hf_service_query widest = hf_widest_prefix_of(address, family);
 
+	/* Test the address itself and then, if the table has any prefixes of VIPs, its block and
+	 * each prefix length. */
 	return hf_test_vip_bit(table, &query) ||
 	       (table->passes[0].has_prefixes_from_here && hf_test_vip_bit(table, &widest) &&
 		hf_may_be_in_prefix(table, query.low, query.high));
 }
 
+/* Whether the address is a VIP. The look-up with port 0 and protocol 0 finds its marker cell. */
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
 	return HF_UNLIKELY(hf_may_be_vip(table, address, family)) &&

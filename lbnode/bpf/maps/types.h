@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The keys and values of the BPF maps, shared by the data plane and lbnode. Fields have fixed
- * widths and explicit padding.
+ * The keys and values of the BPF maps, shared by the data plane and its daemon, lbnode. Fields have
+ * fixed widths and explicit padding.
  *
- * A pin is a flow table entry. A slot is an entry of a pool's Maglev table. Its choice is the
- * backend for new flows, and its home is the backend that has its unpinned connections. A slot is
- * settled if both are the same. lbhost is the agent on a backend; it can return a packet for which
- * the backend has no connection.
+ * - A pin is a flow table entry. lbnode exports pins to other nodes through the daemon syncd.
+ * - A slot is an entry of a pool's Maglev table. Its choice is the backend for new flows, and its
+ *   home is the backend that has its unpinned TCP connections. A slot is settled if both are the
+ *   same.
+ * - lbhost is the agent on a backend. It sends nodes a list of its connections, and can return
+ *   (send back) a packet for which it has no socket. Sockets that it can't see, as in a container,
+ *   are hidden.
+ * - A backend has a penalty if it has failed its clients. It then gets fewer new flows, or none.
+ * - A cookie is a backend's server ID, encoded in its TCP timestamps.
  */
 #ifndef HF_LBNODE_BPF_TYPES_H
 #define HF_LBNODE_BPF_TYPES_H
@@ -29,13 +34,17 @@
 #define HF_MAX_MEMBER_STATES 262144
 #define HF_MAX_SERVER_IDS    131072
 #define HF_MAX_DATAGRAMS     65536 /* maximum number of entries in the map `fragments` */
-#define HF_LIMIT_CELLS	     65536
-#define HF_TRIED_CELLS	     16384
-/* Last cell of the map `watched`. */
+/* The sizes of the maps `limits` (rate limiters per source) and `tried` (flows routed by their
+ * cookie). */
+#define HF_LIMIT_CELLS 65536
+#define HF_TRIED_CELLS 16384
+/* The index of the node-wide limiter in `watched`, the map that limits how many connections are
+ * sampled. The limiters of all backends and services come before it. */
 #define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES)
 
 /* Indexes of the per-CPU rate limiters, which cover all sources together: packets passed to other
- * nodes, unknown flows, early exports of new connections, and each service's stray packets
+ * nodes, flows whose backend is unknown, and early exports of new connections' pins. From
+ * HF_CPU_STRAYS on, each service has one for packets that no backend has a connection for
  * (unknown.h). */
 enum hf_cpu_limit {
 	HF_CPU_PEER_PACKETS,
@@ -64,11 +73,12 @@ HF_INLINE bool hf_is_direct(__u8 encapsulation)
 /* The state of a backend in a pool. */
 enum hf_pool_member_state {
 	HF_IN_POOL_ACTIVE = 0,
-	/* Only this node can't reach the backend, and sends new flows to others. */
+	/* Other nodes can reach the backend, but this one can't, so it sends new flows to other
+	 * backends. */
 	HF_IN_POOL_CUT_OFF,
 	HF_IN_POOL_DRAINING, /* no longer in the pool's table, so it gets no new flows */
-	/* UDP flows move to another backend, since their clients would get no error; so do TCP
-	 * clients that reconnect. */
+	/* Health checks fail. UDP flows move to another backend, since their clients would get no
+	 * error. A TCP flow moves only if its client sends a new SYN. */
 	HF_IN_POOL_DOWN,
 	HF_IN_POOL_REMOVED, /* the backend's drain has ended: no flow of the pool may use it */
 };
@@ -78,9 +88,11 @@ HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
 	return (__u32)pool << 16 | backend;
 }
 
-#define HF_MAX_PENALTIES   1024
-#define HF_PENALTY_ENTRIES (3 * HF_MAX_PENALTIES) /* one entry for each kind of protocol */
-#define HF_PENALTY_PARTS   10 /* a half-open backend gets one in this many of its new flows */
+#define HF_MAX_PENALTIES 1024
+/* A penalty may need entries for TCP, UDP and other protocols. */
+#define HF_PENALTY_ENTRIES (3 * HF_MAX_PENALTIES)
+/* A backend that is recovering from a penalty gets one in this many of its new flows. */
+#define HF_PENALTY_PARTS 10
 
 /* The keys of the map `penalties`: for one TCP port of a service, and for all services of a pool.
  */
@@ -94,8 +106,9 @@ HF_INLINE __u64 hf_pool_penalty_key(__u16 pool, __u8 protocol, __u16 backend)
 	return (__u64)protocol << 48 | hf_member_state_key(pool, backend);
 }
 
-/* Returns the service's bit in a mask of visible services. A shared bit is set only if all its
- * services are visible. A draining service has no bit. */
+/* Returns the service's bit in a mask of the services whose sockets an lbhost can see. Services
+ * whose ids are equal modulo 32 share a bit, which is set only if all of them are visible. A
+ * draining service has an id beyond the limit, and gets 0. */
 HF_INLINE __u32 hf_service_bit(__u16 id)
 {
 	return (__u32)(id < HF_MAX_SERVICES) << id % 32;
@@ -110,22 +123,25 @@ HF_INLINE __u32 hf_address_hash(const __u32 address[4])
 	return hash ? hash : 1;
 }
 
-/* One cache line: all that is needed to write a backend's outer header. */
+/* A backend, or another node: all that is needed to write its outer header, in one cache line. */
 struct hf_backend {
 	__u32 address[4]; /* network order, an IPv4 address in word 0 */
 	__u32 source[4];  /* the fixed bits of the outer source address */
 	/* Network order: the bits of the source's last word that come from the flow hash. */
 	__u32 entropy_mask;
-	__u32 checksum; /* only read by an older lbnode that takes over (plan/core/tables.c) */
-	__u32 nexthop;	/* index into `nexthops` */
+	/* Partial outer IPv4 checksum, only for an older release after a downgrade. */
+	__u32 checksum;
+	__u32 nexthop; /* index into `nexthops` */
 	__be16 gue_port;
 	__u8 encapsulation; /* enum hf_encapsulation */
 	__u8 member_state;  /* enum hf_pool_member_state: its best state in any of its pools */
-	/* Identifies this backend to the next lbnode (lbnode/plan/core/backends.h). */
+	/* Identifies this backend to the next lbnode after a restart
+	 * (lbnode/plan/core/backends.h). */
 	__u64 identity;
 	/* The backend's state differs between pools, and is in the map `standings`. */
 	__u8 has_per_pool_state;
-	/* The backend's lbhost answers a token with a claim (old_host/claim.h). */
+	/* On request, the backend's lbhost reports to the node that it has a packet's connection
+	 * (old_host/claim.h). */
 	__u8 supports_claims;
 	/* Which packets the backend's lbhost can return (enum hf_returns, lib/packet/returns.h). */
 	__u8 return_support;
@@ -134,22 +150,24 @@ struct hf_backend {
 	__u8 reports_health : 1; /* the backend's lbhost monitors whether new connections succeed */
 	__u8 is_on_link : 1;	 /* no router is between this node and the backend */
 	__u8 has_stopped : 1;	 /* the backend's lbhost has exited */
-	__u8 is_unresponsive : 1; /* only read by the next lbnode (homes/core/hosts.h) */
+	/* Stored only for the next lbnode after a restart (homes/core/hosts.h). */
+	__u8 is_unresponsive : 1;
 	__u8 unused : 2;
 	/* hf_service_bit() of each service whose sockets the backend's lbhost can see. */
 	__u32 visible_services;
 };
 
-/* A flag in a next hop's ifindex: XDP can't redirect to the device, so the kernel sends the frames
- * (by_kernel.h). No device has such an index, so a redirect to it always fails. */
+/* A flag in a next hop's ifindex: XDP can't redirect to the device, so a tc program sends the
+ * frames (by_kernel.h). No device has an index with this bit, so an XDP redirect to it always
+ * fails. */
 #define HF_BY_KERNEL 0x80000000U
 
 /* A flag in a next hop's ifindex: the backend is this machine (lib/packet/own_backend.h). The other
  * bits are the ifindex of HF_HOST_LINK, or 0. */
 #define HF_OWN_BACKEND 0x40000000U
 
-/* Replaces the MAC addresses of a frame for an HF_BY_KERNEL next hop, until the kernel has received
- * the frame. */
+/* What the XDP program writes in place of the MAC addresses if the next hop has HF_BY_KERNEL. The
+ * tc program recognises the frame by the secret, and then writes the real addresses. */
 struct hf_kernel_mark {
 	__u8 secret[10];
 	__u8 nexthop[2]; /* index into `nexthops`, little-endian */
@@ -162,9 +180,10 @@ struct hf_kernel_mark {
 struct hf_nexthop {
 	__u32 ifindex;
 	__u16 mtu;
+	/* The number of entries in `vlan`, outermost first. */
 	__u8 vlan_tags;
 	bool is_bond;  /* the device is a bond, and packets arrive on its members */
-	__u8 macs[12]; /* destination, then source, as in the frame */
+	__u8 macs[12]; /* destination, then source; with HF_BY_KERNEL, a struct hf_kernel_mark */
 	union {
 		struct {
 			struct {
@@ -184,22 +203,24 @@ struct hf_cached_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u8 ttl;	 /* outer TTL, as in struct hf_outer_header */
+	__u8 ttl;	 /* outer TTL; 0: the default */
 	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
 	__u64 flow_hash;
 	__u64 pin;
-	__u32 bucket, position; /* location of the pin; HF_NO_BUCKET: the flow needs no pin */
-	__u32 epoch;		/* the epoch of the cached decision; 0: there is no decision */
-	/* Map keys, all stored so that their look-ups can overlap. */
+	__u32 bucket, position; /* location of the pin; HF_NO_BUCKET: the flow has no pin */
+	/* The version of the tables for which the decision holds; 0: there is no decision. */
+	__u32 epoch;
+	/* The ids of the flow's service, backend and next hop. All three are stored, so that their
+	 * map look-ups can run in parallel. */
 	__u32 service, backend, nexthop;
 };
 struct hf_flow_cache {
 	struct hf_cached_flow flow[HF_FLOW_CACHE_SIZE];
 };
 
-/* The maximum number of MAC addresses that this node has on all devices on which packets arrive.
- * hf_read_mac() reads one, in the frame's byte order, into the lower 48 bits. */
+/* The maximum number of MAC addresses that this node has on all devices on which packets arrive. */
 #define HF_MACS_MAX 128
+/* Reads a MAC address into the lower 48 bits, in the frame's byte order. */
 HF_INLINE __u64 hf_read_mac(const void *at)
 {
 	return *(const __u32 *)at | (__u64) * (const __u16 *)(at + 4) << 32;
@@ -212,9 +233,10 @@ enum hf_slot_flag {
 	/* A QUIC connection ID may identify the backend (quic_server_id.h). */
 	HF_SLOT_USES_SERVER_IDS = 2,
 	HF_SLOT_UDP_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
-	/* Nodes may choose different backends (flow.h); never stored in a slot. */
+	/* Nodes may choose different backends. This flag is computed per packet (flow.h), and never
+	 * stored in a slot. */
 	HF_SLOT_NODES_DIFFER = 8,
-	HF_SLOT_NEW_BACKEND = 16, /* other nodes may not know the chosen backend yet */
+	HF_SLOT_NEW_BACKEND = 16, /* the choice is so new that other nodes may lack it */
 };
 
 /* One slot of a pool's Maglev table. `backend` is its choice, which gets new flows. */
@@ -226,19 +248,20 @@ struct hf_slot {
 	__u16 home;
 };
 
-/* Returns the backend that most likely has a newer connection with the same ports as a pin for
- * `pinned`. That may be the pin's own backend. */
+/* A flow's pin for the backend `pinned` may be outdated, because the client has reused its ports.
+ * Returns the backend that most likely has the newer connection. That may be `pinned` itself. */
 HF_INLINE __u16 hf_newer_conn_backend(const struct hf_slot *slot, __u16 pinned)
 {
 	return slot->home && slot->home != pinned ? slot->home : slot->backend;
 }
 
 /* A pool's summary is a compact copy of its first slots, an eighth or a quarter of their size, and
- * is enough for most packets. It has the home of each slot whose home is its choice
- * (homes/core/summary.h). For other slots it has 0, and the slot itself must be read. */
+ * is enough for most packets. It has the home of each settled slot (homes/core/summary.h). For
+ * other slots it has 0, and the slot itself must be read. */
 #define HF_SUMMARY_SLOTS   65536
 #define HF_SUMMARY_MEMBERS 256
 struct hf_summary {
+	/* Whether the union holds `wide` instead of `narrow`. */
 	__u64 is_wide;
 	__u16 member[HF_SUMMARY_MEMBERS];
 	union {
@@ -280,30 +303,36 @@ enum hf_pool_mode {
 	HF_POOL_PINS_ALL,
 	/* Some flows have no pin and go to their slot's home, but new flows get a pin. */
 	HF_POOL_HAS_HOMES,
-	HF_POOL_SETTLES, /* new flows get no pin if their slot's home is its choice */
+	HF_POOL_SETTLES, /* new flows in settled slots get no pin */
 };
 
+/* Whether a packet can rely on its slot's home. The order matters: from HF_SLOT_WITH_EXCEPTIONS on,
+ * the packet must look for a pin first. */
 enum hf_slot_state {
 	HF_SLOT_HAS_NO_HOME,
 	HF_SLOT_SETTLED,
+	/* Settled, but this flow may be an exception, with a pin for another backend. */
 	HF_SLOT_WITH_EXCEPTIONS,
+	/* The home is not the choice, or the pool is still changing. New flows get pins. */
 	HF_SLOT_CHANGING,
 };
 
-/* Marks the ranges of flow hashes in which packets in settled slots must look up a pin
- * (pin_ranges.h). */
+/* Flow hashes are divided into this many ranges. A packet in a settled slot looks for a pin only if
+ * its range is marked for its pool (pin_ranges.h). */
 #define HF_PIN_RANGES 65536
 struct hf_pin_ranges {
 	/* By range: the hf_pool_bit() of each pool that has pins there. */
 	__u8 pools[HF_PIN_RANGES];
-	/* By range: the bits of `pools` that survive the next ageing. */
+	/* By range: the bits that were set again lately. At the next ageing, these replace
+	 * `pools`. */
 	__u8 renewed[HF_PIN_RANGES];
 	__u8 shift[HF_MAX_POOLS]; /* by pool id: an offset that moves the pool to another bit */
-	__u8 sweeps;		  /* number of sweeps since the last ageing */
+	__u8 sweeps;		  /* lbnode's sweeps of the flow table since the last ageing */
 };
 
-/* Backends of a pool that may have connections which were in no connection list that this node has
- * received. */
+/* The maximum number of a pool's unlisted backends. These may have connections that were in no
+ * connection list which this node has received, so packets of unknown flows are tried there,
+ * too. */
 #define HF_UNLISTED_MAX 8
 struct hf_unlisted_backends {
 	__u16 backend[HF_UNLISTED_MAX];
@@ -320,15 +349,17 @@ union hf_span {
 	__u32 bits;
 };
 
-/* Each pool's backends that return packets, or should do so shortly. `backend` is double-buffered:
- * lbnode fills the half that is not in use, and then switches the spans to it. */
+/* Each pool's backends that return packets, or should do so shortly. `of_pool` locates each pool's
+ * part of `backend`. That array is double-buffered: lbnode fills the half that is not in use, and
+ * then points `of_pool` to it. */
 struct hf_returning_backends {
 	union hf_span of_pool[HF_MAX_POOLS];
 	__u16 backend[2 * HF_RETURNING_TOTAL];
 	__u32 active_half; /* the half of `backend` that is in use */
 };
 
-#define HF_SOURCE_CELLS 61 /* size of `tunnel_sources` (maps.h) */
+/* Size of the hash set of this node's tunnel source addresses (maps.h). */
+#define HF_SOURCE_CELLS 61
 
 HF_INLINE enum hf_slot_state hf_state_if_settled(bool may_have_pin)
 {
@@ -345,7 +376,8 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 	return hf_state_if_settled(may_have_pin);
 }
 
-/* The keys of the map `services` (homes/core/all_homes.h). */
+/* The keys of the map `services`. The previous table shows where flows went before their service
+ * got another Maglev table (homes/core/all_homes.h). */
 enum { HF_SERVICES_ACTIVE, HF_SERVICES_PREVIOUS, HF_SERVICE_TABLES };
 
 /* The formats of a pool's QUIC connection IDs, indexed by their config rotation bits. The last
@@ -361,7 +393,8 @@ struct hf_cookie_format {
 	__u32 reserved;
 };
 
-/* Returns the flow's index in the map `tried` (cookie.h). */
+/* Returns the flow's index in the map `tried`, which records when flows were routed by their cookie
+ * (old_host/cookie_return.h). */
 HF_INLINE __u32 hf_tried_cell(__u64 flow_hash)
 {
 	return flow_hash >> 8 & (HF_TRIED_CELLS - 1);
@@ -388,8 +421,9 @@ struct hf_server_id {
  * of all protocols. */
 #define HF_OTHER_PROTOCOLS 255
 
-/* A cell of the service table. The fields before client_bits are the key. A cell with protocol 0
- * marks its address as a VIP, so that fragments for it are recognised. */
+/* A cell of the service table. The fields before client_bits are the key. Each VIP also has a
+ * marker cell with protocol 0, by which packets without ports, such as fragments, are recognised as
+ * being for a VIP. */
 struct hf_service {
 	__u32 address[4]; /* the VIP, or the first address of a prefix */
 	union {
@@ -400,13 +434,15 @@ struct hf_service {
 		__u32 ports;
 	};
 	__u8 protocol; /* IANA's number, or HF_OTHER_PROTOCOLS */
-	/* Number of the look-up pass that finds the cell (struct hf_lookup_pass); 0: the cell is
+	/* The id of the look-up pass that finds the cell (struct hf_lookup_pass); 0: the cell is
 	 * empty. */
 	__u8 pass_id;
 	/* How many bits of the client's address select the slot; 0: the flow hash selects it. */
 	__u8 client_bits;
 	__u8 family : 3;       /* 4 or 6 */
 	__u8 is_stateless : 1; /* packets always go to their slot's choice, and create no pins */
+	/* A packet whose backend is a guess also carries a second backend for the first one to try
+	 * (last_chance.h). */
 	__u8 has_last_chance : 1;
 	/* Removed from the configuration: the service's flows continue, and no new ones begin. */
 	__u8 is_draining : 1;
@@ -419,10 +455,10 @@ struct hf_service {
 	__u32 vip_bits : 8;    /* prefix length of the service's VIPs */
 };
 
-/* A look-up of a service may take several passes over the table. Services on single addresses are
- * found by the pass whose number is their family. Each struct hf_lookup_pass describes an extra
- * pass, for prefixes of one length or for draining services. Its number is HF_FIRST_EXTRA_PASS plus
- * its index. */
+/* Finding a packet's service may take several hash look-ups, called passes. The first pass finds
+ * services on single addresses, and its id is the address family, 4 or 6. Each struct
+ * hf_lookup_pass describes an extra pass, for prefixes of one length or for draining services. Its
+ * id is HF_FIRST_EXTRA_PASS plus its index. */
 #define HF_PASSES_MAX	    24
 #define HF_FIRST_EXTRA_PASS 8
 struct hf_lookup_pass {
@@ -430,7 +466,7 @@ struct hf_lookup_pass {
 	__u8 family; /* 0: the end of the list */
 	__u8 vip_bits;
 	__u8 is_draining;
-	/* This pass or a later one is for services that are not draining. */
+	/* This pass or a later one is for prefixes, and not for draining services. */
 	__u8 has_prefixes_from_here;
 };
 
@@ -461,8 +497,8 @@ struct hf_service_table {
 #define HF_CANDIDATES_MAX 4
 #define HF_HOP_KEYS_MAX	  8
 
-/* A shard is a fixed share of all flow hashes. `candidate` has the indexes of the nodes that may
- * know its flows, in the order in which to try them. 0 ends the list. */
+/* A shard is a fixed share of all flow hashes. `candidate` has the indexes in `peer` of the nodes
+ * that may have pins for its flows, in the order in which to try them. 0 ends the list. */
 struct hf_shard {
 	__u16 candidate[HF_CANDIDATES_MAX];
 };
@@ -470,10 +506,12 @@ struct hf_shard {
 struct hf_cluster {
 	__u32 self;	     /* this node's id */
 	__u32 epoch;	     /* version of the assignment of shards to nodes */
-	__u32 hop_key_count; /* the first key signs tags and tokens, and all keys are accepted */
+	__u32 hop_key_count; /* number of keys in `hop_key` */
 	/* 4 or 6: family of own_address, which sends and receives packets between nodes. */
 	__u32 own_family;
 	__u32 own_address[4];
+	/* The keys that authenticate packets between nodes, and backends' replies. The first key
+	 * signs, and all keys are accepted. */
 	struct {
 		__u64 k0, k1;
 	} hop_key[HF_HOP_KEYS_MAX];
@@ -491,12 +529,13 @@ struct hf_flow_query {
 	__u16 pool;
 	/* The enum hf_pin_state for the new pin if no node knows the flow, or HF_PIN_NONE. */
 	__u8 state;
-	__u8 is_fragment; /* caused by a first fragment, so another node may well have the flow */
+	__u8 is_fragment; /* the packet was a first fragment */
 	/* Set by lbnode: number of earlier queries for this flow (query_retries.h). */
 	__u8 attempts;
-	__u8 is_join; /* the query is for an MPTCP connection, whose backend can't be guessed */
+	__u8 is_join; /* the query is for an MPTCP token, whose backend can't be guessed */
 	__u16 service;
-	__u16 tentative_backend; /* set by lbnode: where the TCP packet went at the first query */
+	/* Set by lbnode: the backend that was guessed at the first query. */
+	__u16 tentative_backend;
 	__u8 reserved[2];
 };
 
@@ -511,8 +550,8 @@ struct hf_early_export {
 	__u64 flow_hash, reserved;
 };
 
-/* A backend's claim to have the flow's connection. The data plane has checked that the backend was
- * sent a packet of the flow (claim.h), and lbnode pins the flow to it. */
+/* A claim is a backend's report that it has the flow's connection. The data plane has checked that
+ * the backend was sent a packet of the flow (claim.h), and lbnode pins the flow to that backend. */
 struct hf_claim_event {
 	/* 0: the claim is for no flow, and only shows that the backend's lbhost supports claims. */
 	__u64 flow_hash;
@@ -532,7 +571,7 @@ struct hf_datagram_entry {
 	/* If not 0, the first fragment has not been sent yet, because lbnode is splitting it to
 	 * this length. */
 	__u16 split_length;
-	__u8 ttl; /* outer TTL of the tunnel to the backend, as in struct hf_outer_header */
+	__u8 ttl; /* outer TTL of the tunnel to the backend; 0: the default */
 	__u8 reserved;
 };
 
@@ -585,16 +624,17 @@ struct hf_backend_counts {
 	struct hf_conn_counters connections;
 };
 
-/* A coarse version of a trace's filter, by which the hot path skips the tracer for most other
- * packets. */
+/* Whether packets are being traced, and a coarse version of the trace's filter. With it, the data
+ * plane skips the tracer for most packets that can't match. */
 struct hf_trace_gate {
 	__u64 address; /* sum of the two 64-bit halves of either endpoint's address; 0: any */
 	__be16 port;   /* port of either endpoint; 0: any */
 	bool is_on, drops_only;
 };
 
-/* Describes the flow table in bpffs. The map's first element has the version HF_LAYOUT_OLDEST,
- * since programs of version 2 read no other element. Its second one has HF_LAYOUT. */
+/* Describes the flow table in bpffs. The map `layout` has two of these. The first has the version
+ * HF_LAYOUT_OLDEST, since releases with layout 2 read only that element. The second has
+ * HF_LAYOUT. */
 struct hf_layout {
 	__u32 version;
 	__u32 buckets;

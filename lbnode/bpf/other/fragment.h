@@ -2,15 +2,17 @@
 /*
  * Forwards IP fragments to a VIP. Only a datagram's first fragment has ports, and so a flow. It
  * goes where its flow goes, and its backend is stored in the map `fragments` for the other
- * fragments. A fragment that arrives before the first one is queued in lbnode. lbnode runs
- * `holdfast_held` on it when the entry exists, or after a timeout
+ * fragments. A fragment that arrives before the first one is held: it is queued in the daemon,
+ * lbnode. That runs the BPF program `holdfast_held` on it when the entry exists, or after a timeout
  * (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016, section 4.3) and nfqlb do the
  * same.
  *
- * During the search for an unknown flow, the first fragment passes several nodes or backends. The
- * others must not overtake it, since they would find no entry there. Linux also discards a datagram
- * if 64 other fragments from its source come in between. So all fragments of a datagram take one
- * network path, and queue behind the first one if lbnode has to split that (too_big.h).
+ * If this node does not know the flow's backend, the program HF_PROG_UNKNOWN searches for it. The
+ * first fragment then visits other nodes (entry->peer), or backends that send it back if they lack
+ * the connection (entry->ttl is set). The other fragments must not overtake it, since they would
+ * find no entry there. Linux also discards a datagram if 64 other fragments from its source come in
+ * between. So all fragments of a datagram take one network path, and queue behind the first one if
+ * lbnode has to split that (entry->split_length, too_big.h).
  *
  * An attacker can't create more entries than the map holds, and an entry is valid for no longer
  * than hosts wait for the rest of a datagram.
@@ -44,9 +46,9 @@ __attribute__((noinline)) __u64 hf_datagram_key(const struct hf_packet *p)
 	return hf_sip_final(&sip);
 }
 
-/* Copies `length` bytes of the frame, if they fit. Linux 6.1's verifier forgets the bounds of a
- * length that was on the stack, and understands only two separate comparisons. So the compiler must
- * neither remove nor merge them. */
+/* Copies `length` bytes of the frame, and returns false if they don't fit. Linux 6.1's verifier
+ * forgets the bounds of a length that was on the stack, and understands only two separate
+ * comparisons. The barriers keep the compiler from removing or merging them. */
 HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 capacity, __u64 length)
 {
 	HF_OPAQUE(length);
@@ -56,8 +58,8 @@ HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 capacity, __u64 le
 	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, to, length) == 0;
 }
 
-/* Gives a copy of the packet to lbnode, which queues it. Increments `held_counter`, or
- * `drop_counter` if the packet can't be queued. */
+/* Gives a copy of the packet to lbnode, which queues it, and drops the original. The outcome has
+ * `held_counter`, or `drop_counter` if the packet can't be queued. */
 HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_packet_meta *meta,
 					   enum hf_counter held_counter,
 					   enum hf_counter drop_counter)
@@ -115,6 +117,8 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 							      : HF_COUNT_DROP_MALFORMED);
 	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	/* All first fragments of a service go to HF_PROG_UNKNOWN, which also creates the datagram's
+	 * entry. */
 	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	if (drops_other_ports)
@@ -139,6 +143,8 @@ HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf
 	return hf_transmit(ctx, &inner, backend, backend->encapsulation, NULL);
 }
 
+/* Forwards a fragment if its datagram's entry has a backend, and leaves all other cases to
+ * HF_PROG_UNKNOWN. A fragment that has been held is dropped if it would have to wait again. */
 HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_packet_meta *meta,
 						     bool is_held)
 {
@@ -167,19 +173,21 @@ HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 	p = &meta->packet;
 	if (!hf_is_vip(table, p->destination, p->family) || hf_is_icmp(p))
 		return hf_pass();
-	/* The header length may exceed the packet length, but not by enough to break this test. */
+	/* Drop a fragment that ends beyond the maximum size of a datagram. In a malformed packet,
+	 * l4_offset may exceed `length`, but not by enough to break this test. */
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	meta->datagram_key = hf_datagram_key(p);
-	/* If lbnode has split a retransmitted first fragment, its parts must go where the datagram
-	 * has already gone. */
+	/* A part of a first fragment that lbnode has split may be from a retransmission. If the
+	 * datagram already has its backend, treat that part like a later fragment, so that it goes
+	 * there, too. */
 	if (p->fragment_offset || (is_held && hf_has_final_backend(hf_lookup_datagram(meta))))
 		return hf_handle_later_fragment(ctx, meta, is_held);
 	return hf_handle_first_fragment(ctx, meta);
 }
 
-/* Finds the datagram of a decapsulated fragment, and the flow if it is the first fragment. Returns
- * false if it is malformed. */
+/* For a fragment that another node or a backend has sent here: stores its datagram key in `meta`,
+ * and also its flow if it is the first fragment. Returns false if it is malformed. */
 HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	meta->datagram_key = hf_datagram_key(&meta->packet);

@@ -4,7 +4,8 @@
  * backend sent to a client from the VIP. It is forwarded to that backend, which learns from it a
  * path's MTU, or that a client is gone. The error may arrive at any node, since ECMP does not hash
  * the flow that it quotes. Errors may be forged, so they neither create nor change pins (flow table
- * entries).
+ * entries). If neither a pin nor the Maglev table gives a reliable backend, the flow is unknown,
+ * and the program HF_PROG_UNKNOWN searches for its backend.
  *
  * This folder handles the packets that are not whole TCP or UDP packets of a flow, and the replies
  * that a node sends itself. Each file has one kind. Start here, or with fragment.h.
@@ -18,9 +19,7 @@
 
 #define HF_ECHO_TTL 64
 
-/* Turns the request into a reply, in place: RFC 1122 section 3.2.2.6, RFC 4443 section 4.2. A
- * request with options or extension headers, which may hold a route to be reversed, is left to the
- * kernel. */
+/* Turns an echo request into a reply, in place: RFC 1122 section 3.2.2.6, RFC 4443 section 4.2. */
 HF_INLINE void hf_write_echo4(const struct hf_packet *p, struct iphdr *ip, struct hf_icmp *icmp)
 {
 	__be16 before = *(__be16 *)&ip->ttl;
@@ -52,6 +51,8 @@ HF_INLINE struct hf_outcome hf_reply_to_echo(hf_context *ctx, const struct hf_pa
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
 
+	/* Leave a request with IP options or extension headers to the kernel, since they may hold a
+	 * route to be reversed. */
 	if (!hf_is_vip(table, p->destination, p->family) ||
 	    p->l4_offset != (p->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)))
 		return hf_pass();
@@ -79,9 +80,12 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 						  struct hf_flow *f, struct hf_cached_flow *cached,
 						  const struct hf_packet *flow, __u8 family)
 {
+	/* Decide as for a packet of the flow without TCP flags. */
 	const enum hf_decision decision = hf_decide(cached, f, 0, family);
 	const bool is_known = decision == HF_USE_PIN || decision == HF_USE_SLOT;
 
+	/* Each known flow has a rate limit of its own. All unknown flows share that of the hash
+	 * 0. */
 	if (hf_exceeds_flow_icmp_rate(is_known ? f->flow_hash : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
@@ -89,6 +93,9 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 	}
 	f->backend_id = cached->backend;
+	/* True if the flow has no pin, and goes to the backend that has the unpinned connections of
+	 * its Maglev table entry. That backend is to send the error back if it lacks the
+	 * connection. */
 	f->goes_to_home = cached->slot_state;
 	f->fallback = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
@@ -112,6 +119,8 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 	if (!hf_has_flow(family == 4 ? (int)hf_parse_quoted(&error, data, end, &flow)
 				     : hf_parse_icmp_quote(ctx, &flow)))
 		return hf_drop_if_vip(table, f.packet, HF_COUNT_DROP_ICMP);
+	/* The quoted packet went from the VIP to the client, but flows are keyed in the other
+	 * direction. */
 	hf_reverse_tuple(&flow);
 	f.service = hf_service_find(table, &flow);
 	if (!f.service)
@@ -122,7 +131,8 @@ HF_INLINE struct hf_outcome hf_handle_icmp_error(hf_context *ctx, struct hf_pack
 		return hf_drop(HF_COUNT_DROP_SOURCE);
 	if (hf_is_filtered_out(f.service, &flow))
 		return hf_drop(HF_COUNT_DROP_DENIED);
-	/* The cache helps: each packet of a TCP window causes an error. */
+	/* Use the flow cache, since errors come in bursts: each packet of a TCP window causes
+	 * one. */
 	cached = hf_cache_lookup(&flow);
 	if (!cached)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);

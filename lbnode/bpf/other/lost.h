@@ -28,6 +28,8 @@ struct net_device {
 	possible_net_t nd_net;
 } __attribute__((preserve_access_index));
 
+/* Whether the device is in this node's network namespace. `device` is a tracepoint's argument, a
+ * pointer to a struct net_device. */
 HF_INLINE bool hf_is_own_device(__u64 device)
 {
 	return BPF_CORE_READ((struct net_device *)device, nd_net.net, ns.inum) == own_namespace;

@@ -57,7 +57,8 @@ HF_INLINE struct tcphdr hf_make_reset_header(const struct hf_packet *p, const st
 	return reset;
 }
 
-/* Rewrites the segment's frame into a reset, which is never longer than the segment. */
+/* Rewrites the segment's frame into a reset, which is never longer than the segment. Returns false
+ * if that fails, or if the segment is a reset itself. */
 HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
@@ -82,6 +83,7 @@ HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 			return false;
 		hf_write_reply4(&reply4->ip, p, IPPROTO_TCP, sizeof(*reply4));
 		reply4->tcp = reset;
+		/* The last argument is the sum of the IPv4 pseudo-header. */
 		reply4->tcp.check =
 			hf_csum_bytes(&reply4->tcp, sizeof(reset),
 				      (__u64)p->source[0] + p->destination[0] +
@@ -98,6 +100,7 @@ HF_INLINE bool hf_reply_with_reset(hf_context *ctx, const struct hf_packet *p)
 	return true;
 }
 
+/* Rewrites the datagram's frame into a "port unreachable" error. Returns false on failure. */
 HF_INLINE bool hf_reply_unreachable(hf_context *ctx, const struct hf_packet *p)
 {
 	struct hf_unreachable4 *reply4;
@@ -141,7 +144,9 @@ HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (p->protocol == IPPROTO_TCP)
 		has_replied = hf_reply_with_reset(ctx, p);
-	else /* with options or extension headers, the quote would end before the ports */
+	/* UDP gets no error if it has IP options or extension headers: the quote would lack the
+	 * ports. */
+	else
 		has_replied = p->protocol == IPPROTO_UDP &&
 			      p->l4_offset == (p->family == 4 ? sizeof(struct iphdr)
 							      : sizeof(struct ipv6hdr)) &&

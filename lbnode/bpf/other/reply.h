@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Builds the replies that a node itself sends to clients from the VIP: new headers, followed by the
- * beginning of the client's packet. */
+/* Builds the replies that a node itself sends to clients from the VIP, such as ICMP errors. The
+ * client's frame is rewritten in place: it gets new headers, followed by the beginning of the
+ * client's packet. `p` is always that packet. */
 #ifndef HF_LBNODE_BPF_OTHER_REPLY_H
 #define HF_LBNODE_BPF_OTHER_REPLY_H
 
@@ -10,7 +11,8 @@
 #define HF_REPLY_TTL	 64
 #define HF_CSUM_DIFF_MAX 512 /* maximum bytes for one call of bpf_csum_diff() */
 
-/* Adds `bytes` bytes to the checksum `sum`. `bytes` must be a constant and a multiple of 4. */
+/* Returns the Internet checksum of `bytes` bytes, plus the partial sum `sum`. `bytes` must be a
+ * constant, a multiple of 4, and at most 3 * HF_CSUM_DIFF_MAX. */
 HF_INLINE __u16 hf_csum_bytes(void *from, __u32 bytes, __u64 sum)
 {
 	HF_UNROLL
@@ -25,8 +27,9 @@ HF_INLINE __u16 hf_csum_bytes(void *from, __u32 bytes, __u64 sum)
 	return hf_checksum_fold(sum);
 }
 
-/* Trims the packet to the `quote` bytes that the reply quotes, and adds `headers` bytes of space in
- * front. Both must be constants. Returns the start of the reply, or NULL. */
+/* Trims the packet to the `quote` bytes that the reply quotes, adds `headers` bytes of space in
+ * front, and swaps the MAC addresses. Both lengths must be constants. Returns the start of the
+ * reply's IP header, or NULL. */
 HF_INLINE void *hf_resize_for_reply(hf_context *ctx, const struct hf_packet *p, __u32 quote,
 				    __u32 headers)
 {
@@ -41,6 +44,7 @@ HF_INLINE void *hf_resize_for_reply(hf_context *ctx, const struct hf_packet *p, 
 			   (void *)(long)ctx->data_end);
 }
 
+/* Writes the reply's IPv4 header. `length` includes that header. */
 HF_INLINE void hf_write_reply4(struct iphdr *ip, const struct hf_packet *p, __u8 protocol,
 			       __u16 length)
 {

@@ -6,9 +6,10 @@
  * allowed: 576 bytes in all (RFC 1812 section 4.3.2.3), or 1,280 (RFC 4443 section 3.2).
  *
  * An IPv4 packet without "don't fragment" must still arrive (RFC 791). BPF can't make two packets
- * out of one, so lbnode gets a copy, and runs the data plane on its fragments. The sender gets no
- * ICMP error, which would fail a connected socket's next call. Beyond lbnode's rate limit, the
- * packet is dropped and the error is sent, and most senders then send smaller packets.
+ * out of one, so the daemon, lbnode, gets a copy through the ring `held`, fragments it, and runs
+ * the data plane on the fragments. The sender gets no ICMP error, which would fail a connected
+ * socket's next call. Beyond lbnode's rate limit, the packet is dropped and the error is sent, and
+ * most senders then send smaller packets.
  */
 #ifndef HF_LBNODE_BPF_TOO_BIG_H
 #define HF_LBNODE_BPF_TOO_BIG_H
@@ -16,7 +17,8 @@
 #include "lbnode/bpf/other/reply.h"
 #include "lbnode/bpf/other/fragment.h"
 
-/* If lbnode has been stalled for this long (four ticks), it may never read a queued copy. */
+/* If lbnode's event loop has been stalled for this long (four of its ticks), it may never fragment
+ * a packet. The sender then gets the ICMP error as well. */
 #define HF_LBNODE_LATE_MS 200
 
 #define HF_IPV6_MTU_MIN 1280
@@ -52,6 +54,7 @@ HF_INLINE void hf_write_too_big6(struct hf_too_big6 *reply, const struct hf_pack
 	reply->icmp.checksum = hf_csum_bytes(&reply->icmp, length, sum);
 }
 
+/* Rewrites the frame into the ICMP error. Returns false on failure. */
 HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u16 mtu)
 {
 	void *reply;
@@ -70,9 +73,9 @@ HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u1
 	return reply != NULL;
 }
 
-/* Whether the sender gets an ICMP error. An IPv6 host can't be asked for packets smaller than those
- * that every link must carry (RFC 8200 section 5). Non-first fragments get no error (RFC 1122
- * section 3.2.2). */
+/* Whether the sender gets an ICMP error. Non-first fragments get none (RFC 1122 section 3.2.2). An
+ * IPv4 packet must be long enough to fill the quote, whose length is fixed. For IPv6, the size that
+ * fits must be at least the minimum MTU, since hosts ignore smaller ones (RFC 8200 section 5). */
 HF_INLINE bool hf_should_send_too_big(const struct hf_packet_meta *meta)
 {
 	const struct hf_packet *p = &meta->packet;
@@ -82,7 +85,8 @@ HF_INLINE bool hf_should_send_too_big(const struct hf_packet_meta *meta)
 	return p->family == 4 ? p->length >= HF_QUOTE4 : meta->max_length >= HF_IPV6_MTU_MIN;
 }
 
-/* Copies the frame into the ring for lbnode. `capacity` must be a constant. */
+/* Copies the frame into the ring for lbnode, and returns false on failure. `capacity` must be a
+ * constant. */
 HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *meta, __u32 capacity)
 {
 	const __u64 length = meta->packet.l2_length + meta->packet.length;
@@ -102,6 +106,7 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_packet_meta *m
 	return true;
 }
 
+/* Gives the frame to lbnode. A ring entry's size must be a constant, so there are two sizes. */
 HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta *meta)
 {
 	if (meta->packet.l2_length + meta->packet.length <= HF_OVERSIZED_SMALL)
@@ -109,8 +114,9 @@ HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta 
 	return hf_copy_oversized(ctx, meta, HF_OVERSIZED_MAX);
 }
 
-/* Deletes the entry of an earlier datagram with the same id, so that the fragments of this whole
- * packet don't go to that datagram's backend. */
+/* For an unfragmented packet that lbnode is about to fragment: deletes the entry of any earlier
+ * datagram with the same id from the map `fragments`. The new fragments would otherwise go to that
+ * datagram's backend. */
 HF_INLINE void hf_delete_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
 {
 	meta->packet.fragment_id = ip->id;
@@ -132,15 +138,17 @@ __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 		return false;
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_delete_datagram(meta, &ip);
+	/* This is a first fragment. `split_length` makes the datagram's other fragments queue
+	 * behind it in lbnode. */
 	else if (!meta->packet.fragment_offset)
 		hf_store_datagram(meta,
 				  (struct hf_datagram_entry){ .split_length = meta->max_length });
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
-/* Queues a fragment in lbnode behind its datagram's first fragment, which is there already.
- * `max_length` is the same as for that one. Not static, so that the verifier checks it only
- * once. */
+/* Queues a later fragment in lbnode, behind its datagram's first fragment, which is waiting there
+ * to be split to `max_length`. Returns false on failure. Not static, so that the verifier checks it
+ * only once. */
 __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_length)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -151,8 +159,8 @@ __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_l
 	return hf_queue_for_lbnode(ctx, meta);
 }
 
-/* Records an oversized packet for lbnode, which reports senders whose packets keep being too
- * big. */
+/* Records an oversized packet for lbnode, which warns of senders whose packets keep being too big.
+ * A packet that lbnode fragments is recorded only if there are many of them. */
 HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
 {
 	if (is_fragmented &&
@@ -176,6 +184,7 @@ HF_INLINE struct hf_outcome hf_handle_too_big(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
 	is_fragmented = hf_request_fragmentation(ctx);
 	hf_record_too_big(&meta->packet, is_fragmented);
+	/* Send no ICMP error if lbnode will deliver the packet, or if an error is not allowed. */
 	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
 	    !hf_should_send_too_big(meta) ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_REPLIES))

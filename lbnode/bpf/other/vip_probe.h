@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Recognises VIP probes, the test packets that nodes send to a VIP by way of a router, and reports
- * them to lbnode. */
+/* Recognises VIP probes, and reports them to the daemon, lbnode. A VIP probe is a test packet that
+ * a node sends to a VIP by way of a router, to find out whether the VIP's traffic reaches a node.
+ * Its whole TCP or UDP payload is a struct hf_vip_probe. */
 #ifndef HF_LBNODE_BPF_VIP_PROBE_H
 #define HF_LBNODE_BPF_VIP_PROBE_H
 
 #include "lbnode/bpf/hot/classify.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 
-/* If the current packet, which comes from a probe port, is a valid probe, gives it to lbnode and
- * returns true. Not static, so that the verifier checks it only once. */
+/* The caller has found that the current packet's source port is one of those that probes use. If
+ * the packet is a valid probe, gives it to lbnode and returns true. Not static, so that the
+ * verifier checks it only once. */
 __attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -29,8 +31,10 @@ __attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 	if (!payload)
 		return false;
 	probe = *(const struct hf_vip_probe *)payload;
+	/* The flow hash has a secret key, so only nodes can make this tag. */
 	if (probe.tag != (__u32)hf_packet_flow_hash(p))
 		return false;
+	/* The ring `claims` carries probes as well as reports from backends. */
 	bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0);
 	return true;
 }

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A probe for a VIP (docs/operation/outages.md): a TCP reset or a UDP datagram that a node sends to
- * a router, and that ends in the data plane of the node that gets it. For both BPF and user space.
+ * The format of a VIP probe (docs/operation/outages.md), for both BPF and user space. To test
+ * whether a VIP's traffic reaches the cluster, a node sends a TCP reset or a UDP datagram to the
+ * VIP by way of a router. The node to which the router delivers it reports it to its daemon,
+ * lbnode, and does not forward it.
  */
 #ifndef HF_LBNODE_BPF_VIP_PROBE_TYPES_H
 #define HF_LBNODE_BPF_VIP_PROBE_TYPES_H
 
 #include "lib/packet/parse.h"
 
-/* Probes come from these ports, so the hot path needs only one comparison to leave them to the
- * general path. There are several, so that routers spread probes over the nodes. */
+/* The first source port of probes, and the number of such ports. They are an aligned block, so the
+ * data plane needs only one comparison per packet to rule out a probe. There are several ports, so
+ * that ECMP spreads the probes over the nodes. */
 #define HF_VIP_PROBE_PORT  0xfe00
 #define HF_VIP_PROBE_PORTS 64
 
@@ -17,18 +20,22 @@
 
 enum hf_vip_probe_kind {
 	HF_VIP_PROBE_ROUTINE,
-	HF_VIP_PROBE_CONTROL, /* a probe to the sender's own address instead of a VIP */
+	/* Sent to the node's own address instead of a VIP, to test the router itself. */
+	HF_VIP_PROBE_CONTROL,
+	/* Requested by an operator with lbctl. */
 	HF_VIP_PROBE_MANUAL,
 };
 
 /* The payload, in little-endian order. */
 struct hf_vip_probe {
-	__u32 tag;    /* the lower half of the probe's flow hash, which only nodes can compute */
-	__u32 sender; /* random for each lbnode; in a manual probe, lbctl's number for the node */
-	/* Digest of the services; in a control probe, its family; in a manual probe, set by
-	 * lbctl. */
+	/* The lower half of the packet's keyed flow hash, which only nodes can compute. */
+	__u32 tag;
+	/* A random id of the sending lbnode; in a manual probe, lbctl's number for that node. */
+	__u32 sender;
+	/* Depends on `kind`. Routine: a digest of the sender's list of services. Control: the
+	 * address family. Manual: a value that lbctl has chosen. */
 	__u32 session;
-	__u16 service; /* index of the probed service among those in the digest */
+	__u16 service; /* index of the probed service in the sender's list of services */
 	__u8 router;   /* index among the sender's routers */
 	__u8 kind : 7; /* enum hf_vip_probe_kind */
 	__u8 is_udp : 1;

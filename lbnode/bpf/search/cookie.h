@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Routes by TCP cookies (lib/packet/cookie.h), with which backends encode their server ID in their
- * TCP timestamps. A packet of an unknown flow goes to the backend that its echoed timestamp
- * identifies, without a query to another node.
+ * Routes by TCP cookies (lib/packet/cookie.h). A cookie is a backend's server ID, which the backend
+ * encodes in its TCP timestamps, and which the client echoes. So a node that has no reliable pin
+ * (flow table entry) for a flow can find its backend without a query to another node.
  *
  * The echoed timestamp can be too old to be decoded, or the connection may have begun without a
- * cookie. Then it identifies an arbitrary backend, or none. So that backend is only the first to
- * try (tries.h).
+ * cookie. Then it identifies an arbitrary backend, or none. So the cookie's backend is only the
+ * first that the search (HF_PROG_UNKNOWN) tries. A backend sends the packet back if it lacks the
+ * connection, and the search then goes on (tries.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
 #define HF_LBNODE_BPF_COOKIE_H
@@ -15,8 +16,8 @@
 #include "lib/packet/cookie.h"
 #include "lib/packet/load_options.h"
 
-/* Returns the server ID in the packet's timestamps, or 2^HF_COOKIE_BITS_MAX if it has no
- * timestamps. Not static, so that the verifier checks it only once. */
+/* Returns the server ID in the packet's timestamps. If there is none, returns 2^HF_COOKIE_BITS_MAX,
+ * which no backend has as its ID. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
@@ -35,6 +36,8 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 	if (!format || !hf_load_tcp_options(ctx, &meta->packet, &options) ||
 	    !hf_read_timestamp(&options, HF_TSECR_OFFSET, &tsecr))
 		return 1U << HF_COOKIE_BITS_MAX;
+	/* The backend's timestamp is the sum of its ID (in the top bits), a keyed hash of the flow,
+	 * and the time of day. Subtract the last two. */
 	return hf_cookie_id(tsecr - hf_cookie_hash(&meta->packet, format->key) -
 				    (hf_clock_ms() + realtime_offset_ms),
 			    format->bits);
@@ -61,6 +64,8 @@ HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	meta->cookie_backend = hf_cookie_backend(ctx, service);
 	backend = hf_find_backend(meta->cookie_backend);
+	/* The backend's agent does not send packets back in the usual way, so it needs an explicit
+	 * query (old_host/cookie_return.h). */
 	if (backend && !backend->return_support && !meta->may_have_pin)
 		return hf_query_by_cookie(ctx, meta, service, backend);
 	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Rejects a packet for which the search has found no backend, if the packet did not come straight
- * from the router.
+ * Rejects a packet that no backend can serve, if the packet did not come straight from the router.
+ * While a node searches for the backend of a flow that it does not know, the packet visits backends
+ * and other nodes. meta->hops counts its hops between nodes, and `was_returned` means that a
+ * backend has sent it back.
  *
- * A reset or ICMP error goes to the sender of the frame (reject.h). If another node or a backend on
- * this link has relayed the packet, it would not pass the reply on. Only the packet's origin, the
- * node that first received it, gets frames from the client's side. So the packet goes back to the
- * origin, which rejects the flow's next packet without another search.
+ * A reset or ICMP error goes to the MAC address from which the frame came (reject.h). If that is
+ * another node or a backend on this link, the reply would never reach the client. Only the packet's
+ * origin, the node that first received it, gets frames from the client's side. So the packet goes
+ * back to the origin, which marks the flow in the map `refusals`. The origin then rejects the
+ * client's next packet of that flow without another search.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
 #define HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
@@ -21,13 +24,16 @@ HF_INLINE __u64 *hf_deferred_reject_cell(const struct hf_packet_meta *meta)
 	return bpf_map_lookup_elem(&refusals, &cell);
 }
 
-/* Whether this packet from a client is to be rejected in place of an earlier one of its flow. If
- * so, clears that mark. */
+/* Whether this packet is to be rejected in place of an earlier one of its flow. If so, clears the
+ * flow's mark. */
 HF_INLINE bool hf_consume_deferred_reject(const struct hf_packet_meta *meta,
 					  const struct hf_search_facts *f)
 {
 	__u64 *cell;
 
+	/* The packet must come straight from the router, and there must still be no backend for it:
+	 * no flow table entry (`pin`), and either none in the Maglev table (`slot`), or a service
+	 * that accepts no new flows. */
 	if (f->hops || f->was_returned || f->pin || (f->slot.backend && !f->refuses_unknown))
 		return false;
 	cell = hf_deferred_reject_cell(meta);
@@ -57,9 +63,9 @@ HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
 }
 
 /* Marks the flow so that its next packet is rejected. Returns the index of the node to which this
- * packet goes back, or 0 to drop it here. A packet without an envelope (the header between nodes)
- * does not identify its origin, so each node marks the flow. Not static, so that the verifier
- * checks it only once. */
+ * packet goes back, or 0 to drop it here. Every node marks the flow, not only the origin, because a
+ * packet that came without an envelope (the tunnel header between nodes) does not identify its
+ * origin for sure. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_defer_reject(void)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -73,6 +79,8 @@ __attribute__((noinline)) __u32 hf_defer_reject(void)
 	if (!c || !meta->hops || !meta->origin || meta->origin == c->self)
 		return 0;
 	origin = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
+	/* A packet that is too big for an envelope can still go without one. hf_find_origin() would
+	 * return 0 for it. */
 	if (meta->hops < HF_HOPS_MAX && hf_must_omit_envelope(&c->peer[origin], meta))
 		return origin;
 	return hf_find_origin(c, meta);

@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Handles UDP packets to the tunnel port that are for no service: envelopes and claims, either of
- * which may be forged. An envelope is the authenticated tunnel header in which another node passes
- * on a packet of a flow that it does not know. It is removed here, and unknown.h handles the inner
- * packet. A claim is a backend's report that it has a connection.
+ * Handles UDP packets to the GUE port that are for no service. They come from other nodes or from
+ * backends, and may be forged. hf_handle_tunnel_port(), at the end, distinguishes these kinds:
+ *
+ * - An envelope is the GUE header in which another node passes on a packet of a flow that it does
+ *   not know. That is called a second chance. The envelope has the number of hops so far, the id of
+ *   the origin (the node that got the packet from the router), and an authentication tag. It is
+ *   removed here, and the program HF_PROG_UNKNOWN (unknown.h) handles the inner packet.
+ * - A returned packet is one that a backend sends back, because it lacks the connection. A cookie
+ *   return is an older form of that.
+ * - A claim is a backend's report that it has a connection.
  */
 #ifndef HF_LBNODE_BPF_ENVELOPE_H
 #define HF_LBNODE_BPF_ENVELOPE_H
@@ -36,12 +42,14 @@ HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 		hf_bytes_at(hf_l4_header(p, (void *)(long)ctx->data),
 			    HF_GUE_BYTES + sizeof(struct hf_envelope), (void *)(long)ctx->data_end);
 
-	/* Clang 19 would test one copy of `udp` for NULL, and read through another. */
+	/* Without this barrier, clang 19 tests one copy of `udp` for NULL and reads through
+	 * another, which the verifier refuses. */
 	HF_OPAQUE(udp);
 	return udp && hf_envelope_ethertype(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
 }
 
-/* Removes the envelope, and stores its header in *e. Returns HF_CONTINUE or a drop. */
+/* Removes the envelope from the packet, and stores it in *envelope. Returns HF_CONTINUE or a
+ * drop. */
 HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_packet *p,
 					       struct hf_envelope *envelope)
 {
@@ -50,7 +58,8 @@ HF_INLINE struct hf_outcome hf_remove_envelope(hf_context *ctx, const struct hf_
 				      (void *)(long)ctx->data_end);
 	__be16 ethertype;
 
-	/* Clang 19 would test one copy of `udp` for NULL, and read through another. */
+	/* Without this barrier, clang 19 tests one copy of `udp` for NULL and reads through
+	 * another, which the verifier refuses. */
 	HF_OPAQUE(udp);
 	if (!udp)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
@@ -81,8 +90,9 @@ HF_INLINE bool hf_is_tag_valid(const struct hf_cluster *c, const struct hf_envel
 	return false;
 }
 
-/* Finds the flow of the current packet, whatever its kind. Returns false for kinds that envelopes
- * never carry. A packet for no service gets the flow hash 0, for which nodes make no tags. */
+/* Parses the decapsulated packet, and stores its service and flow in `meta`. The packet may be
+ * whole, a fragment, or an ICMP error. Returns false for anything else. A packet for no service
+ * gets the flow hash 0, for which no node makes a tag, so the check of its tag fails. */
 HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	switch (hf_parse_current(ctx)) {
@@ -101,10 +111,13 @@ HF_INLINE bool hf_classify_packet(hf_context *ctx, struct hf_packet_meta *meta)
 	}
 }
 
+/* Removes and authenticates an envelope, and hands the inner packet to the search for its
+ * backend. */
 HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_cluster *c)
 {
 	struct hf_envelope envelope;
+	/* The sender sets a special outer TTL if backends have already returned the packet. */
 	const bool was_returned =
 		hf_has_return_ttl(hf_l3_header(&meta->packet, (void *)(long)ctx->data),
 				  meta->packet.family, (void *)(long)ctx->data_end);
@@ -112,20 +125,24 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 
 	if (!hf_should_continue(removed))
 		return removed;
+	/* The flags must describe the inner packet. After the maximum number of hops, only the
+	 * origin accepts the packet. */
 	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != envelope.flags ||
 	    (envelope.hops == HF_HOPS_MAX && bpf_ntohl(envelope.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_is_tag_valid(c, &envelope, meta->flow_hash))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	meta->hops = envelope.hops + 1;
+	/* The top bit of `epoch` is a flag: send the packet back to its origin if no node knows the
+	 * flow. */
 	meta->origin_wants_back = bpf_ntohl(envelope.epoch) & HF_ENVELOPE_SEND_BACK;
 	meta->was_returned = was_returned;
 	meta->origin = bpf_ntohl(envelope.origin);
 	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
 
-/* Returns the id of the node with this MAC address if that node may know the flow, or else 0. Not
- * static, so that the verifier checks it only once. */
+/* Looks for a node with this MAC address among the candidates, which are the nodes that may know
+ * the flow. Returns its id, or 0. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -144,9 +161,10 @@ __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash
 	return 0;
 }
 
-/* Handles a bare packet: one that another node has passed on under a special EtherType, without an
- * envelope. It has no authentication tag, since whoever is on the link can send to the backends
- * anyway. Other frames with these EtherTypes go to the kernel. */
+/* Handles a bare packet: one that was too big for an envelope, so that a node on the same link has
+ * passed it on without one. Its EtherType is HF_BARE_ETHERTYPE plus the number of hops so far. It
+ * has no authentication tag, since whoever is on the link can send to the backends anyway. Other
+ * frames with these EtherTypes go to the kernel. */
 HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 {
 	struct hf_packet_meta *meta = hf_current_packet();
@@ -157,14 +175,18 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	void *l3 = hf_parse_ethernet(&frame, data, end, &old_type);
 	const __u16 hops = bpf_ntohs(old_type) - HF_BARE_ETHERTYPE;
 
+	/* `type` covers the EtherType and the first byte of the IP header. */
 	if (!meta || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
 		return hf_pass();
+	/* Restore the usual EtherType from the IP version. */
 	*type = *(__u8 *)(type + 1) >> 4 == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 	if (!hf_classify_packet(ctx, meta) || !meta->flow_hash) {
 		*type = old_type;
 		return hf_pass();
 	}
 	meta->hops = hops + 1;
+	/* The origin is unknown. Use the sender in its place, so that the search does not pass the
+	 * packet back to it. */
 	meta->origin = hf_candidate_with_mac(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
 	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
 }
@@ -189,6 +211,9 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 				   p) &&
 	    hf_is_cookie_return(ctx, p))
 		return hf_handle_cookie_return(ctx, meta, c);
+	/* Anything else must be an envelope to this node's own address. If this machine is a
+	 * backend, too (`backend_interface`), it also gets ordinary GUE packets there, which go to
+	 * the kernel. */
 	if (!c || c->own_family != p->family ||
 	    !hf_address_words_equal(c->own_address, p->destination) ||
 	    (backend_interface && !hf_is_envelope(ctx, p)))

@@ -6,9 +6,9 @@
  * connection ID, which may identify that server (lib/packet/quic_lb.h). The flow is pinned to it,
  * and no other node needs to be queried or informed.
  *
- * Clients choose the first IDs themselves (section 7.2). These must not select a backend, or
- * anybody could select one (section 21.13). Such packets go by the Maglev table, as if there were
- * no IDs.
+ * Clients choose the first IDs themselves (section 7.2). Such an ID must be ignored, or any client
+ * could pick its backend (section 21.13). Such packets go by the Maglev table, as if there were no
+ * IDs.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
 #define HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
@@ -20,8 +20,9 @@
 #define HF_QUIC_V1		0x00000001
 #define HF_QUIC_V2		0x6b3343cf /* RFC 9369 */
 
-/* Whether a packet with a long header has an ID that the server chose. Only the later packets of a
- * handshake do. Nothing is known about other versions. */
+/* Whether a packet with a long header is a Handshake packet, which has type 2 in QUIC version 1,
+ * and type 3 in version 2. Only these are sure to have an ID that the server chose. Nothing is
+ * known about other versions. */
 HF_INLINE bool hf_is_quic_handshake(const __u8 *quic)
 {
 	__u32 version = (__u32)quic[1] << 24 | quic[2] << 16 | quic[3] << 8 | quic[4];
@@ -30,9 +31,10 @@ HF_INLINE bool hf_is_quic_handshake(const __u8 *quic)
 	return (version == HF_QUIC_V1 && type == 2) || (version == HF_QUIC_V2 && type == 3);
 }
 
-/* Copies the connection ID and some bytes after it. Every packet has these, since header protection
- * needs 20 bytes after the ID (RFC 9001 section 5.4.2). Returns the maximum length of the ID, or 0
- * if the server has not chosen it. */
+/* Copies HF_QUIC_ID_MAX bytes from the start of the destination connection ID. Every packet has
+ * that many, since header protection needs 20 bytes after the ID (RFC 9001 section 5.4.2). Returns
+ * the ID's length, or HF_QUIC_ID_MAX for a short header, which does not state it. Returns 0 if the
+ * server has not chosen the ID. */
 HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
 				     struct hf_quic_id *id)
 {
@@ -70,6 +72,7 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	if (!formats)
 		return HF_NO_BACKEND;
 	format = &formats->format[hf_quic_rotation(id)];
+	/* The ID's first byte selects the format, and format->length bytes must follow it. */
 	if (!format->length || format->length >= length)
 		return HF_NO_BACKEND;
 	hf_quic_read_server_id(&reader, format, id);
@@ -93,8 +96,9 @@ HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_fl
 	return hf_forward_to_backend(ctx, f);
 }
 
-/* Handles a packet of a pool whose connection IDs identify backends. Either its flow has no pin, or
- * the packet is about to refresh the pin. */
+/* Handles a packet of a pool whose connection IDs identify backends. The packet comes here if its
+ * flow has no pin. A pinned flow comes here from time to time, too, so that IDs that contradict the
+ * pin are counted. */
 HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 {
 	__u32 zero = 0;
@@ -117,6 +121,8 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 	if (cell)
 		return hf_forward_pinned_quic(ctx, &f, cell, pin, id_backend);
 	if (id_backend == HF_NO_BACKEND) {
+		/* The ID names no backend, so leave the packet to the general search for unknown
+		 * flows. */
 		if (length)
 			hf_count(HF_COUNT_QUIC_UNNAMED);
 		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);

@@ -1,10 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Handles returned packets, which a backend has sent back because it has no such connection
- * (lib/packet/returns.h). They are decapsulated here. This node's own probes go to lbnode, and
- * other packets to the next backend to try (search.h). A packet is accepted only from a backend
- * that is tried for its flow. Whoever forges that backend's address gains nothing over forging the
- * client's.
+ * Handles returned packets. A node that is unsure of a flow's backend tries one. If that backend
+ * has no such connection, it sends the packet back in the same tunnel, with the outer addresses
+ * swapped (lib/packet/returns.h). The packet is decapsulated here, and the search (search.h) then
+ * picks the next backend to try. A `host` is the hf_address_hash() of the backend that has returned
+ * it.
+ *
+ * The daemon, lbnode, also sends probes, to find out which backends return packets. A returned
+ * probe goes to lbnode.
+ *
+ * The search accepts a returned packet only from a backend that it tries for that flow. So whoever
+ * forges a backend's address gains nothing over forging the client's.
  */
 #ifndef HF_LBNODE_BPF_RETURNED_H
 #define HF_LBNODE_BPF_RETURNED_H
@@ -14,8 +20,8 @@
 #include "lbnode/bpf/other/fragment.h"
 #include "lib/packet/returns.h"
 
-/* Returns the protocol of the packet inside the tunnel. If a GUE header has private data, the
- * result is no valid protocol. */
+/* Returns the protocol of the packet inside an IPIP or GUE tunnel. For GUE, the result includes the
+ * header's version and length, so it matches no protocol if the header has private data. */
 HF_INLINE __u16 hf_inner_protocol(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_gue_header *gue =
@@ -55,7 +61,9 @@ __attribute__((noinline)) int hf_is_inner_packet_ours(hf_context *ctx, __u32 inn
 	       hf_is_vip(table, inner.destination, inner.family);
 }
 
-/* Whether a tunnel packet may be for the backend on this machine, judging by its TTL. */
+/* This machine may be a backend, too (`backend_interface`), and then also receives ordinary tunnel
+ * packets. Returns true for those. Returned packets differ from them by their range of outer
+ * TTLs. */
 HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 ttl = hf_outer_ttl(hf_l3_header(p, (void *)(long)ctx->data), p->family,
@@ -64,9 +72,10 @@ HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 	return backend_interface && (ttl < HF_RETURNED_TTL_MIN || ttl > HF_RETURNED_TTL);
 }
 
-/* Whether the tunnel packet is one that a backend has returned. Without node.addresses, tunnels
- * come from the node's own address, which may have other tunnels, too. So the inner packet is
- * checked in that case. */
+/* Whether the tunnel packet is one that a backend has returned. If the configuration has
+ * node.addresses, tunnels come from a prefix of their own, and the destination is proof enough.
+ * Otherwise they come from the node's own addresses, whose hashes are in `tunnel_sources`.
+ * Unrelated tunnels may end there, too, so the inner packet is checked as well. */
 HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *table,
 			      const struct hf_packet *p)
 {
@@ -77,14 +86,16 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 	if ((inner_protocol != IPPROTO_IPIP && inner_protocol != IPPROTO_IPV6) ||
 	    hf_is_for_own_backend(ctx, p))
 		return false;
-	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
+	/* Without this barrier, the compiler drops the bounds check that the verifier needs. */
+	HF_OPAQUE(cell);
 	return hf_is_to_tunnel_source(
 		       p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
 	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == destination_hash &&
 		hf_is_inner_packet_ours(ctx, inner_protocol));
 }
 
-/* Gives a probe to lbnode, which checks its secret. */
+/* Gives a returned probe to lbnode through the ring `claims`, if it comes from the backend to which
+ * it was sent. Returns whether it did. lbnode checks the probe's secret. */
 HF_INLINE bool hf_report_probe(const struct hf_return_probe *in_packet, __u32 host)
 {
 	struct hf_return_probe probe = *in_packet;
@@ -115,17 +126,20 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
 	}
 }
 
-/* Handles a returned non-first fragment. It comes back behind the first fragment, which has already
- * updated the datagram's entry. If that one was lost or dropped, the entry still points to `host`,
- * which would return this fragment for ever, so it is dropped. */
+/* Handles a returned non-first fragment. The datagram's first fragment has come back before it, and
+ * has been sent on, so the datagram's entry says where this one must go. But if the first fragment
+ * was lost or dropped, the entry still points to `host`, which would return this fragment for ever.
+ * It is dropped in that case. */
 HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_meta *meta,
 							__u32 host)
 {
 	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
 	const struct hf_backend *tried;
 
+	/* The history shows whether the datagram was ever sent to this host. */
 	if (!entry || !hf_history_has(meta->datagram_key, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	/* entry->ttl is set if the backend is only being tried, and may return the fragments. */
 	tried = entry->ttl ? hf_find_backend(entry->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host
 		       ? hf_drop(HF_COUNT_DROP_FRAGMENT)
@@ -153,6 +167,7 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 	parsed = hf_parse_current(ctx);
 	probe = hf_find_return_probe(hf_l3_header(p, (void *)(long)ctx->data), inner_protocol,
 				     (void *)(long)ctx->data_end);
+	/* A probe is a TCP reset to port 0. */
 	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
 		return hf_report_probe(probe, host) ? hf_continue() : hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (!hf_classify_returned(ctx, meta, parsed))
@@ -164,6 +179,8 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	meta->returned_by = host;
 	meta->was_returned = true;
+	/* `false`: treat the flow as having no flow table entry, so that an MPTCP packet goes to
+	 * the search, too. */
 	return hf_tail_call_or_drop(meta->kind == HF_KIND_FIRST_FRAGMENT
 					    ? HF_PROG_UNKNOWN
 					    : hf_program_for_unknown(service, p, false));

@@ -1,11 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Reads from the maps what the search for an unknown flow's backend (search.h) needs to know about
- * the current packet. Some functions are not static, so that the verifier checks them only once.
+ * the current packet. Start with hf_read_search_facts(), at the end. Some functions are not static,
+ * so that the verifier checks them only once.
  *
- * A pin is a flow table entry. A slot is a Maglev table entry; its choice gets new flows, and its
- * home has its unpinned connections. To try a backend is to send it the packet, which its agent,
- * lbhost, returns unless the connection is there.
+ * A pin is a flow table entry. A slot is a Maglev table entry; its choice (slot->backend) gets new
+ * flows, and its home has its unpinned connections.
+ *
+ * To try a backend is to send it the packet, which its agent, lbhost, returns unless the connection
+ * is there. The search first tries the likely backends (f->tries), and then scans the rest of the
+ * pool (f->scan). It stores no state: f->returned_by, the host that has just returned the packet,
+ * shows how far it has come. A host is the hash of a backend's address.
+ *
+ * After that, the packet goes to other nodes that may know the flow. Its origin is the node that
+ * got it from the router, and meta->hops is 0 there. The daemon, lbnode, also queries those nodes.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_FACTS_H
 #define HF_LBNODE_BPF_SEARCH_FACTS_H
@@ -16,11 +24,17 @@
 
 /* Other nodes are queried about a flow at most once per tick of 2^17 us, 131 ms. */
 #define HF_QUERY_TICK_SHIFT 17
-/* A failed search is not repeated for another node within this many ticks, about a second. */
+/* After all backends have returned a flow's packet, this node does not try them again on behalf of
+ * another node for this many ticks, about a second. */
 #define HF_FAILED_SEARCH_TICKS 8
-/* The bits of a cell in `asked` that hold the time. */
-#define HF_QUERY_TIME_MASK   ((HF_QUERY_TIME_CELLS << 8) - 1ULL)
-#define HF_CONVERGENCE_NS    10000000000ULL
+/* The map `asked` records the last query for each flow. These bits of a cell hold the time in
+ * ticks, and the others are those of the flow hash. */
+#define HF_QUERY_TIME_MASK ((HF_QUERY_TIME_CELLS << 8) - 1ULL)
+/* How long the cluster may need to agree again after a node has joined, left or become
+ * unreachable. */
+#define HF_CONVERGENCE_NS 10000000000ULL
+/* After this long without lbnode's heartbeat, the tables may be outdated. After HF_LBNODE_GONE_MS,
+ * pools are no longer scanned. */
 #define HF_LBNODE_STALLED_MS 1000
 #define HF_LBNODE_GONE_MS    10000
 
@@ -34,8 +48,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 	return bpf_map_lookup_elem(&search_facts, &zero);
 }
 
-/* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin (the
- * node that the router chose), and unreachable nodes, for which it sets *has_skipped. */
+/* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin. Also
+ * skips unreachable nodes, and sets *has_skipped if there was one. */
 HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
 				  bool *has_skipped)
 {
@@ -70,8 +84,8 @@ __attribute__((noinline)) __u32 hf_find_peer(__u32 id)
 	return 0;
 }
 
-/* Returns the index of the packet's origin, or 0 if the packet would be too big for the tunnel to
- * that node. */
+/* Returns the index of the packet's origin. Returns 0 if the packet would exceed the MTU in an
+ * envelope, the tunnel header between nodes. */
 HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packet_meta *meta)
 {
 	const __u32 index = hf_find_peer(meta->origin) & (HF_MAX_PEERS - 1);
@@ -81,8 +95,9 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packe
 		       : index;
 }
 
-/* Returns the cell that records the flow's last query, or NULL if that was within the last `ticks`.
- * Stores in *now the cell's value for a query made now. */
+/* Returns the flow's cell in `asked`, or NULL if the flow was queried within the last `ticks`
+ * ticks. Stores in *now the value that records a query made now. If the cell holds another flow,
+ * the difference is huge, so it counts as old. */
 HF_INLINE __u64 *hf_query_cell_if_older(__u64 flow_hash, __u32 ticks, __u64 *now)
 {
 	__u32 cell = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
@@ -98,8 +113,9 @@ HF_INLINE __u64 *hf_query_cell_if_due(const struct hf_packet_meta *meta, __u64 *
 	return hf_query_cell_if_older(meta->flow_hash, 1, now);
 }
 
-/* Records when all backends last returned a packet of the flow, in the cell of the inverted flow
- * hash. Without this, nodes would pass the packet to each other for ever. */
+/* Records that all backends have just returned a packet of the flow. Without this, nodes would pass
+ * the packet to each other for ever. The time is stored in `asked` under the inverted flow hash, so
+ * that it does not count as a query. */
 HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 {
 	__u64 now, *last = hf_query_cell_if_older(~meta->flow_hash, 1, &now);
@@ -108,8 +124,8 @@ HF_INLINE void hf_record_failed_search(const struct hf_packet_meta *meta)
 		*(volatile __u64 *)last = now;
 }
 
-/* Only the packets of a QUIC handshake have long headers (RFC 9000 section 17.2), so they start a
- * flow. */
+/* Whether the UDP payload starts like a QUIC long header. Only the packets of a handshake have one
+ * (RFC 9000 section 17.2), so the flow is new. */
 HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 *first =
@@ -119,8 +135,9 @@ HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *
 	return first && (*first & 0xc0) == 0xc0;
 }
 
-/* Whether the packet starts its flow, although it was handed to the search like one from the
- * middle. */
+/* Whether the packet starts its flow, so that no other node can know the flow. Such packets reach
+ * the search if they are first fragments, or datagrams in a slot that has flags. Each flag is a
+ * reason why the slot's flows may be on other backends. */
 HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta *meta,
 				   const struct hf_service *service)
 {
@@ -129,7 +146,8 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
 	flags = hf_effective_slot_flags(service, meta->slot_hash, meta->packet.destination_port);
-	/* If QUIC connection IDs may identify backends, all slots have HF_SLOT_USES_SERVER_IDS. */
+	/* All slots of a pool with QUIC server IDs have HF_SLOT_USES_SERVER_IDS. The connection ID
+	 * has been checked already, so that flag alone leaves no doubt. */
 	if (meta->kind == HF_KIND_WHOLE)
 		return flags == HF_SLOT_USES_SERVER_IDS ||
 		       (meta->flow_protocol == IPPROTO_UDP &&
@@ -137,8 +155,8 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
 }
 
-/* Returns the flow's home before its service got another table, or HF_NO_BACKEND if there was no
- * such change. */
+/* Returns the flow's home before its service got another Maglev table, or HF_NO_BACKEND if there
+ * was no such change. */
 __attribute__((noinline)) __u32 hf_previous_home(void)
 {
 	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
@@ -180,6 +198,7 @@ __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 	return hf_address_hash(backend->address);
 }
 
+/* Fills *facts for the backend `id`, which need not exist. The result is unused. */
 __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *facts,
 						    const struct hf_service *service, __u32 id)
 {
@@ -202,7 +221,9 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	return 0;
 }
 
-/* Fills f->tries, and returns the result of hf_tries_next(). */
+/* Fills f->tries, and returns the next backend to try, HF_NO_BACKEND if none is left, or
+ * HF_NEVER_TRIED if f->returned_by is not among them. `substitute` is the result of
+ * hf_penalty_substitute(); it takes the place of the previous home if there is none. */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
 	struct hf_extra_candidates extra = { .unlisted =
@@ -218,7 +239,9 @@ __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 poo
 	return hf_tries_next(&f->tries, f->returned_by);
 }
 
-/* Updates f->scan with the backend at one index of `returning_backends`. */
+/* One step of the loop in hf_read_pool_scan(), for the backend at `index` in `returning_backends`.
+ * The loop finds the backend on f->scan.last_host, and the one with the next higher host hash that
+ * is not in f->tries. */
 __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 						    const struct hf_service *service, __u32 index)
 {
@@ -246,6 +269,8 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 	return 0;
 }
 
+/* Returns where `returning_backends` lists the pool's backends that return packets. lbnode may
+ * change that meanwhile, so it is read in one load. */
 HF_INLINE union hf_span hf_returning_span_of(const struct hf_service *service)
 {
 	const union hf_span *span = &returning_backends.of_pool[service->pool & (HF_MAX_POOLS - 1)];
@@ -278,8 +303,9 @@ HF_INLINE bool hf_fits_tunnel(__u16 id, __u32 length)
 	return to && nexthop && length + hf_outer_length(to->encapsulation) <= nexthop->mtu;
 }
 
-/* Returns the backend that the connection would have got if the slot's choice had a penalty, or
- * HF_NO_BACKEND if that has had none lately. */
+/* While a backend has a penalty for failing its clients, its new flows are diverted. Returns the
+ * backend to which this flow would have been diverted from `choice`, or HF_NO_BACKEND if `choice`
+ * has had no penalty lately. */
 HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 				      const struct hf_service *service, __u16 choice)
 {
@@ -290,9 +316,7 @@ HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 	return hf_rehash_choice(service, meta->slot_hash, port, choice);
 }
 
-/* Finds the next backend to try. A packet returned by a backend outside f->tries counts only if
- * that backend was tried in a pool scan. Otherwise, if f->tries has changed meanwhile, the search
- * would skip some of its backends. */
+/* Finds the next backend to try: in f->tries or, after those, in the scan of the pool. */
 HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				const struct hf_service *service)
 {
@@ -306,6 +330,9 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 	}
 	f->scan.last_host = next == HF_NEVER_TRIED ? f->returned_by : 0;
 	hf_read_pool_scan(f, service);
+	/* A host outside f->tries must have been tried in a scan, which the flow history shows. It
+	 * may instead have left f->tries meanwhile, and to continue from it would skip some likely
+	 * backends. */
 	f->is_return_unexpected =
 		f->scan.last_host &&
 		!(f->scan.last_backend &&
@@ -332,14 +359,15 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 	hf_read_backend_facts(&f->home, service, f->slot.home);
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
 	hf_read_backend_facts(&f->previous_home, service, hf_previous_home());
-	/* Just after a start, `returning_backends` has entries before any backend has answered its
-	 * probe. */
+	/* Just after lbnode has started, no backend has proved yet that it returns packets, but
+	 * `returning_backends` already lists those that should. */
 	if (has_returning_backends || f->returned_by || hf_returning_span_of(service).count)
 		hf_read_next_try(f, meta, service);
 }
 
-/* Whether nodes have changed so recently that searches for the service are unreliable. False after
- * a failover: then no node can know a better backend, and clients are waiting for their resets. */
+/* Whether nodes have changed so recently that searches for the service are unreliable. Always false
+ * after the pool has failed over to its one remaining backend: no node can know a better one then,
+ * and clients are waiting for their resets. */
 HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
 {
 	return !has_failed_over[service->pool & (HF_MAX_POOLS - 1)] &&

@@ -2,7 +2,8 @@
 /*
  * Routes the subflows of MPTCP connections (lib/packet/mptcp.h). Each has other addresses or ports,
  * but all must go to the same backend. So the connection's token has a pin (flow table entry) of
- * its own, which is shared with its owner nodes like any pin:
+ * its own. As with any pin, the daemon, lbnode, exports it to its owners: two nodes that its hash
+ * selects, and that other nodes can query. The steps are:
  *
  *	first subflow	SYN -------------> by the Maglev table, as all flows
  *			ACK, with keys --> the token is pinned to the flow's backend, and the
@@ -10,8 +11,12 @@
  *	another one	SYN, with token -> by the token's pin; if it has none here the owners are
  *					   queried, and lbnode queues the packet
  *
- * Only the one packet that ends a handshake creates such a pin, and the rate per source is limited
- * (rate_limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An
+ * A pin is embryonic while only SYNs were seen, and tentative if its backend is a guess. `cell` is
+ * the place of the flow's pin in the table, or NULL if it has none. `connection` is the hash under
+ * which a token is pinned.
+ *
+ * Only the one packet that ends a handshake creates a token's pin, and the rate per source is
+ * limited (rate_limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An
  * established flow is not moved by a token either, since its SYN may be forged. So a subflow is
  * refused if another flow from the same port still has a live pin.
  */
@@ -60,12 +65,13 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
 	return hf_pin_backend(pin);
 }
 
-/* The keys must arrive within HF_HANDSHAKE_MAX_TICKS times 2^20 us after the SYN. */
+/* The ACK with the keys must arrive within HF_HANDSHAKE_MAX_TICKS ticks after the SYN. A tick is
+ * 2^20 us, about a second. */
 #define HF_HANDSHAKE_SHIFT     20
 #define HF_HANDSHAKE_MAX_TICKS 60
 
-/* Returns the cell for the flow's handshake. Stores in *now the cell's value for a handshake that
- * begins now. */
+/* Returns the flow's cell in the map `handshakes`. Stores in *now the cell's value for a handshake
+ * that begins now: the flow hash, with the time in ticks as its lowest 8 bits. */
 HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 {
 	__u32 cell = flow_hash >> 8 & (HF_HANDSHAKE_CELLS - 1);
@@ -94,6 +100,7 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 		return true;
 	cell = hf_handshake_cell(flow_hash, &now);
 	began = cell ? *(volatile __u64 *)cell : 0;
+	/* Otherwise hf_record_handshake() must have recorded a recent SYN of this same flow. */
 	if (!cell || (began ^ now) >> 8 || ((now - began) & 0xff) > HF_HANDSHAKE_MAX_TICKS)
 		return false;
 	*(volatile __u64 *)cell = 0;
@@ -129,11 +136,13 @@ HF_INLINE void hf_pin_token_if_allowed(const struct hf_packet_meta *meta, __u64 
 		hf_pin_connection(connection, backend);
 }
 
-/* Queries the owner nodes about the connection, and has lbnode queue the packet until they reply. A
- * packet is queued only once. */
+/* Queries the owners for the connection's backend, and has lbnode queue the packet until they
+ * reply. A packet that has been queued before is dropped. */
 HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_service *service, __u64 connection)
 {
+	/* The query is for the token's pin. lbnode uses the same queue as for fragments, whose key
+	 * is `datagram_key`. */
 	meta->flow_hash = meta->datagram_key = connection;
 	if (meta->was_held || !hf_query_within_limits(meta, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
@@ -150,7 +159,8 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
 	       !hf_syn_may_replace_pin(pin, backend, hf_find_member_state(f->service, backend, id));
 }
 
-/* Pins a new subflow of a known connection, whose backend is f->backend_id. */
+/* Pins a new subflow of a known connection to f->backend_id, in place of any pin `old`. Returns
+ * HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	f->fallback = hf_validate_new_flow(f->table, f->packet);
@@ -161,15 +171,16 @@ HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u6
 	return hf_continue();
 }
 
-/* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
- * flow's pin `old`. A node without a cluster can't query an unknown token, and uses the Maglev
- * table. */
+/* Handles a SYN. Returns HF_CONTINUE if it has stored the backend in f->backend_id. If `cell` is
+ * not NULL, it holds the flow's pin `old`. A node without a cluster has nobody to query about an
+ * unknown token, and uses the Maglev table. */
 HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_packet_meta *meta,
 						  struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	bool is_pin_valid = hf_pin_survives_syn(f, cell, old);
 	__u64 result = hf_read_mptcp_option(ctx), connection;
 
+	/* The SYN has a token (MP_JOIN), which decides unless the flow is established already. */
 	if ((__u32)result == HF_MPTCP_JOINS &&
 	    (!is_pin_valid || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
 		connection = hf_connection_hash(result >> 32);
@@ -182,7 +193,8 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	}
 	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
-		/* Make the flow's next packet come here as well, since it may have the keys. */
+		/* Only packets that change their pin reach this file. Raise the pin's idle count,
+		 * so that the flow's next packet does, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_armed(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
@@ -191,7 +203,9 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	return hf_continue();
 }
 
-/* Handles a packet that does not begin a flow. */
+/* Handles a packet that is not a SYN. If it ends a handshake and carries the keys, pins the
+ * connection's token. Returns HF_CONTINUE if it has stored the backend in f->backend_id. Without a
+ * reliable pin, the packet goes to the search for unknown flows. */
 HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packet_meta *meta,
 						struct hf_flow *f, __u64 *cell, __u64 pin)
 {
@@ -228,7 +242,8 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 	return hf_should_continue(o) ? hf_forward_to_backend(ctx, &f) : o;
 }
 
-/* Handles a SYN that lbnode has held. It is now either forwarded or dropped. */
+/* Handles a SYN that lbnode has queued while it queried the owners. The SYN is now either forwarded
+ * or dropped. */
 HF_INLINE struct hf_outcome hf_handle_held_subflow(struct hf_packet_meta *meta)
 {
 	if (!meta || !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))

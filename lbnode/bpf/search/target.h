@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Sends a packet of an unknown flow where search.h has decided: to a backend, or to another node (a
- * peer) that may know the flow. A packet for a node travels in an envelope, which is a GUE header
- * with authenticated private data.
+ * Sends a packet of a flow that this node does not know to the target that the search (search.h)
+ * has chosen: a backend, or another node (a peer) that may know the flow.
+ *
+ * A packet for a node travels in an envelope, which is a GUE header with authenticated private
+ * data. meta->hops counts such hops, and the origin is the node that got the packet from the
+ * router. A backend that is only being tried is requested, by a special outer TTL, to return the
+ * packet if it lacks the connection. meta->was_returned shows that one has done so.
  */
 #ifndef HF_LBNODE_BPF_TARGET_H
 #define HF_LBNODE_BPF_TARGET_H
@@ -18,8 +22,9 @@ struct hf_target {
 	__u16 backend; /* the backend's id */
 	bool is_tentative; /* no node knows whether this backend has the flow */
 	bool is_pool_scan; /* an unlikely backend, so the packet does not count as its traffic */
-	bool origin_wants_back; /* the first node wants the packet back if no node knows the flow */
-	__u8 ttl;		/* outer TTL, as in struct hf_outer_header */
+	bool origin_wants_back; /* the origin wants the packet back if no node knows the flow */
+	/* Outer TTL; 0: the default. For a peer, HF_RETURN_TTL means that backends were tried. */
+	__u8 ttl;
 };
 
 /* Returns the envelope flags that describe this kind of packet. */
@@ -44,8 +49,10 @@ HF_INLINE struct hf_inner_info hf_inner_of_meta(const struct hf_packet_meta *met
 									       : meta->flow_hash);
 }
 
-/* Records where the datagram's other fragments must go, and which backend may return them. Not
- * static, so that the verifier checks it only once. */
+/* Records where a first fragment goes, so that the datagram's other fragments follow it: to the
+ * node `peer`, or to the backend `id`. If `ttl` is not 0, that backend may return the fragments, so
+ * it is also recorded in the flow history, against which returns are checked. Not static, so that
+ * the verifier checks it only once. */
 __attribute__((noinline)) int hf_record_first_fragment(__u16 peer, __u16 id, __u8 ttl)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
@@ -60,10 +67,14 @@ __attribute__((noinline)) int hf_record_first_fragment(__u16 peer, __u16 id, __u
 	return 0;
 }
 
-/* Whether a packet that is too big for an envelope goes to an on-link node without one. That is
- * needed in two cases. Backends without a tunnel have no agent (lbhost) that makes clients send
- * smaller packets. And an ICMP error goes back to the frame's sender, which must be a router, not a
- * backend or a node. */
+/*
+ * Whether a packet that is too big for an envelope goes to a node on the same link without one.
+ * Normally its sender would get an ICMP "too big" error instead. That is no solution in two cases:
+ *
+ * - Backends without a tunnel have no agent that makes clients send smaller packets.
+ * - The error goes to the MAC address from which the frame came. If that is a backend or a node,
+ *   the error never reaches the client.
+ */
 HF_INLINE bool hf_must_omit_envelope(const struct hf_backend *node,
 				     const struct hf_packet_meta *meta)
 {
@@ -73,6 +84,7 @@ HF_INLINE bool hf_must_omit_envelope(const struct hf_backend *node,
 	       hf_max_option_words(node, meta->packet.length) < HF_ENVELOPE_WORDS;
 }
 
+/* Passes the packet to another node, in an envelope if possible. */
 HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_cluster *c,
 					    const struct hf_packet_meta *meta,
 					    const struct hf_target *to)
@@ -101,6 +113,8 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 		hf_record_first_fragment(to->peer, HF_NO_BACKEND, 0);
 	hf_count(meta->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
 	if (hf_must_omit_envelope(node, meta)) {
+		/* The EtherType marks such a packet and carries its hop count. HF_ENCAP_DIRECT_IPV4
+		 * means no outer header, whatever the packet's family. */
 		inner.option_words = 0;
 		inner.ethertype = bpf_htons(HF_BARE_ETHERTYPE + meta->hops);
 		return hf_transmit(ctx, &inner, node, HF_ENCAP_DIRECT_IPV4, NULL);
@@ -110,6 +124,8 @@ HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_clu
 			   &option);
 }
 
+/* Counts the packet as traffic of the backend, and of the service unless it was counted before a
+ * backend returned it. */
 HF_INLINE void hf_account_unknown(const struct hf_packet_meta *meta,
 				  const struct hf_service *service, __u16 backend)
 {
@@ -140,6 +156,8 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 		hf_record_first_fragment(0, to->backend, to->ttl);
 	encapsulation = backend->encapsulation;
 	inner.ttl = to->ttl;
+	/* Add a last chance: the address of a second backend, to which this one forwards the packet
+	 * if it lacks the connection. That needs GUE. */
 	if (to->is_tentative)
 		inner.option_words = hf_put_last_chance(&option, meta, backend, to->backend);
 	if (inner.option_words)

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The order in which backends are tried for a TCP packet of an unknown flow. Each returns the
- * packet if it has no socket for it (lib/packet/returns.h). The node stores nothing in between: the
- * sender of a returned packet shows how far the search has come. So nothing that the data plane
- * does to a pin may change the order.
+ * If a node does not know the backend of a TCP packet, it tries backends one by one. Each returns
+ * the packet if it has no socket for it (lib/packet/returns.h). This file defines their order. The
+ * node stores nothing in between: it builds the list again, and the sender of the returned packet
+ * shows how far the search has come. So nothing that the data plane does to a pin may change the
+ * order.
  *
- * A pin is a flow table entry. A slot is a Maglev table entry; its choice gets new flows, and its
- * home has its unpinned connections.
+ * A pin is a flow table entry, and is tentative if its backend is only a guess. A slot is a Maglev
+ * table entry; its choice (slot->backend) gets new flows, and its home has its unpinned
+ * connections. A host is the hash of a backend's address, which several backends may share.
  */
 #ifndef HF_LBNODE_BPF_TRIES_H
 #define HF_LBNODE_BPF_TRIES_H
@@ -17,32 +19,41 @@
 /* The positions in the order of tries. */
 enum hf_try {
 	HF_TRY_PINNED, /* the pin's backend, unless the pin is tentative */
+	/* The backend whose ID is encoded in the packet's TCP timestamps. */
 	HF_TRY_COOKIE,
 	HF_TRY_SLOT_FIRST,  /* the slot's home, or its choice if the home is down */
 	HF_TRY_SLOT_SECOND, /* the other one of the slot's home and choice */
 	HF_TRY_PREVIOUS_HOME,
 	HF_TRY_PREVIOUS_CHOICE, /* the slot's choice before the last change */
+	/* HF_UNLISTED_MAX positions for backends that have not reported all their connections to
+	 * this node. */
 	HF_TRY_UNLISTED,
+	/* The backend of a tentative pin. It comes last, because a try may create or remove such a
+	 * pin. */
 	HF_TRY_TENTATIVE = HF_TRY_UNLISTED + HF_UNLISTED_MAX,
 };
 
 #define HF_TRIES (HF_TRY_TENTATIVE + 1)
 
+/* The backends to try, indexed by enum hf_try. */
 struct hf_tries {
-	__u32 host[HF_TRIES]; /* hf_address_hash(); 0: no such backend, or it returns no packets */
+	__u32 host[HF_TRIES]; /* 0: no such backend, or it returns no packets */
 	__u16 backend[HF_TRIES];
 };
 
 /* Backends that may have a flow, besides those of its pin and slot; HF_NO_BACKEND: none. */
 struct hf_extra_candidates {
-	__u16 cookie_backend; /* the backend that the flow's TCP cookie identifies */
-	/* The flow's home in the previous service table, or where a penalty has diverted it. */
+	__u16 cookie_backend; /* the backend that the packet's TCP timestamps identify */
+	/* The flow's home before its service got another Maglev table. If there is none: the
+	 * backend to which new flows were diverted while the slot's choice was failing its
+	 * clients. */
 	__u16 previous_home;
 	struct hf_unlisted_backends unlisted;
 };
 
-/* Fills t->backend in the order of tries. `pin` is the flow's pin, or 0. A home that is down comes
- * later, since it may be dead without this node knowing it yet. */
+/* Fills t->backend in the order of tries; the caller fills t->host. `pin` is the flow's pin, or 0.
+ * A home that is down is tried after the choice, since it may be dead, and would then never return
+ * the packet. */
 HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
 			     const struct hf_extra_candidates *extra, bool home_is_down)
 {
@@ -58,10 +69,14 @@ HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot
 	t->backend[HF_TRY_TENTATIVE] = hf_pin_backend(pin);
 }
 
-/* Whether to try no backend at all, because the flow is most likely at an unchanged home that has
- * stopped returning packets. Other backends may be about to stop, too, and would then reset the
- * connection. But in a slot that has just changed, a flow without a pin may be too young to be in
- * any connection list or on any other node. */
+/*
+ * Whether to try no backend at all. That is so if the flow is most likely at its slot's home, the
+ * slot has not changed, and the home has stopped returning packets. Other backends may be about to
+ * stop, too, and would then reset the connection.
+ *
+ * A flow without a pin is still tried if its slot has changed recently, since it may be so young
+ * that no backend or node has reported it yet.
+ */
 HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const struct hf_slot *slot)
 {
 	return (pin ? hf_pin_backend(pin) == slot->home
@@ -70,7 +85,7 @@ HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const str
 	       !t->host[HF_TRY_COOKIE] && !t->host[HF_TRY_PREVIOUS_HOME];
 }
 
-/* Whether no earlier position in the order has the host. Not static: if clang 14 inlines it, the
+/* Whether no position before `position` has the host. Not static: if clang 14 inlines it, the
  * verifier of Linux 6.12 exceeds its limit of instructions. */
 __attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 position,
 						__u32 host)
@@ -97,16 +112,18 @@ __attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 retu
 	for (__u32 i = 0; i < HF_TRIES; i++) {
 		if (!returned_by && t->host[i] && hf_tries_is_first(t, i, t->host[i]))
 			return t->backend[i];
+		/* Once the loop has passed that host, `returned_by` is 0, and the next new host is
+		 * taken. */
 		if (t->host[i] == returned_by)
 			returned_by = 0;
 	}
 	return returned_by ? HF_NEVER_TRIED : HF_NO_BACKEND;
 }
 
-/* Returns the pin as it must be after its backend has returned a packet. That proves nothing, since
- * the socket may be hidden, or the packet forged. So only a tentative pin that this try has created
- * is removed. Any other pin is marked as silent, so that better evidence can replace it
- * (flows/core/arbiter.h). */
+/* Returns the pin as it must be after its backend has returned a packet; 0 removes it. A return is
+ * no proof, since the backend's agent may be unable to see the socket, or the packet may be forged.
+ * So only a brand-new tentative pin, which this try has created, is removed. Any other pin is
+ * marked as silent (idle), so that better evidence can replace it (flows/core/arbiter.h). */
 HF_INLINE __u64 hf_pin_after_return(__u64 pin)
 {
 	if (hf_pin_state(pin) == HF_PIN_TENTATIVE && (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)

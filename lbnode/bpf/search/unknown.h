@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Handles packets from the middle of flows that this node does not know, and first fragments, which
- * can't be distinguished from them. search.h decides; this file writes pins (flow table entries),
- * counts, and limits rates.
+ * can't be distinguished from them. hf_search() in search.h decides each packet's next step. This
+ * file executes the step: it sets the packet's target, writes pins (flow table entries), counts,
+ * and limits rates. Start with hf_handle_unknown(), at the end.
  *
- * A packet that is passed between nodes creates no pin on the nodes that it passes. The node that
- * the router chose queries the flow's record, which is the copy of its pin on its owner nodes
- * (hf_send_query). It pins the flow to the backend in the reply, so that later packets go straight
- * there.
+ * The search first tries backends. The outer TTL HF_RETURN_TTL requests a backend to return the
+ * packet if it lacks the connection; the packet then comes here again. Next, the packet is passed
+ * to the flow's owners, the nodes that store a copy (a record) of its pin. meta->hops counts these
+ * hops. As a last resort, the most likely backend gets the packet. A pin is tentative if its
+ * backend is such a guess. A stray is a packet that no backend has a connection for.
+ *
+ * A packet creates no pin on the other nodes that it passes. Instead, the node that got it from the
+ * router has its daemon, lbnode, query the flow's record. lbnode pins the flow to the backend in
+ * the reply, so that later packets go straight there.
  */
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
@@ -17,7 +23,7 @@
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
 
-/* Sends lbnode a query for the flow's record. */
+/* Sends lbnode a query for the flow's record, through the ring `questions`. */
 HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_service *service)
 {
 	struct hf_flow_query *query = bpf_ringbuf_reserve(&questions, sizeof(*query), 0);
@@ -49,8 +55,8 @@ HF_INLINE struct hf_outcome hf_validate_unknown(const struct hf_packet_meta *met
 	return hf_validate_new_flow(table, &meta->packet);
 }
 
-/* Sets *to to where the datagram's first fragment went, or queues the fragment until that is
- * known. */
+/* Sets *to to where the datagram's first fragment went, and returns HF_CONTINUE. If that is not
+ * known yet, gives the fragment to lbnode to be queued. */
 HF_INLINE struct hf_outcome
 hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, struct hf_target *to)
 {
@@ -58,6 +64,8 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 
 	if (!entry)
 		return hf_hold_packet(ctx, meta, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
+	/* `split_length` is set while the first fragment waits in lbnode to be split to that
+	 * length. This fragment must queue behind it, and be split as well if it is too long. */
 	if (entry->split_length && meta->packet.length > entry->split_length)
 		return hf_too_big_outcome(entry->split_length);
 	if (entry->split_length)
@@ -88,10 +96,12 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, 
 }
 
 /*
- * Counts a packet from the router against the rate limits, and returns false if it exceeds them. At
- * most once per tick (HF_QUERY_TICK_SHIFT), a packet of the flow is validated, and a query is sent
- * to lbnode. The other packets only count towards the node's rate. ICMP errors cause no query, and
- * icmp.h has already limited their sources.
+ * Queries the flow's record, and returns whether the packet may go to another node: false if it is
+ * invalid or exceeds a rate limit.
+ *
+ * A flow is queried at most once per 131 ms (HF_QUERY_TICK_SHIFT). Only the packet that causes the
+ * query is validated and counted against its source's limit. All packets count against this CPU's
+ * limit. ICMP errors cause no query, and icmp.h has already limited their sources.
  */
 HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 				      const struct hf_service *service)
@@ -124,7 +134,8 @@ __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *facts,
 	return true;
 }
 
-/* Counts a packet that a backend has returned, and records what that means for the flow's pin. */
+/* Counts a packet that a backend has returned. If the flow has a pin, records in the flow history
+ * whether it was the pin's backend that returned it. */
 HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
 				  const struct hf_service *service,
 				  const struct hf_search_facts *facts,
@@ -135,7 +146,8 @@ HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (step->is_returned_by_pinned) {
 		hf_history_add(meta->flow_hash, facts->pinned.id);
-	} else if (facts->pin) { /* the packet had bypassed the pin, so make later packets use it */
+	} else if (facts->pin) { /* another backend was tried in place of the pin's, so make later
+				    packets use the pin */
 		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
 		hf_history_remove(meta->flow_hash, hf_history_key_bypass(facts->pinned.id));
 	}
@@ -147,20 +159,26 @@ HF_INLINE void hf_apply_try_effect(const struct hf_packet_meta *meta,
 				   const struct hf_service *service, enum hf_try_effect effect,
 				   __u16 id)
 {
+	/* Query unless the effect is HF_TRY_AND_PIN. Beyond the rate limit of queries, create no
+	 * pin either. */
 	if (effect == HF_TRY_ONLY ||
 	    (effect != HF_TRY_AND_PIN && !hf_query_within_limits(meta, service)) ||
 	    effect == HF_TRY_AND_QUERY)
 		return;
+	/* Later packets look for a pin only if the filter `pin_ranges` says that there may be
+	 * one. */
 	hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
 	hf_put_pin(meta->flow_hash, hf_pin(meta->flow_hash, id, HF_PIN_TENTATIVE));
 }
 
+/* Returns the outer TTL for the backend at which the search ends; 0 is the default. */
 HF_INLINE __u8 hf_final_ttl(const struct hf_search_step *step)
 {
 	return step->requests_return ? HF_RETURN_TTL : 0;
 }
 
-/* Sets *to to the most likely backend, after the search has found no better one. */
+/* Sets *to to the most likely backend, after the search has found no better one. Returns
+ * HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *meta,
 						  const struct hf_service *service,
 						  const struct hf_search_step *step,
@@ -177,6 +195,8 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 		return checked;
 	if (step->must_drop)
 		return hf_drop(HF_COUNT_DROP_STRAY);
+	/* No backend is left, but a reset or ICMP error from here would go to a node or backend,
+	 * not to the client. Have the first node reject the flow's next packet instead. */
 	if (!step->backend && service->rejects && meta->kind == HF_KIND_WHOLE &&
 	    hf_is_relayed_on_link(meta)) {
 		to->peer = hf_defer_reject();
@@ -190,6 +210,7 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 	return hf_continue();
 }
 
+/* Sets *to to another node. HF_RETURN_TTL shows that node that backends have been tried already. */
 HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_step *step,
 					   struct hf_target *to)
 {
@@ -199,8 +220,8 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
 	return hf_continue();
 }
 
-/* Executes the step that the search has decided, and fills *to. `cell` holds the flow's pin, if it
- * has one. */
+/* Executes the step that the search has decided. Returns HF_CONTINUE if it has filled *to, or else
+ * a drop. `cell` holds the flow's pin, or is NULL. */
 HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 					    const struct hf_service *service,
 					    const struct hf_search_facts *facts,
@@ -210,6 +231,7 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 	switch (step->action) {
 	case HF_SEARCH_TRY:
 		hf_apply_try_effect(meta, service, step->try_effect, step->backend);
+		/* This call only refreshes the pin and counts; *to is overwritten below. */
 		if (cell && step->backend == hf_pin_backend(step->pin))
 			hf_target_by_pin(meta, cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
@@ -229,6 +251,7 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 		to->ttl = hf_final_ttl(step);
 		return hf_continue();
 	case HF_SEARCH_TO_PEER:
+		/* Beyond the rate limit, use the last resort instead. */
 		if (!meta->hops && !hf_query_within_limits(meta, service))
 			break;
 		if (meta->returned_by && hf_risks_reset(facts))
@@ -242,7 +265,8 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 	return hf_target_last_resort(meta, service, step, to);
 }
 
-/* Returns HF_CONTINUE and fills *to, or returns what happens to the packet instead. */
+/* Gathers the facts, runs the search, and applies its result. Returns HF_CONTINUE if it has filled
+ * *to, or else the outcome that drops the packet. */
 HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_packet_meta *meta,
 					   struct hf_target *to)
 {
@@ -258,11 +282,13 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (meta->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
+	/* Ignore a pin whose backend has left the pool. */
 	pin = cell && hf_find_pool_backend(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !meta->hops && hf_is_first_of_flow(ctx, meta, service)) ||
 	    !hf_run_search(facts, &step))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
+	/* The packet was returned by a backend that this node did not try, so it may be forged. */
 	if (step.action == HF_SEARCH_DROP)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_consume_deferred_reject(meta, facts))

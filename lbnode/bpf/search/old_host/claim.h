@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Handles claims. A claim is a backend's report that it has the socket for a packet that the node
- * sent with a last chance (last_chance.h). Only the token in the claim proves this: only this node
- * can have made it, for this flow, within the last minute or two. So the flow was unknown to this
- * node, and the claim comes from a host that was sent a packet of it. lbnode recognises the backend
- * by its address, and pins the flow to it (creates a flow table entry).
+ * Handles claims. If a node has only guessed a packet's backend, it adds a last chance
+ * (last_chance.h): the address of a second backend, to which the first forwards the packet if it
+ * lacks the connection. The node also adds a token. The backend that has the connection replies
+ * with a claim, which echoes that token.
  *
- * A claim with a token of zeros is for no flow. The backend's agent, lbhost, has received a last
- * chance without a token, and announces that it supports claims. A forged claim of this kind can do
- * little harm: a backend whose lbhost is too old for tokens gets no last chance any more.
+ * The token is a keyed hash of this node's id, the flow and the time. So a valid token proves that
+ * the claim comes from a host to which this node sent a packet of the flow within the last minute
+ * or two. The daemon, lbnode, recognises the backend by its address, and creates a flow table entry
+ * for it.
+ *
+ * A claim with a token of zeros is for no flow. The backend's agent, lbhost, sends it after a last
+ * chance without a token, to announce that it supports claims. A forged claim of this kind does
+ * little harm: at worst, the node sends tokens to an lbhost that is too old for them, and that then
+ * ignores the last chance.
  */
 #ifndef HF_LBNODE_BPF_CLAIM_H
 #define HF_LBNODE_BPF_CLAIM_H
@@ -17,6 +22,8 @@
 #include "lbnode/bpf/maps/rate_limit.h"
 #include "lib/packet/tunnel.h"
 
+/* Whether this node has made the token for the flow, with any of the cluster's keys, in the current
+ * or the previous time window of 67 s. */
 HF_INLINE bool hf_is_token_valid(const struct hf_cluster *c, const struct hf_token *t,
 				 __u64 flow_hash)
 {
@@ -33,8 +40,8 @@ HF_INLINE bool hf_is_token_valid(const struct hf_cluster *c, const struct hf_tok
 	return false;
 }
 
-/* Returns the service of the claimed flow, and describes the flow in *flow. Returns NULL if
- * backends are not requested to claim this service's flows. */
+/* Returns the service of the claimed flow, and stores the flow's addresses and ports in *flow.
+ * Returns NULL unless that service uses last chances. */
 HF_INLINE const struct hf_service *hf_service_of_claim(const struct hf_service_table *table,
 						       const struct hf_claim *claim,
 						       struct hf_packet *flow)
@@ -53,7 +60,8 @@ HF_INLINE const struct hf_service *hf_service_of_claim(const struct hf_service_t
 	return service && service->has_last_chance && !service->is_stateless ? service : NULL;
 }
 
-/* Gives the claim to lbnode. */
+/* Gives the claim `p` to lbnode. `port` is the backend's GUE port, and `choice` is the Maglev
+ * table's backend for the flow. Returns false if the ring is full. */
 HF_INLINE bool hf_report_claim(const struct hf_packet *p, __be16 port, __u64 flow_hash,
 			       __u16 choice)
 {
@@ -96,6 +104,8 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	return hf_continue();
 }
 
+/* Whether the UDP packet is a claim: a GUE header with the claim as its private data, and no inner
+ * packet. */
 HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp =

@@ -1,10 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Routes by TCP cookie (search/cookie.h) to a backend whose agent, lbhost, does not return other
- * packets. The packet carries a token that requests a reply. The backend claims the flow (claim.h),
- * or sends the packet back, and the node then handles it as it would without cookies. A node
- * without a cluster can't make tokens. It creates a tentative pin (flow table entry) instead, and
- * the packet gets a last chance (last_chance.h).
+ * Routes by TCP cookie to backends with an old agent. A cookie is a backend's ID, encoded in its
+ * TCP timestamps (search/cookie.h), and may be wrong. Normally the backend's agent, lbhost, sends
+ * back any packet for which it has no connection. An old lbhost does so only if the GUE header has
+ * a query with a token, which is a keyed hash that only this node can make.
+ *
+ * If the backend has the connection, it replies with a claim (claim.h), and the flow gets a pin
+ * (flow table entry). Otherwise it sends the packet back with the token. That is a cookie return,
+ * and the node then searches for the backend as it would without cookies (HF_PROG_UNKNOWN).
+ *
+ * A node without a cluster has no key for tokens. It creates a tentative (guessed) pin for the
+ * cookie's backend instead, and the packet names a second backend to try (last_chance.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_RETURN_H
 #define HF_LBNODE_BPF_COOKIE_RETURN_H
@@ -19,6 +25,8 @@
 #define HF_COOKIE_TRY_MS     2000
 #define HF_COOKIE_BACKOFF_MS 10000
 
+/* Returns the flow's cell in the map `tried`. Its upper half is that of the flow hash, and its
+ * lower half is the time in ms at which the cookie was first used. */
 HF_INLINE __u64 *hf_cookie_try_cell(const struct hf_packet_meta *meta)
 {
 	__u32 cell = hf_tried_cell(meta->flow_hash);
@@ -41,7 +49,8 @@ HF_INLINE bool hf_may_try_cookie(const struct hf_packet_meta *meta)
 	return true;
 }
 
-/* Makes the flow's next packets ignore the cookie, after the backend has sent one back. */
+/* Makes the flow's next packets ignore the cookie, after the backend has sent one back. For that,
+ * the time of first use is moved back beyond HF_COOKIE_TRY_MS. */
 HF_INLINE void hf_stop_trying_cookie(const struct hf_packet_meta *meta)
 {
 	__u64 *cell = hf_cookie_try_cell(meta);
@@ -69,6 +78,8 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_c
 	return hf_transmit(ctx, &inner, backend, hf_as_gue(backend->encapsulation), &option);
 }
 
+/* Sends the packet to the cookie's backend with a query. Leaves it to the search if it is invalid,
+ * if the query does not fit the MTU, or beyond the limits of time and rate. */
 HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet_meta *meta,
 					       const struct hf_service *service,
 					       const struct hf_backend *backend)
@@ -84,6 +95,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 		hf_account_unknown(meta, service, meta->cookie_backend);
 		return hf_send_by_cookie(ctx, cluster_table, meta, backend);
 	}
+	/* There is no cluster. The search will find this pin and follow it. */
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;
@@ -101,8 +113,8 @@ HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 	       option->kind == HF_ENVELOPE_RETURNED;
 }
 
-/* Removes the headers around a packet that a backend has sent back. Returns HF_CONTINUE or a
- * drop. */
+/* Removes the headers around a packet that a backend has sent back, and stores their token in
+ * *token. Returns HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struct hf_packet *p,
 						    struct hf_token *token)
 {

@@ -1,20 +1,29 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * The last chance, a form of daisy chaining: if the node has only guessed a packet's backend, the
- * GUE header carries the address of a second one. The backend's agent, lbhost, forwards the packet
- * there if it has no socket for it (lib/packet/envelope.h).
+ * GUE header's private data (the option) carries the address of a second one. The first backend's
+ * agent, lbhost, forwards the packet there if it has no socket for it (lib/packet/envelope.h). The
+ * option is:
  *
- * This folder and flows/old_host.c serve backends whose lbhost does not return packets to the node.
- * They can be removed when no such lbhost is left.
+ *	version, kind, the second backend's GUE port   1 word
+ *	outer source for the second tunnel             1 word, or 4 for IPv6
+ *	the second backend's address                   1 word, or 4 for IPv6
+ *	optionally a token                             2 words
+ *
+ * The token requests a claim: the backend that has the connection reports so to this node.
+ *
+ * A newer lbhost returns such packets to the node instead. This folder and flows/old_host.c serve
+ * the backends that don't, and can be removed when none is left.
  */
 #ifndef HF_LBNODE_BPF_LAST_CHANCE_H
 #define HF_LBNODE_BPF_LAST_CHANCE_H
 
 #include "lbnode/bpf/hot/classify.h"
 
-/* Writes the second backend into the option. That is the previous backend of the flow's slot
- * (Maglev table entry) or, if `backend` was guessed before the slot changed, its current backend.
- * Returns the number of words written, or 0 if there is no second backend. */
+/* Writes the second backend into the option. The flow's slot (Maglev table entry) has a current
+ * backend, its choice (slot->backend), and a previous one. The second backend is the previous one
+ * if `backend` is the choice, or else the choice. Returns the number of words written, or 0 if
+ * there is no second backend. */
 HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 				      const struct hf_packet_meta *meta, __u16 backend)
 {
@@ -33,8 +42,9 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 				     slot->backend == backend ? slot->previous : slot->backend);
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
-	/* Omit the second backend if it has been tried already, or has had no connection in this
-	 * slot for a while. */
+	/* After backends have returned the packet, omit a second backend that returns packets, too,
+	 * since it has been tried. Also omit it if the slot has been stable for a while: its
+	 * unpinned connections are on its choice (`home`), and no flag shows a recent change. */
 	if (meta->was_returned &&
 	    (other->return_support ||
 	     (slot->home == slot->backend && !(slot->flags & ~HF_SLOT_UDP_EXCEPTIONS))))
@@ -55,10 +65,9 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 	return HF_LAST_CHANCE6_WORDS;
 }
 
-/* Appends a token that requests the backend to claim the connection if it has it (claim.h). The
- * option already has `words` words. Returns the number of words added. Returns 0 if this node has
- * no key for tokens, or if `to` is not known to support claims: an old lbhost would then ignore the
- * second backend, too. */
+/* Appends a token that requests a claim (claim.h). The option already has `words` words. Returns
+ * the number of words added. Returns 0 if this node has no key for tokens, or if `to` is not known
+ * to support claims: an lbhost that is too old for tokens would ignore the whole option. */
 HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 				   const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
@@ -69,6 +78,7 @@ HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 		return 0;
 	token = hf_token_make(c->self, hf_token_window(), meta->flow_hash,
 			      (struct hf_sip_key){ c->hop_key[0].k0, c->hop_key[0].k1 });
+	/* The two branches give the verifier constant indexes. */
 	if (words == HF_LAST_CHANCE4_WORDS) {
 		option->word[HF_LAST_CHANCE4_WORDS] = token;
 		option->word[HF_LAST_CHANCE4_WORDS + 1] = token >> 32;
@@ -79,7 +89,8 @@ HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 	return HF_TOKEN_WORDS;
 }
 
-/* How many words of private data fit after a GUE header to the backend. */
+/* Returns how many 32-bit words of option fit the MTU, if a packet of `length` bytes goes to `to`
+ * in GUE. */
 HF_INLINE __u32 hf_max_option_words(const struct hf_backend *to, __u32 length)
 {
 	__u32 key = to->nexthop, used = length + hf_outer_length(hf_as_gue(to->encapsulation));
@@ -89,7 +100,8 @@ HF_INLINE __u32 hf_max_option_words(const struct hf_backend *to, __u32 length)
 }
 
 /* Writes as much into the option as fits: the second backend and the token, the second backend
- * alone, or nothing. Returns the number of words written. */
+ * alone, or nothing. `to` is the first backend, and `id` is its id. Returns the number of words
+ * written. */
 HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf_packet_meta *meta,
 				   const struct hf_backend *to, __u16 id)
 {
@@ -102,6 +114,7 @@ HF_INLINE __u32 hf_put_last_chance(struct hf_gue_option *option, const struct hf
 	token_words = hf_put_claim_token(option, backend_words, meta, to);
 	if (!token_words || backend_words + token_words > capacity)
 		return backend_words;
+	/* Change the option's kind, in the second byte, to the one with a token. */
 	option->word[0] = (option->word[0] & bpf_htonl(0xff00ffff)) |
 			  bpf_htonl(HF_ENVELOPE_LAST_CHANCE_QUERY << 16);
 	return backend_words + token_words;
