@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Runs `lbctl catch-up` as a child process, to fetch and apply a configuration that this node has
- * missed. */
+/* Runs `lbctl catch-up` as a child process. That command fetches from another node a configuration
+ * that this node has missed, and applies it here. */
 #include "lbnode/config/catch_up.h"
 
 #include <inttypes.h>
@@ -30,6 +30,8 @@ static void on_lbctl_exit(uv_process_t *process, int64_t status, int signal)
 	hf_lbctl_process_close(&c->lbctl);
 }
 
+/* Starts lbctl, unless it is still running. `digest` identifies the configuration to fetch, by two
+ * hashes of its values: one ignores the order of lists, and the other does not. */
 void hf_catch_up_run(struct hf_catch_up *c, uv_loop_t *loop, const char *instance,
 		     struct hf_shared_digest digest, bool is_quiet)
 {

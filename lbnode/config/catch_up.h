@@ -12,12 +12,13 @@
 
 /* Zero-initialize before use. */
 struct hf_catch_up {
-	uv_process_t *lbctl;		/* the child process; NULL: not running */
-	struct hf_shared_digest digest; /* digest of the sections that are being fetched */
+	uv_process_t *lbctl; /* the child process; NULL: not running */
+	/* Digest of the configuration sections that lbctl is fetching. */
+	struct hf_shared_digest digest;
 };
 
-/* Starts lbctl, unless it is still running. `is_quiet` discards its error output, so that the same
- * errors are not logged again. */
+/* Starts lbctl to fetch the sections with this digest, unless it is still running. `is_quiet`
+ * discards its error output; set it for retries, which would log the same errors again. */
 void hf_catch_up_run(struct hf_catch_up *catch_up, uv_loop_t *loop, const char *instance,
 		     struct hf_shared_digest digest, bool is_quiet);
 void hf_catch_up_stop(struct hf_catch_up *catch_up);

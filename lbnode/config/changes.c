@@ -1,11 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The queue of configuration requests (reload, confirm, rollback), and the I/O that each one needs.
- * core/rollout.h makes the decisions.
+ * Executes the requests that change this node's configuration: reload, confirm and rollback. They
+ * are queued, and run one at a time. The rollout (core/rollout.h) is the state machine that makes
+ * the decisions; this file does its I/O.
  *
- * A revision is one change in the cluster's history, which is gossiped in the key-value (KV) store.
- * The journal lists the configuration texts that this node has loaded. The goal is the revision
- * that this node should run.
+ * Each change is a revision in the cluster's history, which the nodes gossip in a key-value (KV)
+ * store. The journal lists the configuration texts that this node has loaded. From both, the
+ * rollout computes the goal: the revision that this node should run. A node that does not run its
+ * goal restores it from a stored text, or else catches up: it runs lbctl to fetch the text from
+ * another node.
+ *
+ * `lbctl apply` changes all nodes in two steps. First it stages the new cluster-wide sections on
+ * each node, in a file next to the configuration file. Then it requests a reload, which swaps the
+ * two files.
+ *
+ * A reload can demand a confirmation, and is rolled back if none comes in time. Before such a
+ * reload, the active text is written to the rollback file.
+ *
+ * Unloaded edits are edits of the configuration file that were never reloaded. If a request
+ * replaces such a file, a copy is saved, and the requester gets a warning.
  */
 #include "lbnode/config/changes.h"
 
@@ -33,18 +46,28 @@
 
 #define REQUESTS_MAX 16 /* further requests are refused */
 #define POLL_MS	     1000
-/* A node counts as having no clients this long after its last packet. */
+/* This long after it has forwarded its last packet, the node counts as having no clients. */
 #define CLIENTS_IDLE_MS 10000
 
 struct request {
-	enum { RELOAD, CONFIRM, ROLLBACK, RESTORE_GOAL /* internal request */ } kind;
+	enum { RELOAD, CONFIRM, ROLLBACK, RESTORE_GOAL /* queued by lbnode itself */ } kind;
 	struct hf_requester requester; /* if `reply` is NULL, nobody waits for the result */
-	/* For RELOAD; the other kinds use only its revision and author. */
+	/* For RELOAD. The other kinds use only its `revision`, `author` and `reaches_others` (the
+	 * command goes to other nodes, too). */
 	struct hf_reload_request reload;
+	/* The reload swaps in the sections that `lbctl apply` has staged. */
 	bool is_staged;
-	bool restores_goal; /* loads the rollout's goal; otherwise the file counts as edited */
+	/* The request loads the rollout's goal. Otherwise what it loads becomes a new revision. */
+	bool restores_goal;
+	/* The remaining fields are for ROLLBACK. Its modes are:
+	 * - OWN: undo the last change of this node, and of no other.
+	 * - TO: return the cluster to the revision `target`; reload.revision is the rollback's id.
+	 * - UNDO, REDO: undo or redo reload.revision, in the manner of older releases. */
 	Holdfast__RollbackWay rollback_mode;
+	/* UNDO and REDO recognize an edit by its digest, `signature`. TO undoes the revisions after
+	 * `target`, up to `parent`, the latest one that lbctl has found on any node. */
 	uint64_t signature, target, parent;
+	/* With UNDO: the lbctl command that created reload.revision withdraws it. */
 	bool aborts;
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
@@ -52,23 +75,31 @@ struct request {
 struct hf_changes {
 	struct hf_changes_deps deps;
 	struct hf_rollout rollout;
+	/* Imports the changes made by nodes that run older releases. */
 	struct hf_compat compat;
+	/* The journal as it was last saved to disk. */
 	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
 	uint32_t queue_length;
-	bool is_busy;		     /* queue[0] is being executed */
-	bool needs_rollback_file;    /* queue[0] has written the rollback file */
-	struct hf_restored restored; /* what queue[0] has done to the file while restoring it */
-	/* The last request saved unloaded edits aside, but had no requester to warn. */
+	bool is_busy;		  /* queue[0] is being executed */
+	bool needs_rollback_file; /* queue[0] writes a rollback file before it reloads */
+	/* Side effects of queue[0] on the file, which need a warning. */
+	struct hf_restored restored;
+	/* The last request has saved a copy of unloaded edits, but had no requester to warn. */
 	bool owes_edits_warning;
-	/* The change to the file that the journal on disk does not show yet. */
+	/* Set while lbnode has rewritten the configuration file, and the journal on disk does not
+	 * show that yet. After a crash, the marker distinguishes such a file from one edited by
+	 * hand. */
 	enum hf_file_marker file_marker;
 	struct hf_staging staging;
 	struct hf_rollback_file rollback_file;
 	uv_work_t work;
 	struct hf_file_watch watch;
 	struct hf_catch_up catch_up;
+	/* Makes syncd and lbbgp, which read the same file, reload it after a restore. */
 	struct hf_daemon_reloads daemon_reloads;
+	/* For `lbctl status`: the last change by an operator that was dropped in favour of a
+	 * conflicting one, as after a partition. */
 	struct hf_lost_decision lost_decision;
 	struct hf_ms polled_at, last_traffic_at;
 	uint64_t forwarded_packets;
@@ -82,8 +113,8 @@ static void publish_entry(void *changes, struct hf_kv_entry entry)
 	hf_health_publish(c->deps.health, entry, hf_now());
 }
 
-/* Saves the KV store first: a journal on disk must not name revisions that the saved store
- * lacks. */
+/* Saves the KV store first, since the journal on disk must not refer to revisions that the saved
+ * store lacks. */
 static void save_journal(void *changes, const struct hf_journal *journal)
 {
 	struct hf_changes *c = changes;
@@ -108,12 +139,14 @@ static void log_event(void *changes, enum hf_rollout_event event)
 	hf_messages_log_event(event, &c->rollout, &c->lost_decision);
 }
 
+/* Publishes the revision a second time, in the format of older releases. */
 static void export_revision(void *changes, const struct hf_revision *revision)
 {
 	hf_compat_export(&((struct hf_changes *)changes)->rollout, revision);
 }
 
-/* Removes queue[0], and sends its result to the requester. */
+/* Removes queue[0], and sends its result to the requester. `error` is "" on success. `remark` says
+ * what was done in place of the usual action, or is "". */
 static void finish_request(struct hf_changes *c, const char *error, const char *remark)
 {
 	const struct request done = c->queue[0];
@@ -123,6 +156,9 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 		drop_rollback_file(c);
 	if (done.is_staged)
 		c->restored.has_saved_edits = hf_staging_end(&c->staging, error[0]);
+	/* A rollback can arrive by gossip before lbctl's request for it does. lbnode has then
+	 * replaced the file on its own, with nobody to warn about the unloaded edits. So give that
+	 * warning in the reply to the rollback request that follows. */
 	c->restored.has_saved_edits |= c->owes_edits_warning && done.kind == ROLLBACK && !remark[0];
 	c->owes_edits_warning = c->restored.has_saved_edits && !done.requester.reply;
 	hf_messages_warn_of_file(c->deps.lbnode->config_path, &c->restored, warning);
@@ -134,8 +170,7 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 				     &(struct hf_outcome){ error, remark, warning });
 }
 
-/* Stores on disk that lbnode has changed the file in a way that the saved journal does not show
- * yet. */
+/* Sets or clears the marker on disk that says that lbnode itself has rewritten the file. */
 static void set_file_marker(struct hf_changes *c, enum hf_file_marker marker)
 {
 	if (marker != c->file_marker)
@@ -143,6 +178,8 @@ static void set_file_marker(struct hf_changes *c, enum hf_file_marker marker)
 	c->file_marker = marker;
 }
 
+/* Saves copies of the active text: for the next start of lbnode, and for later rollbacks.
+ * `replaces_unconfirmed`: the text before it was never confirmed, and is not worth keeping. */
 static void save_config_text(const struct hf_changes *c, bool replaces_unconfirmed)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
@@ -160,6 +197,8 @@ static void record_reload(struct hf_changes *c, const struct request *request)
 
 	save_config_text(c,
 			 request->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
+	/* The configuration file was read-only, so a stored copy was loaded in its place. The file
+	 * still has the change that was rolled back, and a restart must not load that. */
 	if (c->restored.copy_path[0])
 		hf_file_watch_reject(&c->watch, &reload->digest);
 	else
@@ -169,11 +208,13 @@ static void record_reload(struct hf_changes *c, const struct request *request)
 	else
 		hf_rollout_on_reloaded(&c->rollout, &request->reload, &reload->digest,
 				       reload->summary, hf_now());
-	/* An operator has made a new decision, so stop reporting the lost one. */
+	/* An operator has made a new change, so stop reporting the one that was dropped. */
 	if (request->requester.reply && !request->reload.is_catch_up)
 		c->lost_decision.report_until.ms = 0;
 }
 
+/* If the reload has refused the goal, that failure is not transient, so it is not retried on a
+ * timer. */
 static void on_reloaded(void *changes, const char *error)
 {
 	struct hf_changes *c = changes;
@@ -185,10 +226,12 @@ static void on_reloaded(void *changes, const char *error)
 	finish_request(c, error, "");
 }
 
+/* Swaps in the staged sections, if the request has any, and reloads the file. */
 static void commit_and_reload(struct hf_changes *c)
 {
 	const char *error;
 
+	/* The sections come from an apply or a catch-up, so lbnode is about to rewrite the file. */
 	if (c->queue[0].reload.is_applied)
 		set_file_marker(c, HF_MARKER_WRITE);
 	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
@@ -222,8 +265,11 @@ static void start_reload(struct hf_changes *c, struct request *request)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
+	/* Sets the request's `is_applied` and `is_catch_up`, and returns true if the reload must be
+	 * confirmed and there is no rollback file yet. */
 	c->needs_rollback_file = hf_rollout_prepare_reload(
 		&c->rollout, &request->reload, request->is_staged ? &c->staging.digest : NULL);
+	/* A catch-up has fetched these sections, but they are no longer the goal. */
 	if (request->reload.is_fetched && !request->reload.is_catch_up) {
 		finish_request(c, "this node no longer needs that configuration", "");
 		return;
@@ -237,7 +283,8 @@ static void start_reload(struct hf_changes *c, struct request *request)
 	uv_queue_work(lbnode->loop, &c->work, write_rollback_file, on_rollback_file_written);
 }
 
-/* Writes the rollout's goal, or else the previous configuration, to the file, and reloads it. */
+/* Rewrites the configuration file, and reloads it. If `restores_goal`, the file gets the rollout's
+ * goal; otherwise it gets the text that was active before the current one. */
 static void restore_and_reload(struct hf_changes *c, struct request *request, bool restores_goal)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
@@ -260,26 +307,28 @@ static void restore_and_reload(struct hf_changes *c, struct request *request, bo
 	hf_messages_log_restore(restores_goal ? &c->rollout : NULL, request->reload.author,
 				request->reason);
 	hf_daemon_reloads_start(&c->daemon_reloads, lbnode->loop, lbnode->instance);
+	/* If the file is read-only, `copy_path` names a stored copy to load instead. */
 	hf_reload_schedule(c->deps.reload,
 			   c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
 			   on_reloaded, c);
 }
 
-/* Returns when the staged sections passed their dry run, or 0 if none wait to be applied. */
+/* Returns when the staged sections passed their validation, or 0 if none wait for their reload. */
 static struct hf_ms staged_at(const struct hf_changes *c)
 {
 	return c->staging.state == HF_STAGING_PASSED ? c->staging.passed_at : HF_MS(0);
 }
 
 /* Runs a tick of the rollout, and starts or stops a catch-up. Returns whether this node must
- * restore its goal from a stored text. */
+ * restore its goal from a stored text. While an apply is staged (`staged_since` is not 0), the
+ * rollout delays a catch-up, since that apply may bring the goal. */
 static bool tick_rollout(struct hf_changes *c, struct hf_ms staged_since)
 {
 	struct hf_rollout *r = &c->rollout;
 	const enum hf_rollout_step step = hf_rollout_tick(r, staged_since, hf_now());
 
-	/* Stop fetching a configuration that is no longer the goal: loading it would count as a
-	 * change made by this node alone. */
+	/* Stop fetching a configuration that is no longer the goal. If this node loaded it, that
+	 * would be recorded as a new revision. */
 	if (!hf_shared_digest_equal(c->catch_up.digest, r->goal.digest))
 		hf_catch_up_stop(&c->catch_up);
 	if (step == HF_ROLLOUT_FETCH)
@@ -288,8 +337,8 @@ static bool tick_rollout(struct hf_changes *c, struct hf_ms staged_since)
 	return step == HF_ROLLOUT_RESTORE;
 }
 
-/* Passes a rollback request to the rollout. Returns whether the rollback concerns this node, which
- * decides the reply if the node has nothing left to restore. */
+/* Passes a rollback request to the rollout, which updates the history but not the file. Returns
+ * whether the rollback affects this node. The result only selects the text of the reply. */
 static bool submit_rollback(struct hf_changes *c, const struct request *request)
 {
 	struct hf_rollout *r = &c->rollout;
@@ -312,6 +361,7 @@ static bool submit_rollback(struct hf_changes *c, const struct request *request)
 						   HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
 					   request->reload.author, request->reason);
 	hf_rollout_roll_back(r, &rollback);
+	/* True if this rollback came by gossip first, and has already made this node restore. */
 	return r->restored_at_head == rollback.revision;
 }
 
@@ -319,6 +369,8 @@ static void start_rollback(struct hf_changes *c, struct request *request)
 {
 	bool is_affected;
 
+	/* This node alone undoes a change that is final. The cluster keeps that revision, and the
+	 * node loads its previous text as a new one. */
 	if (request->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
 	    !hf_journal_is_unconfirmed(&c->rollout.journal)) {
 		restore_and_reload(c, request, false);
@@ -335,7 +387,8 @@ static void start_rollback(struct hf_changes *c, struct request *request)
 					   : "left as it is: the last change did not change it");
 }
 
-/* Confirms a change. A node that has already rolled back on its own loads the change again. */
+/* Confirms a revision. If this node has already rolled it back after the timeout, the node loads it
+ * again. */
 static void start_confirm(struct hf_changes *c, struct request *request)
 {
 	if (!hf_rollout_confirm(&c->rollout, request->reload.revision)) {
@@ -366,6 +419,7 @@ static void process_queue(struct hf_changes *c)
 	}
 }
 
+/* `staged` is the hash of the staged sections that the request reserves, or NULL. */
 static void enqueue_request(struct hf_changes *c, const struct request *request,
 			    const ProtobufCBinaryData *staged)
 {
@@ -382,8 +436,8 @@ static void enqueue_request(struct hf_changes *c, const struct request *request,
 	}
 }
 
-/* A request without a requester, as from SIGHUP, is merged with a queued reload that has not
- * started yet. */
+/* Queues a reload. One without a requester, as from SIGHUP, is dropped if the queue already ends
+ * with a reload that has not started yet. */
 void hf_changes_reload(struct hf_changes *c, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_requester *requester)
 {
@@ -423,7 +477,9 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 	enqueue_request(c, &queued, NULL);
 }
 
-/* Polls the configuration file, and records whether a start may load its unloaded edits. */
+/* Polls the configuration file for unloaded edits. A restart of lbnode would load them, so mark
+ * them as rejected if the history shows that they have not passed their test on a canary node.
+ * Clear that mark once the history shows them as final. */
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_text_digest *running = &c->deps.reload->digest;
@@ -448,6 +504,9 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 	c->is_node_missing = hf_node_membership_is_incomplete(&c->rollout.peers);
 }
 
+/* Tells the rollout which nodes are reachable, and whether this node is in service: it has clients,
+ * or still reaches other nodes or backends. If the node is isolated, that decides whether the
+ * others will accept its revisions. */
 static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_changes_deps *deps = &c->deps;
@@ -470,6 +529,7 @@ void hf_changes_tick(struct hf_changes *c)
 		poll_activity(c, now);
 	update_peers(c, now);
 	hf_messages_check_overrides(hf_health_last_conflict(c->deps.health), &c->lost_decision);
+	/* Clear the marker once all state files, including the journal, are on disk. */
 	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_last_seq()) == 0)
 		set_file_marker(c, HF_MARKER_NONE);
 	process_queue(c);
@@ -523,6 +583,7 @@ void hf_changes_start(struct hf_changes *c)
 	c->file_marker = hf_journal_file_load_marker(instance);
 	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
 			hf_health_stamp(deps->health, hf_now()), hf_now());
+	/* Without a journal, build one from the files that an older release may have left. */
 	if (!c->saved_journal.count)
 		hf_journal_file_migrate(instance, &c->rollout);
 	summarize_start(deps->lbnode, summary);
@@ -544,6 +605,7 @@ void hf_changes_delete(struct hf_changes *c)
 	free(c);
 }
 
+/* Publishes that an operator has removed the node from the cluster for good. */
 const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *c, uint64_t node)
 {
 	return hf_node_membership_forget(&c->rollout.peers, node);
@@ -571,6 +633,7 @@ const char *hf_changes_describe_file(const struct hf_changes *c)
 	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->deps.reload->digest);
 }
 
+/* Returns the digest of the file's unloaded edits if they are marked as rejected, or else 0. */
 uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
 {
 	const uint64_t edit = hf_text_edit_digest(&c->deps.reload->digest, &c->watch.file);

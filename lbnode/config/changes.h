@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Executes configuration changes on this node: reload, apply, confirm and rollback. Requests are
- * queued, and run one at a time. The decisions are made by core/rollout.h; this module does the
- * I/O.
+ * Executes configuration changes on this node. Requests are queued, and run one at a time.
+ * core/rollout.h makes the decisions; this module does the I/O.
+ *
+ * - A reload activates the configuration file.
+ * - An apply (`lbctl apply`) first sends new cluster-wide sections to each node, which "stages"
+ *   them next to its file. A reload then swaps them in.
+ * - A confirmation keeps a change that would otherwise be undone after a timeout.
+ * - A rollback returns to an earlier configuration.
  *
  * To learn this folder, start with core/merge.h, the rule that says which configuration a node
  * runs, and core/rollout.h. reload.h activates the file, staging.h receives the sections of `lbctl
@@ -22,7 +27,7 @@ struct hf_changes;
 struct hf_changes_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_reload *reload;
-	struct hf_health *health; /* owns the gossiped key-value (KV) store */
+	struct hf_health *health; /* owns the key-value (KV) store that the nodes share by gossip */
 	struct hf_readiness *readiness;
 	const struct hf_dataplane *dataplane;
 	const struct hf_sync_status *sync;
@@ -31,12 +36,12 @@ struct hf_changes_deps {
 /* The result of a request. No field is NULL. */
 struct hf_outcome {
 	const char *error;   /* why the request has failed; "": it has succeeded */
-	const char *remark;  /* an unusual effect of the request; "": none */
+	const char *remark;  /* what was done in place of the usual action; "": nothing */
 	const char *warning; /* anything else that the operator must know */
 };
 
-/* The client that waits for a request's result. reply() is called once, possibly before the
- * function that got the request returns. */
+/* The client that waits for a request's result. reply() is called exactly once, possibly before the
+ * function that queues the request has returned. */
 struct hf_requester {
 	void (*reply)(const struct hf_requester *requester, const struct hf_outcome *result);
 	void *context;
@@ -53,8 +58,8 @@ void hf_changes_stop(struct hf_changes *changes);
 /* Call this 20 times a second. */
 void hf_changes_tick(struct hf_changes *changes);
 
-/* Queues a reload. `staged` is the hash of the staged sections (staging.h) that are to replace
- * those of the file, or NULL. `requester` may be NULL. */
+/* Queues a reload. For an apply, `staged` is the hash of the staged sections, which replace those
+ * of the file; otherwise it is NULL. `requester` is NULL if nobody waits for the result. */
 void hf_changes_reload(struct hf_changes *changes, const struct hf_reload_request *request,
 		       const ProtobufCBinaryData *staged, const struct hf_requester *requester);
 void hf_changes_confirm(struct hf_changes *changes, const Holdfast__Confirm *request,
@@ -62,23 +67,26 @@ void hf_changes_confirm(struct hf_changes *changes, const Holdfast__Confirm *req
 void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *request,
 			  const struct hf_requester *requester);
 
-/* Publishes that an operator has removed the node from the cluster. Returns the KV entry that
- * records this, or NULL if the store is full. */
+/* Publishes that an operator has removed the node with this id from the cluster for good. Returns
+ * the KV entry that records this, or NULL if the store is full. */
 const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *changes, uint64_t node);
-/* Whether a cluster member is unreachable, as of the last second. Also true while that is not known
- * yet. */
+/* Whether another node of the cluster is unreachable; updated every second. Also true while syncd,
+ * the gossip daemon, has not reported the nodes. */
 bool hf_changes_is_node_missing(const struct hf_changes *changes);
 
 struct hf_staging *hf_changes_staging(struct hf_changes *changes);
+/* Returns the state of configuration changes: the cluster's history, and what this node runs. */
 const struct hf_rollout *hf_changes_rollout(const struct hf_changes *changes);
-/* Describes how the file differs from the active configuration, as hf_file_watch_describe()
- * does. */
+/* Describes for `lbctl status` how the file differs from the active configuration; "": it does
+ * not. */
 const char *hf_changes_describe_file(const struct hf_changes *changes);
-/* Returns the digest of the file's unloaded edit if that edit was rejected, so that a start would
- * ignore it. Otherwise returns 0. */
+/* The file may hold an edit that is not loaded because it has failed its test on a canary node, or
+ * was never confirmed. A restart of lbnode ignores such a rejected edit. Returns its digest, or 0
+ * if there is none. */
 uint64_t hf_changes_rejected_edit(const struct hf_changes *changes);
-/* Returns the last decision of an operator that has lost against a conflicting one, or NULL if
- * there is no recent one. */
+/* Operators on two sides of a partition can make conflicting changes, of which only one survives.
+ * Returns a description of the last change that was dropped so, or NULL if there was none in the
+ * last hour. */
 const struct hf_lost_decision *hf_changes_lost_decision(const struct hf_changes *changes);
 
 #endif

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Polls the configuration file for edits that are not loaded, and remembers on disk an edit that
- * was rejected (failed canary, or no confirmation), so that a restart does not load it. */
+/*
+ * Polls the configuration file for edits that lbnode has not loaded.
+ *
+ * An edit is rejected if it has failed its test on the first node (the canary), or if the operator
+ * did not confirm it in time. Its digest is stored on disk, so that a restart of lbnode does not
+ * load it. hf_text_edit_digest() computes that digest from two texts, and returns 0 if no value
+ * differs. `running` always has the digests of the configuration that lbnode runs.
+ */
 #include "lbnode/config/file_watch.h"
 
 #include <inttypes.h>
@@ -19,8 +25,9 @@
 #define POLL_MS	      500
 #define FILE_MAX      (64 << 20)
 
-/* Returns the digests of the file. If its bytes match `cached`, which may be NULL, it is not parsed
- * again. */
+/* Returns the digests of the file, or all 0 if it is unreadable. `bytes` is the hash of the raw
+ * text; the other digests need the YAML parser. If `bytes` is as in `cached`, which may be NULL,
+ * the file is not parsed again. */
 static struct hf_text_digest digest_file(const char *path, const struct hf_text_digest *cached)
 {
 	struct hf_text_digest digest = { .bytes = 0 };
@@ -46,6 +53,7 @@ static void save_rejected(const char *instance, uint64_t edit)
 		hf_state_remove(instance, REJECTED_FILE);
 }
 
+/* `edit` is the digest of the rejected edit; 0 clears the rejection. */
 static void set_rejected(struct hf_file_watch *w, uint64_t edit)
 {
 	if (edit != w->rejected_edit)
@@ -64,6 +72,7 @@ void hf_file_watch_init(struct hf_file_watch *w, const struct hf_lbnode *lbnode,
 		set_rejected(w, 0);
 }
 
+/* Runs in a worker thread. */
 static void read_file(uv_work_t *work)
 {
 	struct hf_file_watch *w = work->data;
@@ -90,6 +99,7 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 		return;
 	w->polled_at = now;
 	stat(w->lbnode->config_path, &s);
+	/* Never 0, since a `stat_digest` of 0 must force a read. */
 	digest = hf_hash_mix64(hf_hash_mix64(hf_hash_mix64(s.st_ino) + s.st_ctim.tv_sec) +
 			       s.st_ctim.tv_nsec) |
 		 1;
@@ -101,6 +111,7 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 	uv_queue_work(w->lbnode->loop, &w->work, read_file, on_file_digested);
 }
 
+/* The file has just been loaded, so the result of a read that is still in progress is stale. */
 void hf_file_watch_on_loaded(struct hf_file_watch *w, const struct hf_text_digest *running)
 {
 	w->file = *running;
@@ -124,6 +135,7 @@ const char *hf_file_watch_describe(const struct hf_file_watch *w,
 {
 	if (!hf_text_edit_digest(running, &w->file))
 		return "";
+	/* No digest of the values: the file is unreadable, or is not YAML. */
 	if (!w->file.shared.ordered)
 		return "can't be read, so a restart of lbnode would fail";
 	if (hf_text_edit_digest(running, &w->file) == w->rejected_edit)
@@ -140,6 +152,8 @@ static uint64_t digest_edit_between(const char *from_path, const char *to_path)
 	return from.bytes ? hf_text_edit_digest(&from, &to) : 0;
 }
 
+/* For lbnode's start. If the file at `path` still has the rejected edit, overwrites `path` with the
+ * path of the saved copy of the configuration that ran last. */
 void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX])
 {
 	const char *active_path = HF_FORMAT(HF_STATE_DIRECTORY "/%s.yaml", instance);
@@ -153,6 +167,7 @@ void hf_file_avoid_rejected(const char *instance, char path[PATH_MAX])
 	snprintf(path, PATH_MAX, "%s", active_path);
 }
 
+/* Marks the file at `path` as rejected; lbnode starts with the file `replacement` instead. */
 void hf_file_reject_at_start(const char *instance, const char *path, const char *replacement)
 {
 	save_rejected(instance, digest_edit_between(replacement, path));

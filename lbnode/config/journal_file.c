@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Saves and loads the journal (the list of configuration texts that this node has loaded) and those
- * texts, as state files of the instance. Also writes the fields that releases up to 0.4.0 read, and
- * migrates their files. */
+/*
+ * Saves and loads the journal: the list of configuration texts that this node has loaded, from
+ * which it can roll back. The journal holds only digests, and each text is a state file named after
+ * the digest of its bytes. core/journal.h explains the fields; some have older names in protobuf.
+ *
+ * Releases up to 0.4.0 have no journal. For a downgrade, this file also writes the fields that they
+ * read. After an upgrade, it builds a journal from their files.
+ */
 #include "lbnode/config/journal_file.h"
 
 #include <inttypes.h>
@@ -16,8 +21,11 @@
 #include "lib/cluster/change_id.h"
 
 #define JOURNAL_FILE "change"
-/* For release 0.3.0: the version of the apply log (core/compat.h), as text. */
-#define APPLIED_FILE	 "applied"
+/* For the older release 0.3.0: up to which version this node has followed the cluster's log of
+ * `lbctl apply` commands (core/compat.h), as text. */
+#define APPLIED_FILE "applied"
+/* Empty files that say that lbnode itself has rewritten the configuration file, for a rollback or
+ * for another reason, and that the saved journal does not show it yet. */
 #define ROLLBACK_MARKER	 "going-back"
 #define WRITE_MARKER	 "applying"
 #define TEXT_FILE_FORMAT "text-%016" PRIx64
@@ -45,6 +53,7 @@ void hf_journal_text_path(const char *instance, uint64_t bytes_digest, char path
 		 bytes_digest);
 }
 
+/* A protobuf entry, with the storage for the submessages that it points to. */
 struct packed_entry {
 	Holdfast__JournalEntry body;
 	Holdfast__SharedDigest shared, missed;
@@ -65,6 +74,8 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 	return &to->body;
 }
 
+/* Saves r->journal. `old_journal` is the one saved before; the texts that only it refers to are
+ * removed. */
 void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 			  const struct hf_journal *old_journal)
 {
@@ -87,6 +98,7 @@ void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 	record.journal = &body;
 	hf_compat_write_record(r, &record);
 	hf_state_save(instance, JOURNAL_FILE, bytes, holdfast__change_record__pack(&record, bytes));
+	/* Set if the cluster has had an `lbctl apply`, and this node is up to date. */
 	if (record.reached_digest) {
 		const char *reached = HF_FORMAT("%" PRIu64 "\n", record.reached_version);
 
@@ -151,7 +163,8 @@ struct hf_journal hf_journal_file_load(const char *instance)
 	return has_valid_ids(&j) ? j : (struct hf_journal){ .count = 0 };
 }
 
-/* Stores a text for the journal, and returns its digests. `text` may be NULL. */
+/* Saves a text as one of the journal's, and returns its digests. If `text` is NULL, they are all
+ * 0. */
 static struct hf_text_digest migrate_text(const char *instance, const char *text, size_t length)
 {
 	if (!text)
@@ -160,6 +173,8 @@ static struct hf_text_digest migrate_text(const char *instance, const char *text
 	return hf_text_digest_make(text, length);
 }
 
+/* Builds the journal from what an older release has saved: its last two configuration texts, and
+ * its record of the last change. */
 void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
 {
 	Holdfast__ChangeRecord none = HOLDFAST__CHANGE_RECORD__INIT;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Persists the journal: the list of configuration texts that this node has loaded (core/journal.h).
- * The journal is in the state file INSTANCE.change, a ChangeRecord of proto/change.proto. Each text
- * is in a file INSTANCE.text-DIGEST. */
+/* Persists the journal: the list of configuration texts that this node has loaded, from which it
+ * can roll back (core/journal.h). The journal is in the state file INSTANCE.change, a ChangeRecord
+ * of proto/change.proto. Each text is in a file INSTANCE.text-DIGEST. */
 #ifndef HF_LBNODE_JOURNAL_FILE_H
 #define HF_LBNODE_JOURNAL_FILE_H
 
@@ -9,25 +9,26 @@
 
 #include "lbnode/config/core/rollout.h"
 
-/* Saves the rollout's journal, and removes the texts that only `old_journal` refers to. */
+/* Saves rollout->journal. `old_journal` is the one saved before; the texts that only it refers to
+ * are removed. */
 void hf_journal_file_save(const char *instance, const struct hf_rollout *rollout,
 			  const struct hf_journal *old_journal);
 /* Loads the journal. Returns an empty one if the file is missing or invalid, or was written by an
  * older release. */
 struct hf_journal hf_journal_file_load(const char *instance);
-/* Builds the journal from the files of an older release. Call this before the saved copy of the
- * active configuration is replaced. */
+/* Builds the journal from the state files of an older release, which had none. Call this before
+ * hf_saved_config_update() overwrites the saved copy of the last configuration. */
 void hf_journal_file_migrate(const char *instance, struct hf_rollout *rollout);
 
-/* Records that lbnode has changed the configuration file since it saved the journal. The marker is
- * the file INSTANCE.going-back or INSTANCE.applying. It is empty, so it can be created on a full
- * disk. */
+/* Saves or loads the marker that says that lbnode itself has rewritten the configuration file since
+ * it last saved the journal. The marker is the file INSTANCE.going-back for a rollback, or else
+ * INSTANCE.applying. It is empty, so that it can be created on a full disk. */
 void hf_journal_file_save_marker(const char *instance, enum hf_file_marker marker);
 enum hf_file_marker hf_journal_file_load_marker(const char *instance);
 
 void hf_journal_text_save(const char *instance, const char *text, size_t length);
-/* Loads the text whose hf_text_digest.bytes is `bytes_digest`. The caller frees it. Returns NULL if
- * it is missing or damaged. */
+/* Loads the text whose raw bytes have this digest (hf_text_digest_bytes()). The caller frees it.
+ * Returns NULL if it is missing or damaged. */
 char *hf_journal_text_load(const char *instance, uint64_t bytes_digest, size_t *length);
 void hf_journal_text_path(const char *instance, uint64_t bytes_digest, char path[PATH_MAX]);
 

@@ -27,7 +27,8 @@ static uv_stdio_container_t make_stdio(int fd)
 	return (uv_stdio_container_t){ .flags = fd < 0 ? UV_IGNORE : UV_INHERIT_FD, .data.fd = fd };
 }
 
-/* The child gets the readers' group, since the daemons answer only that group and root. */
+/* Makes the child run as UNPRIVILEGED_USER, if possible. The child gets the group HF_GROUP_READERS,
+ * since Holdfast's daemons answer status requests only from that group and from root. */
 static void set_unprivileged_user(uv_process_options_t *options)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
@@ -38,8 +39,8 @@ static void set_unprivileged_user(uv_process_options_t *options)
 	options->flags |= UV_PROCESS_SETUID | UV_PROCESS_SETGID;
 }
 
-/* lbctl inherits only PATH from the environment, so that it can't notify systemd in lbnode's
- * name. */
+/* lbctl inherits only PATH from the environment. With NOTIFY_SOCKET it could notify systemd in
+ * lbnode's name. */
 int hf_lbctl_process_start(uv_process_t **process, uv_loop_t *loop, const struct hf_lbctl_run *run)
 {
 	const char *arguments[] = { "lbctl",	  "--instance",	 run->instance,

@@ -10,7 +10,8 @@ struct hf_lbctl_run {
 	const char *instance, *command;
 	const char *argument;	  /* NULL: none */
 	int stdout_fd, stderr_fd; /* the child's output and error streams; -1: discard */
-	bool is_unprivileged;	  /* run as the status page's user, if lbnode may change users */
+	/* Run as the user holdfast-web, if lbnode has the right to change users. */
+	bool is_unprivileged;
 	uv_exit_cb exit_cb;
 	void *data; /* stored in the process handle's `data` */
 };

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Log messages about configuration changes (revisions) and overrides (drains and weights set with
- * lbctl). A decision is lost if a conflicting one, made on a node that did not know of it, has won.
- * `lbctl status` shows a lost decision for an hour. */
+/*
+ * Log messages about configuration changes (revisions) and about overrides (drains and weights that
+ * an operator has set with lbctl).
+ *
+ * The rollout is the state machine of configuration changes. Its `history` has the cluster's
+ * revisions, journal.list[0] is the text that this node has loaded, and `goal` is the revision that
+ * the node should run.
+ *
+ * Nodes that can't reach each other may get conflicting changes or overrides. Only one survives,
+ * and the other is a lost decision, which `lbctl status` shows for an hour.
+ */
 #include "lbnode/config/messages.h"
 
 #include <stdlib.h>
@@ -68,7 +76,8 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 	}
 }
 
-/* Returns why this node leaves the revision that it has loaded. */
+/* Returns why this node replaces the configuration that it has loaded, when no operator has given a
+ * reason. */
 static const char *explain_restore(const struct hf_rollout *r)
 {
 	const struct hf_revision *loaded =
@@ -83,10 +92,13 @@ static const char *explain_restore(const struct hf_rollout *r)
 	return "an operator has kept the change";
 }
 
+/* Logs that the configuration file was rewritten with a stored text. `r` is NULL if that is simply
+ * the previous text, and not the rollout's goal. */
 void hf_messages_log_restore(const struct hf_rollout *r, const char *author, const char *reason)
 {
 	const bool is_rollback = !r || r->goal.revision < r->journal.list[0].revision;
 
+	/* The author is "lbnode" if no request, but gossip or a timeout, has caused the restore. */
 	if (r && !reason[0] && strcmp(author, "lbnode") == 0)
 		reason = r->goal.is_missed && !is_rollback ? "it had missed that"
 							   : explain_restore(r);
@@ -107,6 +119,7 @@ void hf_messages_warn_of_file(const char *config_path, const struct hf_restored 
 			 "its file had edits that were never loaded; they are kept in "
 			 "%.500s" HF_UNLOADED_SUFFIX,
 			 realpath(config_path, path) ?: config_path);
+	/* The file could not be replaced, so a stored copy was loaded instead. */
 	if (restored->copy_path[0])
 		snprintf(warning, HF_WARNING_SIZE,
 			 "%.500s is read-only, and still has the change; lbnode runs its copy of "
@@ -121,6 +134,7 @@ static const char *describe_override(const struct hf_override *o)
 	return o->action == HF_OVERRIDE_NONE ? "undrain" : hf_override_action_name(o->action);
 }
 
+/* Reports the latest conflict between two overrides, unless it was reported already. */
 void hf_messages_check_overrides(const struct hf_override_conflict *last,
 				 struct hf_lost_decision *lost)
 {

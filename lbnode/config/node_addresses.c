@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Keeps service files (files with more services, besides the configuration) from using the address
- * of a node or of its gateway as a VIP. Each node publishes its addresses in the gossiped key-value
- * (KV) store, and collects those of all others. */
+/*
+ * Keeps service files from using the address of a node or of its gateway as a VIP, which would
+ * capture that machine's traffic. A service file is a file with further services, besides the
+ * configuration file, which other programs may write.
+ *
+ * Each node publishes its addresses in one entry of the gossiped key-value (KV) store, and collects
+ * those of all nodes in a `struct hf_node_addresses`.
+ */
 #include "lbnode/config/node_addresses.h"
 
 #include <string.h>
@@ -21,6 +26,7 @@
 
 #define PUBLISH_INTERVAL_MS 10000
 
+/* Adds the next hops of the default route of an IP version (4 or 6). */
 static void collect_gateways(struct hf_address_kv *own, uint32_t family)
 {
 	const struct hf_address anywhere = hf_default_route_test_address(family, 0);
@@ -32,15 +38,16 @@ static void collect_gateways(struct hf_address_kv *own, uint32_t family)
 		hf_address_kv_add(own, &match.path[i].via);
 }
 
-/* Whether the address is IPv6, or the first IPv4 address of this host in its subnet. A second IPv4
- * address may be a VIP that keepalived or an operator has added, and publishing it would end its
- * service on all nodes. */
+/* Whether the address is IPv6, or is this host's first IPv4 address in its subnet. A further IPv4
+ * address may be a VIP that keepalived or an operator has added. Publishing that as a node's
+ * address would disable the VIP's service on all nodes. */
 static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *address)
 {
 	const struct hf_prefix host = hf_prefix_of(address, 32);
 	char interface[IF_NAMESIZE];
 	struct hf_address first;
 
+	/* The lookup returns 0 only if the host's first address in that subnet is another one. */
 	return address->family == 6 || hf_subnet_find_in(ifaddrs, &host, interface, &first) != 0;
 }
 
@@ -66,6 +73,8 @@ static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 	if (getifaddrs(&ifaddrs) < 0)
 		return;
 	collect_host_addresses(&own, ifaddrs);
+	/* True if the entry must be published, since the stored one is missing, differs or is due
+	 * for renewal. */
 	if (hf_address_kv_finish(&own, hf_health_self_id(health), hf_health_kv_store(health),
 				 hf_health_stamp(health, now), &entry))
 		hf_health_publish(health, entry, now);
@@ -93,8 +102,8 @@ static void add_published_addresses(void *all, const struct hf_kv_entry *entry)
 		add_node_address(all, address);
 }
 
-/* Adds the addresses that nodes gossip from. Older nodes publish no KV entry, and an entry lists
- * only addresses that have a subnet. */
+/* Adds the addresses that nodes gossip from, since the KV entries may lack them. Nodes with an
+ * older release publish no entry, and no entry lists a /32 or /128 address. */
 static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_cluster *cluster)
 {
 	struct hf_address own = { .family = cluster->own_family };
@@ -113,6 +122,8 @@ void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
 	hf_kv_file_load(instance, add_published_addresses, all);
 }
 
+/* Publishes this host's addresses from time to time, and rebuilds the list. Returns whether the
+ * list has changed. */
 bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
 			      const struct hf_cluster *cluster, bool is_in_cluster)
 {
@@ -133,7 +144,8 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;
 }
 
-/* Local addresses without a subnet are not reserved, since VIPs are configured that way. */
+/* Marks the nodes' addresses as forbidden for the VIPs of service files. This host's /32 and /128
+ * addresses are left out, since VIPs themselves are configured that way. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *local = NULL;
@@ -151,6 +163,8 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 	return err;
 }
 
+/* Whether a service from a service file has a node's address as its VIP. Those services are the
+ * last `learned.service_count` ones of the configuration. */
 bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struct hf_config *c)
 {
 	for (uint32_t i = c->service_count - c->learned.service_count; i < c->service_count; i++)
@@ -159,13 +173,15 @@ bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struc
 	return false;
 }
 
-/* A pool inherited from the previous lbnode or from another node is named "?", and its origin is
- * unknown. */
+/* A pool that was taken over from the previous lbnode or from another node has the name "?". It is
+ * unknown whether such a pool came from a service file. */
 static bool may_be_from_service_file(const struct installed_pool *pool)
 {
 	return pool->service_file || pool->name[0] == '?';
 }
 
+/* A removed service keeps forwarding its connections until `until`. Ends that drain at once if the
+ * service's VIP is a node's address, since it would capture packets meant for that node. */
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
 				  struct hf_own_backend *own_backend)
 {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Collects the addresses of all nodes and of their gateways. A service file (a file with more
- * services, besides the configuration) must not use any of them as a VIP. */
+/* Collects the addresses of all nodes and of their gateways, so that no service file can use one as
+ * a VIP. A service file is a file with further services, besides the configuration file, which
+ * other programs may write. Each node publishes its addresses in a key-value (KV) store that all
+ * nodes share by gossip. */
 #ifndef HF_LBNODE_NODE_ADDRESSES_H
 #define HF_LBNODE_NODE_ADDRESSES_H
 
@@ -18,27 +20,29 @@ struct hf_pools;
 struct hf_node_addresses {
 	struct hf_address list[HF_NODE_ADDRESSES_MAX];
 	uint32_t count;
-	/* When this host's addresses are next compared with its KV entry. */
+	/* When this host next checks its addresses, and publishes them if they have changed. */
 	struct hf_ms publish_at;
 };
 
-/* Loads the addresses from the key-value (KV) store that the previous lbnode has saved. */
+/* Loads the addresses from the copy of the KV store that the previous lbnode has saved. */
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance);
 /* Publishes this host's addresses, and rebuilds the list from gossip. Returns whether the list has
  * changed. */
 bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
 			      const struct hf_cluster *cluster, bool is_in_cluster);
 
-/* Reserves the listed addresses, and this host's own, in a configuration whose service files are
- * not loaded yet. May run in a worker thread. Returns 0 or -ENOMEM. */
+/* Marks the listed addresses, and this host's own, as forbidden for VIPs in `config`. Call this
+ * before the service files are merged into `config`. Safe to call in a worker thread. Returns 0 or
+ * -ENOMEM. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config);
 
 /* Whether a service from a service file has a listed address as its VIP, as may happen when a node
  * has just joined. */
 bool hf_node_addresses_conflict(const struct hf_node_addresses *all,
 				const struct hf_config *config);
-/* Ends the drain of each removed service whose VIP is a listed address. While it drains, the
- * service would still capture packets for its ports that belong to the node. */
+/* A removed service normally drains: it keeps forwarding its existing connections for a while. If
+ * its VIP is a node's address, it would meanwhile capture packets that are meant for that node. So
+ * this ends the drain of such services at once. */
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
 				  struct hf_own_backend *own_backend);
 

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reloads the configuration, or only the watched files (service files and client lists) when those
- * change. Both take the same steps: a worker thread reads the files, the Maglev tables of the new
- * plan (the pools' backends and weights) are computed in advance, and then the event loop switches
- * to the new configuration. */
+/*
+ * Reloads the configuration, or only the watched files when those change. The watched files are
+ * named in the configuration: service files add services and pools, and client lists hold address
+ * prefixes of clients. config->learned has what was loaded from them, and their errors (faults).
+ *
+ * Both kinds of change take the same steps, and `is_reloading` distinguishes them:
+ * 1. start_due_change() reserves the plan worker, which allows one change at a time. For a reload,
+ *    the worker parses the configuration file into `next`.
+ * 2. read_watched_files() merges the watched files into `next`, in a worker thread.
+ * 3. The plan worker computes the Maglev tables for the new plan (the pools' backends and weights).
+ * 4. on_tables_ready() switches to the new configuration, in the event loop.
+ */
 #include "lbnode/config/reload.h"
 
 #include <errno.h>
@@ -27,9 +35,11 @@
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
 
-#define POLL_INTERVAL_MS  100
-#define ADDRESS_CHECK_MS  1000
-#define MIN_CHANGE_GAP_MS 250 /* between changes, which are slow with thousands of services */
+#define POLL_INTERVAL_MS 100
+#define ADDRESS_CHECK_MS 1000
+/* Minimum time between two loads of the watched files, which are slow with thousands of
+ * services. */
+#define MIN_CHANGE_GAP_MS 250
 #define FNV_PRIME	  0x100000001b3ULL
 
 int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *lbnode)
@@ -77,15 +87,16 @@ static bool prefers_native_xdp(const struct hf_config *config)
 	       config->node.xdp_mode == HF_CONFIG_XDP_NATIVE;
 }
 
-/* Whether a reload would change the hook. `auto` and `native` count as the same, since they differ
- * only in what the next start does if a driver refuses. */
+/* Whether a reload would change the hook (XDP or tc) that the data plane is attached to. `auto` and
+ * `native` count as the same: they differ only in what lbnode does at its next start if a driver
+ * refuses native XDP. */
 static bool hook_differs(const struct hf_config *current, const struct hf_config *next)
 {
 	return current->node.xdp_mode != next->node.xdp_mode &&
 	       !(prefers_native_xdp(current) && prefers_native_xdp(next));
 }
 
-/* Settings that a reload must not change. */
+/* Settings that only a restart can change. A reload that changes one is refused. */
 static const struct hf_fixed_key fixed_keys[] = {
 	HF_FIXED_TEXT("cluster", cluster.key_file),
 	HF_FIXED_VALUE("cluster", cluster.insecure),
@@ -105,6 +116,7 @@ static bool can_read_pool_keys(const struct hf_config *config)
 	return keys;
 }
 
+/* Whether all client lists of the configuration are loaded. If not, logs why. */
 bool hf_reload_has_client_lists(const struct hf_config *config)
 {
 	const char *reason = hf_config_client_file_error(config);
@@ -116,11 +128,13 @@ bool hf_reload_has_client_lists(const struct hf_config *config)
 
 static bool can_read_client_lists(const struct hf_lbnode *lbnode, const struct hf_config *next)
 {
+	/* Among the watched files, the client lists follow the service files. */
 	for (uint32_t i = next->service_file_count; hf_config_watched_file(next, i); i++)
 		hf_load_watched_file(lbnode->instance, next, i, lbnode->config);
 	return hf_reload_has_client_lists(next);
 }
 
+/* Dry run: whether a reload would accept this configuration. If not, logs why. */
 bool hf_reload_validate(const struct hf_reload *r, const struct hf_config *next)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
@@ -170,6 +184,7 @@ static int apply_config_and_keys(struct hf_reload *r)
 
 static void finish_reload(struct hf_reload *r, int err)
 {
+	/* The reason for a refusal is the error that was logged during this reload. */
 	const char *reason = hf_log_error_since(r->log_mark);
 
 	r->error[0] = '\0';
@@ -228,6 +243,7 @@ static void on_tables_ready(void *context)
 	finish_change(r, err);
 }
 
+/* Computes the digests of the new text, and a summary of how it differs from the active one. */
 static void digest_next_config(struct hf_reload *r)
 {
 	const struct hf_config *current = r->deps.lbnode->config, *next = r->next;
@@ -241,7 +257,8 @@ static void digest_next_config(struct hf_reload *r)
 				    next->text_length, r->summary);
 }
 
-/* Runs in a worker thread. */
+/* Runs in a worker thread. Merges the watched files into `next`, subject to two limits: no VIP can
+ * be a node's address, and the number of Maglev tables is bounded. */
 static void read_watched_files(uv_work_t *work)
 {
 	struct hf_reload *r = work->data;
@@ -276,8 +293,8 @@ static void on_watched_files_read(uv_work_t *work, int status)
 		finish_change(r, r->work_err ? r->work_err : -ENOMEM);
 }
 
-/* Returns a digest of the watched files' inodes, sizes and times. The files are polled, so that
- * they may be replaced, be missing for a while, or lie on any file system. */
+/* Returns a digest of the watched files' inodes, sizes and times. Unlike inotify, polling works for
+ * files that are replaced, are missing for a while, or lie on any file system. */
 static uint64_t digest_file_stats(const struct hf_config *config)
 {
 	uint64_t digest = 1;
@@ -294,8 +311,9 @@ static uint64_t digest_file_stats(const struct hf_config *config)
 	return digest;
 }
 
-/* Updates the nodes' addresses, and returns whether they have changed. If so, saves the KV store,
- * from which the next lbnode reads them. */
+/* Updates the list of all nodes' addresses, and returns whether it has changed. The list comes from
+ * the gossiped key-value store. After a change that store is saved, so that the next lbnode has the
+ * list at its start. */
 static bool update_node_addresses(struct hf_reload *r)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
@@ -316,8 +334,8 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	free(r->tables_in_use);
 	r->tables_in_use = hf_pools_list_tables(r->deps.forwarding->pools);
 	r->tables_digest = hf_pools_tables_digest(r->deps.forwarding->pools);
-	/* While there were no service files, recheck_constraints() has not collected the nodes'
-	 * addresses. */
+	/* This reload adds the first service file. Until now recheck_constraints() had no reason to
+	 * collect the nodes' addresses, so do it here. */
 	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
 		update_node_addresses(r);
 	r->files_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
@@ -345,6 +363,7 @@ static void start_due_change(void *context)
 				  digest_file_stats(lbnode->config) != r->files_digest &&
 				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 
+	/* If the plan worker is busy, it calls this function again when it is free. */
 	if (!is_due || hf_plan_worker_must_wait(r->deps.plan_worker, start_due_change, r))
 		return;
 	hf_plan_worker_begin(r->deps.plan_worker);
@@ -369,8 +388,10 @@ void hf_reload_schedule(struct hf_reload *r, const char *path,
 	start_due_change(r);
 }
 
-/* Marks the service files as changed if loading them would give another result now. A node may have
- * joined whose address is a VIP, or the reason for skipping an entry may be gone. */
+/* Forces the service files to be loaded again, by clearing `files_digest`, if that could now give
+ * another result. There are three cases: a node has joined whose address is a VIP; an entry was
+ * skipped, and the nodes' addresses have changed; or a pool was skipped for lack of Maglev tables,
+ * and the set of tables has changed. */
 static void recheck_constraints(struct hf_reload *r)
 {
 	const struct hf_config *config = r->deps.lbnode->config;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reloads the configuration and the keys from their files. If anything is wrong with them, nothing
- * changes.
+ * Reloads the configuration and the cluster's keys from their files. If anything is wrong with
+ * them, nothing changes. Only one reload runs at a time (changes.h queues them). It also waits
+ * while the plan worker computes Maglev tables for another change of the plan (the pools' backends
+ * and weights).
  *
- * changes.h requests one reload at a time. If a new plan (the pools' backends and weights) is being
- * computed, the reload starts after that.
- *
- * This module also polls the watched files: service files, which add services, and client lists. A
- * change of one goes through the same steps, but with the active configuration text and keys.
+ * This module also polls the watched files, which the configuration names. These are service files,
+ * which add services and pools, and client lists, which hold address prefixes of clients. When one
+ * changes, the steps of a reload run again, but with the active configuration text and keys.
  * Operators don't see that as a reload.
  */
 #ifndef HF_LBNODE_RELOAD_H
@@ -40,12 +40,13 @@ struct hf_reload_deps {
 struct hf_reload {
 	struct hf_reload_deps deps;
 	bool is_reloading;
-	uint64_t log_mark; /* the last log line before this reload began */
-	/* The reload in progress: */
+	/* Number of the last log line before the reload; later errors belong to it. */
+	uint64_t log_mark;
+	/* The reload in progress: its file, the new configuration, and the digests of its text. */
 	const char *path;
 	const struct hf_config *next;
 	struct hf_text_digest next_digest;
-	/* Plan of `next`, whose Maglev tables are being computed in advance. */
+	/* The plan of `next`. Its Maglev tables are computed before `next` becomes active. */
 	struct hf_plan *plan;
 	/* The last reload: */
 	char error[512];	      /* why it was refused; "": it succeeded, or there was none */
@@ -56,19 +57,23 @@ struct hf_reload {
 	/* Called when the reload ends. */
 	void (*on_done)(void *context, const char *error);
 	void *context;
-	/* Loading the watched files: */
+	/* Polling the watched files, and loading them in a worker thread (`work`): */
 	uv_timer_t timer;
 	uv_work_t work;
 	int work_err;
-	struct hf_node_addresses node_addresses; /* must not change while `work` runs */
-	struct hf_held_tables *tables_in_use;	 /* snapshot of the pools' tables, for `work` */
+	struct hf_node_addresses node_addresses; /* forbidden as VIPs; constant while `work` runs */
+	/* Snapshot of the installed Maglev tables, which limit how many pools service files can
+	 * add. */
+	struct hf_held_tables *tables_in_use;
+	/* Digest of the installed tables at the time of that snapshot. */
 	uint64_t tables_digest;
 	bool is_loading_files; /* set from the start of `work` until its result is active */
 	struct hf_ms addresses_checked_at; /* when `node_addresses` was last updated */
-	bool is_pending;		   /* a reload waits for another change to finish */
-	/* Digest of the files' times and sizes, from before they were last read. */
+	bool is_pending; /* a reload is requested, but waits for the plan worker */
+	/* Digest of the watched files' inodes, sizes and times, from before they were last read; 0:
+	 * the next poll reads them again. */
 	uint64_t files_digest;
-	struct hf_ms files_loaded_at; /* when the files were last applied */
+	struct hf_ms files_loaded_at; /* when loading them last ended */
 };
 
 /* Adds the contents of the watched files to the first configuration. Returns 0 or -ENOMEM. */
@@ -80,8 +85,8 @@ void hf_reload_close(struct hf_reload *reload);
 int hf_reload_start(struct hf_reload *reload);
 void hf_reload_stop(struct hf_reload *reload);
 
-/* Starts a reload, now or soon. on_done() gets the reason why it was refused, or "". It is never
- * called from within this function. `path` must stay valid until then. */
+/* Starts a reload, now or soon. on_done() gets the reason why the reload was refused, or "" on
+ * success. It is never called from within this function. `path` must stay valid until that call. */
 void hf_reload_schedule(struct hf_reload *reload, const char *path,
 			void (*on_done)(void *context, const char *error), void *context);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Sends a reload request to syncd and lbbgp after lbnode has restored the configuration file, which
- * they read, too. */
+/* Sends a reload request to syncd (the gossip daemon) and to lbbgp (the BGP agent). They read the
+ * same configuration file as lbnode, so they must reload when lbnode has rolled that file back. */
 #include "lbnode/config/reload_daemons.h"
 
 #include "lib/socket/client.h"
@@ -56,6 +56,7 @@ void hf_daemon_reloads_start(struct hf_daemon_reloads *reloads, uv_loop_t *loop,
 				hf_client_new(loop, reload->program, instance, &calls, reload);
 }
 
+/* Closes the connections of the requests that are still in progress. */
 void hf_daemon_reloads_stop(struct hf_daemon_reloads *reloads)
 {
 	for (int i = 0; i < 2; i++)

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes an earlier configuration back to the configuration file: either the rollout's goal (the
- * revision that this node should run), or simply the previous text. */
+/*
+ * Writes an earlier configuration back to the configuration file. That is either the rollout's goal
+ * (the configuration that this node should run, by the cluster's history), or simply the previous
+ * text.
+ *
+ * The journal stores each text that this node has loaded, under the digest of its bytes. A text has
+ * shared sections, which are the same on all nodes, and the node's own sections.
+ */
 #include "lbnode/config/restore.h"
 
 #include <stdlib.h>
@@ -13,9 +19,9 @@
 #include "lib/base/log.h"
 #include "lib/config/sections.h"
 
-/* Returns a text with the node-local ("own") sections of the running configuration and the
- * cluster-wide ("shared") sections of `stored`, or NULL. *length is that of `stored` on entry, and
- * that of the result on return. */
+/* Returns a new text with the own sections of the running configuration and the shared sections of
+ * `stored`, or NULL if out of memory. *length is the length of `stored` on entry, and that of the
+ * result on return. */
 static char *combine_sections(const struct hf_config *running, const char *stored, size_t *length)
 {
 	const size_t stored_length = *length;
@@ -32,8 +38,9 @@ static char *combine_sections(const struct hf_config *running, const char *store
 	return NULL;
 }
 
-/* Replaces the configuration file by `text`. If `text` is NULL, `bytes_digest` identifies the
- * wanted text, which only the rollback file may still have. */
+/* Replaces the configuration file by `text`. If the text could not be loaded, `text` is NULL, and
+ * `bytes_digest` identifies it. The restore then succeeds only if the rollback file, the copy next
+ * to the configuration file, has that text. */
 static int write_config_file(const struct hf_lbnode *lbnode, const char *text, size_t length,
 			     uint64_t bytes_digest, struct hf_restored *restored)
 {
@@ -51,6 +58,8 @@ static int write_config_file(const struct hf_lbnode *lbnode, const char *text, s
 	return err;
 }
 
+/* If `err` means that the file is read-only, tells the operator where the wanted text is. Returns
+ * `err`. */
 static int report_read_only(const struct hf_lbnode *lbnode, const char *copy, int err)
 {
 	if (hf_is_read_only(err))
@@ -77,6 +86,8 @@ int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 	free(stored);
 	free(combined);
 	hf_journal_text_path(lbnode->instance, bytes_digest, copy);
+	/* An unconfirmed change must be rolled back even if the file is read-only. In that case
+	 * only, succeed, and have the caller load the stored copy. */
 	if (!hf_is_read_only(err) || !hf_journal_is_unconfirmed(&r->journal))
 		return report_read_only(lbnode, copy, err);
 	memcpy(restored->copy_path, copy, sizeof(copy));

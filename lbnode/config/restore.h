@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds the stored configuration text that this node must return to, and writes it to the
- * configuration file. The functions return 0, or a logged negative errno. */
+/* Rewrites the configuration file with a text that this node has loaded before, as for a rollback.
+ * The caller then reloads. The functions return 0, or a logged negative errno. */
 #ifndef HF_LBNODE_RESTORE_H
 #define HF_LBNODE_RESTORE_H
 
@@ -10,17 +10,19 @@
 
 struct hf_lbnode;
 
-/* What a restore has done. */
+/* Side effects of a restore, which the operator must be warned of. */
 struct hf_restored {
-	bool has_saved_edits; /* the replaced file had unloaded edits, which were saved in a copy */
-	char copy_path[PATH_MAX]; /* the copy to load if the file is read-only; "": load the file */
+	/* The replaced file had edits that were never loaded; a copy was saved. */
+	bool has_saved_edits;
+	/* If the configuration file is read-only: the stored copy to load instead. Otherwise "". */
+	char copy_path[PATH_MAX];
 };
 
-/* Restores the rollout's goal: the revision that this node should run. Call this after
- * HF_ROLLOUT_RESTORE. */
+/* Restores rollout->goal, the configuration that this node should run. Call this when
+ * hf_rollout_tick() has returned HF_ROLLOUT_RESTORE. */
 int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *rollout,
 		    struct hf_restored *restored);
-/* Restores the text that was active before the current one, even if they differ only in a
+/* Restores the text that was active before the current one, even if the two differ only in a
  * comment. */
 int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored);
 

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes, removes and restores .FILE.rollback, the copy of the previous configuration that lies
- * next to the configuration file while a change waits for its confirmation. A draft is any such
- * hidden file that can be renamed over the configuration file. */
+/*
+ * Writes, removes and restores .FILE.rollback. That is a copy of the previous configuration, which
+ * lies next to the configuration file (FILE) while a change waits for the operator's confirmation.
+ * A rollback is then only a rename, and works on a full disk.
+ *
+ * A draft is a hidden file .FILE.SUFFIX that can be renamed over FILE: .FILE.rollback, or a
+ * temporary one. If FILE's folder is read-only, no draft can be written, and a rollback uses the
+ * copy of the previous text in lbnode's state folder.
+ */
 #include "lbnode/config/rollback_file.h"
 
 #include <errno.h>
@@ -18,6 +24,8 @@
 #include "lib/base/replace_file.h"
 #include "lib/base/text_file.h"
 
+/* A state file that exists while a change is unconfirmed, and makes a restart of lbnode roll back.
+ * It holds the timeout in seconds, followed by HAS_DRAFT_LINE if .FILE.rollback was written. */
 #define UNCONFIRMED_FILE "unconfirmed"
 #define HAS_DRAFT_LINE	 "\nbeside the file\n"
 #define DISK_TIMEOUT_S	 3
@@ -27,6 +35,7 @@ struct paths {
 	char file[PATH_MAX], draft[PATH_MAX + 32];
 };
 
+/* Resolves the path of FILE, and derives that of the draft with this suffix. */
 static int find_paths(const char *config_path, const char *suffix, struct paths *p)
 {
 	const char *name;
@@ -65,8 +74,8 @@ static void set_write_error(struct hf_rollback_file *job, const char *location, 
 		 location, strerror(-err));
 }
 
-/* Writes the text to a draft next to the configuration file, and then writes the state file
- * `marker`. */
+/* Writes the text to a draft, and then writes the state file `marker_name` and waits until it is on
+ * disk. A read-only folder is no error. Other failures set job->error. */
 static void write_files(struct hf_rollback_file *job, const char *suffix, const char *marker_name,
 			struct paths *p)
 {
@@ -86,6 +95,7 @@ static void write_files(struct hf_rollback_file *job, const char *suffix, const 
 		set_write_error(job, HF_STATE_DIRECTORY, err);
 }
 
+/* Tests whether both files could be written, under temporary names. */
 void hf_rollback_file_dry_run(struct hf_rollback_file *job)
 {
 	const char *name = HF_FORMAT("try-%d", gettid());
@@ -113,7 +123,7 @@ void hf_rollback_file_drop(const char *instance, const char *config_path)
 	hf_state_remove(instance, UNCONFIRMED_FILE);
 }
 
-/* Returns hf_text_digest.bytes of the file, or 0 if it can't be read. */
+/* Returns the digest of the file's bytes, or 0 if it can't be read. */
 static uint64_t digest_file(const char *path)
 {
 	uint64_t bytes = 0;
@@ -163,8 +173,9 @@ static int write_draft(const struct hf_restore *request, const struct paths *p)
 	return err ? report_failure(p->file, err) : 0;
 }
 
-/* Saves the file as FILE.unloaded if it has edits that were never loaded, and returns whether it
- * did. Uses a hard link, which needs no disk space. */
+/* Saves the file as FILE.unloaded if it has edits that were never loaded, that is, if it matches
+ * neither the running text nor the one to restore. Returns whether it did. Uses a hard link, which
+ * needs no disk space. */
 static bool save_unloaded_edits(const struct hf_restore *request, const char *path)
 {
 	const uint64_t bytes = digest_file(path);
@@ -178,6 +189,8 @@ static bool save_unloaded_edits(const struct hf_restore *request, const char *pa
 	return link(path, copy) == 0;
 }
 
+/* Replaces FILE by the requested text. Uses .FILE.rollback if that has the text, and otherwise
+ * writes a new draft. */
 int hf_rollback_file_restore(struct hf_restore *request)
 {
 	struct paths p;
@@ -200,6 +213,8 @@ int hf_rollback_file_restore(struct hf_restore *request)
 	return err;
 }
 
+/* Rolls back the change that was unconfirmed when the last lbnode ended. Returns -ENOENT if there
+ * is no text to restore. */
 static int restore_unconfirmed(const char *instance, const char *config_path, bool has_draft)
 {
 	struct hf_restore restore = { .config_path = config_path };
@@ -214,13 +229,16 @@ static int restore_unconfirmed(const char *instance, const char *config_path, bo
 	} else if (!err) {
 		restore.text_digest = digest_file(p.draft);
 	}
-	/* If the draft is missing, the wait for the confirmation had just ended, so there is
-	 * nothing to restore. */
+	/* A digest of 0 means that the text is missing. A confirmation or rollback removes the
+	 * draft before the state file, so the last lbnode may have ended between the two. Then
+	 * nothing is left to restore. */
 	err = restore.text_digest ? hf_rollback_file_restore(&restore) : -ENOENT;
 	free(text);
 	return err;
 }
 
+/* Rolls back an unconfirmed change, and writes the path of the configuration to load to `path`.
+ * That is a saved copy if FILE still has a change that must not be loaded. */
 void hf_rollback_file_restore_at_start(const char *instance, const char *config_path,
 				       char path[PATH_MAX])
 {

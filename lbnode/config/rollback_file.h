@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Guarantees that a configuration change can be rolled back, and restores the previous
- * configuration file.
+ * configuration file (FILE).
  *
- * Before a change that needs a confirmation, the active configuration is written next to the file,
- * as .FILE.rollback. A rollback is then a rename, and a confirmation is an unlink, so neither needs
- * free disk space.
+ * An operator can request that a change is undone unless it is confirmed in time. Before such a
+ * change, the active configuration is written next to FILE, as .FILE.rollback. A rollback is then a
+ * rename, and a confirmation is an unlink, so neither needs free disk space.
  *
- * The state file INSTANCE.unconfirmed means that a start must roll back. It holds the confirmation
- * timeout in seconds, and a second line if .FILE.rollback was written. Without that line, the
- * previous text is in INSTANCE.before.yaml. If the configuration file's folder is read-only, lbnode
- * runs the previous text and leaves the file unchanged.
+ * While the change is unconfirmed, the state file INSTANCE.unconfirmed exists, and makes lbnode
+ * roll back if it restarts. The file holds the confirmation timeout in seconds, and a second line
+ * if .FILE.rollback was written.
+ *
+ * If FILE's folder is read-only, there is no .FILE.rollback. lbnode then rolls back by loading a
+ * copy of the previous text from its state folder, such as INSTANCE.before.yaml, and leaves FILE
+ * unchanged.
  */
 #ifndef HF_LBNODE_ROLLBACK_FILE_H
 #define HF_LBNODE_ROLLBACK_FILE_H
@@ -20,8 +23,7 @@
 
 #include "lib/config/config.h"
 
-/* Suffix of the copy that is made of a configuration file with unloaded edits, before it is
- * replaced. */
+/* If FILE has edits that were never loaded, it is saved under this suffix before it is replaced. */
 #define HF_UNLOADED_SUFFIX ".unloaded"
 
 /* A job that writes the rollback file. Zero-initialize before use. */
@@ -29,8 +31,9 @@ struct hf_rollback_file {
 	const char *instance, *config_path;
 	char *text;
 	size_t length;
+	/* The confirmation timeout, in seconds. */
 	uint32_t confirm_s;
-	char error[512]; /* why no rollback can be guaranteed; "": it can */
+	char error[512]; /* why the files could not be written; "": success */
 };
 
 /* Copies the text of `config`, so that a worker thread can write it. */
@@ -44,24 +47,27 @@ void hf_rollback_file_free(struct hf_rollback_file *file);
 void hf_rollback_file_dry_run(struct hf_rollback_file *file);
 void hf_rollback_file_write(struct hf_rollback_file *file);
 
-/* Removes the rollback file and INSTANCE.unconfirmed, if they exist. A start then no longer rolls
- * back. */
+/* Removes .FILE.rollback and INSTANCE.unconfirmed, if they exist. A restart of lbnode then no
+ * longer rolls back. */
 void hf_rollback_file_drop(const char *instance, const char *config_path);
 
 /* A request to replace the configuration file by an earlier text. */
 struct hf_restore {
 	const char *config_path;
-	const char *text; /* the text to restore; NULL: only .FILE.rollback may have it */
+	const char *text; /* NULL: use .FILE.rollback, if it matches `text_digest` */
 	size_t length;
-	uint64_t text_digest;	 /* hf_text_digest.bytes of the text to restore */
-	uint64_t running_digest; /* hf_text_digest.bytes of the active text; 0: unknown */
-	bool has_saved_edits;	 /* output: the file had unloaded edits, and was copied first */
+	uint64_t text_digest;	 /* hf_text_digest_bytes() of the text to restore */
+	uint64_t running_digest; /* hf_text_digest_bytes() of the active text; 0: unknown */
+	/* output: FILE had edits that were never loaded, and was saved first. */
+	bool has_saved_edits;
 };
 
-/* Replaces the configuration file. Returns 0 or a negative errno, which is logged unless
- * hf_is_read_only(). */
+/* Replaces the configuration file. Returns 0 or a negative errno. The error is logged, unless
+ * hf_is_read_only() is true for it. */
 int hf_rollback_file_restore(struct hf_restore *restore);
 
+/* Whether the error means that lbnode is not able to replace the file at all, as on a read-only
+ * mount. */
 static inline bool hf_is_read_only(int err)
 {
 	return err == -EROFS || err == -EACCES || err == -EPERM || err == -EBUSY;

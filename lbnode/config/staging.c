@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Stages the configuration that `lbctl apply` sends: combines the received shared (cluster-wide)
- * sections with this node's own sections in FILE.next, checks that they name no new command or
- * file, and swaps the result with the configuration file. */
+/*
+ * Stages the configuration that `lbctl apply` sends. A configuration has shared sections, which are
+ * the same on all nodes, and each node's own sections. The received shared sections are combined
+ * with this node's own sections in FILE.next. After a dry run, FILE.next is swapped with the
+ * configuration file, FILE.
+ *
+ * The state goes from OPEN (receiving) through BUSY (dry run) to PASSED, and then through BUSY
+ * (reserved for a reload) and SWAPPED back to OPEN. Each request names the sections by their hash,
+ * which detects a concurrent apply. Functions that return a string return an error message, or "".
+ */
 #include "lbnode/config/staging.h"
 
 #include <errno.h>
@@ -17,6 +24,8 @@
 
 #define CONFLICT_ERROR "another `lbctl apply` has interfered; try again"
 
+/* Stores a chunk at the offset chunk->from. The offset 0 begins a new text, and any other chunk
+ * must continue the current one. */
 const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *chunk)
 {
 	char *text;
@@ -56,6 +65,7 @@ const char *hf_staging_begin_dry_run(struct hf_staging *s, const char *config_pa
 	return "";
 }
 
+/* Whether the shared sections of `file` are exactly the staged ones. */
 static bool has_staged_sections(const struct hf_staging *s, const struct hf_config *file)
 {
 	char *text = NULL;
@@ -71,8 +81,9 @@ static bool has_staged_sections(const struct hf_staging *s, const struct hf_conf
 	return is_same;
 }
 
-/* Whether applying the staged sections would lose unloaded edits of the file. Edits of the node's
- * own sections are not lost, since the new file copies those sections. */
+/* Whether replacing the file would lose edits that were never loaded. `running` has the digests of
+ * the active text. Edits of the node's own sections are not lost, since FILE.next copies those
+ * sections. */
 static bool would_lose_edits(const struct hf_staging *s, const struct hf_config *file,
 			     const struct hf_text_digest *running)
 {
@@ -82,10 +93,13 @@ static bool would_lose_edits(const struct hf_staging *s, const struct hf_config 
 	    has_staged_sections(s, file))
 		return false;
 	digest = hf_text_digest_make(file->text, file->text_length);
+	/* The file was edited. If its own values are unchanged, the edit is elsewhere, if only in a
+	 * comment. */
 	return digest.own == running->own ||
 	       !hf_shared_digest_equal(digest.shared, running->shared);
 }
 
+/* Writes FILE.next, and loads it for the dry run. */
 int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 		    const struct hf_config **config, struct hf_config_error *error)
 {
@@ -122,7 +136,7 @@ static bool is_unset_or_same(const char *name, const char *allowed)
 	return !name || (allowed && strcmp(name, allowed) == 0);
 }
 
-/* Whether each command and file that pool `a` names is also named by pool `b`, in the same
+/* Whether each command and file that `pool` names is also named by `existing`, in the same
  * setting. */
 static bool adds_no_paths(const struct hf_config_pool *pool, const struct hf_config_pool *existing)
 {
@@ -156,6 +170,8 @@ static bool adds_client_file(const struct hf_config *current, const struct hf_co
 	return false;
 }
 
+/* An apply can come from another node. So it must not make lbnode run a program, or read a file,
+ * that the current configuration does not name. */
 const char *hf_staging_check_allowed(const struct hf_config *current, const struct hf_config *next)
 {
 	static const struct hf_config_pool none;
@@ -167,8 +183,9 @@ const char *hf_staging_check_allowed(const struct hf_config *current, const stru
 		       "run `lbctl reload`";
 	if (current->announces && !next->announces && !next->bgp.local_as)
 		return "without the section `announce` no packet would reach the VIPs; keep it";
-	/* The section bgp is checked, too, since YAML can begin a section in ways that
-	 * lib/config/sections.h does not detect. */
+	/* bgp is one of the node's own sections, so an apply should not be able to change it. Check
+	 * it anyway, since YAML can begin a section in ways that lib/config/sections.h does not
+	 * detect. */
 	if (!is_unset_or_same(next->bgp.include, current->bgp.include) ||
 	    !is_unset_or_same(next->bgp.bird_socket, current->bgp.bird_socket))
 		return "the section bgp names a new file; run `lbctl reload` first";
@@ -204,6 +221,7 @@ static int swap_files(const struct hf_staging *s)
 	return renameat2(AT_FDCWD, s->next_path, AT_FDCWD, s->path, RENAME_EXCHANGE);
 }
 
+/* Reserves the sections that have passed their dry run for a reload. */
 const char *hf_staging_claim(struct hf_staging *s, ProtobufCBinaryData hash)
 {
 	if (s->length && !has_hash(s, hash))
@@ -223,6 +241,9 @@ const char *hf_staging_commit(struct hf_staging *s)
 	return "";
 }
 
+/* Cleans up after the reload; since the swap, FILE.next has held the previous file. Swaps that back
+ * if the reload was refused. Returns true if it was instead saved as FILE.unloaded, because it had
+ * edits that were never loaded. */
 bool hf_staging_end(struct hf_staging *s, bool is_refused)
 {
 	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];

@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Translates between configuration revisions and the formats of releases up to 0.4.0, so that both
- * can run in one cluster. Those releases gossip an apply log (the digests of the last applied
- * configurations) and a ruling on each change (unconfirmed, done or undone) in the key-value (KV)
- * store. Each node also stores a record of its last change. compat.h describes the formats. */
+/*
+ * Translates between this release's configuration changes and those of the older releases up to
+ * 0.4.0, so that both can run in one cluster.
+ *
+ * In this release, each change is a revision in the cluster's history (r->history, the latest
+ * first). The journal (r->journal) lists the texts that this node has loaded, the active one first.
+ * An apply changes all nodes, and a reload only those that load it.
+ *
+ * The older releases have no history. They gossip two kinds of entries in the key-value (KV) store:
+ * - The apply log: the digests of the last applied configurations, the latest first.
+ * - A ruling on each change, which has its state. A change's id is that of its revision.
+ * Each of their nodes also stores a record of its last change on disk.
+ *
+ * Each revision is exported to those formats, with a flag. Entries without the flag are imported.
+ */
 #include "lbnode/config/core/compat.h"
 
 #include <stdio.h>
@@ -13,29 +24,34 @@
 #include "lib/base/mix.h"
 #include "lib/cluster/change_id.h"
 
-#define DIGEST_SIZE	sizeof(uint64_t)
+#define DIGEST_SIZE sizeof(uint64_t)
+/* From 0.4.0 on, the apply log's digests are followed by the apply's id and a byte of flags. */
 #define TRAILER_SIZE	(HF_CHANGE_ID_BYTES + 1)
 #define LOG_DIGESTS_MAX (HF_KV_BODY_MAX / DIGEST_SIZE - 1)
 #define RULING_SERIALS	32
 #define RULING_KEYS	256
-/* Rulings are imported late, since lbctl's request, or its revision, may arrive after the KV entry
- * that an older node has made for it. */
+/* Rulings are imported after this delay. An older node publishes its ruling as soon as lbctl's
+ * request reaches it. The same request, or the revision for it, may reach this node a little later,
+ * and should be handled first. */
 #define IMPORT_DELAY_MS 1000
 #define LEGACY_AUTHOR	"an older release"
 
 enum apply_log_flags {
+	/* An enum hf_isolation: how cut off from the other nodes the apply's author was. */
 	ISOLATION_MASK = 3,
-	IS_UNDONE = 1 << 2, /* the first two digests are swapped */
-	OVERRULES = 1 << 3, /* the log was republished, to replace that of an isolated node */
+	IS_UNDONE = 1 << 2, /* the apply was undone, so the first two digests are swapped */
+	OVERRULES = 1 << 3, /* the log was republished to replace that of an isolated node */
 	IS_EXPORTED = 1 << 4,
 };
 
+/* The order matters: `>= EXPIRED` means that the change is not in effect. */
 enum ruling_state { NO_RULING, UNCONFIRMED, DONE, EXPIRED, UNDONE };
 
 struct apply_log {
 	uint64_t version, author; /* version 0: there is no apply log */
 	uint64_t digest[LOG_DIGESTS_MAX + 1];
 	uint32_t count;
+	/* Id of the last apply; 0: the log names none. */
 	uint64_t change_id;
 	uint8_t flags;
 };
@@ -96,7 +112,8 @@ static void append_digest(struct apply_log *log, uint64_t digest)
 		log->digest[log->count++] = digest;
 }
 
-/* Returns the second byte of the key of a change's ruling. */
+/* Returns the second byte of the key of a change's ruling, as 0.4.0 computes it: 5 bits from the
+ * serial number in the id, and 3 of the id's random bits. Later changes reuse the keys. */
 static uint8_t ruling_key_of(uint64_t change)
 {
 	return hf_change_id_serial(change) % RULING_SERIALS +
@@ -155,6 +172,7 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 		body.former = rev->previous_digest.unordered;
 		body.isolation = rev->isolation;
 	}
+	/* The store has this ruling already. */
 	if (known.state == body.state && known.confirm_s == body.confirm_s &&
 	    known.digest == body.digest)
 		return;
@@ -164,8 +182,8 @@ static void export_ruling(const struct hf_rollout *r, const struct hf_revision *
 							 .version = 0 });
 }
 
-/* Publishes an apply log that begins with this revision's digest, unless the log is current or
- * newer. */
+/* Publishes an apply log that begins with this revision's digest, unless the log begins with it
+ * already or is about a later apply. */
 static void export_apply_log(const struct hf_rollout *r, const struct hf_revision *rev)
 {
 	const struct apply_log known = read_apply_log(r);
@@ -182,7 +200,8 @@ static void export_apply_log(const struct hf_rollout *r, const struct hf_revisio
 	publish_apply_log(r, &log);
 }
 
-/* Swaps the first two digests of the apply log if its apply was undone or redone, as 0.4.0 does. */
+/* If the log's apply has been undone or redone since, toggles IS_UNDONE and swaps the first two
+ * digests, as 0.4.0 does. So the first digest is always the one in effect. */
 static void sync_apply_log_with_ruling(const struct hf_rollout *r)
 {
 	struct apply_log log = read_apply_log(r);
@@ -198,8 +217,8 @@ static void sync_apply_log_with_ruling(const struct hf_rollout *r)
 	publish_apply_log(r, &log);
 }
 
-/* Exports the rulings that a rollback has changed. Returns whether it has undone or redone an
- * apply. */
+/* Exports the rulings that a rollback has changed. Returns whether the rollback has undone or
+ * redone an apply. */
 static bool export_rollback(const struct hf_rollout *r, const struct hf_revision *rollback)
 {
 	bool concerns_apply = false;
@@ -236,7 +255,8 @@ void hf_compat_export(struct hf_rollout *r, const struct hf_revision *published)
 
 /* Requests of an old lbctl. */
 
-/* Returns the journal entry of the latest revision that has changed this node, or NULL. */
+/* Returns the journal entry of this node's last change, or NULL. That is the one of the first two
+ * entries with the greater revision id: after a rollback, it is the second. */
 static const struct hf_journal_entry *find_last_change(const struct hf_journal *j)
 {
 	const struct hf_journal_entry *last = NULL;
@@ -247,7 +267,9 @@ static const struct hf_journal_entry *find_last_change(const struct hf_journal *
 	return last;
 }
 
-/* Returns 0.4.0's digest of the last edit, if that was reloaded on this node alone; otherwise 0. */
+/* Returns the signature of this node's last change: 0.4.0's digest of the edit, by which an older
+ * lbctl recognizes the same edit on several nodes. Returns 0 unless that change was a reload of
+ * this node alone. */
 static uint64_t last_change_signature(const struct hf_rollout *r)
 {
 	const struct hf_journal_entry *last = find_last_change(&r->journal), *e = r->journal.list;
@@ -256,10 +278,13 @@ static uint64_t last_change_signature(const struct hf_rollout *r)
 
 	if (!rev || !rev->is_local || r->journal.count < 2)
 		return 0;
+	/* e[last == e] is the other one of the first two entries. `| 1` keeps the result from being
+	 * 0. */
 	return hf_hash_mix64(last->text.lines - e[last == e].text.lines) | 1;
 }
 
-/* Undoes or redoes a change, unless it is in that state already. */
+/* Undoes or redoes a change, unless it is in that state already. Both are rollbacks: to just before
+ * the change (its id - 1), or to the change itself. */
 static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const char *author,
 		       const char *reason)
 {
@@ -274,12 +299,15 @@ static void set_undone(struct hf_rollout *r, uint64_t change, bool undoes, const
 
 	if (!rev || (state_for_ruling(r, rev) >= EXPIRED) == undoes)
 		return;
+	/* Only the canary node has loaded the change, for a test. Mark that test as failed. */
 	if (rev->is_canary && undoes)
 		hf_rollout_advance(r, change, HF_REVISION_EXPIRED);
 	else
 		hf_rollout_roll_back(r, &request);
 }
 
+/* Handles an older lbctl's request to undo or redo a change. Returns whether this node has loaded
+ * that change. */
 bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signature, bool undoes,
 			 const char *author, const char *reason)
 {
@@ -293,6 +321,8 @@ bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signatu
 
 /* Importing from old releases. */
 
+/* Returns the revision for an older release's apply. Such a release has only the `unordered` one of
+ * the two digests of a configuration. */
 static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64_t id,
 					      uint64_t digest, uint64_t previous)
 {
@@ -310,8 +340,9 @@ static struct hf_revision make_apply_revision(const struct hf_rollout *r, uint64
 	return revision;
 }
 
-/* Returns the id of the apply log's change. A log of 0.3.0, or one that overrules another, may name
- * no id, so one is derived. */
+/* Returns the id of the apply log's last apply. A log of release 0.3.0, or one with the flag
+ * OVERRULES, may have no id. One is then derived from the log's version, which is a time in
+ * milliseconds, so that all nodes derive the same. */
 static uint64_t find_change_id(const struct hf_rollout *r, const struct apply_log *log)
 {
 	const struct hf_revision *head = r->history.list;
@@ -324,6 +355,8 @@ static uint64_t find_change_id(const struct hf_rollout *r, const struct apply_lo
 	return hf_change_id_next(0, HF_STAMP(ms / (1000 / HF_STAMPS_PER_SECOND)), log->digest[0]);
 }
 
+/* An older node has refused the latest revision, which an isolated node made, by publishing a log
+ * with another configuration. Marks that revision as overruled. */
 static void import_overruling(struct hf_rollout *r, const struct apply_log *log)
 {
 	const struct hf_revision *head = r->history.list;
@@ -343,9 +376,13 @@ static void import_apply_log(struct hf_rollout *r)
 
 	if (!log.version || log.flags & IS_EXPORTED)
 		return;
+	/* If the log lists the active text, that text came from an apply, and not from an edit by
+	 * hand. */
 	r->journal.list[0].is_applied |=
 		apply_log_has(&log, r->journal.list[0].text.shared.unordered);
 	if (!known || known->kind == HF_REVISION_RELOAD) {
+		/* The applied digest is the first and the replaced one the second, or the reverse
+		 * if undone. */
 		revision =
 			make_apply_revision(r, id, log.digest[is_undone], log.digest[!is_undone]);
 		revision.state = MAX(revision.state, HF_REVISION_FINAL);
@@ -421,7 +458,8 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 		c->digest = digest_legacy_entries(r);
 		c->import_at.ms = now.ms + IMPORT_DELAY_MS;
 		hf_rollout_refresh(r);
-		/* Without delay, since a node with an outdated configuration must not serve. */
+		/* Import the apply log without the delay: it may show that this node's
+		 * configuration is outdated, and such a node must not attract traffic. */
 		import_apply_log(r);
 	}
 	if (!c->import_at.ms || now.ms < c->import_at.ms)
@@ -433,6 +471,8 @@ void hf_compat_tick(struct hf_compat *c, struct hf_rollout *r, struct hf_ms now)
 
 /* The ChangeRecord that each node stores on disk. */
 
+/* Describes this node's last change in the fields that 0.4.0 reads after a downgrade. The
+ * `reached_*` fields say that the node is up to date with this apply log. */
 void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *to)
 {
 	const struct hf_journal *j = &r->journal;
@@ -460,8 +500,8 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	to->reached_digest = log.digest[0];
 }
 
-/* Returns the id of the node's last change. If the record has none, the id is derived from the
- * apply log, provided that the node has reached the log's version. */
+/* Returns the id of the node's last change. If the record has none, an id is derived: that of the
+ * apply log if the node runs the log's configuration, or else a new one. */
 static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__ChangeRecord *record,
 				 uint64_t edit)
 {
@@ -476,6 +516,8 @@ static uint64_t find_recorded_id(const struct hf_rollout *r, const Holdfast__Cha
 				 hf_hash_mix64(edit));
 }
 
+/* Publishes a revision for the recorded change, which led from the text `from` to the text `to`,
+ * unless the history has it already. */
 static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *record,
 			  const struct hf_journal_entry *from, const struct hf_journal_entry *to,
 			  const char *summary)
@@ -496,18 +538,20 @@ static void import_change(struct hf_rollout *r, const Holdfast__ChangeRecord *re
 	hf_rollout_refresh(r);
 }
 
+/* After an upgrade, builds the journal from the older release's record and its last two texts. */
 void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *stored,
 			   const struct hf_text_digest *previous_text,
 			   const struct hf_text_digest *last_text, const char *summary)
 {
-	/* Ignore a record that is about another text: release 0.3.0 does not update a record of
-	 * 0.4.0, so that may be outdated. */
+	/* Ignore a record that is about another text. It is left over from before a downgrade to
+	 * 0.3.0, which does not update the record. */
 	Holdfast__ChangeRecord record = stored->text == last_text->bytes
 						? *stored
 						: (Holdfast__ChangeRecord){ .change = 0 };
 	struct hf_journal_entry previous = { 0, *previous_text,
 					     .is_applied = record.former_is_applied };
 	struct hf_journal_entry current = { 0, *last_text, .is_applied = record.is_applied };
+	/* If the change was undone, the node is back at the text that the change started from. */
 	struct hf_journal_entry *from = record.is_undone ? &current : &previous;
 	struct hf_journal_entry *to = record.is_undone ? &previous : &current;
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The journal: a short list of the configuration texts that this node has loaded, by their digests,
- * with the active one first. Each entry names the revision (change in the cluster's history) that
- * it belongs to. */
+ * with the active one first. Each entry has the id of the revision (the change in the cluster's
+ * history) that it belongs to. `text.bytes` is the digest of the raw text, `text.shared` that of
+ * the cluster-wide settings, and `text.own` that of the node's own settings. */
 #include "lbnode/config/core/journal.h"
 
 #include <string.h>
@@ -32,6 +33,8 @@ const struct hf_journal_entry *hf_journal_find_values(const struct hf_journal *j
 	return NULL;
 }
 
+/* Inserts the entry at the front. It displaces the entry of the same revision, or else the oldest
+ * one if the list is full. */
 void hf_journal_push(struct hf_journal *j, struct hf_journal_entry entry)
 {
 	const struct hf_journal_entry *existing = hf_journal_find(j, entry.revision);
@@ -41,6 +44,7 @@ void hf_journal_push(struct hf_journal *j, struct hf_journal_entry entry)
 	memmove(j->list + 1, j->list,
 		(existing ? existing - j->list : j->count - 1) * sizeof(entry));
 	j->list[0] = entry;
+	/* Remember this digest, to detect later edits of the node's own settings. */
 	j->list[0].original_own = entry.text.own;
 }
 

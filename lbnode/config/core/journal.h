@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The journal: the configuration texts that this node has loaded, one for each recent revision (a
- * change in the cluster's history, revisions.h). It holds only digests; the caller stores the texts
- * under them. No I/O.
+ * The journal: the configuration texts that this node has loaded, so that it can return to them. It
+ * holds only digests; the caller stores the texts under them. No I/O.
  *
- * A configuration has shared sections, which are cluster-wide, and the node's own sections.
+ * There is one entry for each recent revision. A revision is one change in the cluster's history
+ * (revisions.h), and later revisions have greater ids. A revision may be unconfirmed: it is then
+ * undone unless an operator confirms it before a timer runs out.
+ *
+ * A text has shared sections, which should be the same on all nodes, and the node's own sections.
+ * "Values" are the settings in them, without comments and layout.
  */
 #ifndef HF_LBNODE_CONFIG_JOURNAL_H
 #define HF_LBNODE_CONFIG_JOURNAL_H
@@ -13,20 +17,23 @@
 
 #define HF_JOURNAL_MAX 16
 
-/* Used in place of a revision id if lbnode has written the file, but could not record for which
- * revision. */
+/* Used in place of a revision id if lbnode has written the configuration file, but ended before it
+ * could save which revision the file belongs to. */
 #define HF_REVISION_UNKNOWN UINT64_MAX
 
 struct hf_journal_entry {
-	uint64_t revision; /* 0: the node's first text */
+	uint64_t revision; /* 0: the node's first text, which predates its revisions */
 	struct hf_text_digest text;
-	/* Digest of the shared values that the cluster had before this revision, if this node has
-	 * missed them. */
+	/* If this node has skipped ahead to this revision, as when it was off: the digest of the
+	 * shared values that the cluster had just before. Otherwise all 0. */
 	struct hf_shared_digest missed_values;
-	/* text.own as first loaded, before any edit of the node's own sections. */
+	/* text.own, the digest of the own sections, when the entry was added. A later edit of those
+	 * sections that is no revision only updates `text`. */
 	uint64_t original_own;
-	bool is_applied;   /* the shared sections came from the cluster, not from an edit by hand */
-	bool is_unmatched; /* the text was found at a start, and may belong to another revision */
+	bool is_applied; /* the shared sections came from `lbctl apply`, not from an edit by hand */
+	/* lbnode found this text in the file when it started, and does not know yet whether it
+	 * belongs to a revision that other nodes have made. */
+	bool is_unmatched;
 };
 
 /* Zero-initialize before use. */
@@ -35,25 +42,27 @@ struct hf_journal {
 	struct hf_journal_entry list[HF_JOURNAL_MAX];
 	uint32_t count;
 	uint64_t unconfirmed; /* the revision whose confirmation timer runs on this node; 0: none */
-	/* An unconfirmed revision that was confirmed for this node only. */
+	/* A revision that an operator has confirmed on this node only; 0: none. */
 	uint64_t confirmed_locally;
-	/* An unconfirmed revision that only this node has abandoned, as by a restart. */
+	/* An unconfirmed revision that only this node has undone, as by restarting; 0: none. */
 	uint64_t dropped_locally;
-	/* Id of the latest revision when the node's own sections were last edited. */
+	/* The id of the cluster's latest revision when the own sections were last edited. */
 	uint64_t own_edit_at;
-	/* Id of the latest revision + 1 when the node first met other nodes; 0: not yet. */
+	/* 1 + the id of the cluster's latest revision when this node first met other nodes; 0: it
+	 * has not yet. */
 	uint64_t joined_at;
 };
 
-/* Find an entry by its revision, by hf_text_digest.bytes, or by the digest of its shared values.
- * They return NULL if there is none. */
+/* Find an entry by its revision id, by the digest of its raw text, or by the digest of its shared
+ * values. They return NULL if there is none. */
 const struct hf_journal_entry *hf_journal_find(const struct hf_journal *journal, uint64_t revision);
 const struct hf_journal_entry *hf_journal_find_bytes(const struct hf_journal *journal,
 						     uint64_t bytes_digest);
 const struct hf_journal_entry *hf_journal_find_values(const struct hf_journal *journal,
 						      struct hf_shared_digest digest);
 
-/* Inserts the entry at the front. It replaces any entry of the same revision. */
+/* Inserts the entry at the front, as the active one. Removes any other entry of the same revision,
+ * or else the oldest entry if the journal is full. */
 void hf_journal_push(struct hf_journal *journal, struct hf_journal_entry entry);
 /* Removes the first entry. */
 void hf_journal_pop(struct hf_journal *journal);

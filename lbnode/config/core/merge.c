@@ -1,12 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Computes a node's goal: the configuration that it should run. The inputs are the cluster's
- * history of revisions (applies, reloads and rollbacks, the latest first) and the node's journal
- * (the texts that it has loaded). "Values" are the settings in the shared, cluster-wide sections,
- * compared by digest. merge.h states the rule. */
+/*
+ * Computes a node's goal: the configuration that it should run. **A node runs the latest revision
+ * that is effective and that applies to it**, unless that would overwrite an edit by hand.
+ *
+ * The history has the cluster's configuration changes (revisions), the latest first; later ones
+ * have greater ids. There are three kinds:
+ * - An apply applies to all nodes.
+ * - A reload applies to the nodes that have loaded it.
+ * - A rollback undoes the revisions after its `target`, which is then "restored".
+ *
+ * The journal has an entry for each revision whose text this node has loaded, the active one first.
+ * "Values" are the settings in the cluster-wide (shared) sections of a text, compared by digest. A
+ * revision has the digests of the values after it (`digest`) and before it (`previous_digest`).
+ */
 #include "lbnode/config/core/merge.h"
 
-/* Whether a revision is in effect for this node: not undone, and either confirmed or still waiting
- * for its confirmation. */
+/* Whether a revision is in effect for this node: it is not undone, and is either confirmed (FINAL)
+ * or still waits for its confirmation. */
 static bool is_effective(const struct hf_revisions *history, const struct hf_journal *journal,
 			 const struct hf_revision *r)
 {
@@ -15,13 +25,15 @@ static bool is_effective(const struct hf_revisions *history, const struct hf_jou
 	if (r->state == HF_REVISION_FINAL || r->id == journal->confirmed_locally ||
 	    hf_revisions_is_restored(history, r->id))
 		return true;
+	/* An unconfirmed revision counts if this node has not abandoned it, and either runs its
+	 * confirmation timer or knows no later revision. */
 	return r->state == HF_REVISION_UNCONFIRMED && r->id != journal->dropped_locally &&
 	       (r->id == journal->unconfirmed || r == history->list);
 }
 
-/* Returns the journal entry of the latest effective revision, or NULL. For revisions that were
- * pruned from the history it is unknown whether they were undone, so the most recently loaded one
- * represents them. */
+/* Returns the journal entry of the latest effective revision, or NULL. Old revisions are pruned
+ * from the history, and it is then unknown whether they were undone. So a pruned revision does not
+ * displace one that the node has loaded more recently, unless a rollback has restored it. */
 static const struct hf_journal_entry *find_effective_entry(const struct hf_revisions *history,
 							   const struct hf_journal *journal)
 {
@@ -31,6 +43,8 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 	     e++) {
 		const struct hf_revision *r = hf_revisions_find(history, e->revision);
 
+		/* Skip what is not effective. Without `r`, only a rollback that covers the id can
+		 * show that. */
 		if (r ? !is_effective(history, journal, r)
 		      : e->revision == HF_REVISION_UNKNOWN ||
 				    hf_revisions_is_undone(history, e->revision))
@@ -42,16 +56,19 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 	return best;
 }
 
-/* Whether a reload applies to this node although the node never loaded it, because it was away or
- * had not joined yet. If a rollback returns to that time, the node adopts what the other nodes
- * had. */
+/* Whether the reload `r` applies to this node although the node never loaded it, because it was off
+ * or had not joined yet. If a rollback returns to that time, the node adopts what the other nodes
+ * had then. */
 static bool inherits_reload(const struct hf_revisions *history, const struct hf_journal *journal,
 			    const struct hf_revision *r)
 {
+	/* The node has skipped over the reload's values, on its way to a later revision. */
 	for (const struct hf_journal_entry *e = journal->list; e < journal->list + journal->count;
 	     e++)
 		if (e->revision > r->id && hf_shared_digest_equal(e->missed_values, r->digest))
 			return true;
+	/* A rollback has returned to a point at or after the reload, but before this node
+	 * joined. */
 	HF_EACH_REVISION (later, history)
 		if (hf_revision_is_active_rollback(later) && later->target < journal->joined_at &&
 		    later->target >= r->id)
@@ -59,6 +76,8 @@ static bool inherits_reload(const struct hf_revisions *history, const struct hf_
 	return false;
 }
 
+/* Returns a goal for a revision that this node has not loaded. The journal may still have a text
+ * with the same values. */
 static struct hf_goal make_missed_goal(const struct hf_journal *journal, uint64_t revision,
 				       struct hf_shared_digest digest)
 {
@@ -66,8 +85,9 @@ static struct hf_goal make_missed_goal(const struct hf_journal *journal, uint64_
 				 .is_missed = true };
 }
 
-/* Returns the latest revision after entry `e` that is effective and applies to this node, or
- * NULL. */
+/* Returns the latest revision after that of entry `e` that is effective and applies to this node,
+ * or NULL. If `e` is NULL, the node has no effective text, and any effective apply or reload will
+ * do. */
 static const struct hf_revision *find_missed_revision(const struct hf_revisions *history,
 						      const struct hf_journal *journal,
 						      const struct hf_journal_entry *e)
@@ -102,10 +122,13 @@ static bool is_edited_by_hand(const struct hf_revisions *history, const struct h
 		    (r->id > e->revision &&
 		     hf_shared_digest_equal(r->previous_digest, e->text.shared)))
 			return false;
+	/* The history does not show these values, but the journal may know that an apply brought
+	 * them. */
 	return !e->is_applied;
 }
 
-/* Returns the values that the cluster has when no apply or reload is effective. */
+/* Returns the values that the cluster had before its changes, for the case that none is effective:
+ * those at the earliest target of a rollback, or else those before the oldest revision. */
 static struct hf_shared_digest find_initial_values(const struct hf_revisions *history)
 {
 	uint64_t earliest = UINT64_MAX;
@@ -122,23 +145,30 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 	const struct hf_revision *missed = find_missed_revision(history, journal, e);
 	uint64_t skipped = 0;
 
+	/* Nothing is effective, so return to where the cluster began. */
 	if (!e && !missed && history->count)
 		return make_missed_goal(journal, 0, find_initial_values(history));
+	/* Catch up with a missed revision, unless other nodes have since reloaded the very values
+	 * that this node has. */
 	if (missed && !(e && was_reloaded_elsewhere(history, journal, e, missed->id))) {
 		if (!e || !is_edited_by_hand(history, e) ||
 		    hf_shared_digest_equal(missed->digest, e->text.shared))
 			return make_missed_goal(journal, missed->id, missed->digest);
+		/* Catching up would overwrite an edit by hand, so keep the edit. */
 		skipped = missed->id;
 	}
 	e = e ?: journal->list;
 	return (struct hf_goal){ e->revision, e->text.shared, .stored = e, .skipped = skipped };
 }
 
+/* `found` is a text that lbnode found in its file when it started. Returns the earliest revision
+ * that introduced its values, or NULL. A revision that only brought back earlier values does not
+ * count, unless it is an apply that has been undone since. */
 const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *history,
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found)
 {
-	bool existed_before = false; /* the values predate the revisions visited so far */
+	bool existed_before = false; /* the cluster had the values before a visited revision */
 
 	for (uint32_t i = history->count; i-- > 0;) {
 		const struct hf_revision *r = &history->list[i];
@@ -154,6 +184,8 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 	return NULL;
 }
 
+/* Classifies the edit that leads from `running` to `file`, by the latest revision that made the
+ * same edit. `is_canary` means that the edit was tried on one node, and has not passed. */
 enum hf_edit_verdict hf_merge_classify_edit(const struct hf_revisions *history,
 					    const struct hf_text_digest *running,
 					    const struct hf_text_digest *file)

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The one rule that says which configuration a node should run (its goal). These are pure functions
- * of the cluster's history of revisions (revisions.h) and of the node's journal of loaded texts
- * (journal.h).
+ * of two inputs: the cluster's history of changes, called revisions (revisions.h), and the node's
+ * journal of the texts that it has loaded (journal.h). "Values" are the settings in the
+ * cluster-wide (shared) sections of a text, compared by digest.
  *
- * **A node runs the latest revision that is effective and that applies to it.** A revision is
- * effective unless a rollback has undone it, it was not confirmed in time, or other nodes have
- * overruled it. An `lbctl apply` applies to all nodes. A reload applies to the nodes that have
- * loaded it. A node keeps values that were edited by hand.
+ * **A node runs the latest revision that is effective and that applies to it.**
+ * - A revision is effective unless a rollback has undone it, the operator did not confirm it in
+ *   time, or other nodes have overruled (refused) it because its author was isolated.
+ * - An `lbctl apply` applies to all nodes. A reload applies to the nodes that have loaded it.
+ * - As an exception, a node whose values were edited by hand keeps them, and skips a revision that
+ *   it has missed.
  */
 #ifndef HF_LBNODE_CONFIG_MERGE_H
 #define HF_LBNODE_CONFIG_MERGE_H
@@ -15,15 +18,14 @@
 #include "lbnode/config/core/journal.h"
 #include "lbnode/config/core/revisions.h"
 
-/* The revision that a node should run, and the digest of its shared (cluster-wide) values. */
+/* The revision that a node should run, and the digest of its values. */
 struct hf_goal {
 	uint64_t revision;
 	struct hf_shared_digest digest;
-	/* The node's stored text with these values; NULL: the node must fetch them from another
-	 * one. */
+	/* The journal entry with these values; NULL: the node must fetch them from another node. */
 	const struct hf_journal_entry *stored;
 	bool is_missed; /* the node has never loaded this revision */
-	/* A later revision that the node skips, to keep an edit by hand; 0: none. */
+	/* Id of a later revision that the node skips in order to keep an edit by hand; 0: none. */
 	uint64_t skipped;
 };
 
@@ -31,20 +33,23 @@ struct hf_goal {
  * journal. */
 struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf_journal *journal);
 
-/* Returns the revision that introduced the values which the node found in its file at a start, or
- * NULL. A revision that only brought back earlier values is not their origin, unless it is an apply
- * that the cluster has undone since. */
+/* `found` is a text that lbnode found in its file when it started, as after a reinstallation.
+ * Returns the earliest revision that introduced the values of that text, or NULL. A revision that
+ * only brought back earlier values does not count, unless it is an apply that has been undone
+ * since. */
 const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *history,
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found);
 
-/* The status of an edit of the file, according to the latest revision that made the same edit. */
+/* What the history says about an edit that is in the configuration file, but is not loaded. The
+ * latest revision that made the same edit decides. */
 enum hf_edit_verdict {
 	HF_EDIT_UNKNOWN,
-	HF_EDIT_REJECTED, /* the edit belongs to a canary that has not passed */
-	HF_EDIT_ACCEPTED, /* the edit belongs to a final revision that was not undone */
+	HF_EDIT_REJECTED, /* the edit was tried on one node (a canary), and has not passed */
+	HF_EDIT_ACCEPTED, /* the edit belongs to a confirmed revision that was not undone */
 };
 
+/* Classifies the edit that leads from the `running` text to the one in the `file`. */
 enum hf_edit_verdict hf_merge_classify_edit(const struct hf_revisions *history,
 					    const struct hf_text_digest *running,
 					    const struct hf_text_digest *file);

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Cluster membership for configuration changes: which nodes are reachable, which are missing, and
- * whether a change made by an isolated node is accepted. Each member has an entry in the gossiped
- * key-value (KV) store. It is FORGOTTEN if an operator has removed it, and LAPSED if it has been
- * missing for a day. */
+/*
+ * Cluster membership for configuration changes: which other nodes (peers) are reachable, which are
+ * missing, and whether this node accepts a change that a node has made while it was isolated.
+ *
+ * Each node has an entry in the gossiped key-value (KV) store, with its state and name. The state
+ * is MEMBER, FORGOTTEN if an operator has removed the node for good, or LAPSED if it has been
+ * missing for a day. A node is missing if it is a MEMBER and is not reachable. It is in service if
+ * it reaches a backend or has clients.
+ *
+ * A stamp is a time by the cluster's shared clock, in tenths of a second.
+ */
 #include "lbnode/config/core/node_membership.h"
 
 #include <stdio.h>
@@ -12,11 +19,13 @@
 
 #define KEY_LENGTH 9
 
-/* A node that has been reachable this long has had the time to gossip its changes. */
+/* A peer that has been reachable for this long counts as synced: it has had the time to gossip its
+ * changes. */
 #define PEER_SYNCED_MS 10000
-/* A node younger than this has not served on its own. */
+/* A node that meets its peers this soon after its start counts as not having served on its own. */
 #define FRESH_START_MS 20000
-/* As long as syncd remembers a dead member. */
+/* A missing member lapses after a day, which is how long syncd, the gossip daemon, remembers a dead
+ * node. */
 #define MISSING_TIMEOUT_MS (86400 * INT64_C(1000))
 #define LAPSED_TTL	   (30U * 86400 * HF_STAMPS_PER_SECOND)
 #define EXPIRE_INTERVAL_MS 1000
@@ -29,6 +38,8 @@ static void write_member_key(uint8_t key[KEY_LENGTH], uint64_t id)
 	memcpy(key + 1, &id, sizeof(id));
 }
 
+/* Returns the state in a member's KV entry, and sets *id. Returns UNKNOWN if `entry` is NULL or of
+ * another kind. */
 static enum member_state read_member(const struct hf_kv_entry *entry, uint64_t *id)
 {
 	if (!entry || entry->key[0] != HF_KV_MEMBER || entry->key_length != KEY_LENGTH ||
@@ -100,9 +111,12 @@ static bool contains_id(const uint64_t *ids, uint32_t count, uint64_t id)
 	return false;
 }
 
+/* `others` are the ids of the peers that are reachable now. */
 void hf_node_membership_update(struct hf_node_membership *m, uint64_t self, const uint64_t *others,
 			       uint32_t count, struct hf_ms now)
 {
+	/* This node was alone until now. It joins "fresh" if it has not served on its own
+	 * meanwhile. */
 	if (count && !m->reachable_count)
 		m->joined_fresh = now.ms - m->started_at.ms < FRESH_START_MS ||
 				  (!m->has_met_peer && !m->is_in_service);
@@ -119,6 +133,7 @@ void hf_node_membership_update(struct hf_node_membership *m, uint64_t self, cons
 	}
 }
 
+/* Whether any peer other than `id` is synced. An `id` of 0 excludes none. */
 static bool has_synced_peer_except(const struct hf_node_membership *m, uint64_t id,
 				   struct hf_ms now)
 {
@@ -154,8 +169,9 @@ void hf_node_membership_tick(struct hf_node_membership *m, const char *name, boo
 
 	m->is_in_service = is_in_service;
 	m->cluster_time = stamp;
-	/* A forgotten node waits before it rejoins, so that the others can first accept or overrule
-	 * its changes. */
+	/* Publish that this node is a member. If an operator has forgotten it, wait until a peer is
+	 * synced. That peer must still see the state FORGOTTEN when it reviews the changes that
+	 * this node made while it was away. */
 	if (m->reachable_count && own_state != MEMBER &&
 	    (own_state != FORGOTTEN || has_synced_peer_except(m, 0, now)))
 		publish_member(m, m->self, MEMBER, name, HF_STAMP(0));
@@ -174,13 +190,17 @@ enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *
 	return m->is_in_service ? HF_ISOLATION_IN_SERVICE : HF_ISOLATION_CUT_OFF;
 }
 
+/* Whether this node accepts a change that `author` has made in that state of isolation. */
 bool hf_node_membership_accepts(const struct hf_node_membership *m, uint64_t author,
 				enum hf_isolation isolation, struct hf_ms now)
 {
 	if (isolation == HF_ISOLATION_NONE || author == m->self)
 		return true;
+	/* With a synced peer besides the author, this node is part of a cluster that kept running,
+	 * and the cluster's configuration wins. */
 	if (state_of_member(m, author) == FORGOTTEN || has_synced_peer_except(m, author, now))
 		return false;
+	/* This node was alone, too. It gives way if it has not served, or if the author has. */
 	return m->joined_fresh || isolation == HF_ISOLATION_IN_SERVICE;
 }
 
@@ -201,6 +221,7 @@ bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *m)
 	return false;
 }
 
+/* Iterates over the missing members, starting with *cursor = 0. Returns false at the end. */
 bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_t *cursor,
 				     struct hf_missing_peer *missing)
 {
@@ -223,6 +244,7 @@ bool hf_node_membership_next_missing(const struct hf_node_membership *m, uint64_
 	return false;
 }
 
+/* Whether a member is missing, or that can't be known yet because this node's id is unknown. */
 bool hf_node_membership_is_incomplete(const struct hf_node_membership *m)
 {
 	struct hf_missing_peer missing;

@@ -4,20 +4,22 @@
  * changes this node accepts. No I/O.
  *
  * A node that reaches no other can't know whether it is the last survivor, or is disconnected on a
- * test bench. So each change records how isolated its author was. Nodes that meet the author later
- * accept or overrule the change, depending on their own history:
+ * test bench. So each change records how isolated its author was (the columns, enum hf_isolation).
+ * A node that meets the author later accepts or overrules (discards) the change, depending on its
+ * own past (the rows):
  *
  *                the author was   with others  alone, in service   cut off, or alone all the time
  *   this node has just started     accepts         accepts               accepts
  *             ran alone            accepts         accepts               overrules
  *             ran with others      accepts         overrules             overrules
  *
- * No node accepts the changes of a node that was alone, and that an operator has forgotten (removed
- * for good).
+ * An operator can "forget" a node: remove it from the cluster for good. Changes that such a node
+ * made while alone are always overruled.
  *
- * syncd forgets all members when it restarts. So each node publishes an entry in the gossiped
- * key-value (KV) store, which the others save. Its key is 'm' and the node's id. Its body is the
- * state in one byte, and then the name.
+ * syncd, the gossip daemon, loses its list of nodes when it restarts, and could then not report a
+ * missing one. So each node also publishes an entry in the gossiped key-value (KV) store, which the
+ * others save on disk. The key is 'm' and the node's id. The body is one byte (member, forgotten or
+ * lapsed), and then the node's name.
  */
 #ifndef HF_LBNODE_CONFIG_NODE_MEMBERSHIP_H
 #define HF_LBNODE_CONFIG_NODE_MEMBERSHIP_H
@@ -28,8 +30,8 @@
 #define HF_TRACKED_PEERS_MAX 1024
 #define HF_PEER_NAME_SIZE    64
 
-/* How isolated a node was when it made a change. These values are sent in KV entries. A change with
- * a greater value has less authority. */
+/* How isolated a node was when it made a configuration change. The greater the value, the less
+ * readily other nodes accept the change. These values are sent in KV entries. */
 enum hf_isolation {
 	HF_ISOLATION_NONE,
 	HF_ISOLATION_IN_SERVICE, /* has lost the other nodes, but reaches backends or has clients */
@@ -40,8 +42,8 @@ enum hf_isolation {
 /* Access to the KV store, for the I/O-free modules of this folder. */
 struct hf_publisher {
 	const struct hf_kv_store *store;
-	/* Puts the entry into `store` at once. An entry without a version gets the next version of
-	 * its key, and this node as its author. */
+	/* Puts the entry into `store` at once, and gossips it. An entry with the version 0 gets the
+	 * next version of its key, and this node as its author. */
 	void (*publish)(void *context, struct hf_kv_entry entry);
 	void *context;
 };
@@ -54,6 +56,7 @@ struct hf_known_peer {
 
 struct hf_node_membership {
 	struct hf_publisher publisher;
+	/* This node's id; HF_KV_UNKNOWN_AUTHOR until syncd has reported it. */
 	uint64_t self;
 	struct hf_known_peer peer[HF_TRACKED_PEERS_MAX];
 	uint32_t count, reachable_count;
@@ -61,7 +64,8 @@ struct hf_node_membership {
 	struct hf_stamp cluster_time; /* the cluster's clock at the last tick */
 	bool has_met_peer;	      /* another node has been reachable since the start */
 	bool is_in_service;	      /* this node reaches a backend, or has clients */
-	bool joined_fresh; /* when this node last met others, it had not yet served on its own */
+	/* When this node last met other nodes, it had just started, or had never served. */
+	bool joined_fresh;
 	uint64_t change_count; /* how often a node has become reachable or unreachable */
 };
 
@@ -73,19 +77,22 @@ void hf_node_membership_init(struct hf_node_membership *peers, struct hf_publish
 void hf_node_membership_update(struct hf_node_membership *peers, uint64_t self,
 			       const uint64_t *others, uint32_t count, struct hf_ms now);
 
-/* Publishes this node's membership under `name`, and expires members that have been missing for
- * long. */
+/* Publishes that this node is a member, under `name`. Members that have been missing for a day
+ * lapse: they no longer count as missing. `stamp` is the cluster's time, and `now` the local
+ * one. */
 void hf_node_membership_tick(struct hf_node_membership *peers, const char *name, bool is_in_service,
 			     struct hf_stamp stamp, struct hf_ms now);
 
+/* Returns how isolated this node is now. */
 enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *peers);
 
-/* Whether this node accepts a change that `author` has made in that state of isolation. */
+/* Whether this node accepts a configuration change that the node `author` has made in that state of
+ * isolation. The table at the top of this file gives the rule. */
 bool hf_node_membership_accepts(const struct hf_node_membership *peers, uint64_t author,
 				enum hf_isolation isolation, struct hf_ms now);
 
-/* Publishes that an operator has removed the node for good. Returns the KV entry, or NULL if the
- * store is full. */
+/* Publishes that an operator has removed the node `id` for good. Returns the KV entry, or NULL if
+ * the store is full. */
 const struct hf_kv_entry *hf_node_membership_forget(struct hf_node_membership *peers, uint64_t id);
 bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *peers);
 

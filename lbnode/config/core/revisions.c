@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads the cluster's history of configuration changes (revisions) from the gossiped key-value (KV)
- * store, publishes revisions there, and answers queries about the history. The list is sorted with
- * the latest revision first. A rollback undoes the revisions after its `target`, up to its
- * `parent`. */
+/*
+ * The cluster's history of configuration changes (revisions). Each revision is an entry in the
+ * gossiped key-value (KV) store. This file publishes them, reads them into a list with the latest
+ * (greatest id) first, and answers queries about that list.
+ *
+ * A revision is an apply (for all nodes), a reload (for the nodes that load it) or a rollback. Its
+ * `parent` is the latest revision that its author knew. `digest` and `previous_digest` identify the
+ * cluster-wide settings after and before it. `edit` is a digest of the difference, or 0 if nothing
+ * has changed. Its state only advances: UNCONFIRMED, EXPIRED (not confirmed in time), FINAL,
+ * OVERRULED (refused by other nodes).
+ *
+ * A rollback undoes the revisions after its `target`, up to its `parent`. It is active if it is
+ * FINAL and has not itself been undone.
+ */
 #include "lbnode/config/core/revisions.h"
 
 #include <stdio.h>
@@ -13,8 +23,10 @@
 #include "lib/cluster/change_id.h"
 
 #define KEY_LENGTH 9
-/* Long enough for all nodes to learn of the pruning. */
-#define PRUNED_TTL	 (60 * HF_STAMPS_PER_SECOND)
+/* A pruned revision stays in the store as an empty entry for this long, so that all nodes learn of
+ * the pruning. */
+#define PRUNED_TTL (60 * HF_STAMPS_PER_SECOND)
+/* Revisions from this index on are always pruned, which leaves space for new ones. */
 #define PRUNE_FROM_INDEX (HF_REVISIONS_MAX - HF_REVISIONS_KEPT)
 
 void hf_shared_digest_pack(struct hf_shared_digest digest, Holdfast__SharedDigest *to)
@@ -103,6 +115,9 @@ static bool read_revision(const struct hf_kv_entry *entry, struct hf_revision *r
 	return is_valid;
 }
 
+/* Of two KV entries with the same key, the greater version wins. So the version packs all fields
+ * that can advance, with the most important in the highest bits: the state, a reload that becomes
+ * an apply, a canary test that passes, a first real edit, and the acceptance by another node. */
 void hf_revision_publish(const struct hf_publisher *publisher, const struct hf_revision *r)
 {
 	const uint64_t progress = r->state << 5 | r->kind << 3 | !r->is_canary << 2 |
@@ -132,8 +147,9 @@ static void insert_revision(struct hf_revisions *history, const struct hf_revisi
 	history->list[at] = *r;
 }
 
-/* Whether the revision is a node's copy of a rollback whose original is in the history. A copy
- * counts only while the original is lost. */
+/* A node that crashed during a rollback publishes a copy of it (`is_local`), in case the original
+ * was not saved anywhere. Returns whether `copy` is such a copy, and the history has the original
+ * after all. */
 static bool is_redundant_copy(const struct hf_revisions *history, const struct hf_revision *copy)
 {
 	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
@@ -223,6 +239,7 @@ struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *histor
 	HF_EACH_REVISION (r, history) {
 		if (r->id == id)
 			return r->digest;
+		/* If no revision has this id, use what the oldest later revision has replaced. */
 		if (r->id > id)
 			digest = r->previous_digest;
 	}
@@ -235,6 +252,8 @@ bool hf_revision_matches(const struct hf_revision *r, uint64_t edit, struct hf_s
 				   !hf_shared_digest_equal(r->previous_digest, digest));
 }
 
+/* Whether two revisions are the same change, made on different nodes, as when an operator reloads
+ * the same edit on each node in turn. */
 static bool is_same_change(const struct hf_revision *later, const struct hf_revision *r)
 {
 	if (later->kind != r->kind || later->state != r->state || r->kind == HF_REVISION_APPLY)
@@ -244,6 +263,8 @@ static bool is_same_change(const struct hf_revision *later, const struct hf_revi
 	return hf_revision_matches(later, r->edit, r->digest);
 }
 
+/* Finds the first run of revisions, from `from` towards older ones, that are the same change.
+ * Returns its latest revision, or NULL, and sets *first to its earliest. */
 const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *history,
 						   const struct hf_revision *from,
 						   const struct hf_revision **first)
@@ -261,8 +282,9 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *hi
 	return latest;
 }
 
-/* Whether the revision is a rollback that has undone all revisions since its target. A revision
- * that the rollback's author did not know stays in effect. */
+/* Whether `r` is a rollback that has undone all revisions since its target. That is not so if a
+ * revision lies between its parent and itself: its author did not know that one, which stays in
+ * effect. */
 static bool has_returned_to_target(const struct hf_revisions *history, const struct hf_revision *r)
 {
 	const struct hf_revision *previous = r + 1;
@@ -271,22 +293,26 @@ static bool has_returned_to_target(const struct hf_revisions *history, const str
 	       (previous == history->list + history->count || previous->id <= r->parent);
 }
 
-/* Returns the id to roll back to in order to undo a change. If that is itself a rollback, its
- * target is returned, so that no chain of rollbacks leads beyond the revisions that are kept. */
+/* Returns the rollback target that undoes `change`. Normally that is the point just before it, its
+ * id - 1. If `change` is itself a rollback, the target is its parent. If the parent is a rollback,
+ * too, the parent's target is used, since a chain of rollbacks could lead to revisions that have
+ * been pruned. */
 static uint64_t find_id_before(const struct hf_revisions *history, const struct hf_revision *change)
 {
 	const struct hf_revision *r = hf_revisions_find(history, change->parent);
 
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
-	/* An expired revision is skipped if it expired before the rollback. Otherwise nodes were
-	 * still running it. */
+	/* The parent has expired. Return to it only if the nodes still ran its values at the time
+	 * of the rollback. */
 	if (r->state == HF_REVISION_EXPIRED &&
 	    !hf_shared_digest_equal(r->digest, change->previous_digest))
 		return change->id - 1;
 	return has_returned_to_target(history, r) && r->target < change->target ? r->target : r->id;
 }
 
+/* Works out what `lbctl rollback` without arguments does: it reverses the latest change that was
+ * not overruled. If that has expired or is a rollback, reversing it is a redo. */
 struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *history)
 {
 	const struct hf_revision *first = NULL,

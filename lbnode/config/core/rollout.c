@@ -1,8 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The part of the configuration rollout (rollout.h) that handles requests and lbnode's start. Each
- * change becomes a revision in the cluster's history, whose latest revision is the head, and an
- * entry in this node's journal, whose list[0] is the active text. A text has shared (cluster-wide)
- * sections and the node's own sections. The goal is the revision that this node should run. */
+/*
+ * The part of the configuration rollout (rollout.h) that handles operators' requests and lbnode's
+ * start. No I/O: configuration texts are known by their digests. A text has shared sections, which
+ * should be the same on all nodes, and the node's own sections. "Values" are the shared settings.
+ *
+ * Each change is recorded twice. It is a revision in the cluster's gossiped history, whose latest
+ * revision is the head. It is also an entry in this node's journal, whose list[0] is the active
+ * text. The goal is the revision that this node should run; a node that does not run it is behind.
+ *
+ * A reload request is one of these:
+ * - A reload of this node alone: `revision` is 0.
+ * - A reload of all nodes, each from its own file: lbctl has chosen the id, `revision`.
+ * - An apply: lbctl also brings the shared sections (`is_applied`). With `announces`, nodes that
+ *   are away must load them later.
+ * - A catch-up, which brings the sections of a goal that this node has missed.
+ *
+ * With `confirm_s`, the revision is UNCONFIRMED, and expires after that many seconds unless an
+ * operator makes it FINAL. journal.unconfirmed is the revision whose timer runs on this node. A
+ * canary is an unconfirmed revision that one node tests before the others get it.
+ */
 #include "lbnode/config/core/rollout.h"
 
 #include <stdio.h>
@@ -17,6 +33,7 @@ void hf_rollout_save(struct hf_rollout *r)
 	r->calls.save(r->calls.context, &r->journal);
 }
 
+/* Rereads the history if the revisions in the gossiped key-value store have changed. */
 void hf_rollout_refresh(struct hf_rollout *r)
 {
 	const struct hf_kv_store *store = r->peers.publisher.store;
@@ -35,6 +52,7 @@ void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision)
 	r->calls.published(r->calls.context, &revision);
 }
 
+/* Moves a revision to a later state, and publishes it. States never go back. */
 void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_state state)
 {
 	const struct hf_revision *known = hf_revisions_find(&r->history, id);
@@ -64,6 +82,8 @@ uint64_t hf_rollout_latest_id(const struct hf_rollout *r)
 	return latest;
 }
 
+/* Returns a new FINAL revision. Its parent is the latest known revision before `id`, and its
+ * `number`, which is only displayed, counts the changes so far. */
 struct hf_revision hf_rollout_make_revision(const struct hf_rollout *r, uint64_t id,
 					    const char *author)
 {
@@ -78,6 +98,9 @@ struct hf_revision hf_rollout_make_revision(const struct hf_rollout *r, uint64_t
 	return created;
 }
 
+/* Classifies a reload request. `staged` is the digest of the shared sections that it brings, or
+ * NULL. Returns true if the caller must first write a rollback file: the request needs a
+ * confirmation, and no earlier unconfirmed change has left such a file. */
 bool hf_rollout_prepare_reload(const struct hf_rollout *r, struct hf_reload_request *request,
 			       const struct hf_shared_digest *staged)
 {
@@ -86,6 +109,7 @@ bool hf_rollout_prepare_reload(const struct hf_rollout *r, struct hf_reload_requ
 	request->is_catch_up = staged && !request->revision && !request->confirm_s &&
 			       !request->announces && r->is_behind &&
 			       hf_shared_digest_equal(*staged, r->goal.digest);
+	/* A catch-up joins the goal's revision, and its wait for a confirmation, if any. */
 	if (request->is_catch_up) {
 		request->revision = r->goal.revision;
 		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
@@ -128,12 +152,16 @@ static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_req
 
 	if (same && !request->confirm_s && !request->is_applied)
 		return same->id;
+	/* The last argument supplies the id's random bits. HF_STAMP(0) keeps the clock out of the
+	 * id. */
 	return request->revision
 		       ?: hf_change_id_next(
 				  hf_rollout_latest_id(r), HF_STAMP(0),
 				  hf_hash_mix64(edit + (request->confirm_s ? r->peers.self : 0)));
 }
 
+/* Publishes the revision for a reload or an apply. If another node has published this id already,
+ * that revision is updated. */
 static void publish_reload(struct hf_rollout *r, uint64_t id,
 			   const struct hf_reload_request *request,
 			   const struct hf_text_digest *text, const char *summary)
@@ -151,6 +179,7 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 		snprintf(created.summary, sizeof(created.summary), "%s", summary);
 	}
 	if (!known) {
+		/* The lowest state. It is raised below if no confirmation is needed. */
 		created.state = HF_REVISION_UNCONFIRMED;
 		created.is_local = !request->revision;
 	}
@@ -166,8 +195,8 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 	hf_rollout_publish(r, created);
 }
 
-/* Whether the head is a final apply of these values. An apply that changes nothing needs a revision
- * only if absent nodes would otherwise not get its values. */
+/* Whether the head is a final apply of these values. If so, another apply of them needs no
+ * revision, since nodes that are away will get the values anyway. */
 static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_digest *text)
 {
 	const struct hf_revision *head = r->history.list;
@@ -190,6 +219,7 @@ static bool is_change(const struct hf_rollout *r, const struct hf_reload_request
 					     hf_journal_is_unconfirmed(&r->journal)));
 }
 
+/* Makes `text` the active one in the journal, as the text of revision `id`. */
 static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct hf_text_digest *text,
 			       bool is_applied)
 {
@@ -201,12 +231,15 @@ static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct h
 		entry.missed_values = known->missed_values;
 		entry.is_unmatched = known->is_unmatched;
 	} else if (revision && r->is_behind && id == r->goal.revision) {
+		/* The node skips ahead. Remember what it has skipped, since a rollback may return
+		 * there. */
 		entry.missed_values = revision->previous_digest;
 	}
 	hf_journal_push(&r->journal, entry);
 	r->is_behind = false;
 }
 
+/* Records an edit that is no revision, such as one of comments, in the active journal entry. */
 static void update_active_text(struct hf_rollout *r, const struct hf_text_digest *text)
 {
 	if (r->journal.list[0].text.own != text->own)
@@ -214,8 +247,9 @@ static void update_active_text(struct hf_rollout *r, const struct hf_text_digest
 	r->journal.list[0].text = *text;
 }
 
-/* Records a change, and returns its revision id. The change replaces any that still waits for its
- * confirmation, so a rollback undoes both. */
+/* Records a change as a revision and in the journal, and returns its id. If an earlier change still
+ * waits for its confirmation, the new one takes its place in the journal, so that a rollback undoes
+ * both. */
 static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request request,
 			      const struct hf_text_digest *text, const char *summary)
 {
@@ -225,6 +259,8 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request req
 	uint64_t id;
 
 	if (hf_journal_is_unconfirmed(&r->journal)) {
+		/* A request to all nodes that keeps the values of an unconfirmed apply takes over
+		 * that apply's role: nodes that are away must still get those values. */
 		request.announces |= request.revision && request.revision != before.revision &&
 				     keeps_values && before.is_applied && !request.is_canary;
 		hf_journal_pop(&r->journal);
@@ -252,11 +288,15 @@ static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_reque
 	if (is_change(r, request, text) ||
 	    (hf_journal_is_unconfirmed(&r->journal) && (request->confirm_s || request->is_applied)))
 		return record_change(r, *request, text, summary);
+	/* From here on, the text has no change that counts. */
 	update_active_text(r, text);
 	r->journal.list[0].is_applied |= request->is_applied;
 	r->journal.list[0].is_unmatched &= !request->revision;
+	/* A plain reload of all nodes confirms the revision that was waiting, if any. */
 	if (request->revision && !request->confirm_s && !request->is_applied)
 		hf_rollout_advance(r, r->journal.unconfirmed, HF_REVISION_FINAL);
+	/* A revision is still needed if there is something to confirm, or to announce to absent
+	 * nodes. */
 	if (!request->confirm_s && (!request->announces || is_applied_already(r, text)))
 		return request->revision;
 	id = choose_id(r, request, text);
@@ -291,6 +331,8 @@ void hf_rollout_on_restored(struct hf_rollout *r, const struct hf_text_digest *t
 	hf_rollout_save(r);
 }
 
+/* Confirms the revision `id` for the cluster, or this node's unconfirmed one if `id` is 0. Returns
+ * false if there is nothing to confirm. */
 bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 {
 	const uint64_t unconfirmed_id = r->journal.unconfirmed;
@@ -300,7 +342,9 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 		return false;
 	hf_rollout_refresh(r);
 	hf_rollout_advance(r, id, HF_REVISION_FINAL);
-	/* Nodes that were reloaded one by one each have their own timer and revision. */
+	/* If nodes were reloaded one by one, each has a revision of its own (`is_local`), so
+	 * confirm this node's, too. A revision of all nodes that is confirmed only here stays
+	 * unconfirmed for the others. */
 	revision = hf_revisions_find(&r->history, unconfirmed_id);
 	if (revision && revision->is_local)
 		hf_rollout_advance(r, unconfirmed_id, HF_REVISION_FINAL);
@@ -311,6 +355,8 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 	return true;
 }
 
+/* Publishes a rollback, which undoes the revisions after request->target. `is_copy` is set by
+ * republish_rollback(). */
 static void publish_rollback(struct hf_rollout *r, const struct hf_rollback_request *request,
 			     bool is_copy)
 {
@@ -323,6 +369,7 @@ static void publish_rollback(struct hf_rollout *r, const struct hf_rollback_requ
 	created.is_local = is_copy;
 	created.digest = hf_revisions_digest_at(&r->history, request->target);
 	created.previous_digest = r->journal.list[0].text.shared;
+	/* Never 0, since that would mean that the revision has changed nothing. */
 	created.edit = hf_hash_mix64(request->target) | 1;
 	if (!request->reaches_others)
 		created.isolation = hf_node_membership_isolation(&r->peers);
@@ -330,6 +377,8 @@ static void publish_rollback(struct hf_rollout *r, const struct hf_rollback_requ
 	hf_rollout_publish(r, created);
 }
 
+/* Publishes the rollback, unless another node has done so. Like the next two functions, it clears
+ * `retry_at`, so that the next tick acts at once. */
 void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request *request)
 {
 	hf_rollout_refresh(r);
@@ -338,6 +387,7 @@ void hf_rollout_roll_back(struct hf_rollout *r, const struct hf_rollback_request
 	r->retry_at.ms = 0;
 }
 
+/* Withdraws a revision, because the lbctl command that created it has given up. */
 void hf_rollout_abort(struct hf_rollout *r, uint64_t id)
 {
 	const struct hf_revision *revision;
@@ -350,6 +400,7 @@ void hf_rollout_abort(struct hf_rollout *r, uint64_t id)
 	r->retry_at.ms = 0;
 }
 
+/* Abandons the unconfirmed revision on this node. If no other node runs it, it also expires. */
 void hf_rollout_drop_unconfirmed(struct hf_rollout *r)
 {
 	const struct hf_revision *revision;
@@ -372,9 +423,10 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 	hf_rollout_refresh(r);
 }
 
-/* Publishes a copy of a rollback: the file was restored, but the rollback's revision may not have
- * reached any disk. A rollback that redid a change is not repeated, since its copy would precede
- * the rollbacks that undo it. */
+/* The last lbnode restored the file for a rollback, but ended before it saved the rollback's
+ * revision, which may then be on no disk at all. Publishes a copy of that rollback, unless the
+ * history already leads to the `restored` entry. The caller does this only for a rollback to an
+ * earlier revision: the copy of a redo would sort before the rollbacks that undo it. */
 static void republish_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
@@ -390,6 +442,8 @@ static void republish_rollback(struct hf_rollout *r, struct hf_journal_entry res
 	hf_journal_push(&r->journal, restored);
 }
 
+/* Records the text that lbnode has found in its file. If the text has changed while lbnode was not
+ * running, `marker` says whether the last lbnode wrote it, or else somebody edited it. */
 static void record_text_at_start(struct hf_rollout *r, const struct hf_text_digest *text,
 				 const char *summary, enum hf_file_marker marker)
 {
@@ -407,13 +461,14 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 			push_journal_entry(r, HF_REVISION_UNKNOWN, text, true);
 		else
 			record_change(r, start, text, summary);
+		/* Gossip may yet show that the text belongs to a revision of other nodes. */
 		r->journal.list[0].is_unmatched = true;
 	}
 }
 
-/* Whether lbnode has started with the unconfirmed text. That means that the change was confirmed,
- * since a start otherwise restores the previous file. A full disk may have kept the journal from
- * showing it. */
+/* Whether lbnode has started with the text that the journal lists as unconfirmed. The change must
+ * then have been confirmed, since lbnode would otherwise have restored the previous file before
+ * loading it. A full disk may have kept the journal from recording the confirmation. */
 static bool still_runs_unconfirmed(const struct hf_journal *j, const struct hf_text_digest *text)
 {
 	return hf_shared_digest_equal(j->list[0].text.shared, text->shared) &&
@@ -428,6 +483,8 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 	if (hf_journal_is_unconfirmed(j) && !marker && still_runs_unconfirmed(j, text)) {
 		j->confirmed_locally = j->unconfirmed;
 	} else if (hf_journal_is_unconfirmed(j)) {
+		/* A restart rolls an unconfirmed change back, so the previous entry is the active
+		 * one again. */
 		hf_journal_push(j, j->list[1]);
 		hf_rollout_drop_unconfirmed(r);
 	}
@@ -441,6 +498,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 	hf_rollout_save(r);
 }
 
+/* Whether the node's own sections were edited and reloaded after the cluster's last change. */
 bool hf_rollout_has_own_edit(const struct hf_rollout *r)
 {
 	const struct hf_journal *j = &r->journal;
@@ -449,6 +507,7 @@ bool hf_rollout_has_own_edit(const struct hf_rollout *r)
 	       j->own_edit_at >= hf_revisions_plan_undo(&r->history).change;
 }
 
+/* Returns 0 only if no confirmation timer runs. */
 uint64_t hf_rollout_confirm_left_ms(const struct hf_rollout *r, struct hf_ms now)
 {
 	return r->journal.unconfirmed ? MAX(r->confirm_deadline.ms - now.ms, 1) : 0;

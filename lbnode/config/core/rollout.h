@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The state machine of configuration changes on one node: apply, reload, canary, confirmation,
- * rollback and catching up. No I/O: it knows configuration texts only by their digests, and returns
- * to its caller which one to load.
+ * The state machine of configuration changes on one node. No I/O: it knows configuration texts only
+ * by their digests, and returns to its caller which one to load. A text has shared sections, which
+ * should be the same on all nodes, and the node's own sections.
  *
- * Each request adds a revision to the cluster's history (revisions.h), or advances one. The journal
- * (journal.h) lists the texts that this node has loaded. Each tick compares the active text with
- * the node's goal, the revision that it should run (merge.h). Nothing else decides what a node
- * runs. A revision has these states:
+ * Each change is a revision in the cluster's history (revisions.h), which the nodes gossip in a
+ * key-value (KV) store; the latest revision is the head. A reload loads the node's own file, an
+ * apply (`lbctl apply`) sends shared sections to all nodes, and a rollback undoes earlier
+ * revisions. A revision has one of these states:
+ * - UNCONFIRMED: it was made with --confirm, or with --canary, which tests it on one node first.
+ * - EXPIRED: it was not confirmed in time, or its canary has failed. Nodes return to what they had.
+ * - FINAL: it needed no confirmation, or has got one, even after it had expired.
+ * - OVERRULED: other nodes have refused it, as when its author was isolated from them.
  *
- *                     with --confirm or --canary            confirmed
- *      apply, reload ----------------------------> UNCONFIRMED -------+
- *            |                                          | timeout     v    refused by others
- *            |                                          v           FINAL ----> OVERRULED
- *            |                                       EXPIRED ---------^
- *            +--------------------------------------------------------+
+ * The journal (journal.h) lists the texts that this node has loaded. Each tick compares the active
+ * text with the node's goal, the revision that it should run (merge.h). Nothing else decides what a
+ * node runs. If the two differ, the node is behind. It then restores a stored text, or catches up:
+ * it fetches the shared sections from another node.
  *
  * The caller does one thing at a time: while it reloads, it calls no function here that changes
  * anything.
@@ -24,36 +26,45 @@
 
 #include "lbnode/config/core/merge.h"
 
-/* What lbnode has done to the configuration file since it last saved its journal. The caller
- * records this in a way that works on a full disk. Without such a marker, a file that differs from
- * the journal was edited by hand. */
+/* Says that lbnode itself has rewritten the configuration file since it last saved its journal. The
+ * caller stores this marker in a way that works on a full disk. If lbnode starts without a marker,
+ * a file that differs from the journal was edited by hand. */
 enum hf_file_marker {
 	HF_MARKER_NONE,
-	HF_MARKER_ROLLBACK, /* restored it for an operator's rollback */
-	HF_MARKER_WRITE,    /* wrote it for any other reason */
+	HF_MARKER_ROLLBACK, /* the file was restored for an operator's rollback */
+	HF_MARKER_WRITE,    /* the file was rewritten for any other reason */
 };
 
 /* A request to load the configuration file. */
 struct hf_reload_request {
-	uint64_t revision;  /* id of the revision; 0: the reload is for this node alone */
+	/* Id that lbctl has chosen for all nodes; 0: the reload is for this node alone. */
+	uint64_t revision;
 	uint32_t confirm_s; /* confirmation timeout; 0: no confirmation is needed */
-	bool announces;	    /* nodes that were away must catch up with this change */
+	bool announces;	    /* an apply: nodes that were away must catch up with it later */
+	/* This node tests the change before the others get it. */
 	bool is_canary;
-	/* The command also goes to other nodes, even if this lbnode has not reached them yet. */
+	/* lbctl sends the request to other nodes, too. So this node does not count as isolated,
+	 * even if its gossip has not reached them yet. */
 	bool reaches_others;
-	/* Results from HF_ROLLOUT_FETCH; the caller refuses it unless `is_catch_up` is set. */
+	/* The sections were fetched after HF_ROLLOUT_FETCH. The caller refuses the request unless
+	 * `is_catch_up` shows that they are still wanted. */
 	bool is_fetched;
 	char author[HF_AUTHOR_SIZE];
-	/* Set by hf_rollout_prepare_reload(): */
+	/* Set by hf_rollout_prepare_reload(). `is_catch_up`: the request brings the goal that this
+	 * node has missed. `is_applied`: its sections come from an apply or a catch-up, and not
+	 * from the node's file. */
 	bool is_applied, is_catch_up;
 };
 
 struct hf_rollback_request {
-	uint64_t revision, parent, target; /* as in struct hf_revision */
+	/* The rollback's own id is `revision`. It undoes the revisions after `target`, up to
+	 * `parent`. */
+	uint64_t revision, parent, target;
 	const char *author, *reason;
 	bool reaches_others; /* as in struct hf_reload_request */
 };
 
+/* Events for the log. */
 enum hf_rollout_event {
 	HF_CONFIG_EVENT_UNCONFIRMED,
 	HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE,
@@ -61,7 +72,8 @@ enum hf_rollout_event {
 	/* The node is behind, but keeps its file, which was edited by hand. */
 	HF_CONFIG_EVENT_EDITED,
 	HF_CONFIG_EVENT_STILL_BEHIND, /* several attempts to catch up have failed */
-	HF_CONFIG_EVENT_LOST,	      /* this node's apply has lost against a later revision */
+	/* This node's apply was superseded by one whose author did not know it. */
+	HF_CONFIG_EVENT_LOST,
 	/* Other nodes refuse a change that this node made while isolated. */
 	HF_CONFIG_EVENT_OVERRULED,
 	/* This node refuses a change that another made while isolated. */
@@ -70,8 +82,8 @@ enum hf_rollout_event {
 
 struct hf_rollout_calls {
 	void (*save)(void *context, const struct hf_journal *journal);
-	/* Called when the confirmation timer stops, so that a start no longer restores the previous
-	 * file. */
+	/* Called when the confirmation timer stops. The caller removes the copy of the previous
+	 * file, which a restart of lbnode would otherwise restore. */
 	void (*drop_rollback_file)(void *context);
 	void (*notify)(void *context, enum hf_rollout_event event);
 	/* Called when this node has created or advanced the revision. */
@@ -81,15 +93,19 @@ struct hf_rollout_calls {
 
 struct hf_rollout {
 	struct hf_rollout_calls calls;
+	/* Which other nodes are reachable, and the access to the KV store. */
 	struct hf_node_membership peers;
 	struct hf_journal journal;
 	struct hf_revisions history;
 	uint64_t history_digest;   /* digest of the KV entries that `history` was read from */
 	uint64_t legacy_latest_id; /* the greatest id that only an older release has published */
-	struct hf_ms changed_at;   /* when the history or the peers last changed */
+	/* When the history or the peers last changed; 0: since the last tick. */
+	struct hf_ms changed_at;
+	/* peers.change_count at the last tick. */
 	uint64_t seen_peer_changes;
-	/* The confirmation deadlines of journal.unconfirmed, and of the head (latest revision) if
-	 * that is unconfirmed: */
+	/* When revisions expire unless they are confirmed. `confirm_deadline` is for the one that
+	 * this node has loaded (journal.unconfirmed). `head_deadline` is for the head, whose id was
+	 * `head_deadline_id`. */
 	struct hf_ms confirm_deadline, head_deadline;
 	uint64_t head_deadline_id;
 	/* Reaching the goal: */
@@ -98,8 +114,11 @@ struct hf_rollout {
 	/* Restore the node's own sections, too, and not only the shared ones. */
 	bool restores_whole_file;
 	uint64_t restored_at_head; /* id of the head when the node last restored a text */
-	uint64_t reported_skip;	   /* the value of goal.skipped that was last reported */
+	/* The last goal.skipped for which HF_CONFIG_EVENT_EDITED was sent. */
+	uint64_t reported_skip;
+	/* Attempts to reach the goal since the history or the peers last changed. */
 	uint32_t attempts;
+	/* Time of the next attempt; 0: at once; INT64_MAX: not until something changes. */
 	struct hf_ms retry_at;
 };
 
@@ -113,24 +132,25 @@ enum hf_rollout_step {
 	HF_ROLLOUT_FETCH,
 };
 
-/* `stored` is the saved journal, or all 0 if there is none. */
+/* `stored` is the saved journal, or all 0 if there is none. `stamp` is the cluster's time. */
 void hf_rollout_init(struct hf_rollout *rollout, const struct hf_rollout_calls *calls,
 		     struct hf_publisher publisher, const struct hf_journal *stored,
 		     struct hf_stamp stamp, struct hf_ms now);
-/* Records the text that lbnode has started with. If a confirmation timer was running, the caller
- * has already restored the previous file. `summary` says how the text differs from the last active
- * one. */
+/* Records the text that lbnode has started with. If the last lbnode ended while a revision was
+ * unconfirmed, the caller must already have restored the previous file. `summary` says how the text
+ * differs from the last active one. */
 void hf_rollout_start(struct hf_rollout *rollout, const struct hf_text_digest *text,
 		      const char *summary, enum hf_file_marker marker);
 
-/* Call this several times a second. `staged_at` is the time since which an `lbctl apply` has been
- * staged on this node; 0: none is. */
+/* Call this several times a second. `staged_at` is when this node received the sections of an apply
+ * whose reload is still to come; 0: there is none. */
 enum hf_rollout_step hf_rollout_tick(struct hf_rollout *rollout, struct hf_ms staged_at,
 				     struct hf_ms now);
 
-/* Sets the request's `is_applied` and `is_catch_up`. `staged` is the digest of the sections that it
- * brings, or NULL. Returns whether the caller must first save the active text for a rollback, and
- * refuse the request if that fails. */
+/* Call this before a reload. Sets the request's `is_applied` and `is_catch_up`. `staged` is the
+ * digest of the shared sections that the request brings, or NULL. Returns true if the caller must
+ * first write the active text to a rollback file. If that write fails, the caller must refuse the
+ * request. */
 bool hf_rollout_prepare_reload(const struct hf_rollout *rollout, struct hf_reload_request *request,
 			       const struct hf_shared_digest *staged);
 /* Call this when the request has made `text` the active configuration. */
@@ -139,18 +159,19 @@ void hf_rollout_on_reloaded(struct hf_rollout *rollout, const struct hf_reload_r
 			    struct hf_ms now);
 
 void hf_rollout_on_restored(struct hf_rollout *rollout, const struct hf_text_digest *text);
-/* Call this when restoring the goal has failed. `is_transient`: the cause may pass, like a full
- * disk. */
+/* Call this when restoring the goal has failed. If `is_transient`, as for a full disk, the restore
+ * is retried after a while. */
 void hf_rollout_on_failed(struct hf_rollout *rollout, bool is_transient, struct hf_ms now);
 
-/* Operators' other requests. The next tick returns what they mean for this node's file. */
+/* The next functions handle operators' other requests. They change no file; the next tick returns
+ * what the caller must load. */
 
-/* Confirms a revision; 0: this node's unconfirmed one, for this node only. Returns false if there
- * is nothing to confirm. */
+/* Confirms a revision. If `revision` is 0, confirms the one that is unconfirmed on this node, for
+ * this node only. Returns false if there is nothing to confirm. */
 bool hf_rollout_confirm(struct hf_rollout *rollout, uint64_t revision);
 void hf_rollout_roll_back(struct hf_rollout *rollout, const struct hf_rollback_request *request);
-/* Withdraws a revision, at the request of the command that created it. Other operators' revisions
- * stay. */
+/* Withdraws a revision, because the lbctl command that created it has given up. Unlike a rollback,
+ * this undoes no other revision. */
 void hf_rollout_abort(struct hf_rollout *rollout, uint64_t revision);
 /* Abandons the revision whose confirmation timer runs, on this node only. If it is a canary, the
  * canary has then failed. */
@@ -164,9 +185,9 @@ struct hf_revision hf_rollout_make_revision(const struct hf_rollout *rollout, ui
 
 /* Returns the greatest revision id that this node knows of. */
 uint64_t hf_rollout_latest_id(const struct hf_rollout *rollout);
-/* Whether the node lacks its goal, and expects to catch up soon. */
+/* Whether the node has missed its goal, and still expects to fetch or restore it soon. */
 bool hf_rollout_is_catching_up(const struct hf_rollout *rollout);
-/* Whether the node's own sections were edited after the last revision. */
+/* Whether the node's own sections were edited and reloaded after the cluster's last change. */
 bool hf_rollout_has_own_edit(const struct hf_rollout *rollout);
 /* Returns the time until the node rolls back by itself; 0: no confirmation timer runs. */
 uint64_t hf_rollout_confirm_left_ms(const struct hf_rollout *rollout, struct hf_ms now);

@@ -1,25 +1,37 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The part of the configuration rollout (rollout.h) that reacts to time and to gossip. It expires
- * unconfirmed revisions, reviews those that isolated nodes have made, and decides when this node
- * must load its goal: the revision that it should run.
+ * The part of the configuration rollout (rollout.h) that reacts to time and to gossip.
  *
- * The head is the latest revision in the cluster's history. The journal lists the texts that this
- * node has loaded, with the active one first.
+ * Each configuration change is a revision in the cluster's gossiped history; the latest one is the
+ * head. The journal lists the texts that this node has loaded, with the active one first. A text
+ * has shared sections, which should be the same on all nodes, and the node's own sections.
+ *
+ * Each tick does the following:
+ * 1. It reviews a revision that another node made while isolated (cut off from its peers), and
+ *    accepts or overrules it.
+ * 2. It expires revisions that no operator has confirmed in time. journal.unconfirmed is the one
+ *    whose timer runs on this node.
+ * 3. It computes the goal: the revision that this node should run. The goal is "missed" if the node
+ *    has never loaded it.
+ * 4. If the node does not run its goal, it is behind. The caller is then told to restore a stored
+ *    text, or to fetch the shared sections from another node.
  */
 #include <sys/param.h>
 
 #include "lbnode/config/core/rollout_internal.h"
 
+/* Backoff of the attempts to reach the goal: a few quick ones, and then slow ones. */
 #define QUICK_ATTEMPTS 5
 #define QUICK_RETRY_MS 1000
 #define SLOW_RETRY_MS  30000
 #define DISK_RETRY_MS  10000
-/* How long `lbctl apply` may take for each node, before it reaches this one. */
+/* `lbctl apply` reloads the nodes one by one. This is the time allowed for each of them. */
 #define APPLY_MS_PER_NODE 5000
-/* How long after a revision's timeout the nodes that run no timer for it let it expire. */
+/* A node that runs no timer for an unconfirmed revision expires it this much later than the nodes
+ * that do. */
 #define EXPIRY_GRACE_MS 5000
-/* After this long without a change, a node assumes that it has received all revisions. */
+/* If neither the history nor the set of peers has changed for this long, the node assumes that it
+ * has received all revisions. */
 #define STABLE_MS 3000
 
 static void notify(struct hf_rollout *r, enum hf_rollout_event event)
@@ -32,7 +44,8 @@ static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
 	return r->peers.reachable_count && now.ms - r->changed_at.ms >= STABLE_MS;
 }
 
-/* When the history or the peers have changed, resets the retries and prunes the history. */
+/* If the history or the peers have changed, resets the backoff and prunes the history. Rereading
+ * the history signals a change by setting `changed_at` to 0. */
 static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 {
 	if (r->changed_at.ms && r->seen_peer_changes == r->peers.change_count)
@@ -43,9 +56,8 @@ static void detect_changes(struct hf_rollout *r, struct hf_ms now)
 	hf_revisions_prune(&r->history, &r->peers.publisher, r->peers.cluster_time);
 }
 
-/* Whether this node accepts a revision that another node made while isolated. It does if it has
- * itself made a change while at least as isolated, since it then has no better claim. A rollback
- * only returns to what the cluster has had, so it needs less evidence than a new file. */
+/* Whether this node accepts a revision that another node made while isolated. A greater `isolation`
+ * means that the author was more cut off, and makes acceptance less likely. */
 static bool accepts_isolated_revision(const struct hf_rollout *r,
 				      const struct hf_revision *isolated, struct hf_ms now)
 {
@@ -53,15 +65,21 @@ static bool accepts_isolated_revision(const struct hf_rollout *r,
 
 	if (hf_shared_digest_equal(isolated->digest, r->journal.list[0].text.shared))
 		return true;
+	/* Accept if this node has meanwhile made a change while at least as isolated, since its own
+	 * configuration is then no more trustworthy. */
 	HF_EACH_REVISION (own, &r->history)
 		if (own->node == r->peers.self && own->id > isolated->parent &&
 		    own->isolation >= isolation)
 			return true;
+	/* A rollback only returns to what the cluster has had before, so treat it more
+	 * leniently. */
 	if (isolated->kind == HF_REVISION_ROLLBACK && isolation == HF_ISOLATION_CUT_OFF)
 		isolation = HF_ISOLATION_IN_SERVICE;
 	return hf_node_membership_accepts(&r->peers, isolated->node, isolation, now);
 }
 
+/* Returns a revision that another node made while isolated, and that no node has accepted or
+ * overruled yet, or NULL. */
 static const struct hf_revision *find_unreviewed(const struct hf_rollout *r)
 {
 	HF_EACH_REVISION (isolated, &r->history)
@@ -88,9 +106,11 @@ static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 	hf_rollout_publish(r, reviewed);
 }
 
-/* Ends the head's wait for a confirmation, also on nodes that have no timer because they have
- * restarted or were confirmed alone. If no node has let the head expire at its timeout, all were
- * confirmed one by one, and it becomes final. */
+/* Decides an unconfirmed head after its timeout, for the case that no node still runs its timer.
+ * Nodes with a timer expire the head at the deadline. If none has done so, a node on which the
+ * operator has confirmed it locally concludes that all nodes were confirmed one by one, and makes
+ * it final after half the grace period. Any other node expires it after the whole grace period. A
+ * canary (a test on one node) is left to that node. */
 static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const struct hf_revision *head = r->history.list;
@@ -109,8 +129,8 @@ static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 				   is_confirmed_locally ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
 }
 
-/* Expires this node's unconfirmed revision at its deadline. Stops the timer once the revision is
- * decided, unless the node must restore its file first. */
+/* Expires this node's unconfirmed revision at its deadline, and stops the timer once the revision
+ * has been decided. */
 static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const uint64_t id = r->journal.unconfirmed;
@@ -121,9 +141,11 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 	if (now.ms >= r->confirm_deadline.ms)
 		hf_rollout_advance(r, id, HF_REVISION_EXPIRED);
 	revision = hf_revisions_find(&r->history, id);
+	/* Not decided yet. */
 	if (revision && revision->state == HF_REVISION_UNCONFIRMED && !revision->is_undone &&
 	    id != r->journal.dropped_locally && !hf_revisions_is_restored(&r->history, id))
 		return;
+	/* The node must still roll back. Stopping the timer would remove the rollback file. */
 	if (hf_journal_is_unconfirmed(&r->journal) &&
 	    hf_merge_goal(&r->history, &r->journal).revision != id)
 		return;
@@ -133,10 +155,14 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 	hf_rollout_save(r);
 }
 
-/* Tries to match a text that was found at a start to a revision. A reinstalled node, or one whose
- * file was edited while it was off, may have the values of a revision. The text is then kept or
- * undone along with that revision. The node's first text can be matched at any time, since the
- * nodes that it meets first may not know its origin either. */
+/*
+ * `found` is a text that lbnode found in its file when it started, as on a reinstalled node, or
+ * after an edit while the node was off. If a revision has the same shared settings, assigns the
+ * text to it, so that the text is kept or undone along with that revision.
+ *
+ * The search ends once the history is stable. The exception is the node's very first text (revision
+ * 0): the first peers that the node meets may not know that text's revision either.
+ */
 static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
 	struct hf_journal *j = &r->journal;
@@ -145,6 +171,8 @@ static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *foun
 
 	if (!origin && (!is_stable(r, now) || (is_first && j->joined_at)))
 		return;
+	/* Remember where in the history this node joined. The 1 is added since 0 means "not
+	 * yet". */
 	if (is_first && !j->joined_at)
 		j->joined_at = hf_revisions_head(&r->history) + 1;
 	if (origin) {
@@ -165,6 +193,7 @@ static bool has_reached_goal(const struct hf_rollout *r)
 	return r->goal.stored == j->list;
 }
 
+/* Logs once that the node skips a revision in order to keep a file that was edited by hand. */
 static void report_skipped(struct hf_rollout *r, struct hf_ms now)
 {
 	if (r->goal.skipped == r->reported_skip || !is_stable(r, now))
@@ -185,6 +214,7 @@ static void report_why_behind(struct hf_rollout *r)
 	    (r->history.count && head->state == HF_REVISION_OVERRULED && head->isolation &&
 	     head->node == r->peers.self))
 		notify(r, HF_CONFIG_EVENT_OVERRULED);
+	/* The goal's author did not know this node's apply, which lies after the goal's parent. */
 	else if (loaded && goal && loaded->kind == HF_REVISION_APPLY && loaded->id < goal->id &&
 		 loaded->id > goal->parent && r->goal.is_missed)
 		notify(r, HF_CONFIG_EVENT_LOST);
@@ -192,19 +222,21 @@ static void report_why_behind(struct hf_rollout *r)
 		notify(r, HF_CONFIG_EVENT_BEHIND);
 }
 
-/* Decides whether to restore the goal from a stored text, or to fetch it. The text just before the
- * active one is restored as a whole. Of an older text, or one from before an edit of the node's own
- * sections, only the shared sections are restored: its own sections are not wanted. */
+/* Decides whether to restore the goal from a stored text, or to fetch it. */
 static enum hf_rollout_step choose_step(struct hf_rollout *r)
 {
 	const struct hf_revision *revision = hf_revisions_find(&r->history, r->goal.revision);
 	const struct hf_journal_entry *active = r->journal.list, *stored = r->goal.stored;
 
-	/* An unconfirmed revision must be fetched, since only a reload saves the active text for a
-	 * rollback. */
+	/* Fetch if no stored text has the goal. Also fetch a missed goal that is still unconfirmed:
+	 * a fetch ends in a reload request, and only that writes the rollback file and starts the
+	 * timer. */
 	if (!stored ||
 	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
 		return r->peers.reachable_count || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
+	/* Restore the whole text if its own sections equal the active ones, or if it is the
+	 * directly preceding text and the own sections were not edited since. Otherwise its own
+	 * sections are outdated, so restore only the shared ones. */
 	r->restores_whole_file =
 		stored->text.own == active->text.own ||
 		(stored == active + 1 && active->text.own == active->original_own &&
@@ -212,7 +244,8 @@ static enum hf_rollout_step choose_step(struct hf_rollout *r)
 	return HF_ROLLOUT_RESTORE;
 }
 
-/* Whether a staged `lbctl apply` may still bring the missed revision. */
+/* Whether an `lbctl apply` in progress may still bring the missed revision, so that the node need
+ * not fetch it. `staged_at` is when that command sent its sections here; 0: it has not. */
 static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	return r->goal.is_missed && staged_at.ms &&
@@ -248,14 +281,20 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 			match_found_text(r, &r->journal.list[i], now);
 	r->goal = hf_merge_goal(&r->history, j);
 	report_skipped(r, now);
+	/* lbnode may have written the active text for a revision that it failed to record. Keep
+	 * that text until it is matched, or the search has ended. */
 	r->is_behind = !has_reached_goal(r) &&
 		       !(j->list[0].is_unmatched && j->list[0].revision == HF_REVISION_UNKNOWN);
+	/* Also wait while a review may still change the goal, or an apply may bring it. */
 	if (!r->is_behind || (r->peers.reachable_count && find_unreviewed(r)) ||
 	    awaits_apply(r, staged_at, now))
 		return HF_ROLLOUT_IDLE;
 	return try_to_reach_goal(r, now);
 }
 
+/* Restoring the goal has failed. A transient failure, such as a full disk, is retried. After any
+ * other, there is no retry (INT64_MAX) until the history or the peers change, or an operator
+ * asks. */
 void hf_rollout_on_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
 {
 	r->retry_at.ms = is_transient ? now.ms + DISK_RETRY_MS : INT64_MAX;
@@ -265,6 +304,7 @@ void hf_rollout_on_failed(struct hf_rollout *r, bool is_transient, struct hf_ms 
 	hf_rollout_save(r);
 }
 
+/* Whether the node has missed its goal, and still expects to reach it soon. */
 bool hf_rollout_is_catching_up(const struct hf_rollout *r)
 {
 	return r->is_behind && r->goal.is_missed && r->peers.reachable_count &&
