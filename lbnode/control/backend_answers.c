@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the reply to `lbctl backends`, one page at a time. Each backend's entry has its health
- * check, the cluster's verdict (agreed health), its traffic, any penalty (ejection by passive
- * health checks) and any override (a drain or weight set by an operator). */
+/*
+ * Builds the reply to `lbctl backends`, one page at a time, from the plan (the current pools and
+ * their backends). Each backend's entry is a BackendState of proto/control.proto, and has:
+ *
+ * - its health check on this node, and the verdict (the health on which all nodes have agreed);
+ * - its passive health: whether it answers real clients. A finding is a fault that was detected in
+ *   this way, and a penalty ejects the backend from one service because of it;
+ * - its traffic, and what lbhost, the agent on the backend, has reported;
+ * - any override (a drain or weight set by an operator).
+ *
+ * struct hf_usable is a pool's backend with its current state and weight. struct hf_evidence is
+ * what this node has observed of it; diagnoses turn that into a cause and a remedy for the
+ * operator.
+ */
 #include "lbnode/control/backend_answers.h"
 
 #include "lbnode/config/changes.h"
@@ -22,7 +33,9 @@
 
 #define PAGE_ENTRIES 100 /* backends in a reply; far below the message size limit */
 
-/* Storage for one page, static because it is too large for the stack. */
+/* Storage for one page, static because it is too large for the stack. `states` and the arrays after
+ * `removed` are indexed by row. `listed` points to the states of the pools' current backends, and
+ * `removed` to those of backends that have left their pools. */
 static struct {
 	Holdfast__BackendState states[PAGE_ENTRIES], *listed[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
 	Holdfast__OverrideState overrides[PAGE_ENTRIES];
@@ -31,6 +44,8 @@ static struct {
 	struct hf_diagnosis causes[PAGE_ENTRIES], own_causes[PAGE_ENTRIES], findings[PAGE_ENTRIES];
 } page;
 
+/* Returns the seconds until a backend that is down is checked again, at least 1. Returns 0 if it is
+ * not down, or is half-open (it already gets a few connections as a test). */
 static uint32_t seconds_to_next_try(const struct hf_health_target *target,
 				    const struct hf_usable *backend)
 {
@@ -41,6 +56,7 @@ static uint32_t seconds_to_next_try(const struct hf_health_target *target,
 		       : 1;
 }
 
+/* Fills in this node's own results of a check since a reload has added or changed that check. */
 static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *target,
 						      uint32_t row)
 {
@@ -60,7 +76,8 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 	return to;
 }
 
-/* Fills in the backend's health check and verdict, in entry `row` of the page. */
+/* Fills in the backend's verdict and this node's own health check, in entry `row` of the page. Only
+ * some nodes check each backend (`is_checked_here`). */
 static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
 		       const struct hf_usable *backend, const struct hf_evidence *evidence,
 		       uint32_t row)
@@ -77,12 +94,17 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->verification = fill_verification(target, row);
 	to->awaits_check = hf_usable_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
+	/* `verdict_passed` means that a verdict was ever issued. Each one raises the
+	 * incarnation. */
 	to->verdict_passed = backend->verdict.incarnation;
 	if (to->verdict_passed)
 		to->verdict_s =
 			hf_stamp_age(hf_verdict_start_time(&backend->verdict), stamp).tenths /
 			HF_STAMPS_PER_SECOND;
 	to->cause = (char *)backend->verdict.cause;
+	/* Explain why the backend is down, unless that is expected: a standby in a pool of
+	 * primaries, for example. If this node's own check fails too, use the cause of that
+	 * failure. */
 	if (!to->verdict_up && !backend->has_other_role) {
 		hf_diagnosis_explain(&page.causes[row],
 				     target->is_checked_here && !hf_health_is_locally_up(target)
@@ -110,7 +132,8 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->next_try_s = seconds_to_next_try(target, backend);
 }
 
-/* Fills in how well the backend answers its clients. Not called for pools with `passive: off`. */
+/* Fills in how many recent connections the backend has answered, and any finding (a fault that its
+ * clients suffer). Not called for pools with `passive: off`. */
 static void fill_passive_health(const struct hf_flows *flows, const struct hf_config_pool *pool,
 				uint16_t id, const struct hf_evidence *evidence, uint32_t row)
 {
@@ -119,6 +142,8 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
 	const struct hf_outlier_finding finding = hf_outlier_detect(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
+	/* `last_two` covers the last two counting intervals. Connections without a pin (flow table
+	 * entry) are not tracked, so the number of their answers is an estimate. */
 	to->begun = stats->last_two.begun + stats->last_two.unpinned;
 	to->answered = stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
 	to->unanswered = flows->sweeper.last.unanswered[id];
@@ -131,7 +156,9 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
 	to->remedy = page.findings[row].remedy;
 }
 
-/* Fills in the backend's penalties. It is shown as down if they cover all services of its pool. */
+/* Fills in the backend's penalties, each of which ejects it from one service. One of them supplies
+ * the cause and the times. The backend is shown as down if the penalties cover all services of its
+ * pool. */
 static void fill_penalty(const struct hf_backend_answers_deps *deps,
 			 const struct hf_plan_pool *pool, const struct hf_usable *backend,
 			 const struct hf_evidence *evidence, uint32_t row)
@@ -164,6 +191,8 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 	to->verdict_up = false;
 }
 
+/* Fills in the backend's counters and connections, and whether this node can reach it. `host` is
+ * what this node knows of the backend's lbhost. */
 static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id,
 			 Holdfast__BackendState *to)
 {
@@ -173,6 +202,7 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 	to->pins = hf_home_updater_count_flows(deps->home_updater, id);
 	to->lists = host->can_list;
 	to->connections = host->connections;
+	/* At risk: the backend may have connections that only this node's tables lead to. */
 	to->at_risk = hf_home_updater_is_at_risk(deps->home_updater, id,
 						 hf_path_probes_has_replied(deps->path_probes, id));
 	to->returns =
@@ -188,8 +218,9 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 	to->answers_pings = hf_path_probes_has_replied(deps->path_probes, id);
 }
 
-/* Fills in whether an out-of-service backend still gets clients. That can happen while a node is
- * missing: it may be partitioned, and still use the backend. */
+/* Fills in whether a drained or disabled backend still gets new connections, according to its
+ * lbhost. That can happen while a node is missing from the cluster: that node may only be
+ * partitioned, and still use the backend. */
 static void fill_gets_clients(const struct hf_backend_answers_deps *deps,
 			      const struct hf_usable *backend, Holdfast__BackendState *to)
 {
@@ -230,6 +261,8 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->backup = backend->member.is_backup;
 	to->reported_weight = backend->reported.value;
 	to->on_trial = backend->is_half_open;
+	/* Whether lbhost currently sends health reports: it offers a port, and no error is
+	 * known. */
 	to->reports = evidence.had_lbhost &&
 		      hf_home_updater_host(deps->home_updater, id)->list_port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
@@ -239,16 +272,20 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
 			  deps->direct_monitor->backend[id].vip_reply_rounds_left;
 	fill_traffic(deps, id, to);
+	/* `why_pins` says why the backend's new TCP flows need flow table entries. */
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";
 	else if (id != HF_NO_BACKEND)
 		to->why_pins =
 			(char *)hf_pools_pin_reason(deps->forwarding->pools, pool->config, id);
+	/* A pool that `settles` avoids those entries by fetching the list of each backend's
+	 * connections from lbhost. Report why that fails. */
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_home_updater_list_error(deps->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
 	fill_check(deps->health, pool->config, backend, &evidence, row);
+	/* A fallback is a removed backend that serves again, since no current one can. */
 	if (!backend->member.is_removed || backend->is_fallback)
 		fill_penalty(deps, pool, backend, &evidence, row);
 	fill_gets_clients(deps, backend, to);
@@ -265,6 +302,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf_plan_pool *pool,
 		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
 {
+	/* If any of the pool's backends may be on this page, prepare their evidence. */
 	if (*index + hf_plan_total_backends(pool) > start &&
 	    body->n_backends + body->n_removed < PAGE_ENTRIES)
 		hf_passive_select_pool(deps->passive, pool);
@@ -274,6 +312,8 @@ static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf
 
 		if ((*index)++ < start || row == PAGE_ENTRIES)
 			continue;
+		/* Removed backends follow the current ones. They are shown while they have flows or
+		 * serve as fallbacks. */
 		if (i < pool->backend_count)
 			page.listed[body->n_backends++] = &page.states[row];
 		else if (hf_health_needs_removed(deps->health, pool->config->name, &backend->member,
@@ -298,6 +338,7 @@ bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t sta
 		add_pool(deps, &plan->pools[i], start, &index, &body);
 	body.backends = page.listed;
 	body.removed = page.removed;
+	/* `next` is the index at which the next page starts, or 0 after the last page. */
 	if (body.n_backends + body.n_removed < PAGE_ENTRIES || body.next == index)
 		body.next = 0;
 	body.probes = counters->probes;

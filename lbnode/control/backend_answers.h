@@ -19,7 +19,8 @@ struct hf_backend_answers_deps {
 	struct hf_passive *passive;
 };
 
-/* Replies with one page of backends, beginning at index `start`. */
+/* Replies with one page of the backends of all pools, beginning at index `start`. Returns false if
+ * the reply can't be sent; the caller must then close the connection. */
 bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
 			struct hf_connection *to);
 

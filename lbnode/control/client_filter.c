@@ -25,6 +25,8 @@ static bool is_service_listed(const Holdfast__ClientsAsk *request,
 	return false;
 }
 
+/* Marks the services that match both the request's pool and its list of services. An empty pool
+ * name or an empty list matches all. */
 static void select_services(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
 			    const Holdfast__ClientsAsk *request)
 {
@@ -42,13 +44,14 @@ static void select_services(struct hf_client_filter *filter, const struct hf_for
 	}
 }
 
-/* Looks up the MAC addresses of a backend without a tunnel, since nothing else in its frames
- * identifies it. */
+/* If the backend uses direct routing (no tunnel), sets `is_direct` and copies the MAC addresses of
+ * its next hop. Nothing else in a forwarded frame identifies such a backend. */
 static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwarding *forwarding)
 {
 	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
 
 	for (uint32_t id = 1; id < forwarding->backends->id_end && !backend->is_direct; id++) {
+		/* `written_backend` mirrors the data plane's map of backends. */
 		if (!hf_is_direct(forwarding->written_backend[id].encapsulation) ||
 		    !hf_address_equal(&hf_backends_get(forwarding->backends, id)->address,
 				      &backend->address))
@@ -73,6 +76,8 @@ void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forw
 	}
 }
 
+/* Whether the packet goes to this backend: by the tunnel's destination, or, without a tunnel, by
+ * the MAC addresses at the start of the frame. */
 static bool is_sent_to(const struct hf_filtered_backend *backend, const struct hf_sample *sample,
 		       const struct hf_sampled_packet *packet)
 {
@@ -91,5 +96,6 @@ bool hf_client_filter_matches(const struct hf_client_filter *filter, const struc
 	for (uint32_t i = 0; i < filter->backend_count; i++)
 		if (is_sent_to(&filter->backends[i], sample, packet))
 			return true;
+	/* A filter without backends matches any backend. */
 	return !filter->backend_count;
 }

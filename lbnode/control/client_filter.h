@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The filter of `lbctl clients`: selects the sampled packets that belong to the requested services
- * and backends. */
+/* The filter of `lbctl clients`, which lists the busiest clients from samples of the forwarded
+ * packets. The filter selects the packets of the requested services and backends. */
 #ifndef HF_LBNODE_CLIENT_FILTER_H
 #define HF_LBNODE_CLIENT_FILTER_H
 
@@ -17,7 +17,8 @@ struct hf_client_filter {
 	struct hf_filtered_backend {
 		struct hf_address address;
 		bool is_direct;
-		/* If is_direct (no tunnel): destination and source MAC of the backend's frames. */
+		/* If is_direct (direct routing, without a tunnel): the destination and source MAC
+		 * addresses of the frames that this node sends to the backend. */
 		uint8_t macs[12];
 	} backends[HF_CLIENTS_BACKENDS_MAX];
 };
@@ -27,6 +28,8 @@ struct hf_client_filter {
 void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
 			   const Holdfast__ClientsAsk *request);
 
+/* Whether the packet belongs to one of the filter's services and goes to one of its backends.
+ * `packet` is the parsed form of `sample`. */
 bool hf_client_filter_matches(const struct hf_client_filter *filter, const struct hf_sample *sample,
 			      const struct hf_sampled_packet *packet);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Answers `lbctl clients`: samples the data plane's packets, and counts the busiest clients
  * (core/top_clients.h). lbctl begins a session, keeps it alive by further requests, and gets the
- * result when it ends the session. */
+ * result when it ends the session. Each session has its own filter and counts, and all share one
+ * sampler. A sample's weight is the number of packets that it stands for. */
 #include "lbnode/control/client_sampling.h"
 
 #include <math.h>
@@ -15,7 +16,8 @@
 #include "lbnode/dataplane/sampler.h"
 #include "lbnode/forwarding/forwarding.h"
 
-/* With HF_SAMPLES_EXACT samples a tick, up to 40,000 packets a second are counted exactly. */
+/* How often the samples are read. Between two reads, the first HF_SAMPLES_EXACT packets are all
+ * sampled, so up to 40,000 packets a second are counted exactly. */
 #define TICK_MS		   100
 #define SESSION_TIMEOUT_MS 5000 /* lbctl sends a request each second */
 
@@ -28,6 +30,8 @@ struct hf_sampling_session {
 	struct hf_top_clients top;
 };
 
+/* Adds a sample to each session whose filter it matches. The other sessions record only its weight,
+ * which they need to estimate their sampling error. */
 static void count_sample(void *context, const struct hf_sample *sample)
 {
 	const struct hf_sampling *sampling = context;
@@ -111,7 +115,7 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 		uv_timer_start(&sampling->tick_timer, on_tick, TICK_MS, TICK_MS);
 	}
 	session->id = request->session;
-	/* Read the clock now, since loading the sampler takes time. */
+	/* Read the clock again, since loading the sampler's BPF program may have taken a while. */
 	session->started_at = session->last_request_at = hf_now();
 	randombytes_buf(&session->top.seed, sizeof(session->top.seed));
 	hf_client_filter_init(&session->filter, sampling->forwarding, request);
@@ -119,6 +123,7 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 	return "";
 }
 
+/* Converts a client's counts to protobuf, in the reply's scratch memory. */
 static Holdfast__ClientLoad *make_load(struct hf_top_client *client)
 {
 	Holdfast__ClientLoad *load = HF_NEW(client_load);
@@ -135,6 +140,8 @@ static Holdfast__ClientLoad *make_load(struct hf_top_client *client)
 	return load;
 }
 
+/* Fills in the session's result: the totals, the busiest clients, and an upper bound for each
+ * client that is not listed. */
 static void fill_clients(const struct hf_sampling_session *session, Holdfast__Clients *body)
 {
 	struct hf_top_report *report = hf_scratch(sizeof(*report));

@@ -15,6 +15,7 @@
 /* The fields are private to client_sampling.c. */
 struct hf_sampling {
 	const struct hf_forwarding *forwarding;
+	/* The hook in the data plane to which the sampler's BPF program is attached. */
 	struct hf_tap *tap;
 	struct hf_sampler *sampler; /* NULL: there is no session */
 	struct hf_sampling_session *sessions[HF_SAMPLING_SESSIONS];
@@ -26,7 +27,8 @@ void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
 		       const struct hf_forwarding *forwarding, struct hf_tap *tap);
 void hf_sampling_stop(struct hf_sampling *sampling);
 
-/* Begins, continues or ends a session. Returns false if no reply can be sent. */
+/* Begins, continues or ends a session, as the request says. Only the reply that ends a session has
+ * the counts. Returns false if no reply can be sent. */
 bool hf_sampling_answer(struct hf_sampling *sampling, const Holdfast__ClientsAsk *request,
 			struct hf_connection *to);
 

@@ -28,14 +28,19 @@ struct hf_control {
 	struct hf_control_deps deps;
 	struct hf_reload_answers_deps reloads;
 	struct hf_server *server;
+	/* Replies that wait until the effect of their command is on disk. */
 	struct hf_reply_queue deferred;
+	/* The helper process of `lbctl explain`. */
 	struct hf_explainer explainer;
+	/* The hook in the data plane that `tracing` and `sampling` share. */
 	struct hf_tap tap;
 	struct hf_tracing tracing;
 	struct hf_sampling sampling;
 	struct hf_manual_probe manual_probe;
 };
 
+/* Records in the gossiped key-value store that a node has left the cluster for good. Replies once
+ * that entry is on disk. */
 static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 			struct hf_connection *to)
 {
@@ -44,13 +49,15 @@ static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
 	return hf_defer_entries(&c->deferred, &entry, entry ? 1 : 0, to);
 }
 
-/* Returns false if the connection must be closed. */
+/* Calls the command's handler, which sends the reply, now or later. Returns false if the connection
+ * must be closed. */
 static bool dispatch_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
 {
 	const Holdfast__ToNode *message = (const Holdfast__ToNode *)any;
 	struct hf_control *c = context;
 	const struct hf_control_deps *deps = &c->deps;
 
+	/* Free the memory in which the previous command's reply was built. */
 	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:

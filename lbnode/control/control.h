@@ -25,7 +25,8 @@ struct hf_control_deps {
 	const struct hf_reload *reload;
 	struct hf_check_runner *check_runner;
 	struct hf_changes *changes;
-	/* Dependencies of the command handlers, which are only passed on: */
+	/* The remaining fields are the dependencies of the command handlers. control.c only passes
+	 * them on. */
 	struct hf_drain_answers_deps drain;
 	struct hf_backend_answers_deps backends;
 	struct hf_service_answers_deps services;
@@ -36,8 +37,8 @@ struct hf_control_deps {
 	struct hf_import_deps import;
 };
 
-/* Binds the control socket. Call this before privileges are dropped. The caller must close *control
- * even if this fails. */
+/* Allocates *control and binds the control socket. Call this before privileges are dropped. Returns
+ * 0 or a negative errno. The caller must close *control even after a failure. */
 int hf_control_open(struct hf_control **control, const char *instance);
 void hf_control_close(struct hf_control *control);
 /* Starts and stops answering commands. */

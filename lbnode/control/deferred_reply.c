@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Defers replies to lbctl until the gossiped key-value (KV) store, with the request's effect in it,
+/*
+ * Defers replies to lbctl until the gossiped key-value (KV) store, with the request's effect in it,
  * is on disk. A timer polls the thread that writes state files (state_file.h). If the write fails
- * or takes too long, the reply says so in `keep_error`. */
+ * or takes too long, the reply says so in its field `keep_error`.
+ *
+ * There are two kinds of reply: a Result lists the KV entries that a command has made, and a Done
+ * follows a configuration change.
+ */
 #include "lbnode/control/deferred_reply.h"
 
 #include <errno.h>
@@ -16,13 +21,15 @@
 #include "proto/kv_message.h"
 
 #define POLL_MS 2
-/* lbctl waits for 5 s, and a reload has already used part of that. */
+/* How long a reply waits for the disk. lbctl gives up after 5 s. A Done waits less, since the
+ * reload before it has used part of that time. */
 #define RESULT_TIMEOUT_MS 4000
 #define DONE_TIMEOUT_MS	  2000
 
 struct hf_queued_reply {
 	TAILQ_ENTRY(hf_queued_reply) link;
 	struct hf_deferred_reply to;
+	/* Sequence number of the last save that must reach the disk before the reply is sent. */
 	uint64_t save_sequence;
 	struct hf_ms deadline;
 	Holdfast__FromNode *message;
@@ -35,8 +42,9 @@ static void free_reply(struct hf_reply_queue *replies, struct hf_queued_reply *r
 	free(reply);
 }
 
-/* Sends the reply with `err` as its keep_error. The original string is put back afterwards, since
- * freeing the message frees all its strings. */
+/* Sends the reply. If `err` is not 0, its text is put into the message's `keep_error` field. That
+ * field gets its original string back afterwards, since freeing the message frees all its
+ * strings. */
 static void send_reply(const struct hf_queued_reply *reply, int err)
 {
 	Holdfast__FromNode *message = reply->message;
@@ -51,6 +59,7 @@ static void send_reply(const struct hf_queued_reply *reply, int err)
 	*field = original;
 }
 
+/* Sends the replies whose write has finished, has failed or has timed out. */
 static void on_poll_timer(uv_timer_t *timer)
 {
 	struct hf_reply_queue *replies = timer->data;
@@ -82,7 +91,8 @@ static Holdfast__FromNode *copy_message(const ProtobufCMessage *message)
 	return copy;
 }
 
-/* Saves the KV store, and queues a copy of the message until the store is on disk. */
+/* Starts to save the KV store, and queues a copy of the message until the store is on disk. Returns
+ * false if out of memory. */
 static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *message,
 			struct hf_deferred_reply to, int64_t timeout_ms)
 {
@@ -129,6 +139,8 @@ bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *
 	return hf_defer_result(replies, body, entries, count, to);
 }
 
+/* Handles a Spread message, by which lbctl passes on the KV entries (`notices`) that a command has
+ * made on another node. Returns false if the connection must be closed. */
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
 		      struct hf_connection *to)
 {
@@ -143,6 +155,7 @@ bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *sp
 			return false;
 		hf_health_merge_entries(health, &entry, 1, hf_now());
 		stored = hf_kv_find(hf_health_kv_store(health), entry.key, entry.key_length);
+		/* If the store has neither this version nor a newer one now, it is full. */
 		if (!stored || stored->version < entry.version)
 			refusal.error = "it has no room for more notices";
 	}

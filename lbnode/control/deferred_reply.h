@@ -12,13 +12,15 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-/* Limit on the KV entries in one reply. Gossip spreads any others. */
+/* Limit on the KV entries in one reply. lbctl passes a reply's entries on to the other nodes; any
+ * further ones reach them by gossip. */
 #define HF_REPLY_ENTRIES_MAX 32
 
 struct hf_reply_queue {
 	const struct hf_lbnode *lbnode;
 	struct hf_check_runner *check_runner; /* gives access to the KV store */
 	TAILQ_HEAD(, hf_queued_reply) pending;
+	/* Polls the state of the write while replies are pending. */
 	uv_timer_t timer;
 };
 
@@ -26,18 +28,20 @@ void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode
 			  struct hf_check_runner *check_runner);
 void hf_reply_queue_stop(struct hf_reply_queue *replies);
 
-/* These two functions save the KV store, and then reply with a Result that lists `entries`. The
- * first copies the Result's other fields from `body`. */
+/* These two functions save the KV store, and then reply with a Result message that lists `entries`.
+ * hf_defer_result() copies the Result's other fields from `body`. */
 bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
 		     const struct hf_kv_entry *const *entries, uint32_t count,
 		     struct hf_connection *to);
 bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *const *entries,
 		      uint32_t count, struct hf_connection *to);
-/* Merges KV entries from another node, saves the store, and then replies with a Result. */
+/* Handles a Spread message, by which lbctl passes on the KV entries that a command has made on
+ * another node. Merges them, saves the store, and then replies with a Result. */
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
 		      struct hf_connection *to);
-/* Saves the KV store, and then replies with a Done. Its `error` stays empty even if the store can't
- * be written, since the configuration file is on disk already. */
+/* Saves the KV store after a configuration change, and then replies with a Done message. If the
+ * store can't be written, the message still has no `error`, since the configuration file itself is
+ * on disk already. */
 void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const char *warning,
 		   struct hf_deferred_reply to);
 

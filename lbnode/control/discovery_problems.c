@@ -9,7 +9,8 @@
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
 
-/* Returns the error of the holdfast-feed that writes the pool's file, or NULL. */
+/* Returns the error of the holdfast-feed that writes the pool's file, or NULL. An empty list of
+ * backends is no error if the pool's configuration allows it. */
 static const char *find_feed_error(const struct hf_config_discover *discover,
 				   struct hf_feed_status *feed)
 {
@@ -18,6 +19,8 @@ static const char *find_feed_error(const struct hf_config_discover *discover,
 	return discover->allows_empty && hf_feed_status_is_empty(feed) ? NULL : feed->error;
 }
 
+/* If the pool's source currently fails, fills in *problem and returns true. `index` is the pool's
+ * index in the configuration. */
 static bool describe_source_failure(const struct hf_discovery *discovery,
 				    const struct hf_plan_pool *plan_pool, uint32_t index,
 				    struct hf_discovery_problem *problem)
@@ -52,6 +55,9 @@ static bool describe_source_failure(const struct hf_discovery *discovery,
 	return true;
 }
 
+/* Returns whether the pool has a problem, and if so fills in *problem. Either its source fails, or
+ * it lists more backends than the Maglev table has slots, or it lists no usable backend. In the
+ * last case, backends that the source has dropped recently serve again, as fallbacks. */
 bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
 			       struct hf_discovery_problem *problem)
 {

@@ -20,6 +20,8 @@ static const char *write_name(const struct hf_plan_pool *pool, uint32_t backend,
 	return text;
 }
 
+/* Returns "POOL/NAME" of the backend with this id, or its address if it is no longer in any pool,
+ * or "" if the id is unused. */
 const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
 				    uint16_t id, char text[HF_BACKEND_NAME_SIZE])
 {
@@ -38,6 +40,8 @@ const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_
 	return text;
 }
 
+/* Returns "POOL/NAME" of the backend at `address`, or "". A match in the pool named `pool` replaces
+ * an earlier match in another pool. */
 const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct hf_address *address,
 				       const char *pool, char text[HF_BACKEND_NAME_SIZE])
 {
@@ -53,6 +57,9 @@ const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct 
 	return text;
 }
 
+/* If the frame goes to a backend by direct routing (without a tunnel), stores that backend's
+ * address in *to. Only the frame's MAC addresses identify such a backend. `written_backend` mirrors
+ * the data plane's map of backends. */
 void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
 			    struct hf_address *to)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Looks up the names of pools and backends that are shown to operators, in the active plan (the
- * current pools and their backends). */
+/* Looks up pools, backends and services for replies to lbctl, and formats their names. The plan
+ * holds the current pools and their backends. */
 #ifndef HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 #define HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 
@@ -19,8 +19,8 @@ struct hf_service;
  * there is no such backend. Returns `text`. */
 const char *hf_backend_display_name(const struct hf_plan *plan, const struct hf_backends *backends,
 				    uint16_t id, char text[HF_BACKEND_NAME_SIZE]);
-/* Writes "POOL/NAME" of the backend at `address` to `text`, or "". Prefers a backend of `pool`.
- * Returns `text`. */
+/* Writes "POOL/NAME" of the backend at `address` to `text`, or "" if there is none. If several
+ * pools have that address, the one named `pool` is preferred. Returns `text`. */
 const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct hf_address *address,
 				       const char *pool, char text[HF_BACKEND_NAME_SIZE]);
 
@@ -31,7 +31,8 @@ const struct hf_service *hf_find_service(const struct hf_pools *pools, const str
 /* Returns the name of the service's pool, or "" if `service` is NULL. */
 const char *hf_service_pool_name(const struct hf_pools *pools, const struct hf_service *service);
 
-/* If the frame goes to a backend without a tunnel, stores that backend's address in *to. */
+/* If the frame goes to a backend by direct routing (without a tunnel), stores that backend's
+ * address in *to. Otherwise leaves *to unchanged. */
 struct hf_forwarding;
 void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
 			    struct hf_address *to);

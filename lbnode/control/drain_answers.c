@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Drains and undrains this node at an operator's request, and reports the state from which lbctl
- * tells whether the drain is complete. */
+/* Drains and undrains this node at an operator's request, and reports the state that lbctl polls
+ * until the drain is complete. A draining node keeps forwarding. But it withdraws its VIPs, and has
+ * syncd hand its records (replicated flow table entries) over to other nodes. If the machine is
+ * also a backend (`own_backend`), that backend is drained, too. */
 #include "lbnode/control/drain_answers.h"
 
 #include <stdio.h>
@@ -17,8 +19,8 @@
 #include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 
-/* Returns the name of a backend whose connections are at risk (hf_home_updater_is_at_risk()), or ""
- * if there is none. */
+/* Returns the name of a backend that may have connections to which only this node's tables lead, or
+ * "" if there is none. Those connections could break if the node lost its tables. */
 static const char *find_backend_at_risk(const struct hf_drain_answers_deps *deps,
 					char name[HF_BACKEND_NAME_SIZE])
 {
@@ -36,15 +38,21 @@ bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connect
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
 	char name[HF_BACKEND_NAME_SIZE];
 
+	/* A drain may also have begun or ended by gossip. Apply that before reporting. */
 	if (hf_readiness_update_drain(deps->readiness))
 		hf_own_backend_tick(deps->own_backend);
 	body.draining = deps->readiness->draining;
+	/* The handover of records: whether syncd is connected, whether this node and others store
+	 * records, and whether the last handover has timed out. */
 	body.sharing = sync->connected;
 	body.owner = sync->is_owner;
 	body.others = sync->has_other_owners;
 	body.gave_up = sync->gave_up;
+	/* `lease_client` is the connection to lbbgp. A node is needed while it keeps announcing a
+	 * VIP that no other node announces. */
 	body.announced = !hf_lease_client_is_withdrawn(deps->lease_client);
 	body.is_needed = deps->lease_client->has_reply && deps->lease_client->is_last_announcer;
+	/* The VIPs (true) and virtual next hops (false) for which this node answers ARP or ND. */
 	body.held = hf_l2_election_count_held(deps->l2_election, true) +
 		    hf_l2_election_count_held(deps->l2_election, false);
 	body.serves = body.draining && hf_own_backend_is_busy(deps->own_backend);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Answers `lbctl drain node` and `lbctl undrain node`: drains this node, and reports how far the
- * drain has progressed. */
+ * drain has progressed. The functions return false if their reply can't be sent. */
 #ifndef HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
 #define HF_LBNODE_CONTROL_DRAIN_ANSWERS_H
 
@@ -18,6 +18,7 @@ struct hf_drain_answers_deps {
 	struct hf_own_backend *own_backend;
 };
 
+/* Replies with the node's state, which lbctl polls until the drain is complete. */
 bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connection *to);
 
 /* Both functions reply with the node's state, as hf_answer_state() does. */

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Answers `lbctl explain`, which reports what this node would do with a given packet. The reply is
- * built from the tables, the flow table, and a test run of the XDP program (explainer.h).
+ * built from the forwarding tables, the flow table, and a test run of the XDP program in a helper
+ * process (explainer.h). Each explain_*() function fills in a part of the reply.
  *
- * A flow's hash selects a slot (Maglev bucket). The slot's choice is the backend for its new flows,
- * and its home is the backend that has its unpinned connections. A pin is a flow table entry.
- * Owners are the nodes that store copies of a flow's pin.
+ * A pin is a flow table entry, which ties one flow to a backend. Other flows go by the slot (Maglev
+ * bucket) that their hash selects. The slot's choice is the backend for its new flows, and its home
+ * is the backend that has its existing connections without a pin. A slot is settled if both are the
+ * same.
+ *
+ * The flow's hash also selects a shard. The shard's owners are the nodes that store copies of its
+ * flows' pins.
  */
 #include "lbnode/control/explain.h"
 
@@ -58,6 +63,8 @@ static char *backend_name(const struct explain_job *job, uint16_t id,
 					       job->deps->backends, id, text);
 }
 
+/* Fills in the slot's home and state. A slot "with exceptions" is settled, but some of its flows
+ * may be pinned to another backend. */
 static void explain_home(struct explain_job *job, const struct hf_service *service,
 			 const struct hf_slot *slot)
 {
@@ -91,6 +98,7 @@ static void explain_slot(struct explain_job *job, const struct hf_service *servi
 		explain_home(job, service, slot);
 }
 
+/* Fills in the flow's pin, if the flow table has one, and passes it to the test run. */
 static void explain_pin(struct explain_job *job, const struct hf_sharing *sharing,
 			uint64_t flow_hash)
 {
@@ -103,6 +111,8 @@ static void explain_pin(struct explain_job *job, const struct hf_sharing *sharin
 	job->reply.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
 }
 
+/* Fills in the addresses of the nodes that may know the flow, in the order in which this node would
+ * query them. */
 static void explain_owners(struct explain_job *job, uint64_t flow_hash)
 {
 	const struct hf_cluster *cluster = &job->deps->forwarding->written_cluster;
@@ -128,6 +138,9 @@ static void explain_next_hop(struct explain_job *job)
 	const struct hf_nexthop *hop =
 		hf_resender_find_nexthop(&job->deps->dataplane->resender, mac);
 
+	/* The ifindex carries two flags. HF_OWN_BACKEND: the backend is this machine, so the frame
+	 * does not leave. HF_BY_KERNEL: the kernel sends the frame instead of XDP, and it leaves
+	 * with `real_macs`. */
 	if (hop && hop->ifindex & HF_OWN_BACKEND)
 		return;
 	if (hop && if_indextoname(hop->ifindex & ~HF_BY_KERNEL, job->device)) {
@@ -140,6 +153,9 @@ static void explain_next_hop(struct explain_job *job)
 	job->reply.next_hop = job->next_hop;
 }
 
+/* Fills in the address and name of the backend to which the test run's frame goes. That is the
+ * frame's outer IP destination, unless the backend has no tunnel and is found by its MAC
+ * address. */
 static void explain_destination(struct explain_job *job)
 {
 	struct hf_address address = { .family = 4 };
@@ -157,6 +173,8 @@ static void explain_destination(struct explain_job *job)
 	explain_next_hop(job);
 }
 
+/* Fills in the result of the test run: the XDP action, the counters that the packet has
+ * incremented, and the frame that would be sent. */
 static void explain_run(struct explain_job *job)
 {
 	if (job->run.err) {
@@ -165,8 +183,8 @@ static void explain_run(struct explain_job *job)
 		job->reply.error = job->error;
 		return;
 	}
-	/* A forwarded packet gets XDP_PASS only so that the kernel sends it, or so that the local
-	 * lbhost gets it. Report that as a redirect. */
+	/* XDP_PASS for a forwarded packet means that the kernel sends it, or that the backend is
+	 * this machine. Report both as a redirect. */
 	if (job->run.verdict == XDP_PASS && job->run.counters[HF_COUNT_FORWARDED])
 		job->run.verdict = XDP_REDIRECT;
 	job->reply.verdict = (char *)hf_xdp_action_name(job->run.verdict);
@@ -208,6 +226,8 @@ static void explain_service(struct explain_job *job, const struct hf_service *se
 	job->reply.pool = job->pool;
 }
 
+/* Says which entry of the service's `deny` or `allow` list matches the client. `deny` has
+ * priority. */
 static void explain_rules(struct explain_job *job, const struct hf_config_service *service,
 			  const struct hf_address *client)
 {
@@ -230,6 +250,8 @@ static void explain_rules(struct explain_job *job, const struct hf_config_servic
 	job->reply.filter = job->filter;
 }
 
+/* If the service has a client filter, finds the service's configuration, and explains what the
+ * filter does with this client. */
 static void explain_filter(struct explain_job *job, const struct hf_service *service,
 			   const struct hf_packet *packet)
 {
@@ -269,12 +291,15 @@ static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys
 		return;
 	explain_service(job, service);
 	explain_filter(job, service, &packet);
+	/* With client affinity, a prefix of the client's address selects the slot, instead of the
+	 * flow's hash. */
 	explain_slot(job, service,
 		     service->client_bits ? hf_slot_hash(hf_client_affinity_hash(
 						    packet.source, service->client_bits, flow_key))
 					  : hf_slot_hash(job->reply.digest));
 	explain_pin(job, sharing, job->reply.digest);
 	explain_owners(job, job->reply.digest);
+	/* A QUIC connection ID may contain a server ID, which names the backend. */
 	if (request->connection_id.len)
 		job->reply.named = backend_name(
 			job,
@@ -299,6 +324,9 @@ static void on_test_run_done(void *context, const struct hf_test_run *run)
 	send_reply(job);
 }
 
+/* Builds the test run's frame from the request's addresses and ports. If the request brings a frame
+ * (one that another node would send here), uses that instead. Leaves a length of 0 if the request
+ * is invalid. */
 static void fill_frame(struct explain_job *job, const Holdfast__ExplainAsk *request)
 {
 	job->run.length = hf_explain_frame_make(request, job->run.frame);
@@ -308,6 +336,8 @@ static void fill_frame(struct explain_job *job, const Holdfast__ExplainAsk *requ
 	memcpy(job->run.frame, request->frame.data, job->run.length);
 }
 
+/* Starts the test run; on_test_run_done() sends the reply. Errors are replied at once. Returns
+ * false if out of memory. */
 bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *explainer,
 		       const Holdfast__ExplainAsk *request, struct hf_connection *to)
 {

@@ -18,7 +18,9 @@ struct hf_explain_deps {
 	struct hf_l2_election *l2_election;
 };
 
-/* Usually replies later, after the test run. `needs` must outlive the explainer. */
+/* Usually replies later, when the explainer (a helper process) has run the packet through a copy of
+ * the XDP program. `deps` must outlive the explainer. Returns false if the connection must be
+ * closed. */
 bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *explainer,
 		       const Holdfast__ExplainAsk *request, struct hf_connection *to);
 

@@ -18,10 +18,12 @@
 #define TTL		    64
 #define QUIC_SHORT_HEADER   0x40
 #define OTHER_HEADER_LENGTH 8 /* for protocols other than TCP and UDP */
-/* The TCP option with its padding: RFC 7323, appendix A. */
-#define TIMESTAMPS_LENGTH   12
-#define QUIC_PAYLOAD_LENGTH (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
+/* Length of the TCP timestamps option with its padding: RFC 7323, appendix A. */
+#define TIMESTAMPS_LENGTH 12
+/* flags, connection ID, and the minimum that follows: RFC 9001 section 5.4.2. */
+#define QUIC_PAYLOAD_LENGTH (1 + HF_QUIC_ID_MAX + 20)
 
+/* Writes an IPv4 or IPv6 header, and returns its length. */
 static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t payload_length)
 {
 	struct iphdr ip = { .version = 4, .ihl = 5, .ttl = TTL, .protocol = request->protocol };
@@ -44,6 +46,7 @@ static size_t put_ip(const Holdfast__ExplainAsk *request, uint8_t *at, size_t pa
 	return sizeof(ip6);
 }
 
+/* Writes a TCP timestamps option, whose echo reply field is `tsecr`. */
 static void put_timestamps(uint8_t *at, uint32_t tsecr)
 {
 	const uint8_t head[] = { TCPOPT_NOP, TCPOPT_NOP, TCPOPT_TIMESTAMP, TCPOLEN_TIMESTAMP };
@@ -54,6 +57,9 @@ static void put_timestamps(uint8_t *at, uint32_t tsecr)
 	memcpy(at + 8, &tsecr, sizeof(tsecr));
 }
 
+/* Builds the requested packet, and returns the frame's length, or 0 if the request is invalid. The
+ * transport header is followed by a QUIC short header if the request has a `connection_id`, or by
+ * the TCP timestamps option if it has an `echo`. */
 size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame)
 {
 	struct ethhdr ethernet = { .h_proto = htons(request->source.len == 4 ? ETH_P_IP
@@ -101,6 +107,8 @@ size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame
 	return at + l4_length + extra_length;
 }
 
+/* Copies the frame's outer IP destination, which may follow up to two VLAN tags. Returns its
+ * length, 4 or 16, or 0 if the frame has none. */
 size_t hf_explain_frame_destination(const uint8_t *frame, size_t length, uint8_t destination[16])
 {
 	size_t at = offsetof(struct ethhdr, h_proto);

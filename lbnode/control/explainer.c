@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define TIMEOUT_MS  30000 /* after this time the process is considered hung */
+#define TIMEOUT_MS  30000 /* a process that takes this long for one packet is considered hung */
 #define PENDING_MAX 8
 
 /* The callback for a packet that was sent to the process. */
@@ -24,12 +24,14 @@ struct hf_explainer_process {
 	struct hf_explainer *explainer;
 	int socket; /* connected to the process */
 	uv_poll_t poll;
-	uv_timer_t timer;		       /* timeout of the oldest pending run */
-	int open_handles;		       /* libuv handles that are not closed yet */
-	struct pending_run queue[PENDING_MAX]; /* a ring buffer */
+	uv_timer_t timer; /* timeout of the oldest pending run */
+	int open_handles; /* libuv handles that are not closed yet */
+	/* A ring buffer; the oldest run is at `first` % PENDING_MAX. */
+	struct pending_run queue[PENDING_MAX];
 	uint32_t first, pending_count;
 };
 
+/* Passes a result to the oldest pending run's callback. The process answers in order. */
 static void complete_run(struct hf_explainer_process *process, const struct hf_test_run *run)
 {
 	const struct pending_run pending = process->queue[process->first++ % PENDING_MAX];
@@ -48,6 +50,7 @@ static void on_explainer_closed(uv_handle_t *handle)
 	free(process);
 }
 
+/* Fails all pending runs, and closes the socket, upon which the process exits. */
 void hf_explainer_stop(struct hf_explainer *explainer)
 {
 	static const struct hf_test_run failed = { .err = -ECANCELED };
@@ -78,7 +81,8 @@ static void on_result(uv_poll_t *poll, int status, int events)
 	(void)events;
 	if (length < 0 && (errno == EAGAIN || errno == EINTR) && status >= 0)
 		return;
-	/* The process has exited, as it does when it is idle. */
+	/* End of file or an unexpected message. Usually the process has exited because it was
+	 * idle. */
 	if (length != (ssize_t)sizeof(run) || !process->pending_count) {
 		hf_explainer_stop(process->explainer);
 		return;
@@ -101,8 +105,9 @@ static int fork_twice(const struct hf_explainer *explainer, const int sockets[2]
 		waitpid(child, NULL, 0);
 		return 0;
 	}
-	/* Close all of lbnode's descriptors, above all its lock. Reset the signals first, since
-	 * libuv's handlers would write to pipes that are closed. */
+	/* Close all descriptors that were inherited from lbnode, above all that of its lock file.
+	 * Reset the signals first, since libuv's handlers would write to pipes that are then
+	 * closed. */
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
 		signal(signals[i], SIG_DFL);
 	dup2(sockets[1], STDIN_FILENO);

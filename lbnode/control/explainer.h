@@ -31,8 +31,9 @@ struct hf_test_run {
 };
 
 /* The explainer's main loop: reads test runs from the socket and sends back their results, until
- * none has arrived for a minute. It needs a process of its own, since loading the program takes
- * seconds. `live` is lbnode's program, whose global variables stay mapped after a fork. */
+ * none has arrived for a minute. The loop needs a process of its own, since loading the program
+ * takes seconds. `live` is the program that lbnode runs; its global variables stay mapped after a
+ * fork. */
 void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int socket)
 	__attribute__((noreturn));
 

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Answers `lbctl history` from the cluster's list of revisions (configuration changes), and serves
- * the configuration texts in this node's journal (the texts that it has loaded). */
+/*
+ * Answers `lbctl history`, and serves stored configuration texts.
+ *
+ * A revision is the cluster's record of a configuration change, and the history lists them, the
+ * latest first. If several nodes have each loaded the same edit, their revisions count as one
+ * change. A change can be unconfirmed: it is then rolled back unless an operator confirms it in
+ * time.
+ *
+ * The journal lists the configuration texts that this node has loaded, the active one first. A
+ * text's shared digest covers the values of its cluster-wide sections.
+ */
 #include "lbnode/control/history_answers.h"
 
 #include <stdlib.h>
@@ -13,14 +22,15 @@
 
 #define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
 
+/* Storage for one line of the history in the reply. */
 struct packed_entry {
 	Holdfast__HistoryEntry body;
 	Holdfast__Revision revision;
 	Holdfast__SharedDigest digests[2];
 };
 
-/* Whether the node has stored the text of a revision from `first` to `r`, or a text with the same
- * values as `r`. */
+/* Whether this node has the text of a change: of one of the revisions from `first_id` to
+ * `revision`, or any text with the same shared digest. */
 static bool is_stored(const struct hf_journal *journal, uint64_t first_id,
 		      const struct hf_revision *revision)
 {
@@ -31,7 +41,9 @@ static bool is_stored(const struct hf_journal *journal, uint64_t first_id,
 	return hf_journal_find_values(journal, revision->digest);
 }
 
-/* Whether the revision was never confirmed, and a later change has ended its wait. */
+/* Whether the revision is unconfirmed, but no longer waits for its confirmation, because a later
+ * revision has replaced it. The head of the list is the latest revision, and `journal.unconfirmed`
+ * the one whose timer runs on this node. */
 static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *revision)
 {
 	return revision->state == HF_REVISION_UNCONFIRMED && revision != rollout->history.list &&
@@ -44,12 +56,15 @@ static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *revision,
 {
 	holdfast__history_entry__init(&to->body);
 	hf_revision_pack(revision, to->body.revision = &to->revision, to->digests);
+	/* `target` is the id that a rollback to this line would use. */
 	to->body.target = revision->kind == HF_REVISION_ROLLBACK ? revision->target : revision->id;
 	to->body.is_undone = revision->is_undone;
 	to->body.has_failed = hf_revision_has_failed(revision);
 	return &to->body;
 }
 
+/* Replies with one line for each change, the latest first, and a last line for the initial
+ * configuration. */
 bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *to)
 {
 	const struct hf_rollout *rollout = hf_changes_rollout(changes);
@@ -64,12 +79,14 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	Holdfast__History body = HOLDFAST__HISTORY__INIT;
 	uint32_t count = 0;
 
+	/* `revision` is the latest revision of a change, and `first` its earliest. */
 	for (; revision && count < HF_REVISIONS_KEPT;
 	     revision = hf_revisions_next_change(revisions, first + 1, &first)) {
 		entries[count] = pack_entry(revision, &packed[count]);
 		entries[count]->is_stored = is_stored(&rollout->journal, first->id, revision);
 		entries[count]->has_failed |= is_abandoned(rollout, revision);
 		packed[count++].revision.number = first->number;
+		/* The initial configuration is the one before the oldest change in the list. */
 		initial.id = first->id - 1;
 		initial.digest = first->previous_digest;
 		initial.number = first->number - 1;
@@ -85,6 +102,8 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	return hf_connection_send(to, HF_ANSWER(HISTORY, history, &body)) == 0;
 }
 
+/* Returns the stored text with this shared digest, or the active text if `digest` is NULL. Returns
+ * NULL if there is none. The caller frees it. */
 static uint8_t *load_text(const struct hf_changes *changes, const char *instance,
 			  const Holdfast__SharedDigest *digest, size_t *length)
 {
@@ -109,6 +128,7 @@ bool hf_answer_config_text(const struct hf_changes *changes, const char *instanc
 	if (text && request->from < length) {
 		body.text.data = text + request->from;
 		body.text.len = MIN(length - request->from, TEXT_MAX);
+		/* `next` is the offset of the next chunk, or 0 after the last. */
 		body.next = request->from + body.text.len < length
 				    ? request->from + (uint32_t)body.text.len
 				    : 0;

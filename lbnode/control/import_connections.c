@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Imports the open connections of another load balancer, which lbctl sends as a list of flows with
- * their backends. Each flow is reported to its owners (the nodes that store its record), so that it
- * keeps its backend when its VIP moves here. */
+ * their backends. Each flow is passed through syncd, the daemon that replicates flow table entries,
+ * to the nodes that store its replicas. So the flow keeps its backend when its VIP moves to this
+ * cluster. */
 #include "lbnode/control/import_connections.h"
 
 #include <arpa/inet.h>
@@ -57,6 +58,8 @@ static uint16_t find_backend_in_pool(const struct hf_plan *plan, const struct hf
 	return HF_NO_BACKEND;
 }
 
+/* Imports one flow, unless its service or backend is unknown here, and counts it in *counts. Sets
+ * `is_late` if syncd has no capacity for it now; lbctl then sends the same flows again. */
 static void import_flow(const struct hf_import_deps *deps, const struct hf_packet *flow,
 			const struct hf_address *backend_address, struct hf_sip_key flow_key,
 			Holdfast__Learnt *counts)
@@ -99,8 +102,10 @@ bool hf_answer_import(const struct hf_import_deps *deps, const Holdfast__LearnFl
 		import_flow(deps, &flow, &backend, key, &body);
 	}
 	body.is_late |= !hf_sync_client_flush(deps->sync);
+	/* Only the last message of an import has a `total`. */
 	if (flows->total && !body.is_late)
 		hf_notice("%u open connections learnt, by %s", flows->total, flows->author);
+	/* Without syncd, no other node learns of the flows. */
 	body.is_alone = !deps->sync->status.connected;
 	return hf_connection_send(to, HF_ANSWER(LEARNT, learnt, &body)) == 0;
 }

@@ -14,8 +14,9 @@ struct hf_import_deps {
 	struct hf_sync_client *sync;
 };
 
-/* Sends each flow and its backend to the flow's owners (the nodes that store its record), and
- * replies with the counts. Also returns false if the message is malformed. */
+/* Sends each flow and its backend to the flow's owners (the nodes that store the replicas of its
+ * flow table entry). Replies with the numbers of imported and rejected flows. Returns false if the
+ * message is malformed, or if the reply can't be sent. */
 bool hf_answer_import(const struct hf_import_deps *deps, const Holdfast__LearnFlows *flows,
 		      struct hf_connection *to);
 

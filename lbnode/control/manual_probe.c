@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Answers `lbctl probe`, which tests a service on demand: whether routers deliver test packets for
- * its VIP, and whether each backend accepts a TCP connection through its tunnel. lbctl begins a
- * session, and then polls for the results. */
+/*
+ * Answers `lbctl probe`, which tests a service on demand, in two ways:
+ *
+ * - Each node sends test packets for the VIP to its routers, which should deliver them to some
+ *   node. Each node reports the packets that it has received, and lbctl matches them with those
+ *   that were sent.
+ * - The node opens a TCP connection to the VIP through each backend's tunnel. The probe tunnel (BPF
+ *   programs that are attached while a session lasts) steers each connection to its backend.
+ *
+ * lbctl begins a session, and then polls for the results. A large pool is probed in pages, and the
+ * request's `from` is the index of the page's first backend.
+ */
 #include "lbnode/control/manual_probe.h"
 
 #include <net/if.h>
@@ -33,6 +42,8 @@ static void on_session_timeout(uv_timer_t *timer)
 	hf_health_setup_release_tunnel(manual->deps.health_setup);
 }
 
+/* Starts a connection to each of the pool's backends from index `from` on, at most
+ * HF_MANUAL_PROBES. */
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 			     uint32_t from, const struct hf_probe_destination *target)
 {
@@ -65,6 +76,8 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 		hf_health_setup_acquire_tunnel(manual->deps.health_setup);
 	manual->session = request->session;
 	manual->routers_sent = 0;
+	/* Routers are probed with the first page only. A control probe is addressed to this node
+	 * itself, and shows whether the router delivers test packets at all. */
 	if (!request->from)
 		hf_vip_probes_send_controls(vip_probes, target->address.family, target->protocol);
 	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * router_count; i++) {
@@ -93,6 +106,7 @@ static void fill_routers(const struct hf_manual_probe *manual,
 	}
 }
 
+/* Lists the session's test packets that have reached this node, from any sender. */
 static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
 {
 	const struct hf_vip_probe *received = manual->deps.vip_probes->manual.probe;
@@ -145,7 +159,8 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 	return true;
 }
 
-/* Returns the configured service that receives packets for the target, or NULL. */
+/* Returns the configured service that receives packets for the target's address and port, or
+ * NULL. */
 static const struct hf_config_service *
 find_target_service(const struct hf_manual_probe_deps *deps,
 		    const struct hf_probe_destination *target)
@@ -189,6 +204,8 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 		begin_session(manual, request, pool, &target);
 	if (request->session != manual->session)
 		return "another `lbctl probe` has begun meanwhile";
+	/* The periodic probes may have shown that a filter drops test packets, while clients'
+	 * packets arrive. */
 	watched = hf_blackhole_find(&manual->deps.vip_probes->detector, service);
 	to->filtered = watched && watched->is_filtered;
 	to->pool = (char *)pool->config->name;

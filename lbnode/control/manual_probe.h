@@ -17,13 +17,16 @@ struct hf_manual_probe_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
-	struct hf_health_setup *health_setup; /* owns the probe tunnel */
+	/* Owns the probe tunnel, which sends a socket's packets to a given backend. */
+	struct hf_health_setup *health_setup;
 };
 
-/* The current session. Its fields are private to manual_probe.c. */
+/* The current session, that is, one run of `lbctl probe`. The fields are private to
+ * manual_probe.c. */
 struct hf_manual_probe {
 	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
+	/* `session` is an id that lbctl has chosen; 0: there is no session. */
 	uint32_t session, backend_count;
 	uint32_t routers_sent; /* bitmap of the routers to which probes were sent */
 	struct hf_manual_probe_backend {
@@ -36,6 +39,8 @@ void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
 			   const struct hf_manual_probe_deps *deps);
 void hf_manual_probe_stop(struct hf_manual_probe *manual);
 
+/* Begins a session if the request says so, and replies with the results so far. Returns false if
+ * the reply can't be sent. */
 bool hf_manual_probe_answer(struct hf_manual_probe *manual, const Holdfast__ProbeAsk *request,
 			    struct hf_connection *to);
 

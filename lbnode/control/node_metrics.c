@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes lbnode's Prometheus metrics. put_all() is called for each scrape. A pin is a flow table
- * entry, a verdict is the health on which the nodes have agreed, and a penalty is an ejection by
- * passive health checks. */
+/*
+ * Writes lbnode's Prometheus metrics. put_all() is called for each scrape, and each metric's help
+ * text says what it measures.
+ *
+ * A pin is a flow table entry. A verdict is the health of a backend on which the nodes have agreed.
+ * A penalty is the ejection of a backend from one service by passive health checks. The plan holds
+ * the current pools and their backends, and struct hf_usable is one of these backends with its
+ * state and weight.
+ */
 #include "lbnode/control/node_metrics.h"
 
 #include <string.h>
@@ -62,6 +68,8 @@ static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 				(char *)NULL);
 }
 
+/* Writes the data plane's counters (the drops as one metric with a label), the aliases of some of
+ * them, and the counters of flow replication. */
 static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 {
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
@@ -78,6 +86,7 @@ static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 
 static void put_flows(const struct hf_flows *flows, FILE *out)
 {
+	/* The sweeper scans the flow table for expired pins, and counts the pins as it does so. */
 	const struct hf_sweep_counts *counts = &flows->sweeper.last;
 
 	hf_metric_write_header(out, "holdfast_flows", HF_METRIC_GAUGE,
@@ -110,6 +119,7 @@ static const struct hf_health_target *find_own_check(const struct backend_ref *r
 	return check && check->is_checked_here ? check : NULL;
 }
 
+/* What a backend's metric measures; backend_metrics[] describes each value. */
 enum quantity {
 	UP,
 	OTHER_ROLE,
@@ -144,6 +154,8 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 
 	switch (quantity) {
 	case UP:
+		/* A new backend whose first check has not finished (HF_REASON_ADDED) is not up
+		 * yet. */
 		return ref->backend->state != HF_USABLE_DOWN &&
 		       ref->backend->reason != HF_REASON_ADDED && !penalties_of(ref).is_down;
 	case OTHER_ROLE:
@@ -164,6 +176,8 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 	case UNANSWERED:
 		return deps->flows->sweeper.last.unanswered[ref->id];
 	case BEGUN:
+		/* The data plane tracks the answers only of connections with a pin. `stats` adds
+		 * the other connections, and an estimate of their answers. */
 		return hf_dataplane_backend_connections(deps->dataplane, ref->id).begun +
 		       stats->unpinned;
 	case ANSWERED:
@@ -317,6 +331,8 @@ static void put_services(const struct hf_pools *pools, const struct hf_dataplane
 	}
 }
 
+/* Writes whether routers deliver each service's test packets. A service is left out if that is
+ * unknown, or if no test packet has ever arrived, which may be intended. */
 static void put_reachability(const struct hf_blackhole_detector *blackhole,
 			     const struct hf_config *config, FILE *out)
 {
@@ -395,6 +411,8 @@ static void put_health(const struct hf_health_counters *counters, uint64_t plans
 			"changes of the tables that were applied", plans);
 }
 
+/* Writes the virtual next hops and VIPs that this node holds, that is, for which it answers ARP or
+ * neighbour discovery. */
 static void put_held_addresses(const struct hf_l2_election *election, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
@@ -415,8 +433,9 @@ static void put_held_addresses(const struct hf_l2_election *election, FILE *out)
 					      (char *)NULL);
 }
 
-/* Marks lbbgp's metrics port as unused on a node without BGP, since scrape configurations often
- * list that port for all nodes. */
+/* On a node without BGP, writes a metric that marks the metrics port of lbbgp (the BGP daemon) as
+ * unused. Scrape configurations often list that port for all nodes, and its failed scrapes are then
+ * no fault. */
 static void put_unused_port(const struct hf_config *config, FILE *out)
 {
 	static const char name[] = "holdfast_unused_metrics_port";

@@ -28,6 +28,7 @@ struct hf_node_metrics_deps {
 struct hf_node_metrics {
 	struct hf_node_metrics_deps deps;
 	struct hf_metrics_server server;
+	/* The cached status of the whole cluster, which is appended to the metrics. */
 	struct hf_status_export status;
 };
 

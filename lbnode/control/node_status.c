@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the NodeFacts message, this node's part of `lbctl status`: its configuration and pending
- * changes, readiness, interfaces, counters, virtual next hops, and the problems with its setup. A
- * pin is a flow table entry. */
+/*
+ * Builds the NodeFacts message (proto/control.proto describes its fields), this node's part of
+ * `lbctl status`: its configuration and pending changes, readiness, interfaces, counters, virtual
+ * next hops, and the problems with its setup. lbctl collects this message from all nodes, and
+ * compares their digests to find nodes that disagree.
+ *
+ * A pin is a flow table entry. A virtual next hop is an address to which routers send VIP traffic,
+ * and which moves between nodes. A node holds such an address, or a VIP, while it answers ARP or
+ * neighbour discovery (ND) for it. The plan holds the current pools and their backends.
+ */
 #include "lbnode/control/node_status.h"
 
 #include <arpa/inet.h>
@@ -43,7 +50,7 @@
 #include "proto/control.pb-c.h"
 
 #define SETUP_PROBLEMS_MAX 24
-#define RECENT_MS	   5000 /* a change has reached all nodes after this time */
+#define RECENT_MS	   5000 /* time that a change needs to reach all nodes */
 #define MISSING_PEERS_MAX  64
 
 static Holdfast__Counter *make_counter(const char *name, const char *text, uint64_t count)
@@ -56,6 +63,8 @@ static Holdfast__Counter *make_counter(const char *name, const char *text, uint6
 	return counter;
 }
 
+/* Fills in the data plane's counters and their aliases, the counters of flow replication
+ * ("sharing"), and the number of pins in each state. */
 static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_counts *counts,
 			  Holdfast__NodeFacts *to)
 {
@@ -111,9 +120,10 @@ static bool is_recent(struct hf_ms time)
 	return hf_now().ms - time.ms < RECENT_MS;
 }
 
-/* Whether the shared settings may differ from other nodes' without that being a problem. A node
- * that leaves some VIPs to the others differs on purpose. So may a file written for an older
- * release, whose status must stay "fine". */
+/* Whether the cluster-wide sections of this node's configuration are allowed to differ from other
+ * nodes'. There are two cases. A node with a VIP range that it does not announce by ARP leaves
+ * those VIPs to other nodes on purpose. A file that uses neither node.set_up nor the section
+ * `announce` may have been written for an older release, and its status must stay "fine". */
 static bool may_settings_differ(const struct hf_config *config)
 {
 	for (uint32_t i = 0; i < config->vip_range_count; i++)
@@ -122,8 +132,10 @@ static bool may_settings_differ(const struct hf_config *config)
 	return !config->node.sets_up && !config->announces;
 }
 
-/* Fills in the state of configuration changes: the last one, an unconfirmed one, and missing
- * nodes. */
+/* Fills in the state of configuration changes: the last change, any change that waits for an
+ * operator's confirmation ("trial"), and the nodes that are missing from the cluster. A lost
+ * decision is an operator's change or override that another one has superseded unknowingly, as
+ * during a partition. */
 static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *rollout = hf_changes_rollout(deps->changes);
@@ -135,6 +147,7 @@ static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeF
 	struct hf_missing_peer missing;
 
 	facts->confirm_ms = hf_rollout_confirm_left_ms(rollout, hf_now());
+	/* The next fields are for lbctl of the older release 0.4.0. */
 	hf_compat_write_record(rollout, &record);
 	to->change = record.change;
 	to->signature = record.signature;
@@ -174,6 +187,7 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	to->config_path = (char *)deps->lbnode->config_path;
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(deps->lbnode->config);
+	/* lbctl does not compare a digest of 0. */
 	to->shared = may_settings_differ(deps->lbnode->config)
 			     ? 0
 			     : deps->reload->digest.shared.unordered;
@@ -181,8 +195,11 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - deps->reload->applied_at.ms;
 	to->reload_error = (char *)deps->reload->error;
+	/* Learned services are those from service files, rather than from the main
+	 * configuration. */
 	to->service_faults = deps->lbnode->config->learned.fault_count;
 	to->service_fault = (char *)deps->lbnode->config->learned.faults[0].text;
+	/* Other nodes may not have the same service files or overrides yet. */
 	to->has_just_learned = (deps->lbnode->config->service_file_count &&
 				is_recent(deps->reload->files_loaded_at)) ||
 			       is_recent(hf_health_last_override_time(deps->health));
@@ -196,6 +213,7 @@ static void fill_drain(const struct hf_readiness *readiness, Holdfast__NodeFacts
 {
 	to->stands_aside = hf_readiness_is_shadow_mode(readiness);
 	to->draining = readiness->draining;
+	/* Tells lbctl that this release supports holds (named drains). */
 	to->knows_holds = true;
 	if (!readiness->draining)
 		return;
@@ -212,6 +230,8 @@ static char *format_mac(const uint8_t mac[6])
 					 mac[3], mac[4], mac[5]));
 }
 
+/* Fills in one virtual next hop or VIP. The claimant ("rival") is the last other host that has
+ * said, by ARP or ND, that it has the address. */
 static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf_l2_addr *addr,
 			 Holdfast__NextHop *out)
 {
@@ -239,6 +259,8 @@ static void fill_next_hops(const struct hf_node_status_deps *deps, Holdfast__Nod
 		if (!election->addrs[i].is_vip)
 			fill_l2_addr(deps, &election->addrs[i],
 				     HF_APPEND(to, next_hops, HF_NEW(next_hop)));
+		/* Skip VIPs that are on none of this node's subnets, and removed VIPs that another
+		 * host now has. */
 		else if (election->addrs[i].ifindex &&
 			 !hf_l2_addr_is_abandoned(&election->addrs[i]))
 			fill_l2_addr(deps, &election->addrs[i],
@@ -259,6 +281,7 @@ static void fill_flood(const struct hf_flood *flood, Holdfast__NodeFacts *to)
 		HF_APPEND(to->flood, sources, HF_TEXT_BY(hf_prefix_format, &flood->source[i]));
 }
 
+/* Lists the VIPs and tunnel sources that should be local addresses in the kernel, but are not. */
 static void fill_missing_addresses(struct hf_forwarding *forwarding, Holdfast__NodeFacts *to)
 {
 	uint32_t count;
@@ -286,7 +309,8 @@ static void add_setup_problem(Holdfast__NodeFacts *to, Holdfast__Problem code, c
 	out->code = code;
 }
 
-/* Reports kernel state that another program has removed, for good or repeatedly. */
+/* Reports kernel state that another program has removed, if lbnode can't restore it, or has to
+ * restore it again and again. */
 static void fill_repairs(Holdfast__NodeFacts *to)
 {
 	const struct hf_repair *repair;
@@ -304,7 +328,8 @@ static void fill_repairs(Holdfast__NodeFacts *to)
 					  HF_REPAIR_REMEDY);
 }
 
-/* Reports the first VIP that ARP can't announce here, if nothing else announces it. */
+/* If ARP is the only means of announcing VIPs, reports the first VIP that this node can't announce
+ * by it. */
 static void fill_unannounced_vip(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = deps->lbnode->config;
@@ -317,6 +342,8 @@ static void fill_unannounced_vip(const struct hf_node_status_deps *deps, Holdfas
 		const struct hf_l2_addr *addr =
 			hf_l2_election_find(deps->l2_election, &vips->address);
 
+		/* A prefix can never be announced. A single address is a problem only if it is
+		 * meant for ARP, but lies on no interface's subnet (ifindex 0). */
 		if (hf_prefix_is_host(vips) &&
 		    (!addr || addr->ifindex ||
 		     !hf_config_vip_range_of(config, &vips->address)->by_arp))
@@ -332,6 +359,7 @@ static void fill_unannounced_vip(const struct hf_node_status_deps *deps, Holdfas
 	}
 }
 
+/* Reports the gateways towards backends that lose packets, unless no route uses them any more. */
 static void fill_failed_uplinks(const struct hf_uplinks *uplinks, Holdfast__NodeFacts *to)
 {
 	char text[HF_FORMAT_SIZE];
@@ -396,8 +424,9 @@ static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast
 			add_setup_problem(to, source.code, source.text, source.remedy);
 }
 
-/* Reports unresolved next hops only if a current backend is affected. A backend that has left its
- * pool keeps its next hop while it drains, but may be switched off for good. */
+/* Reports next hops whose MAC address is unresolved, but only if a backend that is still in a pool
+ * is unreachable. A removed backend keeps its next hop while it drains, but it may have been
+ * switched off for good, which is no fault. */
 static void fill_unresolved_next_hops(const struct hf_node_status_deps *deps,
 				      Holdfast__NodeFacts *to)
 {
@@ -423,6 +452,7 @@ static void fill_state(const struct hf_node_status_deps *deps, Holdfast__NodeFac
 
 	to->up_ms = hf_now().ms - deps->readiness->started.ms;
 	to->quiet_ms = hf_readiness_idle_time(deps->readiness).ms;
+	/* Why the state files can't be written. */
 	to->keep_error = (char *)(hf_state_error() ? strerror(-hf_state_error()) : "");
 	to->unwatched = deps->metrics->server.is_refused;
 	to->exports_status = hf_status_export_is_active(&deps->metrics->status);

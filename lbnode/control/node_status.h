@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reports this node's status (a NodeFacts message) and its log to lbctl. */
+/* Reports this node's status (a NodeFacts message) and its log to lbctl. The functions return false
+ * if their reply can't be sent. */
 #ifndef HF_LBNODE_CONTROL_NODE_STATUS_H
 #define HF_LBNODE_CONTROL_NODE_STATUS_H
 

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Handles lbctl's commands that set and list overrides: drains, weights and other administrative
- * states of backends. A hold is a named drain, which coexists with other overrides. A target is
- * "POOL/BACKEND", "+/BACKEND" for all pools, or, for a hold, a node. Overrides are entries in the
- * gossiped key-value (KV) store. */
+/*
+ * Handles lbctl's commands that set and list overrides: drains, weights and other administrative
+ * states of backends. Overrides are entries in the gossiped key-value (KV) store, so they apply to
+ * all nodes. The action "none" ends an override.
+ *
+ * An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A new override displaces
+ * the target's previous one. A hold is a drain with a name, which coexists with the target's other
+ * overrides; its target may also be a node. The hf_hold_find_entry() of an empty name finds the
+ * ordinary override.
+ *
+ * The plan holds the current pools and their backends.
+ */
 #include "lbnode/control/overrides.h"
 
 #include <errno.h>
@@ -24,7 +32,7 @@
 
 /* The KV entries that a request has written, and the overrides that it has displaced. */
 struct request_effect {
-	/* Valid until the KV store changes. */
+	/* The pointers are valid until the KV store changes. */
 	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX];
 	uint32_t count;
 	struct hf_override displaced[DISPLACED_MAX];
@@ -52,8 +60,9 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 	return NULL;
 }
 
-/* Whether the target exists. A node always counts as existing, since lbctl checks the names of
- * nodes. */
+/* Whether the target exists. A backend that has been removed from its pool counts only with
+ * `include_removed`, or if it serves again as a fallback. A node always counts, since lbctl checks
+ * the names of nodes. */
 static bool has_target(const struct hf_plan *plan, const char *target, bool include_removed)
 {
 	if (hf_hold_node_of(target))
@@ -83,8 +92,8 @@ static bool parse_action(const char *name, enum hf_override_action *action)
 	return false;
 }
 
-/* Makes the backend the active one in its pools with `active: one`. Returns NULL on success, or an
- * error message. */
+/* Makes the request's backend the preferred one in each of its pools that have `active: one`, where
+ * only one backend serves at a time. Returns NULL on success, or an error message. */
 static const char *activate_backend(const struct hf_plan *plan, struct hf_health *health,
 				    const Holdfast__OverrideSet *request,
 				    struct request_effect *effect)
@@ -95,7 +104,8 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 		const struct hf_usable *backend = find_in_pool(pool, request->target);
-		/* Read from the KV store, since the plan lags a moment behind. */
+		/* Read from the KV store, since the plan may lack an override that was set a moment
+		 * ago. */
 		struct hf_override latest;
 
 		if (!backend || !pool->config->has_one_active)
@@ -114,6 +124,8 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	return error;
 }
 
+/* Adds the target's override with this hold name ("": no hold) to the displaced ones, if it is in
+ * force. */
 static void add_displaced(struct request_effect *effect, const struct hf_health *health,
 			  const char *target, const char *hold)
 {
@@ -127,8 +139,8 @@ static void add_displaced(struct request_effect *effect, const struct hf_health 
 		effect->displaced[effect->displaced_count++] = parts.decision;
 }
 
-/* Collects the overrides that `o` displaces. An override for one pool and one for all pools are
- * stored separately, but only the newer of the two takes effect. */
+/* Collects the overrides that the new one displaces. A backend's override for one pool and its
+ * override for all pools are stored separately, but only the newer of the two takes effect. */
 static void find_displaced(struct request_effect *effect, const struct hf_plan *plan,
 			   const struct hf_health *health, const struct hf_override *override)
 {
@@ -145,7 +157,8 @@ static void find_displaced(struct request_effect *effect, const struct hf_plan *
 			      "");
 }
 
-/* Parses the request into `o`. Returns NULL on success, or an error message. */
+/* Parses the request into *override. `stamp` is the current time by the cluster's clock. Returns
+ * NULL on success, or an error message. */
 static const char *parse_override(const Holdfast__OverrideSet *request, struct hf_stamp stamp,
 				  struct hf_override *override)
 {
@@ -181,7 +194,8 @@ static void log_override(const struct hf_override *override)
 }
 
 /* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error message.
- * Ending a hold twice is no error, but a misspelt or outdated name must not look like success. */
+ * Only a request that ends an override is allowed. A hold must have existed under this very target:
+ * ending it twice is no error, but a misspelt or renamed target must not look like success. */
 static const char *check_unknown_target(const struct hf_health *health,
 					const struct hf_override *override)
 {
@@ -205,6 +219,8 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	const char *error = parse_override(request, hf_health_stamp(health, hf_now()), &override);
 	int err;
 
+	/* `is_known_elsewhere`: lbctl has found the backend on another node, so this node need not
+	 * have it. */
 	if (!error && !request->is_known_elsewhere &&
 	    !has_target(plan, override.target, override.action != HF_OVERRIDE_NONE))
 		error = check_unknown_target(health, &override);
@@ -264,6 +280,7 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	struct request_effect effect = { .count = 0 };
 	const char *error = execute_request(plan, check_runner->health, request, &effect);
 
+	/* The override may have changed which health checks are due. */
 	hf_check_runner_reschedule(check_runner);
 	for (uint32_t i = 0; !error && i < effect.displaced_count; i++)
 		hf_overrides_fill(plan, check_runner->health, &effect.displaced[i],
@@ -274,8 +291,9 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
-/* Whether lbctl lists the override. If an edit has renamed its backend, it is listed under the new
- * target only. */
+/* Whether lbctl lists the override. When a configuration change renames a backend, its override is
+ * copied to the new name, and the original (`is_moved`) is hidden on nodes that no longer know the
+ * old name. */
 static bool is_listed(const struct hf_plan *plan, const struct hf_override *override)
 {
 	return override->action != HF_OVERRIDE_NONE &&

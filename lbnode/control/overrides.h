@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Sets and lists overrides for lbctl (proto/control.proto). An override is a drain, weight or other
- * administrative state that an operator sets. The answer functions send one reply. If they return
- * false, it can't be sent, and the connection must be closed. */
+ * administrative state that an operator sets for a backend. The plan holds the current pools and
+ * their backends. Each answer function sends one reply. It returns false if that is not possible,
+ * and the connection must then be closed. */
 #ifndef HF_LBNODE_OVERRIDES_H
 #define HF_LBNODE_OVERRIDES_H
 
@@ -23,7 +24,8 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
 			      uint32_t start, struct hf_connection *to);
 
-/* Converts an override to protobuf. The override's strings must live as long as the message. */
+/* Converts an override to protobuf. The message points to the override's strings, so the override
+ * must outlive it. */
 void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
 		       const struct hf_override *override, Holdfast__OverrideState *to);
 

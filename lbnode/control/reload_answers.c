@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Handlers of lbctl's commands that change the configuration: stage (upload the sections of `lbctl
- * apply`), dry run, reload, confirm and rollback. The last three are queued in config/changes.h,
- * and answered when they have finished. */
+/*
+ * Handlers of lbctl's commands that change the configuration. Each returns false if the connection
+ * must be closed.
+ *
+ * - Stage: uploads the cluster-wide sections of `lbctl apply`, in chunks. A later request refers to
+ *   them by their hash, in its field `staged`.
+ * - Dry run: tests whether a reload would succeed.
+ * - Reload: loads the configuration file, with the staged sections if there are any.
+ * - Confirm: keeps a change that would otherwise be rolled back after `confirm_s` seconds.
+ * - Rollback: returns to an earlier configuration.
+ *
+ * The last three are queued in config/changes.h, and answered when they have finished. A request's
+ * `change` is the id that the change has on all nodes; 0: the request is for this node only.
+ */
 #include "lbnode/control/reload_answers.h"
 
 #include <errno.h>
@@ -31,6 +42,8 @@ bool hf_stage_answer(const struct hf_reload_answers_deps *deps, const Holdfast__
 	return send_done(to, hf_staging_add(hf_changes_staging(deps->changes), chunk));
 }
 
+/* Called when a queued change has finished. An error is sent at once, and a success when the change
+ * is on disk. */
 static void send_change_result(const struct hf_requester *requester,
 			       const struct hf_outcome *result)
 {
@@ -53,6 +66,9 @@ static struct hf_requester make_requester(struct hf_reply_queue *replies,
 bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
+	/* `announces`: nodes that are away must catch up later, which needs staged sections.
+	 * `is_canary`: this node tests the change before the others get it, which needs a
+	 * confirmation timeout. */
 	struct hf_reload_request reload = { request->change,
 					    request->confirm_s,
 					    .announces = request->announces && request->staged.len,
@@ -85,6 +101,8 @@ bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
 {
 	const struct hf_requester requester = make_requester(deps->replies, to);
 
+	/* A rollback to a given revision is a new change, so its id must exceed that of the latest
+	 * one (`parent`). */
 	if (request->change > HF_CHANGE_ID_MAX ||
 	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
 	     request->parent >= request->change))
@@ -96,8 +114,10 @@ bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
 /* A dry run in progress. A worker thread loads the file, and the event loop then checks it. */
 struct dry_run {
 	const struct hf_reload_answers_deps *deps;
-	struct hf_staging *staging;	       /* NULL: test the file as it is */
-	struct hf_rollback_file rollback_file; /* rollback_file.text is NULL if none is needed */
+	struct hf_staging *staging; /* NULL: test the file as it is */
+	/* The active configuration, which a rollback would restore; its `text` is NULL if none is
+	 * needed. */
+	struct hf_rollback_file rollback_file;
 	struct hf_deferred_reply deferred;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: the file is invalid */
@@ -106,6 +126,8 @@ struct dry_run {
 	struct hf_shared_digest digest; /* digest of the staged sections */
 };
 
+/* Runs in a worker thread. Parses the new configuration, and tests whether the file for a rollback
+ * can be written. */
 static void load_dry_run(uv_work_t *work)
 {
 	struct dry_run *run = work->data;
@@ -121,7 +143,8 @@ static void load_dry_run(uv_work_t *work)
 		hf_rollback_file_dry_run(&run->rollback_file);
 }
 
-/* Returns why a reload would refuse the file, or "". */
+/* Returns why a reload would refuse the file, or "". hf_reload_validate() only logs its reason, so
+ * that is read back from the log. */
 static const char *evaluate_dry_run(const struct dry_run *run)
 {
 	const uint64_t log_mark = hf_log_last_number();
@@ -136,6 +159,8 @@ static const char *evaluate_dry_run(const struct dry_run *run)
 	return error[0] ? error : run->rollback_file.error;
 }
 
+/* Runs in the event loop. Replies, unless lbnode is shutting down, and records whether the staged
+ * sections have passed. */
 static void on_dry_run_loaded(uv_work_t *work, int status)
 {
 	struct dry_run *run = work->data;
@@ -173,6 +198,7 @@ bool hf_dry_run_answer(const struct hf_reload_answers_deps *deps, const Holdfast
 	run->deps = deps;
 	run->active_digest = deps->reload->digest;
 	run->staging = request->staged.len ? staging : NULL;
+	/* A change that may be rolled back needs a copy of the active configuration on disk. */
 	if (request->confirm_s || (run->staging && request->change))
 		hf_rollback_file_prepare(&run->rollback_file, deps->lbnode->instance,
 					 deps->lbnode->config_path, deps->lbnode->config,

@@ -37,7 +37,8 @@ void *hf_scratch_message(const ProtobufCMessageDescriptor *type)
 	return message;
 }
 
-/* The capacity doubles, so an array is full exactly when its length is a power of two. */
+/* Returns an array with the `count` pointers of `list`, and space for one more. No capacity is
+ * stored: it doubles each time, so an array is full exactly when `count` is a power of two. */
 void *hf_scratch_grow(void *list, size_t count)
 {
 	if (!count)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the list of services for lbctl, one page at a time: each service's pool, its traffic, and
- * the results of the probes that test whether routers deliver packets for its VIP. */
+/* Builds the reply to `lbctl services`, one page at a time. Each service's entry is a ServiceState
+ * of proto/control.proto, and has its pool, its traffic, and the results of the VIP probes. These
+ * are test packets for the VIP, which nodes send to their routers to see whether the routers
+ * deliver them to a node. The plan holds the current services, pools and backends. */
 #include "lbnode/control/service_answers.h"
 
 #include "lbnode/control/scratch.h"
@@ -14,7 +16,9 @@
 
 #define PAGE_ENTRIES 100 /* services in a reply; far below the message size limit */
 
-/* Fills in when clients' packets last arrived, and whether the service has answered them. */
+/* Fills in when clients' packets last arrived, and whether the service answers them. The counters
+ * are updated in intervals: `last_two` covers the last two intervals, and `last_busy` is the value
+ * that `last_two` had when packets last arrived. */
 static void fill_client_activity(const struct hf_arrival_history *arrival,
 				 Holdfast__ServiceState *to)
 {
@@ -28,10 +32,12 @@ static void fill_client_activity(const struct hf_arrival_history *arrival,
 			      : 0;
 	to->flows_lately = arrival->last_two.flows;
 	to->answered = arrival->last_two.connections.answered;
+	/* The connections that have begun since one was last answered. */
 	to->silent = arrival->unanswered;
 	to->silent_ms = arrival->unanswered ? hf_now().ms - arrival->unanswered_since.ms : 0;
 }
 
+/* Fills in the results of the service's VIP probes, if it is probed. */
 static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
 			    Holdfast__ServiceState *to)
 {
@@ -40,6 +46,9 @@ static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config
 
 	if (!watched)
 		return;
+	/* Routers spread the probes over the nodes, so this node expects its usual share.
+	 * `router_missed` counts the expected probes that have not come through the worst router,
+	 * and `passed_over` those that have not come through any. */
 	worst = hf_vip_probes_worst_router(probes, watched, &to->router_missed);
 	if (worst)
 		to->worst_router = HF_TEXT_BY(hf_address_format, &worst->via);
@@ -47,6 +56,7 @@ static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config
 	to->probes_arrived = watched->arrived_count;
 	to->why_unknown = (char *)watched->unknown_reason;
 	to->passed_over = hf_probe_share_missed(&watched->share);
+	/* The values from HF_REACH_LOST on mean that no probe arrives at any node. */
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }
 
@@ -57,6 +67,7 @@ static void fill_service_traffic(const struct hf_service_answers_deps *deps,
 	const struct hf_service *entry = hf_pools_service_of(deps->forwarding->pools, service);
 	struct hf_traffic sum = { 0 };
 
+	/* `entry` is the service's entry in the data plane, or NULL if it has none yet. */
 	if (entry) {
 		sum = hf_dataplane_service_traffic(deps->dataplane, entry->id);
 		fill_client_activity(&deps->flows->arrivals[entry->id], to);

@@ -15,7 +15,8 @@ struct hf_service_answers_deps {
 	const struct hf_service_probes *service_probes;
 };
 
-/* Replies with one page of services, beginning at index `start`. */
+/* Replies with one page of services, beginning at index `start`. Returns false if the reply can't
+ * be sent. */
 bool hf_answer_services(const struct hf_service_answers_deps *deps, uint32_t start,
 			struct hf_connection *to);
 

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Tells a service that is down from one that is only being scanned or flooded. If a service has
- * clients but has never answered one, this node opens TCP connections to its backends through their
- * tunnels, and stores the best result as the service's verdict. */
+/*
+ * Tells a service that is down from one that is only being scanned or flooded. A service is suspect
+ * if it has clients but has never answered one. This node then opens test TCP connections (probes)
+ * to the service's backends, and stores the best result as the service's verdict. One service is
+ * probed at a time.
+ *
+ * The probes go to the VIP, through the probe tunnel: BPF programs that encapsulate a socket's
+ * packets for a given backend. `flows->arrivals` has the activity of each service's clients. The
+ * plan holds the current services and pools, and struct hf_usable is a pool's backend with its
+ * current weight.
+ */
 #include "lbnode/control/service_probes.h"
 
 #include <netinet/in.h>
@@ -31,8 +39,8 @@ static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 	probes->holds_tunnel = is_needed;
 }
 
-/* Connects to the pool's serving backends: to the one on this machine if `is_local` is set, and
- * otherwise to the others. */
+/* Connects to the pool's backends that have a weight: to the backend on this machine if
+ * `on_this_machine` is set, and otherwise to all others. */
 static void open_probes(struct hf_service_probes *probes, const struct hf_plan_pool *pool,
 			const struct hf_probe_destination *target, bool on_this_machine)
 {
@@ -48,6 +56,8 @@ static void open_probes(struct hf_service_probes *probes, const struct hf_plan_p
 			    hf_backends_id(forwarding->backends, backend->member.identity)) !=
 			    on_this_machine)
 			continue;
+		/* Each open probe needs its own index in the tunnel. The first HF_MANUAL_PROBES
+		 * indexes belong to `lbctl probe`. */
 		probes->probe[probes->open_count] = hf_tunnel_probe_open(
 			probes->deps.health_setup, HF_MANUAL_PROBES + probes->open_count,
 			&backend->member, target);
@@ -67,13 +77,14 @@ static void probe_service(struct hf_service_probes *probes, const struct hf_plan
 	probes->unanswered_since = probes->deps.flows->arrivals[id].unanswered_since;
 	probes->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
 	open_probes(probes, &plan->pools[service->pool], &target, false);
-	/* Probe this machine only if there is no other backend: a local connection passes other
-	 * firewall rules than clients' connections do. */
+	/* Probe the backend on this machine only if there is no other one: a local connection
+	 * passes other firewall rules than clients' connections do. */
 	if (!probes->open_count)
 		open_probes(probes, &plan->pools[service->pool], &target, true);
 }
 
-/* Starts the probes of the next service that is due. */
+/* Starts the probes of the next suspect service that is due, in round-robin order. Keeps the probe
+ * tunnel while any service is suspect. */
 static void probe_next_service(struct hf_service_probes *probes)
 {
 	const struct hf_plan *plan = hf_planner_plan(probes->deps.planner);
@@ -103,7 +114,8 @@ static void close_probes(struct hf_service_probes *probes)
 		hf_tunnel_probe_close(&probes->probe[--probes->open_count]);
 }
 
-/* Stores the verdict once a backend has answered, all have failed, or the time is up. */
+/* Polls the open probes. Stores the best result as the service's verdict once a backend has
+ * answered, all probes have failed, or the time is up. */
 static void poll_probes(struct hf_service_probes *probes)
 {
 	enum hf_connect_result best = HF_CONNECT_NOT_SENT;
@@ -112,6 +124,7 @@ static void poll_probes(struct hf_service_probes *probes)
 	for (uint32_t i = 0; i < probes->open_count; i++) {
 		const enum hf_connect_result result = hf_tunnel_probe_poll(&probes->probe[i]);
 
+		/* The results are ordered from worst to best. */
 		best = MAX(best, result);
 		is_pending |= result == HF_CONNECT_NO_ANSWER;
 	}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Probes services that have clients but have never answered one (core/service_verdict.h), by
- * connecting to their backends, one service at a time. `lbctl status` shows the results. */
+/* Tells a service that is down from one that is only being scanned or flooded
+ * (core/service_verdict.h). If a service has clients but has never answered one, this node opens
+ * test TCP connections to its backends, one service at a time. `lbctl status` shows the results. */
 #ifndef HF_LBNODE_SERVICE_PROBES_H
 #define HF_LBNODE_SERVICE_PROBES_H
 
@@ -12,7 +13,8 @@ struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
-	struct hf_health_setup *health_setup; /* owns the probe tunnel */
+	/* Owns the probe tunnel, which sends a socket's packets to a given backend. */
+	struct hf_health_setup *health_setup;
 };
 
 /* Zero-initialize before use. The fields are private. */
@@ -21,10 +23,13 @@ struct hf_service_probes {
 	uv_timer_t timer;
 	bool holds_tunnel;
 	uint32_t next_service; /* index into the configuration's services */
-	struct hf_service_verdict verdict[HF_MAX_SERVICES]; /* indexed by service id */
+	/* The last probe's result, indexed by service id. */
+	struct hf_service_verdict verdict[HF_MAX_SERVICES];
 
-	/* The service that is being probed, unless `count` is 0: */
+	/* The service that is being probed, and the number of entries in `probe`; 0: none is being
+	 * probed. */
 	uint32_t service_id, open_count;
+	/* Since when that service's clients have got no answer, and when its probes time out. */
 	struct hf_ms unanswered_since, deadline;
 	struct hf_tunnel_probe probe[HF_AUTOMATIC_PROBES];
 };
@@ -33,8 +38,8 @@ void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,
 			     const struct hf_service_probes_deps *deps);
 void hf_service_probes_stop(struct hf_service_probes *probes);
 
-/* Returns the last probe's result for the service with this id, for ServiceState.backend_probe; ""
- * if there is no valid one. */
+/* Returns the name of the last probe's result for the service with this id, for lbctl. Returns ""
+ * if the service has not been probed since its clients last got an answer. */
 const char *hf_service_probes_result(const struct hf_service_probes *probes, uint32_t id);
 
 #endif

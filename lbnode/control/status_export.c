@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Runs `lbctl export-status` periodically while metrics are being scraped, and caches its output,
- * the cluster's status as metrics, for the next scrape. */
+/* Runs `lbctl export-status` periodically while lbnode's metrics are being scraped, and caches its
+ * output for the next scrape. That output is the status of the whole cluster, as Prometheus
+ * metrics. It is empty if other nodes export the status. */
 #include "lbnode/control/status_export.h"
 
 #include <errno.h>
@@ -18,12 +19,14 @@
 #include "lib/config/config.h"
 
 #define MIN_PAUSE_MS 5000
-/* Pause this many times a run's duration, which is long in a large cluster. */
+/* The pause after a run is at least this many times the run's duration, since runs are slow in a
+ * large cluster. */
 #define PAUSE_FACTOR 5
-/* Stop after this long without a scrape; the alert rules need one each minute, and one may be
- * lost. */
-#define IDLE_TIMEOUT_MS	    150000
-#define EXIT_STATUS_UNKNOWN 3 /* docs/reference/exit-statuses.md */
+/* Stop running lbctl after this long without a scrape. The alert rules need a scrape each minute,
+ * and this allows for a lost one. */
+#define IDLE_TIMEOUT_MS 150000
+/* lbctl's exit status if no daemon has answered; not worth a warning. */
+#define EXIT_STATUS_UNKNOWN 3
 
 static void on_export_timer(uv_timer_t *timer);
 
@@ -126,6 +129,7 @@ static void on_export_timer(uv_timer_t *timer)
 	schedule_run(export);
 }
 
+/* Writes the cached status for a scrape, and restarts the periodic runs if they had stopped. */
 void hf_status_export_write(struct hf_status_export *export, FILE *out)
 {
 	static const char name[] = "holdfast_status_known";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Caches the output of `lbctl export-status`, the cluster's status as metrics, for lbnode's metrics
- * endpoint. lbctl runs every few seconds, but only while metrics are being scraped. No scrape waits
- * for it. */
+/* Caches the output of `lbctl export-status`, which is the status of the whole cluster as
+ * Prometheus metrics, for lbnode's metrics endpoint. lbnode runs that command every few seconds,
+ * but only while its metrics are being scraped. A scrape never waits for the command. */
 #ifndef HF_LBNODE_STATUS_EXPORT_H
 #define HF_LBNODE_STATUS_EXPORT_H
 
@@ -21,10 +21,11 @@ struct hf_status_export {
 	uv_timer_t timer;
 	uv_process_t *lbctl; /* the child process; NULL: not running */
 	int output_fd;	     /* memfd with lbctl's output, while it runs */
+	/* The time of the last scrape, and the start of the last run. */
 	struct hf_ms scraped_at, started_at;
 	bool is_known;	 /* the last run has succeeded */
 	bool has_warned; /* a failure has been logged since the last success */
-	size_t length;	 /* length of `text`; 0: other nodes export the status, or it is unknown */
+	size_t length;	 /* length of `text`; 0: the status is unknown, or other nodes export it */
 	char text[HF_STATUS_EXPORT_MAX];
 };
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The explainer process (explainer.h), which serves `lbctl explain`. It runs the XDP program on a
- * packet without sending or changing anything: a second copy of the program has its own maps for
- * everything that it writes. The copy's flow table has the minimum size, and holds only the flow's
- * own pin (flow table entry). So table pressure and rate limits are not considered.
+ * The explainer process (explainer.h), which serves `lbctl explain`. It runs a copy of the XDP
+ * program on a packet with BPF_PROG_TEST_RUN, so nothing is sent. The copy shares the live
+ * program's read-only maps, and has its own instance of each map that it writes.
+ *
+ * The copy's flow table has the minimum size, and gets only the pin (flow table entry) of the
+ * packet's own flow. So the result does not reflect a full flow table or rate limits.
  */
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
@@ -24,8 +26,9 @@
 #define IDLE_TIMEOUT_MS 60000
 #define BUCKETS		HF_BUCKETS_MIN
 
-/* Makes the copy share the live maps that the program only reads, unless the packet is a
- * fragment. */
+/* Makes the copy share the live maps that the program only reads: the tables that lbnode has
+ * computed. `standings` has the state of the backends whose state differs between pools. Returns 0
+ * or a negative errno. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
 {
 	struct bpf_map *const maps[] = {
@@ -56,8 +59,9 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 	return err;
 }
 
-/* Writes the flow's pin to its first bucket in the flow table, and clears the rest of both its
- * buckets. */
+/* Puts the flow's pin into the copy's flow table. A flow has two possible buckets: the pin goes
+ * into the primary one, and all else in both is cleared, since earlier runs may have left pins
+ * there. */
 static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	uint32_t primary = hf_primary_bucket(run->flow_hash, BUCKETS);
@@ -73,7 +77,9 @@ static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 					  sizeof(bucket), BPF_ANY);
 }
 
-/* Makes the data plane treat the packet as the first of its flow that carries a cookie. */
+/* Makes the program treat the packet as the first of its flow that carries a cookie (a value in the
+ * packet that identifies its backend). The map `tried` remembers the flows that were recently
+ * routed by their cookie, so the flow's cell is cleared. */
 static int clear_cookie_attempt(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	const uint32_t cell = hf_tried_cell(run->flow_hash);
@@ -83,15 +89,19 @@ static int clear_cookie_attempt(struct lb_bpf *bpf, const struct hf_test_run *ru
 				    BPF_ANY);
 }
 
-/* Copies all global variables, so that the backend lookup sees the same state as in the live data
- * plane. The MAC addresses are cleared, so that the copy accepts any frame. */
+/* Copies the live program's global variables, so that the copy selects backends as the live one
+ * would. The node's own MAC addresses are cleared, which makes the copy accept a frame for any MAC
+ * address. */
 static void copy_variables(struct lb_bpf *bpf, const struct lb_bpf *live)
 {
 	memcpy(bpf->bss, live->bss, sizeof(*bpf->bss));
 	memset(bpf->bss->macs, 0, sizeof(bpf->bss->macs));
+	/* A new epoch invalidates the flow cache, which may hold the result of an earlier run. */
 	bpf->data->epoch++;
 }
 
+/* Runs the packet. Stores the XDP action, the resulting frame and the increase of each counter in
+ * *run. */
 static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 {
 	struct xdp_md context = { .data_end = run->length, .ingress_ifindex = run->ifindex };
@@ -116,6 +126,8 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 	}
 }
 
+/* Opens a copy of the program with the live one's constants, for XDP and not for tc (the `false`).
+ * Returns NULL on failure. */
 static struct lb_bpf *prepare_copy(const struct lb_bpf *live)
 {
 	const uint64_t flow_key[2] = { live->rodata->flow_key.k0, live->rodata->flow_key.k1 };

@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Answers `lbctl trace`: reads the packets that the data plane has traced, and says for each where
- * it went and why. A slot is a Maglev bucket, and a pin is a flow table entry. A second chance is a
- * packet of an unknown flow that is passed to other nodes, in an envelope (a tunnel header). */
+/*
+ * Answers `lbctl trace`: reads the packets that the data plane has traced, and says for each where
+ * it went and why. lbctl polls for them, and a node serves one trace at a time.
+ *
+ * A trace event has a bitmap of the counters that its packet has incremented, and the program's
+ * outcome, whose counter says what finally became of the packet. The reasons are derived from these
+ * two.
+ *
+ * Terms in the reasons: a pin is a flow table entry, and a guess is a tentative one. A slot is a
+ * Maglev bucket. Its choice is the backend for new flows, and its home the backend of its existing
+ * flows without a pin. It is settled if both are the same; an exception is a flow that is pinned
+ * elsewhere. A second chance is a packet of an unknown flow that is passed to other nodes, in an
+ * envelope (a tunnel header). A last chance lets a backend pass the packet on to another backend.
+ */
 #include "lbnode/control/tracing.h"
 
 #include <net/if.h>
@@ -20,7 +31,7 @@
 #include "proto/state.h"
 
 #define IDLE_TIMEOUT_MS 3000
-#define PAGE_PACKETS	100 /* packets in a reply; half of what would fit */
+#define PAGE_PACKETS	100 /* packets in a reply; half of what fits in a message */
 #define KIND_TEXT	48
 
 struct traced_page {
@@ -28,6 +39,7 @@ struct traced_page {
 	uint32_t count;
 };
 
+/* Returns whether the page has space for another event. */
 static bool add_to_page(void *context, const struct hf_trace_event *event)
 {
 	struct traced_page *page = context;
@@ -36,7 +48,7 @@ static bool add_to_page(void *context, const struct hf_trace_event *event)
 	return page->count < PAGE_PACKETS;
 }
 
-/* Formats TCP flags as tcpdump does. */
+/* Formats TCP flags as tcpdump does. 8 is PSH, and 32 is URG. */
 static void write_flags(uint8_t flags, char text[8])
 {
 	static const struct {
@@ -52,6 +64,7 @@ static void write_flags(uint8_t flags, char text[8])
 	text[used] = '\0';
 }
 
+/* Describes the packet's type, such as "tcp S" or "udp fragment". */
 static void write_kind(const struct hf_trace_event *event, char text[KIND_TEXT])
 {
 	const struct hf_packet *packet = &event->packet;
@@ -75,8 +88,8 @@ static void write_kind(const struct hf_trace_event *event, char text[KIND_TEXT])
 	}
 }
 
-/* Why a packet went to its backend or node. The first of these counters that the packet has
- * incremented gives the reason. */
+/* Why a packet was forwarded to its backend or to another node. The first of these counters that
+ * the packet has incremented gives the reason. */
 static const struct {
 	enum hf_counter counter;
 	const char *text;
@@ -109,6 +122,8 @@ static const char *find_reason(const struct hf_trace_event *event, const struct 
 
 	if (final_counter != HF_COUNT_FORWARDED)
 		return hf_counter_info[final_counter < HF_COUNTER_END ? final_counter : 0].text;
+	/* If the packet was forwarded by its slot, without a pin, bits 16 and 17 of the outcome
+	 * hold the slot's enum hf_slot_state. */
 	if (event->outcome >> 16 & 3)
 		return slot_reasons[event->outcome >> 16 & 3];
 	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
@@ -138,6 +153,7 @@ static enum hf_packet_fate find_fate(enum hf_counter counter)
 	}
 }
 
+/* Fills in what became of the packet and why, and, if it was forwarded, its destination. */
 static void fill_fate_and_backend(const struct hf_forwarding *forwarding,
 				  struct hf_trace_event *event, Holdfast__TracedPacket *to)
 {
@@ -154,9 +170,12 @@ static void fill_fate_and_backend(const struct hf_forwarding *forwarding,
 	if (final_counter != HF_COUNT_FORWARDED)
 		return;
 	memcpy(destination.word, event->outer_destination, sizeof(destination.word));
+	/* The event has no address family for this address. An IPv4 address fills only the first
+	 * word. */
 	if (destination.word[1] || destination.word[2] || destination.word[3])
 		destination.family = 6;
 	hf_find_direct_backend(forwarding, event->head, &destination);
+	/* The event serves as storage for the address until the reply is sent. */
 	to->to.data = memcpy(event->outer_destination, destination.word, sizeof(destination.word));
 	to->to.len = hf_address_length(destination.family);
 	to->to_backend = (char *)hf_backend_display_name_at(
@@ -181,6 +200,8 @@ static void fill_packet(const struct hf_forwarding *forwarding, struct hf_trace_
 	to->frame.data = event->head;
 	to->frame.len = event->head_length;
 	to->frame_length = event->length;
+	/* The event has a QUIC connection ID only if the data plane has read one to find the
+	 * backend. */
 	if (event->counters >> HF_COUNT_QUIC_NAMED & 1 ||
 	    event->counters >> HF_COUNT_QUIC_UNNAMED & 1) {
 		to->connection_id.data = event->quic_id;
@@ -194,6 +215,7 @@ static void fill_packet(const struct hf_forwarding *forwarding, struct hf_trace_
 	fill_fate_and_backend(forwarding, event, to);
 }
 
+/* Returns what must be added to a CLOCK_MONOTONIC time to get the wall clock's time. */
 static int64_t wall_clock_offset_ns(void)
 {
 	struct timespec wall, monotonic;

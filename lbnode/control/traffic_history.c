@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Records the packet rates of this node, its services and its backends. Each id is sampled once per
- * HF_RATE_INTERVAL_MS, at a point in that interval that is proportional to the id. */
+/* Records the packet rates of this node, its services and its backends. Each is sampled once per
+ * HF_RATE_INTERVAL_MS. To spread the work, a cursor (`next_backend`) moves through all backend ids
+ * in the course of that interval, and each tick samples the ids that have become due. */
 #include "lbnode/control/traffic_history.h"
 
 #include "lbnode/bpf/maps/counters.h"
@@ -17,6 +18,7 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 	const uint32_t due_id =
 		(uint32_t)(now.ms % HF_RATE_INTERVAL_MS * HF_MAX_BACKENDS / HF_RATE_INTERVAL_MS);
 
+	/* The cursor wraps around once per interval. Sample the node's total then. */
 	if (due_id < history->next_backend)
 		hf_rate_history_add(&history->node,
 				    hf_dataplane_read_counter(dataplane, HF_COUNT_FORWARDED), now);
@@ -28,6 +30,8 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 			hf_rate_history_add(&history->backends[id],
 					    hf_dataplane_backend_traffic(dataplane, id).packets,
 					    now);
+		/* The same cursor drives the services, of which there are fewer: one is due at
+		 * every `backends_per_service`-th backend id. */
 		if (id % backends_per_service == 0 && pools->service_ids.id[service].used)
 			hf_rate_history_add(
 				&history->services[service],

@@ -10,9 +10,9 @@ struct hf_backends;
 struct hf_dataplane;
 struct hf_pools;
 
-/* This struct spans 18 MB, but only the entries of ids in use occupy memory. */
+/* The struct is 18 MB of virtual memory, but only the entries of ids in use are ever touched. */
 struct hf_traffic_history {
-	/* Indexed by id. */
+	/* `services` is indexed by service id, and `backends` by backend id. */
 	struct hf_rate_history node, services[HF_MAX_SERVICES], backends[HF_MAX_BACKENDS];
 	uint32_t next_backend; /* id of the next backend to sample */
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the reply with the packet rates of the last ten minutes, for this node, its services and
- * its backends, one page at a time. */
+/* Builds the reply to lbctl with the packet rates of the last ten minutes (a Past message). The
+ * entries are this node, then its services, then its backends. Each request walks through all
+ * entries, and keeps those that are on the requested page. */
 #include "lbnode/control/traffic_history_answers.h"
 
 #include "lbnode/control/scratch.h"
@@ -16,11 +17,12 @@
 
 static struct {
 	Holdfast__Past *body;
-	uint32_t from, index; /* index of the first entry to send, and of the next entry */
+	/* Index of the page's first entry, and of the entry that the walk reaches next. */
+	uint32_t from, index;
 } page;
 
-/* Appends the next entry and returns it, or returns NULL if it is not on this page. `history` may
- * be NULL. */
+/* Advances the walk by one entry. If that entry is on the page, appends it with the rates in
+ * `history` (none if NULL), and returns it. Otherwise returns NULL. */
 static Holdfast__PastRates *add_entry(const struct hf_rate_history *history)
 {
 	Holdfast__PastRates *to;
@@ -77,6 +79,7 @@ bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *dep
 				  &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		add_pool_rates(deps->history, deps->backends, &plan->pools[i]);
+	/* `next` is the index at which the next page starts, or 0 after the last page. */
 	body->next = from + body->n_rates < page.index ? from + body->n_rates : 0;
 	return hf_connection_send(to, HF_ANSWER(PAST, past, body)) == 0;
 }

@@ -13,7 +13,7 @@ struct hf_traffic_history_answers_deps {
 };
 
 /* Replies with one page of packet rates, beginning at entry `from`. The entries are the node, then
- * its services, then its backends. */
+ * its services, then its backends. Returns false if the reply can't be sent. */
 bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *deps, uint32_t from,
 			       struct hf_connection *to);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Opens a non-blocking TCP connection to a VIP through one particular backend's tunnel, and polls
- * for the result. A mark on the socket makes the probe tunnel's BPF program send its packets to
- * that backend. */
+/* A probe opens a non-blocking TCP connection to a VIP on one particular backend, and polls for the
+ * result. The probe tunnel, a pair of BPF programs that health checks use too, steers the
+ * connection: the socket's mark (SO_MARK) tells it the VIP and the backend for which to encapsulate
+ * the packets. */
 #include "lbnode/control/tunnel_probe.h"
 
 #include <errno.h>
@@ -16,14 +17,15 @@
 #include "lbnode/reach/vip_probes.h"
 #include "lib/net/sockaddr.h"
 
-/* Connects the socket to a placeholder address, which the tunnel's BPF program replaces by the VIP.
- * Returns 0 or a positive errno. */
+/* Creates a marked socket in *fd, and connects it to a placeholder address, which the tunnel's BPF
+ * program replaces by the VIP. Returns 0 or a positive errno, usually EINPROGRESS. */
 static int connect_through_tunnel(const struct hf_health_setup *health_setup, uint32_t index,
 				  const struct hf_pool_member *member,
 				  const struct hf_probe_destination *target, int *fd)
 {
 	const uint16_t id = hf_backends_id(health_setup->forwarding->backends, member->identity);
-	/* Count down from the top, since health checks use the low target numbers. */
+	/* The index in the tunnel's table of targets. Count down from the top, since health checks
+	 * use the low indexes. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
 	const uint32_t mark = health_setup->tunnel
 				      ? hf_probe_tunnel_mark(health_setup->tunnel, tunnel_target,
@@ -38,10 +40,12 @@ static int connect_through_tunnel(const struct hf_health_setup *health_setup, ui
 		return EOPNOTSUPP;
 	if (!hf_forwarding_reaches(health_setup->forwarding, id))
 		return EHOSTUNREACH;
+	/* The placeholder is the backend's own address, unless the VIP has another family. Then a
+	 * dummy address is used (RFC 7600, RFC 6666). */
 	if (placeholder.family != target->address.family)
 		hf_address_parse(target->address.family == 4 ? "192.0.0.8" : "100::1",
 				 &placeholder);
-	/* A backend on this machine is connected to directly, since local packets can't be
+	/* Connect to a backend on this machine directly at the VIP, since local packets can't be
 	 * tunnelled to the same machine. */
 	length = is_this_machine ? hf_sockaddr_set(&to, &target->address,
 						   member->port ? member->port : target->port)
@@ -78,6 +82,8 @@ enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe)
 	socklen_t length = sizeof(probe->error), peer_length = sizeof(peer);
 	int error = 0;
 
+	/* The handshake has ended if the socket has an error or a peer. Until then, probe->error
+	 * stays EINPROGRESS. */
 	if (probe->socket >= 0 &&
 	    getsockopt(probe->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&
 	    (error || getpeername(probe->socket, (struct sockaddr *)&peer, &peer_length) == 0)) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A test TCP connection to a VIP through one backend's tunnel. Nothing blocks: the caller polls for
- * the result. */
+/* A probe: a test TCP connection to a VIP, which is sent through the tunnel to one particular
+ * backend. Nothing blocks: the caller polls for the result. */
 #ifndef HF_LBNODE_TUNNEL_PROBE_H
 #define HF_LBNODE_TUNNEL_PROBE_H
 
@@ -10,8 +10,9 @@ struct hf_health_setup;
 struct hf_pool_member;
 struct hf_probe_destination;
 
-/* How many probes may be open at once: for `lbctl probe`, and for service_probes.h. Each open probe
- * needs its own index, and those for `lbctl probe` come first. */
+/* How many probes can be open at once: for `lbctl probe`, and for the automatic ones of
+ * service_probes.h. Each open probe needs its own index. `lbctl probe` uses the first
+ * HF_MANUAL_PROBES indexes, and the automatic probes use those after them. */
 #define HF_MANUAL_PROBES    64
 #define HF_AUTOMATIC_PROBES 8
 
@@ -21,7 +22,9 @@ struct hf_tunnel_probe {
 	int error;
 };
 
-/* Starts a connection. The caller must have called hf_health_setup_acquire_tunnel(). */
+/* Starts a connection to `target` (a VIP and port) on the backend `member`. The caller must have
+ * called hf_health_setup_acquire_tunnel(), which attaches the BPF programs that encapsulate the
+ * packets. */
 struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *health_setup,
 					    uint32_t index, const struct hf_pool_member *member,
 					    const struct hf_probe_destination *target);

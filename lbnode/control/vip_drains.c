@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Answers `lbctl drain service` and `lbctl undrain service`. The drain of a VIP is published in the
- * gossiped key-value (KV) store, so that it applies to all nodes. */
+/* Answers `lbctl drain service` and `lbctl undrain service`, which make all nodes stop or resume
+ * announcing a VIP by BGP. The drain is published as an entry in the gossiped key-value (KV) store,
+ * and the reply is deferred until that entry is on disk. */
 #include "lbnode/control/vip_drains.h"
 
 #include <string.h>
@@ -29,8 +30,7 @@ static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_
 	return false;
 }
 
-/* A drain of an unknown VIP is not recorded, since it would take effect unexpectedly when that VIP
- * is added. */
+/* Returns false if the request is malformed, or no reply can be sent. */
 bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to)
 {
@@ -42,6 +42,9 @@ bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__Decide
 
 	if (!parse_vips(request, &vips))
 		return false;
+	/* Don't record a drain of a VIP that this node does not announce: it would take effect
+	 * unexpectedly when that VIP is added. An existing drain of such a VIP can still be
+	 * ended. */
 	if (!is_announced_by_bgp(replies->lbnode->config, &vips) &&
 	    (request->drained || !hf_vip_drain_find_entry(store, &vips)))
 		return hf_defer_entries(replies, NULL, 0, to);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Answers `lbctl drain service` and `lbctl undrain service` for all nodes. */
+/* Answers `lbctl drain service` and `lbctl undrain service`, which make all nodes stop or resume
+ * announcing a VIP by BGP. */
 #ifndef HF_LBNODE_VIP_DRAINS_H
 #define HF_LBNODE_VIP_DRAINS_H
 

@@ -8,6 +8,8 @@ void hf_rate_history_add(struct hf_rate_history *history, uint64_t packets, stru
 {
 	int64_t elapsed_ms = now.ms - history->sampled_at.ms;
 
+	/* Start over at the first sample, and if the counter has fallen or was not sampled for a
+	 * while: it then belongs to another service or backend. */
 	if (!history->sampled_at.ms || packets < history->packets ||
 	    elapsed_ms > 2 * HF_RATE_INTERVAL_MS) {
 		history->count = 0;

@@ -15,11 +15,12 @@ struct hf_rate_history {
 	uint64_t packets; /* the counter's last value */
 	struct hf_ms sampled_at;
 	uint32_t rates[HF_RATE_SAMPLES]; /* a ring buffer */
+	/* The index at which the next rate is written, and the number of valid rates. */
 	uint32_t next, count;
 };
 
-/* Adds a sample of the counter. If the counter has fallen, or was not sampled for a while, it now
- * counts something else, and the earlier rates are discarded. */
+/* Adds a sample of the counter. The earlier rates are discarded if the counter has fallen, or was
+ * not sampled for more than two intervals, since it then belongs to another service or backend. */
 void hf_rate_history_add(struct hf_rate_history *history, uint64_t packets, struct hf_ms now);
 /* Writes the rates, the oldest first, and returns how many there are. */
 uint32_t hf_rate_history_read(const struct hf_rate_history *history,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Parses the head of an outgoing packet that the data plane has sampled, for `lbctl clients`. The
- * packet may be in a tunnel to its backend. */
+/* Parses the first bytes of an outgoing frame that the data plane has sampled, for `lbctl clients`.
+ * Finds the client, the service, and the backend if the packet is in a tunnel. */
 #include "lbnode/control/core/sampled_packet.h"
 
 #include <string.h>
@@ -8,7 +8,8 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/packet/summary_parse.h"
 
-/* Supplies the sample's bytes to the packet parser that is shared with BPF programs. */
+/* Copies bytes of the sample, or returns false if it is too short. The parser that is shared with
+ * the BPF programs (hf_summary_*) reads its input through this function. */
 HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 length)
 {
 	const struct hf_sample *sample = frame;
@@ -27,8 +28,9 @@ static struct hf_address address_of(const __u32 words[4], __u8 family)
 	return address;
 }
 
-/* Parses the IP header at the reader's position. Returns the packet's length, or 0 if there is no
- * IP header. Sets *has_l4 if the transport header follows, which is not so in a later fragment. */
+/* Parses the IP header at the parser's position. Returns the packet's length, or 0 if there is no
+ * IP header. Sets *has_l4 to whether the transport header follows; only a datagram's first fragment
+ * has one. */
 static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser *parser,
 			bool is_ipv6, bool *has_l4)
 {
@@ -39,6 +41,7 @@ static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser
 	return parser->packet.family ? parser->at - start + parser->rest : 0;
 }
 
+/* Returns false unless the packet goes to a backend. */
 bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_table *services,
 		     struct hf_sampled_packet *packet)
 {
@@ -51,6 +54,9 @@ bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_tab
 		return false; /* a packet that is passed to another node without a tunnel header */
 	*packet = (struct hf_sampled_packet){ .is_new_connection = sample->is_new_flow };
 	packet->bytes = read_ip(sample, &parser, ethertype == bpf_htons(ETH_P_IPV6), &has_l4);
+	/* If the destination is not a VIP, this is a tunnel's outer header, and the client's packet
+	 * is inside. A "second chance" tunnel leads to another node, which samples the packet
+	 * again. */
 	if (packet->bytes && !hf_is_vip(services, headers->destination, headers->family)) {
 		const uint8_t inner_protocol = hf_summary_unwrap(sample, &parser);
 

@@ -11,14 +11,16 @@
 struct hf_sampled_packet {
 	struct hf_address client;
 	const struct hf_service *service; /* NULL: unknown, because the packet has no ports */
-	/* The backend's address; family 0: the backend has no tunnel. */
+	/* The tunnel's destination, which is the backend's address; family 0: the packet is in no
+	 * tunnel (direct routing). */
 	struct hf_address tunnel_end;
 	uint32_t bytes;		/* length of the client's IP packet */
 	bool is_new_connection; /* a TCP SYN, or the first packet of a flow of another protocol */
 };
 
-/* Returns false unless the packet goes to a backend. A second chance (a packet of an unknown flow)
- * goes to another node, which samples it again. */
+/* Parses `sample` into *packet. Returns false unless the packet goes to a backend. In particular, a
+ * packet of an unknown flow that is passed to another node is not counted here, since that node
+ * samples it again. */
 bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_table *services,
 		     struct hf_sampled_packet *packet);
 

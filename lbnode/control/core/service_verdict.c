@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides when a service is probed by connecting to its backends, and whether the last result (the
- * verdict) is still valid. A service is silent while its clients get no answer; struct
- * hf_arrival_history tracks that. */
+/*
+ * Decides when a service is probed, that is, when this node opens test TCP connections to its
+ * backends, and whether the last result (the verdict) is still valid.
+ *
+ * struct hf_arrival_history has the activity of a service's clients. Its `unanswered` counts the
+ * connections since one was last answered, and `unanswered_since` is when that run began. A verdict
+ * is valid only for the run in which it was made.
+ */
 #include "lbnode/control/core/service_verdict.h"
 
 #include <netinet/in.h>
 
 #define RETRY_AFTER_FAILURE_MS 3000
-/* longer, since the application sees a successful probe, and may log it. */
+/* A successful probe is repeated less often, since the application sees it, and may log it. */
 #define RETRY_AFTER_ANSWER_MS 30000
 
 const char *hf_connect_result_name(enum hf_connect_result result)
@@ -20,8 +25,9 @@ const char *hf_connect_result_name(enum hf_connect_result result)
 	return names[result];
 }
 
-/* Services with a range of ports or addresses are not probed, since their backends need not serve
- * the one that a probe would use. */
+/* Whether the service has clients, has never answered one, and can be probed. A service with a
+ * range of ports or addresses can't, since its backends need not serve the one port and address
+ * that a probe would use. */
 bool hf_service_is_suspect(const struct hf_config_service *service,
 			   const struct hf_arrival_history *activity)
 {

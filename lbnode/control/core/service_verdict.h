@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when a service's backends are probed, and how long the result (the verdict) is valid.
- * Unanswered connections to a service that has never answered may be only a scan or a SYN flood. If
- * the node's own connections fail too, the service is down. No I/O.
+ * Decides when a service is probed, that is, when this node opens test TCP connections to its
+ * backends, and how long the result (the verdict) is valid. No I/O.
+ *
+ * If a service has clients but has never answered one, these clients may be only a scan or a SYN
+ * flood. If the node's own connections fail too, the service is down. struct hf_arrival_history has
+ * the activity of a service's clients.
  */
 #ifndef HF_LBNODE_SERVICE_VERDICT_H
 #define HF_LBNODE_SERVICE_VERDICT_H
@@ -10,7 +13,7 @@
 #include "lbnode/flows/core/arrivals.h"
 #include "lib/config/config.h"
 
-/* The result of a probe. Among several backends, the greatest value counts. */
+/* The result of a probe, from worst to best. Among several backends, the best result counts. */
 enum hf_connect_result {
 	HF_CONNECT_NOT_SENT,
 	HF_CONNECT_NO_ANSWER,
@@ -25,8 +28,8 @@ const char *hf_connect_result_name(enum hf_connect_result result);
 struct hf_service_verdict {
 	enum hf_connect_result result;
 	struct hf_ms probed_at;
-	/* hf_arrival_history.unanswered_since at the probe; the result is valid only for that
-	 * period. */
+	/* When the run of unanswered client connections began during which the probe was made. The
+	 * result is valid only for that run. */
 	struct hf_ms unanswered_since;
 };
 
@@ -37,7 +40,7 @@ bool hf_service_is_suspect(const struct hf_config_service *service,
 /* Whether a suspect service needs a probe now. */
 bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
 			       const struct hf_arrival_history *activity, struct hf_ms now);
-/* Whether the verdict belongs to the current period in which clients get no answer. */
+/* Whether the verdict belongs to the current run of unanswered client connections. */
 bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
 				 const struct hf_arrival_history *activity);
 

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds the busiest clients from packet samples in fixed memory, by a variant of the Space-Saving
- * algorithm; top_clients.h describes it. A measure is packets, bytes or new connections. A
- * measure's floor is the most that a client outside the table can have had. */
+/*
+ * Finds the busiest clients from packet samples in fixed memory, by a variant of the Space-Saving
+ * algorithm that evicts in batches. A sample's weight is the number of packets that it stands for.
+ *
+ * Each client in the table has a tally for each measure: packets, bytes and new connections. When
+ * the table is full, the light clients are evicted. A measure's floor is the most that a client
+ * outside the table can have had. A client that enters the table may have been evicted before, so
+ * its tally begins with `missed` = floor, and its true total is between `count` and `count +
+ * missed`.
+ */
 #include "lbnode/control/core/top_clients.h"
 
 #include <string.h>
@@ -39,7 +46,8 @@ static uint32_t count_above(const struct hf_top_clients *top, enum hf_measure m,
 	return count;
 }
 
-/* Returns the lowest limit, from the floor up, that at most `max` clients may exceed. */
+/* Returns the lowest limit, not below the floor, that the upper bounds of at most `max` clients
+ * exceed in this measure. Finds it by binary search. */
 static uint64_t find_limit(const struct hf_top_clients *top, enum hf_measure m, uint32_t max)
 {
 	uint64_t low = top->floor[m], high = low + top->total.tally[m].count / max;
@@ -63,6 +71,8 @@ static bool exceeds_any(const struct hf_top_client *client, const uint64_t limit
 	return false;
 }
 
+/* Raises each floor until at most HF_TOP_KEPT clients are above it, and evicts the clients that are
+ * above no floor. Rebuilds the hash index. */
 static void evict_light_clients(struct hf_top_clients *top)
 {
 	uint32_t kept = 0;
@@ -129,9 +139,9 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *add
 	}
 }
 
-/* Adds the variance of one more sample, of the largest weight and amount, to each of the client's
- * tallies. A client may have had packets that were not sampled, even if all its samples have the
- * weight 1. */
+/* Returns a copy of the client whose tallies have the added variance of one more sample, of the
+ * largest weight and amount. That allows for packets of the client that the sampler has skipped,
+ * which is possible even if all the client's own samples have the weight 1. */
 static struct hf_top_client add_unsampled_variance(const struct hf_top_clients *top,
 						   struct hf_top_client client)
 {
@@ -141,6 +151,8 @@ static struct hf_top_client add_unsampled_variance(const struct hf_top_clients *
 	return client;
 }
 
+/* Lists the HF_CLIENTS_MAX busiest clients by each measure. report->unlisted gets an upper bound
+ * for each of the other clients. */
 void hf_top_clients_report(const struct hf_top_clients *top, struct hf_top_report *report)
 {
 	struct hf_top_client unlisted = { .address.family = 0 };
