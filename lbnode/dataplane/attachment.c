@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Stages, commits or rolls back the bpffs pins of the data plane's program and maps, so that a new
- * lbnode replaces the previous one's program without a gap. */
+/* Lets a new lbnode replace the previous one's BPF program without a gap. The new program and its
+ * maps are first staged: pinned in bpffs beside the old ones. Once all interfaces run the new
+ * program, a commit replaces the old bpffs pins. Closing without a commit rolls back. `instance` is
+ * the name of this lbnode's directory in bpffs. */
 #include "lbnode/dataplane/attachment.h"
 
 #include <bpf/libbpf.h>
@@ -29,6 +31,7 @@ int hf_attachment_open(struct hf_attachment *a, const char *instance)
 	return a->previous_fd;
 }
 
+/* Tells should_unpin() what to remove. The attachments to `interfaces` stay. */
 struct unpin_filter {
 	const char *instance;
 	char *const *interfaces;
@@ -114,6 +117,8 @@ static void roll_back(struct hf_attachment *a)
 
 void hf_attachment_close(struct hf_attachment *a)
 {
+	/* `bpf` is NULL if no program was loaded, and `previous_fd` is -ENOENT if there was no
+	 * previous lbnode. */
 	if (a->bpf && !a->is_committed)
 		roll_back(a);
 	else if (!a->bpf && a->previous_fd == -ENOENT)

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Pins the data plane's program and its maps in bpffs, for hooks.h to attach. This has two phases,
- * stage and commit, because the previous lbnode's program forwards until this one has replaced it
- * on every interface.
+ * Pins the data plane's BPF program and its maps in bpffs, so that they outlive lbnode; hooks.h
+ * attaches the program. The previous lbnode's program forwards until the new one has replaced it on
+ * every interface. So there are two phases: staging pins the new objects beside the old ones, and
+ * the commit makes them the current ones. `instance` is the name of this lbnode's directory in
+ * bpffs.
  *
  * Functions return 0 or a negative errno, and log errors.
  */
@@ -25,15 +27,14 @@ struct hf_attachment {
 /* Finds the previous lbnode's program, if there is one. Copies `instance`. */
 int hf_attachment_open(struct hf_attachment *attachment, const char *instance);
 
-/* After hf_attachment_commit(), the program stays attached and keeps forwarding. Without a commit,
- * interfaces get the previous lbnode's program back. If there was none, they get none, and all
- * bpffs pins are removed. */
+/* Rolls back, unless hf_attachment_commit() has succeeded: interfaces get the previous lbnode's
+ * program back. If there was none, the program is detached, and all bpffs pins are removed. A
+ * committed program stays attached and keeps forwarding. */
 void hf_attachment_close(struct hf_attachment *attachment);
 
-/* Pins the program and its maps in bpffs beside the previous lbnode's, before the program is
- * attached. So an attached program is always pinned, even if this lbnode dies at any moment.
- * Otherwise the kernel would empty the map of tail calls, as it does when nothing refers to that
- * map any more. */
+/* Pins the program and its maps in bpffs, beside the previous lbnode's. Call this before the
+ * program is attached, so that an attached program is pinned even if this lbnode dies. Without a
+ * bpffs pin, the kernel would then empty the program's map of tail calls. */
 int hf_attachment_stage(struct hf_attachment *attachment);
 
 /* Call this once the program is on all interfaces. Replaces the previous lbnode's bpffs pins with

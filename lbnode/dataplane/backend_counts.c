@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Allocates and reads the per-CPU counters of backends. Low backend ids are in arrays, and higher
- * ones overflow into a hash map. */
+/* Allocates and reads the per-CPU counters of backends. The counters for low backend ids are in BPF
+ * arrays, and those for higher ids overflow into a hash map. When that map is full, a second and
+ * larger one is added, its extension. */
 #include "lbnode/dataplane/backend_counts.h"
 
 #include <bpf/bpf.h>
@@ -21,6 +22,7 @@ void hf_backend_counts_prepare(struct lb_bpf *bpf, uint32_t backends)
 	bpf_map__set_max_entries(bpf->maps.connections, size);
 }
 
+/* Creates zeroed counters in the overflow map, if the id is beyond the arrays and has none yet. */
 int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *overflow, uint32_t id)
 {
 	const int cpus = libbpf_num_possible_cpus();
@@ -44,6 +46,8 @@ struct hf_overflow_fds hf_overflow_fds_of(const struct hf_growing_map *overflow)
 	return (struct hf_overflow_fds){ bpf_map__fd(overflow->base), overflow->extension };
 }
 
+/* Sums the counters over all CPUs. If hf_percpu_sum() finds no entry, it returns an error and
+ * zeroes the sums. */
 static struct hf_backend_counts sum_overflow(struct hf_overflow_fds overflow, uint32_t id)
 {
 	struct hf_backend_counts sum;

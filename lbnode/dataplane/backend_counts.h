@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Allocates and reads the per-CPU counters of backends (struct hf_backend_counts). Low backend ids
- * are in arrays. Higher ids overflow into the hash map `more_counts`, which can grow by an
- * extension map. */
+/* Allocates and reads the per-CPU counters of backends (struct hf_backend_counts). The counters for
+ * low backend ids are in BPF arrays. Those for higher ids overflow into the BPF hash map
+ * `more_counts`. When that map is full, a second and larger one is added, its extension. */
 #ifndef HF_LBNODE_BACKEND_COUNTS_H
 #define HF_LBNODE_BACKEND_COUNTS_H
 

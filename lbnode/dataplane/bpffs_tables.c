@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Pins the inner tables of maps of maps in bpffs, so that the next lbnode can open them without
- * CAP_SYS_ADMIN. */
+/* Pins the inner maps ("tables") of BPF maps of maps in bpffs, named after their kernel ids, so
+ * that the next lbnode can open them without CAP_SYS_ADMIN. */
 #include "lbnode/dataplane/bpffs_tables.h"
 
 #include <bpf/bpf.h>
@@ -50,6 +50,7 @@ void hf_bpffs_tables_prune(const char *instance, const struct hf_table_ids *used
 	HF_TIMED_STEP("removing the pins of old tables");
 	uint32_t ids[TABLES_MAX];
 
+	/* The struct has nothing but ids, so it can be sorted as an array. */
 	memcpy(ids, used, sizeof(ids));
 	qsort(ids, TABLES_MAX, sizeof(*ids), compare_table_ids);
 	hf_bpffs_unpin(instance, is_unused_table, ids);

@@ -12,12 +12,14 @@
 
 #define HF_COUNTER_NAME_SIZE 64
 
+/* Describes one counter. */
 struct hf_counter_info {
-	const char *name; /* in capitals, as in the code */
+	const char *name; /* in capitals, as in the counter's enumerator */
 	const char *text;
 };
 
 extern const struct hf_counter_info hf_counter_info[HF_COUNTER_END];
+/* lbnode's own counters, of the flows that it shares with other nodes. */
 extern const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END];
 /* An old name of a counter, which is still exported for dashboards and scripts. */
 struct hf_counter_alias {

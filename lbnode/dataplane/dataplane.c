@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Loads the BPF data plane, takes over the previous lbnode's flow table, and reads and writes the
- * maps and global variables (bpf/maps/maps.h). */
+/*
+ * Loads the BPF data plane, takes over the previous lbnode's flow table, and reads and writes the
+ * maps and global variables, which bpf/maps/maps.h describes.
+ *
+ * - Maps are pinned in bpffs, so the data plane keeps forwarding while no lbnode runs.
+ * - A table is an inner map of a BPF map of maps, and is replaced as a whole.
+ * - A growing map is a hash map that gets a second, larger map when it is full: its extension.
+ * - An export state records when a flow table entry was sent to other nodes.
+ * - A member state is a backend's state in one of its pools.
+ */
 #include "lbnode/dataplane/dataplane.h"
 
 #include <bpf/bpf.h>
@@ -47,8 +55,9 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 	bpf->rodata->bucket_count = buckets;
 	bpf->rodata->jiffy_us = hf_jiffy_us();
 	hf_aes_init_tables(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
-	/* Can only fail once the program is loaded. */
+	/* This call could only fail if the program were loaded already. */
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
+	/* The three tracepoint programs that count what devices did not send. */
 	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
 	bpf_program__set_autoload(bpf->progs.holdfast_unsent, may_trace);
 	bpf_program__set_autoload(bpf->progs.holdfast_exception, may_trace);
@@ -58,12 +67,14 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 static void prepare_growing_maps(struct hf_dataplane *dp)
 {
 	hf_growing_map_prepare_lru(dp->bpf->maps.fragments);
+	/* The BPF map of member states is named `standings`. */
 	dp->member_states = HF_GROWING_MAP_OF(dp->bpf, standings, HF_MAX_MEMBER_STATES);
 	dp->server_ids = HF_GROWING_MAP_OF(dp->bpf, server_ids, HF_MAX_SERVER_IDS);
 	dp->fragments = HF_GROWING_MAP_OF(dp->bpf, fragments, HF_MAX_DATAGRAMS);
 	dp->more_counts = HF_GROWING_MAP_OF(dp->bpf, more_counts, HF_MAX_BACKENDS);
 }
 
+/* If the previous lbnode's flow table has the wanted size, the new program uses that same map. */
 static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
 			const struct hf_previous_flows *previous)
 {
@@ -78,6 +89,7 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 		(struct hf_sip_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
 	prepare_growing_maps(dp);
+	/* The BPF map of export states is named `marks`. */
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
 	if (!err && is_same_size)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, previous->flows);
@@ -98,6 +110,8 @@ static void *mmap_array(struct bpf_map *map, size_t bytes)
 	return mapped;
 }
 
+/* Maps the flow table, its export states and lbnode's own counters into memory, and sets the
+ * pointers to the program's global variables. */
 static int map_shared_state(struct hf_dataplane *dp)
 {
 	dp->flows = mmap_array(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
@@ -144,6 +158,8 @@ static void attach_loss_counters(struct hf_dataplane *dp)
 
 	bpf_obj_get_info_by_fd(bpf_map__fd(dp->bpf->maps.devices), &info, &length);
 	stat("/proc/self/ns/net", &netns);
+	/* Tracepoints fire for the whole machine. These two values let the programs recognise this
+	 * data plane's events. */
 	dp->bpf->bss->devices_id = info.id;
 	dp->bpf->bss->own_namespace = (uint32_t)netns.st_ino;
 	for (size_t i = 0; i < sizeof(programs) / sizeof(programs[0]); i++) {
@@ -153,8 +169,8 @@ static void attach_loss_counters(struct hf_dataplane *dp)
 	}
 }
 
-/* Takes over the previous lbnode's flow table. A table of the same size is used as it is, and one
- * of another size is copied. */
+/* Adopts the previous lbnode's flow table. A table of the same size is used as it is, and one of
+ * another size is copied. */
 static void adopt_old_flow_table(struct hf_dataplane *dp, const struct hf_previous_flows *previous)
 {
 	const struct hf_flow_table flows = { dp->flows, dp->buckets };
@@ -165,10 +181,13 @@ static void adopt_old_flow_table(struct hf_dataplane *dp, const struct hf_previo
 		hf_warning("can't map the flow table of the previous lbnode: its flows go by "
 			   "their slots' choice, or by other nodes' records");
 	hf_old_table_copy(&dp->old_table, flows, dp->export_states);
+	/* The idle counts in a table of layout version 2 are ambiguous. */
 	if (previous->version == 2)
 		hf_old_table_restart_timeouts(flows);
 }
 
+/* Copies the entries that the previous program has added to its own flow table since the first
+ * copy. */
 void hf_dataplane_end_takeover(struct hf_dataplane *dp)
 {
 	hf_old_table_copy(&dp->old_table, (struct hf_flow_table){ dp->flows, dp->buckets },
@@ -183,6 +202,8 @@ static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_setti
 
 	if (!err)
 		err = map_shared_state(dp);
+	/* The ring buffers: `held` carries packets, `questions` queries about unknown flows, and
+	 * `claims` messages from backends. */
 	if (!err)
 		err = hf_rings_open(&dp->rings, bpf_map__fd(dp->bpf->maps.held),
 				    bpf_map__fd(dp->bpf->maps.questions),
@@ -196,7 +217,11 @@ static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
+	/* It is not known yet which ranges of flow hashes have flow table entries, so packets in
+	 * all ranges must look for one. */
 	hf_mark_all_pin_ranges(dp->pin_ranges);
+	/* Element 0 has the oldest layout version that can use the flow table, and element 1 the
+	 * actual version. */
 	err = update_entry(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 	layout.version = HF_LAYOUT;
 	return err ? err : update_entry(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
@@ -208,6 +233,7 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 		return;
 	if (dp->bpf) {
 		hf_dataplane_advance_epoch(dp); /* an attached program keeps forwarding */
+		/* Only a running lbnode can fragment oversized packets. */
 		dp->bpf->bss->lacks_fragmenter = true;
 	}
 	hf_attachment_close(&dp->attachment);
@@ -228,8 +254,8 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	free(dp);
 }
 
-/* Finds the tables that the previous lbnode used, and removes all others from bpffs. Those are left
- * from an lbnode that failed to start. */
+/* Finds the tables that the previous lbnode used, and removes all other tables from bpffs. Such
+ * tables are left by an lbnode that failed to start. */
 static void find_previous_tables(struct hf_dataplane *dp, const char *instance)
 {
 	const int err = hf_takeover_find_tables(instance, &dp->previous_tables);
@@ -312,11 +338,14 @@ struct hf_conn_counters hf_dataplane_service_connections(const struct hf_datapla
 {
 	struct hf_conn_counters sum;
 
+	/* The BPF map of the services' connection counters is named `service_answers`. */
 	hf_percpu_sum(bpf_map__fd(dp->bpf->maps.service_answers), id, (uint64_t *)&sum,
 		      sizeof(sum) / sizeof(uint64_t));
 	return sum;
 }
 
+/* Copies at most `max` entries of the per-CPU flow caches (the map `recent`), taking one from each
+ * CPU in rotation. An entry without a family is empty. */
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dp, struct hf_cached_flow *flows,
 				      uint32_t max)
 {
@@ -336,6 +365,8 @@ uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dp, struct hf_c
 	return count;
 }
 
+/* Whether the datagram's first fragment has been forwarded. `split_length` is set while it still
+ * waits for lbnode to split it. */
 bool hf_dataplane_has_datagram(struct hf_dataplane *dp, uint64_t datagram_key)
 {
 	struct hf_datagram_entry entry;
@@ -344,13 +375,14 @@ bool hf_dataplane_has_datagram(struct hf_dataplane *dp, uint64_t datagram_key)
 	       !entry.split_length;
 }
 
+/* Runs the data plane on a fragment that lbnode has queued or made, and sends the result. */
 void hf_dataplane_reinject(struct hf_dataplane *dp, const struct hf_held_packet *fragment)
 {
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
 
-/* Pins the extension of a map that has grown in bpffs, so that other processes can read it. `id` is
- * the map's field in dp->tables. */
+/* If the map has grown, pins its extension in bpffs, so that other processes can read it. *id is
+ * the map's field in dp->tables, and is 0 until the extension is pinned. */
 static int bpffs_pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map,
 			       uint32_t *id)
 {
@@ -372,6 +404,9 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 	if (err)
 		hf_warning("can't count the packets of backend %u: %s", id, strerror(-err));
 	bpffs_pin_extension(dp, &dp->more_counts, &dp->tables.more_counts);
+	/* These flags are never cleared. They let the data plane skip the code for kinds of
+	 * backends that it has never had. A returning backend sends back packets of connections
+	 * that it lacks. */
 	dp->bpf->bss->has_returning_backends |= backend->return_support;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
@@ -401,6 +436,8 @@ static void prune_member_states_in(int fd,
 	while (!err) {
 		key = next;
 		err = bpf_map_get_next_key(fd, &key, &next);
+		/* A key has the pool's id in its upper 16 bits, and the backend's in the lower
+		 * ones. */
 		if (is_stale(context, key >> 16, key))
 			bpf_map_delete_elem(fd, &key);
 	}
@@ -431,6 +468,9 @@ int hf_dataplane_set_cookie_format(struct hf_dataplane *dp, uint16_t pool,
 	return update_entry(dp->bpf->maps.cookie_formats, pool, format, sizeof(*format));
 }
 
+/* Called after each iteration of the event loop. A new epoch invalidates the data plane's cached
+ * decisions; 0 is skipped, because it marks an invalid cache entry. Also shows that lbnode is
+ * alive, and removes replaced tables from bpffs. */
 void hf_dataplane_advance_epoch(struct hf_dataplane *dp)
 {
 	__u32 next = dp->bpf->data->epoch + 1;
@@ -469,6 +509,8 @@ int hf_dataplane_set_nexthop(struct hf_dataplane *dp, uint32_t id, const struct 
 	return update_entry(dp->bpf->maps.nexthops, id, nexthop, sizeof(*nexthop));
 }
 
+/* Changes *nexthop so that the kernel sends its frames. Their MAC addresses are replaced by a mark
+ * with the next hop's id, from which a tc program restores `real_macs` (bpf/hot/by_kernel.h). */
 void hf_dataplane_send_by_kernel(const struct hf_dataplane *dp, uint32_t id, uint32_t ifindex,
 				 struct hf_nexthop *nexthop)
 {
@@ -493,6 +535,7 @@ void hf_dataplane_set_node_count(struct hf_dataplane *dp, uint32_t count)
 	dp->node_count = count;
 }
 
+/* `bits` has the services whose sockets the backend's agent has ever seen. */
 void hf_dataplane_set_ever_visible(struct hf_dataplane *dp, uint16_t backend, uint32_t bits)
 {
 	dp->ever_visible_services[backend] = bits;
@@ -505,11 +548,15 @@ void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
 	dp->unreachable_nodes = count;
 }
 
+/* An older peer is a node of an older release, which does not send back packets of flows that it
+ * does not know. */
 void hf_dataplane_set_older_peers(struct hf_dataplane *dp, bool has_older_peers)
 {
 	dp->bpf->bss->has_older_peers = has_older_peers;
 }
 
+/* For a node that is also a backend. The arguments are ifindexes: of the interface that receives
+ * its tunnel packets, and of the two ends of its veth pair. */
 void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link,
 				  uint32_t host_link)
 {
@@ -526,8 +573,8 @@ uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dp, uint32_t *sen
 
 void hf_dataplane_set_macs(struct hf_dataplane *dp, const uint64_t macs[HF_MACS_MAX])
 {
-	/* Each address is written as one word. Until all are written, one may be there twice, or
-	 * too early. */
+	/* Each address is written atomically, but the list is not. Until the loop ends, the data
+	 * plane may see a mix of old and new addresses. */
 	for (int i = 0; i < HF_MACS_MAX; i++)
 		*(volatile __u64 *)&dp->bpf->bss->macs[i] = macs[i];
 }
@@ -551,8 +598,8 @@ static int write_tables(const struct bpf_map *map, struct hf_outer_entry *entrie
 	return err;
 }
 
-/* Installs tables that the next lbnode takes over, and pins them in bpffs first. `ids` is the map's
- * field in dp->tables. */
+/* Installs tables, and pins them in bpffs first, so that the next lbnode can open them. Stores
+ * their kernel ids in `ids`, the map's array in dp->tables. */
 static int write_tables_with_bpffs_pins(struct hf_dataplane *dp, const struct bpf_map *map,
 					uint32_t *ids, struct hf_outer_entry *entries,
 					uint32_t count)
@@ -592,6 +639,7 @@ int hf_dataplane_set_pools(struct hf_dataplane *dp, struct hf_outer_entry *entri
 					    count);
 }
 
+/* Installs summaries: compact copies of the pools' Maglev tables. */
 int hf_dataplane_set_summaries(struct hf_dataplane *dp, bool are_small,
 			       struct hf_outer_entry *entries, uint32_t count)
 {

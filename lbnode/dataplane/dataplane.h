@@ -10,6 +10,9 @@
  * taken over, if the map `layout` shows that it is compatible. Then lbnode replaces the old program
  * link by link, so that no packet meets a half-filled table.
  *
+ * A table is an inner map of a BPF map of maps, and is replaced as a whole. A pool is a group of
+ * backends with a Maglev table. lbhost is the agent on a backend.
+ *
  * Functions return 0 or a negative errno. On failure they log what happened and what to do.
  */
 #ifndef HF_LBNODE_DATAPLANE_H
@@ -35,42 +38,50 @@
 struct hf_dataplane {
 	struct lb_bpf *bpf;
 	struct hf_attachment attachment; /* the files in bpffs, and the links to interfaces */
-	struct hf_rings rings; /* ring buffers with fragments to queue, flow queries and claims */
+	struct hf_rings rings;		 /* ring buffers with packets and messages for lbnode */
+	/* Sends the fragments that lbnode has queued or made. */
 	struct hf_resender resender;
 	bool took_over; /* the previous lbnode's flow table and backend ids were adopted */
 	/* Tables were replaced, and the old ones are still in bpffs (bpffs_tables.h). */
 	bool has_new_tables;
 	/* Kernel ids of this lbnode's tables, and of the previous lbnode's. */
 	struct hf_table_ids tables, previous_tables;
+	/* Hash maps that get a second, larger map when they are full. `more_counts` has the
+	 * counters for high backend ids. */
 	struct hf_growing_map member_states, server_ids, fragments, more_counts;
 	/* Maps that are mapped into memory: */
 	struct hf_bucket *flows; /* the flow table */
-	/* What was exported of each flow; one element per bucket. */
+	/* When each flow was last sent to other nodes; one element per bucket of the flow table. */
 	struct hf_bucket_export_state *export_states;
 	uint64_t *counters; /* lbnode's own counters (HF_SHARING_COUNTERS) */
 	uint32_t buckets;   /* number of buckets in the flow table */
-	/* The previous lbnode's flow table, until this lbnode's program is attached. */
+	/* The previous lbnode's flow table, if it has another size. Open until this lbnode's
+	 * program is attached. */
 	struct hf_old_table old_table;
 	/* Tracepoint programs that count what devices did not send. */
 	struct bpf_link *loss_links[3];
-	/* Pointers to the program's global variables (bpf/maps/maps.h): */
+	/* Pointers to the program's global variables, which bpf/maps/maps.h describes: */
 	uint8_t *pool_modes;
 	struct hf_pin_ranges *pin_ranges;
 	struct hf_unlisted_backends *unlisted_backends;
 	struct hf_returning_backends *returning_backends;
 	uint32_t *ever_visible_services;
 	bool *has_filter, *has_failed_over, *do_tables_differ;
+	/* Copied from struct hf_dataplane_settings. */
 	uint8_t secret[16];
+	/* The values last set, to detect changes. */
 	uint32_t node_count, unreachable_nodes;
 };
 
 struct hf_dataplane_settings {
 	const char *instance;
+	/* Key of the flow hash; the same on all nodes. */
 	uint64_t flow_key[2];
 	uint64_t limit_key[2]; /* random key for the rate limiters' hash */
 	uint8_t secret[16];    /* marks frames that the kernel is to send (bpf/hot/by_kernel.h) */
 	uint32_t buckets;      /* number of buckets in the flow table */
 	uint32_t backends;     /* number of configured backends; more may come later */
+	/* Load the program for the tc hook instead of XDP. */
 	bool is_in_tc;
 	bool drops_other_ports; /* drop packets for a VIP's ports that have no service */
 };
@@ -92,11 +103,12 @@ void hf_dataplane_close(struct hf_dataplane *dataplane);
  * hf_dataplane_open(). */
 void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
 
-/* Opens the program for this kernel, without loading it. Returns NULL and sets errno on failure. */
+/* Opens the BPF object and adapts it to this kernel, without loading it. Returns NULL and sets
+ * errno on failure. */
 struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets, bool is_in_tc);
 
-/* These return sums over all CPUs since this lbnode started: of a counter (bpf/maps/counters.h), of
- * the traffic to a backend, and of the traffic for a service. */
+/* The next three functions return sums over all CPUs since this lbnode started: of a counter
+ * (bpf/maps/counters.h), of the traffic to a backend, and of the traffic for a service. */
 uint64_t hf_dataplane_read_counter(const struct hf_dataplane *dataplane, uint32_t counter);
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dataplane, uint16_t id);
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dataplane, uint16_t id);
@@ -118,30 +130,34 @@ void hf_dataplane_advance_epoch(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 			     const struct hf_backend *backend);
-/* Sets the state in one pool of a backend with `has_per_pool_state`.
- * hf_dataplane_prune_member_states() removes the states for which is_stale() returns true. */
+/* Sets a backend's state in one pool. This is needed only for a backend with `has_per_pool_state`,
+ * whose state differs between its pools. */
 int hf_dataplane_set_member_state(struct hf_dataplane *dataplane, uint16_t pool, uint16_t backend,
 				  enum hf_pool_member_state member_state);
+/* Removes the per-pool states for which is_stale() returns true. */
 void hf_dataplane_prune_member_states(struct hf_dataplane *dataplane,
 				      bool (*is_stale)(void *context, uint16_t pool,
 						       uint16_t backend),
 				      void *context);
-/* Sets the formats of a pool's QUIC connection IDs; with NULL, the IDs are not read.
- * hf_dataplane_set_server_id() maps a server ID in them to a backend, or with NULL to none. */
+/* Sets the formats of a pool's QUIC connection IDs; with NULL, the data plane does not read the
+ * IDs. */
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dataplane, uint16_t pool,
 				  const struct hf_quic_formats *formats);
-/* Sets the format of the pool's TCP cookies. If format->bits is 0, cookies are not read. */
+/* Sets the format of the pool's cookies, which identify a backend in TCP timestamps. If
+ * format->bits is 0, cookies are not read. */
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dataplane, uint16_t pool,
 				   const struct hf_cookie_format *format);
 /* Gives the data plane the time of day, which TCP cookies contain. Call this every few minutes. */
 void hf_dataplane_update_time(struct hf_dataplane *dataplane);
+/* Maps a server ID, from a QUIC connection ID or a cookie, to the id *backend. NULL removes the
+ * mapping. */
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id,
 			       const __u32 *backend);
 int hf_dataplane_set_nexthop(struct hf_dataplane *dataplane, uint32_t id,
 			     const struct hf_nexthop *nexthop);
 
-/* Changes a next hop so that the kernel sends its frames, on the device with that ifindex
- * (bpf/hot/by_kernel.h). */
+/* Changes *nexthop so that the data plane passes its frames to the kernel, which sends them on the
+ * device `ifindex`. This is for frames that XDP can't redirect (bpf/hot/by_kernel.h). */
 void hf_dataplane_send_by_kernel(const struct hf_dataplane *dataplane, uint32_t id,
 				 uint32_t ifindex, struct hf_nexthop *nexthop);
 
@@ -152,14 +168,16 @@ int hf_dataplane_add_bond_member(struct hf_dataplane *dataplane, uint32_t ifinde
  * kernel. */
 void hf_dataplane_set_macs(struct hf_dataplane *dataplane, const uint64_t macs[HF_MACS_MAX]);
 
-/* Lets next hops leave by the device. */
+/* Adds the device to those to which the data plane can redirect frames. */
 int hf_dataplane_add_device(struct hf_dataplane *dataplane, uint32_t ifindex);
 
-/* Installs or removes tables (kernel_table.h), each atomically. The keys are pool ids. On return,
- * no packet uses a replaced table any more. Each call waits in the kernel (outer_map.h), so pass
- * all tables at once. */
+/* Installs or removes Maglev tables (kernel_table.h), each atomically. The keys are pool ids. On
+ * return, no packet uses a replaced table any more. Each call waits for an RCU grace period
+ * (outer_map.h), so pass all tables at once. */
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
 			   uint32_t count);
+/* Like hf_dataplane_set_pools(), for summaries: compact copies of Maglev tables. They come in two
+ * sizes, each with a map of its own. */
 int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
 			       struct hf_outer_entry *entries, uint32_t count);
 /* Installs a service table, or removes it if `table` is -1. `table_key` is HF_SERVICES_ACTIVE or
@@ -170,10 +188,10 @@ int hf_dataplane_set_filters(struct hf_dataplane *dataplane, int table);
 /* Resets a service's counters, before another service gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 
-/* Installs the table of the cluster's nodes. Waits in the kernel like hf_dataplane_set_pools(). */
+/* Installs the table of the cluster's nodes. Waits for an RCU grace period. */
 int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_cluster *cluster);
 
-/* Whether the datagram's first fragment has arrived. */
+/* Whether the datagram's first fragment has been forwarded, so that the others can follow it. */
 bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram_key);
 /* Gives a queued fragment back to the data plane, as if it had just arrived. It is forwarded, or
  * counted and dropped, but not queued again. */
@@ -181,23 +199,25 @@ void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_
 
 /* Sets the number of live nodes. If that has changed, records the time for the data plane. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
-/* Sets the services whose sockets the backend's agent has seen, as hf_hosts_was_visible() returns
- * them. */
+/* Sets the bitmap of the services whose sockets the backend's lbhost has ever seen
+ * (hf_hosts_was_visible()). */
 void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
 /* Sets the number of nodes without a next hop. If that has risen, records the time for the data
  * plane. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
-/* Sets whether some node may run a release that never sends a packet back to the node that passed
- * it on. */
+/* Sets whether some node may run an older release. If such a node is passed a packet of a flow that
+ * it does not know, it does not send the packet back. */
 void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers);
 
-/* Sets three ifindexes: of the interface on which this machine's lbhost receives tunnel packets (0
- * if the machine is not a backend), of HF_NODE_LINK, and of HF_HOST_LINK. */
+/* For a node that is also a backend: sets the ifindex of the interface on which its lbhost receives
+ * tunnel packets (0: it is no backend), and those of HF_NODE_LINK and HF_HOST_LINK, the two ends of
+ * the node's veth pair. */
 void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t interface,
 				  uint32_t node_link, uint32_t host_link);
 
-/* Returns and resets the length of the longest packet that was too big, or 0 if none was. Stores
- * `too_big_sender` of bpf/maps/maps.h in *sender. */
+/* Returns and resets the length of the longest packet that was too big for its tunnel, or 0 if none
+ * was. *sender gets a hash of the last such packet's source address, or 0 if that packet was
+ * fragmented. */
 uint32_t hf_dataplane_pop_longest_too_big(struct hf_dataplane *dataplane, uint32_t *sender);
 
 #endif

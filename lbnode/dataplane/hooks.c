@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Attaches the data plane to interfaces, in XDP or in tc, and switches between programs and hooks
- * without a gap. A file in bpffs records each attachment. */
+/*
+ * Attaches the data plane to interfaces, and switches between programs and hooks without a gap. The
+ * main program, holdfast, runs in one of two hooks: XDP or tc. Beside an XDP program, the tc
+ * program holdfast_send sends the frames that XDP can't redirect.
+ *
+ * A file in bpffs records each attachment: the link for XDP, and the program for tc. Several
+ * lbnodes on one machine are called instances, and each has its own directory there.
+ */
 #include "lbnode/dataplane/hooks.h"
 
 #include <errno.h>
@@ -14,6 +20,7 @@
 #include "lib/bpf/tc_node.h"
 #include "lb.skel.h"
 
+/* The filter for holdfast_send, on ingress. */
 static const struct hf_tc_filter send_filter = { "holdfast_send",
 						 "the program that has the kernel send",
 						 HF_TC_HANDLE_SENDER, false };
@@ -39,8 +46,8 @@ static int attach_and_save_tc(const char *instance, const char *interface, int p
 	return err ? err : hf_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface), program);
 }
 
-/* A tc program can only move to the front by being removed first, so holdfast_send substitutes for
- * it meanwhile. */
+/* The data plane must be the interface's first tc program. It can only move to the front by being
+ * removed and attached again. Meanwhile, holdfast_send forwards in its place. */
 static int attach_in_tc(const char *instance, const char *interface, const struct lb_bpf *bpf)
 {
 	const bool must_move =
@@ -56,9 +63,10 @@ static int attach_in_tc(const char *instance, const char *interface, const struc
 	return err;
 }
 
-/* Two instances can't share an interface: the second would consume the packets that other nodes and
- * backends send to the first. And behind lbhost's XDP program, a node would balance the packets
- * that come out of tunnels. */
+/* Returns 0 if the interface exists and is free for this instance. Two instances can't share an
+ * interface: the second would consume the packets that other nodes and backends send to the first.
+ * Nor can a node run behind the XDP program of lbhost, the backends' agent: it would balance the
+ * packets that come out of tunnels. */
 int hf_node_hooks_check(const char *instance, const char *interface)
 {
 	uint32_t attached_id;
@@ -90,18 +98,20 @@ int hf_node_hooks_attach(const char *instance, const char *interface, const stru
 		return err;
 	if (mode == HF_CONFIG_XDP_TC)
 		return attach_in_tc(instance, interface, bpf);
-	/* Attach the tc helper first, since the XDP program relies on it. Without it the node still
-	 * works, unless a next hop needs it. */
+	/* Attach holdfast_send first, since the XDP program relies on it. A failure is ignored,
+	 * because it affects only next hops to which XDP can't redirect. */
 	hf_tc_filter_attach(&send_filter, instance, interface,
 			    bpf_program__fd(bpf->progs.holdfast_send));
 	return hf_xdp_attach(instance, interface, bpf_program__fd(bpf->progs.holdfast),
 			     mode == HF_CONFIG_XDP_GENERIC);
 }
 
+/* Attaches tc programs again that other software has removed or displaced. */
 void hf_node_hooks_restore(const char *instance, const char *interface, const struct lb_bpf *bpf,
 			   enum hf_config_xdp_mode mode)
 {
 	if (mode != HF_CONFIG_XDP_TC) {
+		/* `node_link_ifindex` is set if this node is also a backend. */
 		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link_ifindex)
 			hf_tc_filter_restore(&send_filter, instance, interface,
 					     bpf_program__fd(bpf->progs.holdfast_send));
@@ -113,6 +123,8 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 			  interface);
 	hf_tc_filter_restore(&hf_tc_node_filter, instance, interface,
 			     bpf_program__fd(bpf->progs.holdfast));
+	/* Recreate a missing bpffs pin, unless the instance's whole directory (name NULL) is
+	 * gone. */
 	if (!has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface)) &&
 	    has_bpffs_pin(instance, NULL))
 		hf_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface),
@@ -145,7 +157,8 @@ bool hf_node_hooks_is_attached(const char *instance, const char *interface)
 	       has_bpffs_pin(instance, HF_TC_NODE_BPFFS_PIN(interface));
 }
 
-/* The interfaces on which an instance runs in tc. */
+/* The interfaces on which an instance runs in tc. Each interface has a MAC address, so HF_MACS_MAX
+ * limits their number. */
 struct tc_interfaces {
 	char name[HF_MACS_MAX][IF_NAMESIZE];
 	uint32_t count;
@@ -160,14 +173,15 @@ static void collect_tc_interface(void *context, const char *bpffs_pin)
 		all->count++;
 }
 
+/* Whether any interface runs the program with this descriptor. */
 bool hf_node_hooks_is_running(const char *instance, int program)
 {
 	const uint32_t id = hf_bpf_program_id(program);
 	struct tc_interfaces in_tc = { .count = 0 };
 
 	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
-	/* An lbnode that dies between attaching and pinning leaves a program that can't be found,
-	 * so assume that it is this one. */
+	/* If an lbnode died between attaching and pinning a tc program, that program can't be
+	 * identified. So if none is found, assume that it is `program`. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (tc_program_id_in_bpffs(instance, in_tc.name[i]) == id ||
 		    !hf_tc_node_program_id(in_tc.name[i]))
@@ -193,6 +207,8 @@ static void detach_from_tc(const char *instance, const char *interface)
 	unlink(hf_bpffs_path(instance, HF_TC_NODE_BPFFS_PIN(interface), path));
 }
 
+/* Attaches the program to all of the instance's interfaces that use the program's hook, and
+ * detaches those interfaces from the other hook. Returns false if that failed for one of them. */
 bool hf_node_hooks_switch_to(const char *instance, int program)
 {
 	struct tc_interfaces in_tc = { .count = 0 };

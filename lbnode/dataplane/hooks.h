@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Attaches the data plane to interfaces, in XDP or in tc. To change the hook, the new program is
- * attached first and the old one is removed afterwards, so no packet for a VIP reaches the kernel.
+ * Attaches the data plane to interfaces, in one of two hooks: XDP or tc. A file in the instance's
+ * directory in bpffs records each attachment. To change the hook, the new program is attached first
+ * and the old one is removed afterwards, so no packet for a VIP reaches the kernel.
  */
 #ifndef HF_LBNODE_HOOKS_H
 #define HF_LBNODE_HOOKS_H
@@ -22,7 +23,7 @@ int hf_node_hooks_attach(const char *instance, const char *interface, const stru
 			 enum hf_config_xdp_mode mode);
 
 /* Attaches the tc program again if other software has removed it, or has put a program in front of
- * it. */
+ * it. In XDP mode, this applies to the tc helper that sends frames for the XDP program. */
 void hf_node_hooks_restore(const char *instance, const char *interface, const struct lb_bpf *bpf,
 			   enum hf_config_xdp_mode mode);
 
@@ -37,8 +38,8 @@ bool hf_node_hooks_is_attached(const char *instance, const char *interface);
 /* Whether any interface runs the program with this descriptor. */
 bool hf_node_hooks_is_running(const char *instance, int program);
 
-/* Attaches the program to all interfaces that use its hook, and detaches from their other hook.
- * Returns false if that failed for one of them. */
+/* Attaches the program to all of the instance's interfaces that use the program's hook, and
+ * detaches those interfaces from the other hook. Returns false if that failed for one of them. */
 bool hf_node_hooks_switch_to(const char *instance, int program);
 
 #endif

@@ -34,6 +34,8 @@ void hf_kernel_table_unmap(void *mapped, size_t bytes)
 		munmap(mapped, bytes);
 }
 
+/* Maps the array into memory at *table. Returns `fd`, or closes it and returns -ENOMEM. A negative
+ * `fd` is an earlier error, and is passed on. */
 static int map_array(int fd, size_t bytes, void **table)
 {
 	*table = fd < 0 ? NULL : hf_kernel_table_map(fd, bytes);
@@ -44,6 +46,7 @@ static int map_array(int fd, size_t bytes, void **table)
 	return -ENOMEM;
 }
 
+/* Creates a pool's Maglev table. */
 int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots)
 {
 	return map_array(
@@ -51,6 +54,7 @@ int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots)
 		size * sizeof(**slots), (void **)slots);
 }
 
+/* Creates the compact copy of a Maglev table with `size` slots. */
 int hf_kernel_table_create_summary(uint32_t size, struct hf_summary **summary)
 {
 	return map_array(make_array("pool_summary", hf_summary_bytes(size), 1, BPF_F_MMAPABLE),

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Disables large receive offload (LRO). A NIC with LRO merges segments without recording their
- * size, so they can't be split again. Linux disables it for routing and bridging, and a node in tc
- * must do the same. GRO takes its place. */
+ * size, so they can't be split again. Linux disables LRO for routing and bridging, and lbnode must
+ * do the same if its data plane runs in tc. GRO takes its place. Changes are recorded under
+ * `instance`, the name of this lbnode. */
 #ifndef HF_LBNODE_LRO_H
 #define HF_LBNODE_LRO_H
 

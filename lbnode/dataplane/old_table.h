@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Copies the pins (entries) of the previous lbnode's flow table, with their export states, if that
- * table has another size than the new one. The previous program keeps adding pins until this
- * lbnode's has replaced it, so they are copied once before that, and once more after it.
+ * Copies the entries of the previous lbnode's flow table, if that table has another size than the
+ * new one. An entry is called a pin, and its export state records when it was sent to other nodes.
+ * The previous BPF program keeps adding pins until the new one has replaced it. So the pins are
+ * copied once before the switch, and once more after it.
  */
 #ifndef HF_LBNODE_OLD_TABLE_H
 #define HF_LBNODE_OLD_TABLE_H
@@ -15,18 +16,19 @@ struct hf_old_table {
 	uint32_t count; /* number of elements in both arrays */
 };
 
-/* Maps both arrays. The descriptors stay the caller's. Returns 0 or a negative errno. */
+/* Maps both BPF arrays into memory. The descriptors stay the caller's. Returns 0 or a negative
+ * errno. */
 int hf_old_table_open(struct hf_old_table *old, int flows_fd, int export_states_fd, uint32_t count);
 /* May be called even if nothing is open. */
 void hf_old_table_close(struct hf_old_table *old);
 
-/* Copies the pins that the table `to` lacks, and their export states. Does nothing if no old table
- * is open. */
+/* Copies the pins that the table `to` lacks, or has only in an earlier state, and their export
+ * states. Does nothing if no old table is open. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 		       struct hf_bucket_export_state *export_states);
 
-/* Restarts the timeouts in a table of layout version 2. Its idle counts have one of two meanings,
- * and nothing shows which. */
+/* Restarts the pins' timeouts in a table of layout version 2. Releases with that version encode a
+ * pin's idle time in two different ways, and the table does not show which one was used. */
 void hf_old_table_restart_timeouts(struct hf_flow_table table);
 
 #endif

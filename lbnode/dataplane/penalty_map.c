@@ -18,6 +18,7 @@ static int compare_penalty_entries(const void *a, const void *b)
 	return (left->key > right->key) - (left->key < right->key);
 }
 
+/* Removes the map's keys that are not among `entries`, which must be sorted. */
 static void remove_other_penalties(int map, const struct hf_penalty_entry *entries, uint32_t count)
 {
 	uint64_t next;

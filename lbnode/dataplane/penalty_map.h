@@ -9,7 +9,9 @@
 struct lb_bpf;
 
 struct hf_penalty_entry {
+	/* Identifies the backend, and the service's port or the pool. */
 	uint64_t key;
+	/* The share of its new flows that it still gets, out of HF_PENALTY_PARTS. */
 	uint32_t share;
 };
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Loads the tc programs that send health checks (probes) through the backends' tunnels
- * (bpf/probe.bpf.c), and keeps them attached as interfaces come and go. */
+ * (bpf/probe.bpf.c), and keeps them attached as interfaces come and go. The egress program
+ * encapsulates packets that have a probe's socket mark. It records each probe in the reply map, by
+ * which the ingress program recognises the backend's reply. */
 #include "lbnode/dataplane/probe_tunnel.h"
 
 #include <bpf/libbpf.h>
@@ -21,17 +23,18 @@
 #include "probe.skel.h"
 
 /* Limits on the number of attached interfaces. Each costs time, and a host may have thousands for
- * its containers. So the higher limits apply only to interfaces that probes are likely to use. */
+ * its containers. Beyond the first limit, only interfaces with a subnet are attached to, since
+ * probes are likely to use them. Beyond the second, only those of the data plane are. */
 #define LIMIT_FOR_ANY	  256
 #define LIMIT_WITH_SUBNET 512
 #define INTERFACES_MAX	  (LIMIT_WITH_SUBNET + HF_MACS_MAX)
 
-/* Attaching waits in the kernel. If many interfaces appear at once, the rest wait for the next tick
- * once this much time is used. */
+/* Attaching a program blocks in the kernel. One update spends this much time on it, and leaves the
+ * remaining interfaces to hf_probe_tunnel_catch_up(). */
 #define ATTACH_BUDGET_MS 100
 
-/* Up to this rate of probes, the initial size of the reply map keeps each entry for some
- * minutes. */
+/* The reply map evicts its oldest entries. At its initial size, each entry lasts for some minutes
+ * up to this rate of probes. At a higher rate, the map is enlarged. */
 #define MINUTE_MS		  60000
 #define GROW_AT_PROBES_PER_MINUTE (HF_PROBES_INITIAL / 4)
 
@@ -40,13 +43,13 @@ struct hf_probe_tunnel {
 	struct probe_bpf *bpf;
 	struct hf_growing_map reply_map;
 	struct hf_ms minute_began;
-	uint32_t probes_this_minute;	   /* number of probes in this minute */
+	uint32_t probes_this_minute;
 	uint32_t attached[INTERFACES_MAX]; /* ifindexes */
 	uint32_t attached_count;
-	bool has_pending; /* some interfaces wait for the next tick */
+	bool has_pending; /* some interfaces are left for hf_probe_tunnel_catch_up() */
 };
 
-/* The kernel truncates program names to 15 characters. */
+/* The names are cut off at 15 characters, as the kernel does. The last field is `is_egress`. */
 static const struct hf_tc_filter egress_filter = { "holdfast_probe_",
 						   "the program of checks through tunnels",
 						   HF_TC_HANDLE_CHECKS, true };
@@ -62,8 +65,8 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 	return false;
 }
 
-/* Whether this interface may still be attached to. getifaddrs() gives one entry for each link, and
- * one for each address. */
+/* Whether the limits allow attaching to this entry's interface. getifaddrs() gives one entry for
+ * each link, and one for each IP address. */
 static bool is_within_limit(const struct hf_probe_tunnel *t, const struct ifaddrs *entry)
 {
 	struct hf_address address;
@@ -166,6 +169,7 @@ static int load_probe_programs(struct hf_probe_tunnel *t, const struct lb_bpf *n
 	t->bpf = probe_bpf__open();
 	if (!t->bpf)
 		return -ENOMEM;
+	/* The reply map is named `answers` in the BPF program. */
 	hf_growing_map_prepare_lru(t->bpf->maps.answers);
 	t->reply_map = HF_GROWING_MAP_OF(t->bpf, answers, HF_PROBE_TARGETS);
 	err = bpf_map__reuse_fd(t->bpf->maps.backends, bpf_map__fd(node->maps.backends));
@@ -207,6 +211,8 @@ static void grow_reply_map_if_busy(struct hf_probe_tunnel *t, struct hf_ms now)
 		hf_growing_map_grow(&t->reply_map);
 }
 
+/* Stores the backend and the VIP in the map `targets`. Returns the socket mark for probes of that
+ * target, whose lower half is the index, or 0 on failure. */
 uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t target_index, uint16_t backend,
 			      const struct hf_address *vip)
 {

@@ -20,6 +20,8 @@ struct lb_bpf *hf_program_open(bool is_in_tc)
 	int err = bpf ? lb_bpf__create_skeleton(bpf) : -ENOMEM;
 
 	if (!err && is_in_tc) {
+		/* The objects for XDP and for tc come from one source, so one skeleton fits both.
+		 * The tc object only lacks the map `kconfig`. */
 		bpf->skeleton->data = lb_tc_bpf__elf_bytes(&bpf->skeleton->data_sz);
 		hf_skeleton_omit_map(bpf->skeleton, &bpf->maps.kconfig);
 	}
@@ -46,6 +48,9 @@ static void insert_vlan_tag(struct hf_frame_run *run, uint32_t tag)
 	run->out_length += sizeof(tag);
 }
 
+/* Returns the XDP action that corresponds to the tc program's result. The program reports two
+ * things in skb.cb: how a redirected frame is to be sent, and the VLAN tag that the kernel stores
+ * outside the frame. Space for that tag is reserved in `out`. */
 static int run_in_tc(int program, struct hf_frame_run *run)
 {
 	struct __sk_buff skb = { .ifindex = run->ifindex };

@@ -15,6 +15,7 @@ struct lb_bpf *hf_program_open(bool is_in_tc);
 
 bool hf_program_is_in_tc(const struct lb_bpf *bpf);
 
+/* The input and the output of hf_program_run(). */
 struct hf_frame_run {
 	const void *in;
 	uint32_t in_length;

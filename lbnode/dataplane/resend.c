@@ -11,7 +11,7 @@
 
 #include "lib/base/log.h"
 
-/* More than any outer headers add. */
+/* The maximum number of bytes that encapsulation adds to a frame, with a margin. */
 #define GROWTH_MAX 256
 
 void hf_resender_open(struct hf_resender *r)
@@ -25,6 +25,7 @@ void hf_resender_open(struct hf_resender *r)
 			   strerror(errno));
 }
 
+/* Returns the next hop whose MAC addresses the frame starts with, or NULL. */
 const struct hf_nexthop *hf_resender_find_nexthop(const struct hf_resender *r, const uint8_t *frame)
 {
 	for (const struct hf_nexthop *hop = r->nexthops; hop < r->nexthops + r->nexthop_count;
@@ -43,6 +44,9 @@ static void send_frame(const struct hf_resender *r, uint32_t ifindex, const uint
 		hf_debug("can't send a frame: %s", ifindex ? strerror(errno) : "no next hop");
 }
 
+/* A next hop's ifindex includes flags. With HF_BY_KERNEL, the frame has a mark for a tc program in
+ * place of its MAC addresses. This socket bypasses that program, so the real addresses are put in
+ * here. */
 void hf_resender_send(const struct hf_resender *r, const struct hf_nexthop *hop, uint8_t *frame,
 		      size_t length)
 {
@@ -59,6 +63,9 @@ void hf_resend(const struct hf_resender *r, const struct bpf_program *program,
 				    sizeof(frame) };
 	const int action = hf_program_run(program, &run);
 
+	/* A test run does not report the device of a redirect, so the next hop is found by the
+	 * frame's MAC addresses. XDP_PASS is the result for next hops whose frames the kernel
+	 * sends. */
 	if (action < 0)
 		hf_debug("a held fragment is lost: %s", strerror(-action));
 	else if (action == XDP_TX)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Gives a fragment that lbnode has queued (flows/core/fragment_queue.h) back to the data plane, and
- * sends the frame that comes out. BPF_PROG_TEST_RUN runs the program, and a packet socket sends the
- * frame. That works on every device, and where the kernel refuses to send test frames itself
- * (BPF_F_TEST_XDP_LIVE_FRAMES).
+ * Sends IP fragments that lbnode has queued (flows/core/fragment_queue.h) or made.
+ * BPF_PROG_TEST_RUN runs the data plane on the fragment, and a packet socket sends the frame that
+ * comes out. Unlike BPF_F_TEST_XDP_LIVE_FRAMES, where the kernel sends the frame itself, that works
+ * with every device and kernel.
  */
 #ifndef HF_LBNODE_RESEND_H
 #define HF_LBNODE_RESEND_H
@@ -25,12 +25,12 @@ struct hf_resender {
  * be sent. The caller closes `fd`. */
 void hf_resender_open(struct hf_resender *resender);
 
-/* Runs `program` on the fragment, and sends the result. `program` is the one that forwards and
- * counts queued fragments. */
+/* Runs `program`, the data plane's entry point for queued fragments, on the fragment, and sends the
+ * result. */
 void hf_resend(const struct hf_resender *resender, const struct bpf_program *program,
 	       const struct hf_held_packet *fragment);
 
-/* Sends a frame that was built for this next hop. May modify the frame. */
+/* Sends a frame that was built for this next hop. May overwrite the frame's MAC addresses. */
 void hf_resender_send(const struct hf_resender *resender, const struct hf_nexthop *hop,
 		      uint8_t *frame, size_t length);
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads the BPF ring buffers from the data plane. A message's size shows its type, and selects the
- * callback. */
+/*
+ * Reads the three BPF ring buffers from the data plane. A message's size shows its type, and
+ * selects the callback.
+ *
+ * - held: fragments for lbnode to queue, and oversized packets for it to fragment.
+ * - queries: questions about unknown flows, and requests to export a flow to other nodes.
+ * - claims: backends' reports that they have a connection, and test packets (probes).
+ */
 #include "lbnode/dataplane/rings.h"
 
 #include <bpf/libbpf.h>
@@ -17,7 +23,8 @@ static int dispatch_held(void *context, void *data, size_t size)
 		r->on_held(r->context, data);
 	else
 		r->on_oversized(r->context, data);
-	return ++r->consumed < r->max_count ? 0 : -EAGAIN; /* only stops ring_buffer__consume() */
+	/* -EAGAIN is no error here; it stops ring_buffer__consume(). */
+	return ++r->consumed < r->max_count ? 0 : -EAGAIN;
 }
 
 static int dispatch_query(void *context, void *data, size_t size)
@@ -44,6 +51,7 @@ static int dispatch_claim(void *context, void *data, size_t size)
 int hf_rings_open(struct hf_rings *r, int held, int queries, int claims)
 {
 	r->held = ring_buffer__new(held, dispatch_held, r, NULL);
+	/* This reader gets the ring of claims, too, so that one descriptor serves both. */
 	r->queries = ring_buffer__new(queries, dispatch_query, r, NULL);
 	if (!r->held || !r->queries || ring_buffer__add(r->queries, claims, dispatch_claim, r)) {
 		hf_error("can't map the data plane's rings: %s", strerror(errno));

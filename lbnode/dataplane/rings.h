@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reads what the data plane sends to lbnode through BPF ring buffers: fragments that must wait
- * (flows/core/fragment_queue.h), packets to fragment, queries about unknown flows, and claims
- * (backends' reports that they have a connection).
+ * Reads the three BPF ring buffers through which the data plane sends to lbnode:
+ *
+ * - held: fragments that must wait for their datagram's first one, and oversized packets, which
+ *   lbnode must fragment.
+ * - queries: questions about unknown flows, and requests to export a flow to other nodes.
+ * - claims: backends' reports that they have a connection, and test packets (probes).
  */
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H
@@ -15,7 +18,7 @@
 #include "lib/packet/returns.h"
 
 struct hf_rings {
-	struct ring_buffer *held, *queries; /* the ring of claims is read together with `queries` */
+	struct ring_buffer *held, *queries; /* `queries` polls the ring of claims, too */
 	int held_fd, queries_fd;	    /* readable while a ring has data */
 	/* Callbacks, which the caller sets before it consumes anything. Pointers are valid only
 	 * during the call. on_query() gets a struct hf_flow_query, hf_urgent_export or
@@ -25,8 +28,8 @@ struct hf_rings {
 	void (*on_query)(void *context, const void *record, size_t size);
 	void (*on_claim)(void *context, const struct hf_claim_event *claim);
 	void *context;
-	/* Callbacks for probes that a backend has returned, and for VIP probes that have
-	 * arrived. */
+	/* Callbacks for this node's probes that a backend has sent back, and for probes that have
+	 * arrived at a VIP. */
 	void (*on_return_probe)(void *context, const struct hf_return_probe *probe);
 	void *probe_context;
 	void (*on_vip_probe)(void *context, const struct hf_vip_probe *probe);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Loads the BPF program that samples forwarded packets, hooks it into the data plane's tap (tap.h),
- * and reads its ring buffer. */
+/* Loads the BPF program that samples forwarded packets, and reads its ring buffer. The data plane
+ * reaches the program by a tail call. The "tap" (tap.h, not a TAP device) manages that call, which
+ * the sampler shares with the packet tracer. */
 #include "lbnode/dataplane/sampler.h"
 
 #include <bpf/libbpf.h>
@@ -24,8 +25,9 @@ struct hf_sampler {
 	void *context;
 };
 
-/* In a flood the ring never runs empty. So a read ends at the first sample that was made after the
- * read began. */
+/* In a flood the ring never runs empty, so a read must end by itself. Each read increments
+ * `current_round`, which the program copies into its samples. -EAGAIN stops the read at the first
+ * sample that was made after the read began. */
 static int on_sample(void *context, void *data, size_t size)
 {
 	const struct hf_sampler *s = context;
@@ -37,6 +39,7 @@ static int on_sample(void *context, void *data, size_t size)
 	return sample->round == s->bpf->bss->current_round ? -EAGAIN : 0;
 }
 
+/* The program stops sampling at this deadline, in case lbnode stops reading. */
 static void extend_timeout(struct hf_sampler *s)
 {
 	*(volatile __u64 *)&s->bpf->bss->deadline_ns =
@@ -59,6 +62,8 @@ static int load_sampler(struct hf_sampler *s)
 	const struct lb_bpf *lb = s->tap->data_plane;
 	int err = open_sampler(s);
 
+	/* Share three maps with the data plane: its counters, the current packet's metadata
+	 * (`seen`), and the filter for observed packets (`data_trace`). */
 	if (!err)
 		err = bpf_map__reuse_fd(s->bpf->maps.counters, bpf_map__fd(lb->maps.counters));
 	if (!err)
@@ -77,12 +82,15 @@ static int start_sampler(struct hf_sampler *s)
 {
 	int err = load_sampler(s);
 
+	/* The map `before` has the counters as they were before the current packet. The program
+	 * compares them to see what that packet has changed. */
 	if (!err)
 		err = hf_tap_copy_counters(s->tap, s->bpf->maps.before);
 	if (err)
 		return err;
 	extend_timeout(s);
 	s->tap->sampler = s->bpf->progs.holdfast_sample;
+	/* `next` is the program array through which the sampler tail-calls the tracer. */
 	s->tap->after_sampler = s->bpf->maps.next;
 	return hf_tap_update(s->tap);
 }

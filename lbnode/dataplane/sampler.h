@@ -14,8 +14,8 @@ struct hf_sampler;
 
 typedef void hf_sample_handler(void *context, const struct hf_sample *sample);
 
-/* Starts sampling. A tap (tap.h) can have one sampler at a time. Returns 0, or logs and returns a
- * negative errno. */
+/* Starts sampling. `tap` is the data plane's hook for programs that observe packets, and can have
+ * one sampler at a time. Returns 0, or logs and returns a negative errno. */
 int hf_sampler_open(struct hf_sampler **sampler, struct hf_tap *tap, hf_sample_handler *handler,
 		    void *context);
 /* Does nothing for NULL. */

@@ -25,7 +25,8 @@
 struct report {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;
-	struct hf_overflow_fds more_counts; /* missing if the data plane is of an earlier release */
+	/* Counters for high backend ids; an older release has no such maps. */
+	struct hf_overflow_fds more_counts;
 	FILE *out;
 	bool json;
 };
@@ -38,6 +39,8 @@ static uint64_t read_counter(struct report *s, uint32_t counter)
 	return sum;
 }
 
+/* Prints the number of flow table entries (pins) in each state. The map `layout` has the table's
+ * size. */
 static void show_flows(struct report *s)
 {
 	uint64_t count[HF_PIN_STATES + 1] = { 0 };
@@ -87,6 +90,7 @@ static void show_counters(struct report *s)
 	fprintf(s->out, s->json ? "}," : "");
 }
 
+/* Prints lbnode's own counters, of the flows that it shares with other nodes. */
 static void show_sharing(struct report *s)
 {
 	fprintf(s->out, s->json ? "\n \"sharing\": {" : "Flows shared with other nodes\n");
@@ -136,6 +140,8 @@ static void show_services(struct report *s)
 
 	fprintf(s->out, s->json ? "\n \"services\": [" : "Services\n");
 	if (table && hf_takeover_services(s->instance, HF_SERVICES_ACTIVE, table) == 0) {
+		/* Skip empty cells, and those without a protocol, which only mark an address as a
+		 * VIP. */
 		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
 			if (table->cell[i].family && table->cell[i].protocol)
 				show_service(s, &table->cell[i], shown++ == 0);
@@ -156,6 +162,7 @@ static void show_backends(struct report *s)
 		const struct hf_address address = hf_backend_entry_address(&all[id]);
 		char text[HF_ADDRESS_TEXT];
 
+		/* This id is not in use. */
 		if (all[id].encapsulation == HF_ENCAP_NONE)
 			continue;
 		hf_address_format(&address, text);
@@ -199,13 +206,14 @@ static int open_maps(struct report *s)
 						  : strerror(-*maps[i].fd));
 		return *maps[i].fd;
 	}
+	/* These two maps are optional. The extension exists only if `more_counts` has been full. */
 	s->more_counts.extension = hf_takeover_extension(s->instance, "more_counts_extension");
 	s->more_counts.base =
 		hf_bpffs_open_map(s->instance, "more_counts", sizeof(struct hf_backend_counts));
 	return 0;
 }
 
-/* Descriptors stay open: the process ends after this. */
+/* The maps' descriptors are not closed, because the process exits after this call. */
 int hf_show_statistics(FILE *out, const char *instance, bool json)
 {
 	struct report s = { .instance = instance, .out = out, .json = json };

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads the previous lbnode's flow table, backends and other tables from bpffs, so that a new
- * lbnode can continue with them. */
+/*
+ * Reads the previous lbnode's flow table, backends and other tables from bpffs, so that a new
+ * lbnode can continue with them.
+ *
+ * - The map `layout` describes the flow table: format version, size and hash key.
+ * - The map `marks` has the export states: when each flow was sent to other nodes.
+ * - The map `standings` has the member states: the state of a backend in one pool.
+ * - Other tables are stored in maps of maps (outer maps), and are opened by their kernel ids.
+ * - An extension is a larger map that was added to a hash map when that became full.
+ */
 #include "lbnode/dataplane/takeover.h"
 
 #include <bpf/bpf.h>
@@ -45,7 +53,8 @@ void hf_takeover_close(struct hf_previous_flows *previous)
 }
 
 /* Whether the previous flow table exists and is compatible. If so, stores its version and size in
- * *previous. */
+ * *previous. `layout` and the descriptors in *previous may be negative errnos; -EINVAL means that
+ * the map's values have another size. */
 static bool check_layout(const char *instance, int layout, const struct hf_layout *wanted,
 			 struct hf_previous_flows *previous)
 {
@@ -68,14 +77,16 @@ static bool check_layout(const char *instance, int layout, const struct hf_layou
 			   instance, reason);
 		return false;
 	}
+	/* Element 0 had the oldest version that can use the table. Element 1, if it exists, has the
+	 * actual version. */
 	bpf_map_lookup_elem(layout, &(__u32){ 1 }, &found);
 	previous->version = found.version;
 	previous->buckets = found.buckets;
 	return true;
 }
 
-/* Calls adopt() for each of the previous lbnode's backends. Returns their number, or -ENOENT if
- * their map is missing. */
+/* Calls adopt() for each of the previous lbnode's backends; an id without an encapsulation is
+ * unused. Returns their number, or a negative errno. */
 static int adopt_backends(const char *instance, hf_adopt_backend_callback adopt, void *context)
 {
 	int map = hf_bpffs_open_map(instance, "backends", sizeof(struct hf_backend)), count = 0;
@@ -97,6 +108,8 @@ static int adopt_backends(const char *instance, hf_adopt_backend_callback adopt,
 	return count;
 }
 
+/* Opens the previous flow table if it is compatible, and adopts its backends. Returns whether there
+ * were any backends. */
 bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 		      struct hf_previous_flows *previous, hf_adopt_backend_callback adopt,
 		      void *context)
@@ -117,8 +130,8 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 	return backends > 0;
 }
 
-/* Opens the table with this id, if its elements have this `size`. A table of another layout would
- * not fit. Returns a descriptor, and stores the number of elements in *count; or returns a negative
+/* Opens the table with this id, if its elements have `size` bytes; those of another release may
+ * not. Returns a descriptor, and stores the number of elements in *count; or returns a negative
  * errno. */
 static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t *count)
 {
@@ -138,7 +151,8 @@ static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t
 	return inner;
 }
 
-/* Stores the ids of the entries' tables in ids[key]. A missing outer map counts as empty. */
+/* Looks up the keys of `entries` in the outer map, and stores each table's id in ids[key]. A
+ * missing outer map counts as empty. */
 static int find_ids(const char *instance, const char *outer_name, struct hf_outer_entry *entries,
 		    uint32_t count, uint32_t *ids)
 {
@@ -185,6 +199,8 @@ static int mark_used_pools(const char *instance, uint32_t id, bool is_used[HF_MA
 	return err;
 }
 
+/* Finds the ids of the previous lbnode's tables. Look-ups in outer maps are slow, so only the pools
+ * that a service uses are looked up. */
 int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 {
 	struct hf_outer_entry services[] = { { .key = HF_SERVICES_ACTIVE },
@@ -238,6 +254,7 @@ int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots,
 	return -ENOMEM;
 }
 
+/* A key has the pool's id in its upper 16 bits, and the backend's in the lower ones. */
 static void read_member_states(int map, hf_member_state_callback callback, void *context)
 {
 	__u32 key, member_state;
@@ -250,7 +267,8 @@ static void read_member_states(int map, hf_member_state_callback callback, void 
 }
 
 /* Whether the map of member states can have an extension. Older releases create this map at full
- * size. An extension beside such a map predates a downgrade, and must be ignored. */
+ * size, and ignore extensions. So an extension beside a full-size map is stale: it is left from
+ * before a downgrade. */
 static bool is_growable_map(int map)
 {
 	struct bpf_map_info info = { 0 };
@@ -271,9 +289,10 @@ void hf_takeover_member_states(const char *instance, hf_member_state_callback ca
 	read_member_states(extension, callback, context);
 }
 
-/* An lbnode that died during its takeover has left it incomplete. If its program already runs on an
- * interface, the takeover is completed, otherwise it is undone. Either way, all links run one
- * program before any bpffs pin is removed. */
+/* Cleans up after an lbnode that died during its own takeover, when its program was staged: pinned
+ * in bpffs beside the one that it was to replace. If the staged program already runs on an
+ * interface, the takeover is completed, otherwise it is undone. Either way, all interfaces run the
+ * same program before any bpffs pin is removed. */
 int hf_takeover_recover(const char *instance)
 {
 	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_BPFFS_PIN);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Chains the packet sampler and the tracer behind the data plane by tail calls, and sets the gate:
- * the coarse filter that decides which packets reach them. */
+/* Chains the packet sampler and the packet tracer behind the data plane by tail calls; this chain
+ * is called the tap. Also sets the gate: the coarse filter that decides which packets reach the
+ * chain. */
 #include "lbnode/dataplane/tap.h"
 
 #include <bpf/bpf.h>
@@ -23,6 +24,8 @@ static int set_tail_call(const struct bpf_map *map, uint32_t key, const struct b
 	return bpf_map_update_elem(bpf_map__fd(map), &key, &fd, BPF_ANY);
 }
 
+/* The sampler needs all packets, so it gets a gate of zeros, which matches any. `is_on` is written
+ * last, so that no packet meets a half-written gate when it is switched on. */
 static void update_gate(const struct hf_tap *tap)
 {
 	const struct hf_trace_gate wanted =
@@ -39,6 +42,7 @@ int hf_tap_update(const struct hf_tap *tap)
 {
 	int err = tap->sampler ? set_tail_call(tap->after_sampler, 0, tap->tracer) : 0;
 
+	/* `uncommon` is the data plane's array of tail calls. */
 	if (!err)
 		err = set_tail_call(tap->data_plane->maps.uncommon, HF_PROG_TRACE,
 				    tap->sampler ?: tap->tracer);
@@ -47,6 +51,8 @@ int hf_tap_update(const struct hf_tap *tap)
 	return err;
 }
 
+/* Gives a new tracer or sampler its baseline. These programs find out what happened to a packet by
+ * comparing the data plane's counters with their own copy, `to`. */
 int hf_tap_copy_counters(const struct hf_tap *tap, const struct bpf_map *to)
 {
 	int cpus = libbpf_num_possible_cpus(), err = 0;

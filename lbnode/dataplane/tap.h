@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The tap is the data plane's one tail call for programs that observe packets (bpf/tail_calls.h).
- * The tracer and the sampler share it:
+ * The tap (not a TAP device) is the data plane's one tail call for BPF programs that observe
+ * packets. The packet tracer and the packet sampler share it:
  *
  *	data plane --> sampler --> tracer
  *
- * Either may be missing. The sampler needs all packets, so a trace's gate (its coarse filter in the
- * hot path) applies only while there is no sampler.
+ * Either may be missing. The gate is a coarse version of the tracer's filter, by which the data
+ * plane skips the tail call for most other packets. The sampler needs all packets, so the gate
+ * applies only while there is no sampler.
  */
 #ifndef HF_LBNODE_TAP_H
 #define HF_LBNODE_TAP_H
@@ -17,7 +18,7 @@ struct bpf_map;
 struct bpf_program;
 struct lb_bpf;
 
-/* The owner sets `data_plane`. tracer.c and sampler.c set the rest. */
+/* The caller sets `data_plane`. tracer.c and sampler.c set the rest. */
 struct hf_tap {
 	struct lb_bpf *data_plane;
 	const struct bpf_program *tracer, *sampler; /* NULL: not loaded */
@@ -31,8 +32,8 @@ struct hf_tap {
 /* Applies the tap's fields to the data plane. */
 int hf_tap_update(const struct hf_tap *tap);
 
-/* Copies the data plane's counters to a program's map, so that the program does not attribute all
- * earlier counts to its first packet. */
+/* Copies the data plane's counters to the map `to` of a new tracer or sampler. These programs find
+ * out what happened to a packet by comparing the counters with that copy. */
 int hf_tap_copy_counters(const struct hf_tap *tap, const struct bpf_map *to);
 
 #endif

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Loads the BPF program that traces packets, hooks it into the data plane's tap (tap.h), and reads
- * its ring buffer. */
+/* Loads the BPF program that traces packets, and reads its ring buffer. The data plane reaches the
+ * program by a tail call. The "tap" (tap.h, not a TAP device) manages that call, which the tracer
+ * shares with the packet sampler. */
 #include "lbnode/dataplane/tracer.h"
 
 #include <bpf/bpf.h>
@@ -35,7 +36,8 @@ static int on_trace_event(void *context, void *data, size_t size)
 
 	if (size < sizeof(struct hf_trace_event))
 		return 0;
-	return t->handler(t->context, data) ? 0 : -EAGAIN; /* only stops ring_buffer__consume() */
+	/* -EAGAIN is no error here; it stops ring_buffer__consume(). */
+	return t->handler(t->context, data) ? 0 : -EAGAIN;
 }
 
 static void extend_timeout(struct hf_tracer *t)
@@ -65,6 +67,8 @@ static int load_tracer(struct hf_tracer *t, struct hf_tap *tap,
 	if (err)
 		return err;
 	memcpy((void *)&t->bpf->rodata->filter, filter, sizeof(*filter));
+	/* Share four maps with the data plane: its counters, the current packet's metadata (`seen`)
+	 * and QUIC connection ID, and the gate (`data_trace`; see gate_of()). */
 	err = bpf_map__reuse_fd(t->bpf->maps.counters, bpf_map__fd(lb->maps.counters));
 	if (!err)
 		err = bpf_map__reuse_fd(t->bpf->maps.seen, bpf_map__fd(lb->maps.seen));
@@ -80,8 +84,9 @@ static int load_tracer(struct hf_tracer *t, struct hf_tap *tap,
 	return t->ring ? 0 : -errno;
 }
 
-/* Returns the coarse filter for the hot path. It prefers the client's address and port, which match
- * fewer packets than a VIP's. */
+/* Returns the gate: a coarse version of the filter, by which the data plane skips the tracer for
+ * most other packets. It has one address, as the sum of its two 64-bit halves, and one port; 0
+ * matches any. The client's are preferred, since they match fewer packets than the VIP's. */
 static struct hf_trace_gate gate_of(const struct hf_trace_filter *filter)
 {
 	const struct hf_trace_endpoint *endpoint =
@@ -103,6 +108,8 @@ int hf_tracer_open(struct hf_tracer **tracer, struct hf_tap *tap,
 	struct hf_tracer *t = calloc(1, sizeof(*t));
 	int err = t ? load_tracer(t, tap, filter) : -ENOMEM;
 
+	/* The map `before` has the counters as they were before the current packet. The program
+	 * compares them to see what happened to that packet. */
 	if (!err)
 		err = hf_tap_copy_counters(tap, t->bpf->maps.before);
 	if (!err) {

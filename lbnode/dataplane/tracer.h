@@ -11,9 +11,9 @@
 
 struct hf_tracer;
 
-/* Starts tracing the packets that match the filter. A tap (tap.h) can have one tracer at a time.
- * Tracing ends by itself if nobody reads packets for some seconds. Returns 0, or logs and returns a
- * negative errno. */
+/* Starts tracing the packets that match the filter. `tap` is the data plane's hook for programs
+ * that observe packets, and can have one tracer at a time. Tracing ends by itself if nobody reads
+ * packets for some seconds. Returns 0, or logs and returns a negative errno. */
 int hf_tracer_open(struct hf_tracer **tracer, struct hf_tap *tap,
 		   const struct hf_trace_filter *filter);
 /* Does nothing for NULL. */
