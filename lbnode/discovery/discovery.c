@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Holds the source (member file or DNS name) of each pool that discovers its backends, and carries
- * the sources' lists over to the next configuration at a reload. */
+/*
+ * Service discovery. A pool can have one **source** of backends: a member file or a DNS name. This
+ * file holds the source of each pool, and the last good list of backends that it has reported.
+ *
+ * A changed list is first built into the pools' members, and then either committed (it is now in
+ * force, and is saved to disk) or rolled back.
+ *
+ * At a reload, the lists are carried over to the next configuration. If a pool's source has
+ * changed, the pool **inherits** its old backends until the new source answers. A list is
+ * **unconfirmed** while it may be stale, because its source has not answered yet.
+ */
 #include "lbnode/discovery/discovery.h"
 
 #include <errno.h>
@@ -19,6 +28,7 @@ struct hf_discovery {
 	bool started;
 	/* The last good list of each pool's source, by pool index. */
 	struct hf_endpoint_list *lists;
+	/* By pool index; unused for pools without discovery. */
 	struct hf_source *sources;
 };
 
@@ -50,6 +60,8 @@ static struct hf_discovery *allocate_discovery(const struct hf_config *config, c
 			&config->pools[i],
 			&config->node,
 			&d->lists[i],
+			/* The source has not answered yet. `has_gap`: so it is unknown when the
+			 * changes in its first answer happened. */
 			.history.state = { .is_unconfirmed = has_source, .has_gap = true },
 		};
 	}
@@ -60,6 +72,7 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 {
 	struct hf_discovery *d = allocate_discovery(config, instance);
 
+	/* `true` also accepts the lists of older releases, which do not name their source. */
 	for (uint32_t i = 0; d && i < config->pool_count; i++)
 		if (hf_config_has_discovery(&config->pools[i].discover))
 			hf_stored_list_load(&d->sources[i], instance, true);
@@ -70,6 +83,7 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 static int copy_source_state(struct hf_source *source, const struct hf_source *old)
 {
 	source->history = old->history;
+	/* The list is stored under the pool's name, so a renamed pool must save it again. */
 	source->history.is_saved &= strcmp(source->pool->name, old->pool->name) == 0;
 	return hf_endpoint_list_set(source->list, old->list->member, old->list->count);
 }
@@ -96,23 +110,26 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 
 		merged[count] = (struct hf_endpoint){ "", b->address, b->weight, b->is_drained };
 		snprintf(merged[count].name, sizeof(merged[count].name), "%s", b->name);
+		/* A skipped backend is not counted, so the next one overwrites it. */
 		count += !b->is_backup &&
 			 !hf_pool_has_configured_backend(source->pool, &merged[count]);
 	}
 	err = hf_endpoint_list_set(source->list, merged, count);
+	/* An empty list counts as not inherited. */
 	source->history.is_inherited = source->list->count;
 	free(merged);
 	return err;
 }
 
-/* Initialises a source from the old configuration. `predecessors` are the `count` old pools whose
- * flows this pool inherits. Returns 0 or -ENOMEM. */
+/* Initialises a source from the old configuration. `predecessors` are the `count` old pools that
+ * had this pool's name or one of its services. Returns 0 or -ENOMEM; an empty list (-ENODATA) is no
+ * error. */
 static int inherit_source(struct hf_source *source, const struct hf_discovery *old,
 			  const struct hf_predecessor *predecessors, uint32_t count)
 {
 	int err = 0;
 
-	/* A pool that existed before under the same name inherits only from itself. */
+	/* A predecessor of the same name comes first. If there is one, the others are ignored. */
 	if (count && !predecessors[0].has_other_name)
 		count = 1;
 	for (uint32_t i = 0; i < count; i++) {
@@ -124,9 +141,11 @@ static int inherit_source(struct hf_source *source, const struct hf_discovery *o
 	}
 	for (uint32_t i = 0; i < count && err != -ENOMEM; i++)
 		err = inherit_backends(source, &old->sources[predecessors[i].old_pool]);
+	/* A new pool may have a list on disk from an earlier configuration. */
 	if (!count)
 		hf_stored_list_load(source, old->instance, false);
-	/* On a running node, a file from holdfast-feed is already as current as it can be. */
+	/* A member file needs no confirmation if lbnode is already running, since the file's writer
+	 * has had time to update it. A new DNS name is unconfirmed until it answers. */
 	source->history.state.is_unconfirmed = !old->started || source->pool->discover.dns;
 	return err == -ENOMEM ? err : 0;
 }
@@ -140,6 +159,7 @@ static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *ol
 	for (uint32_t i = 0; i < d->config->pool_count && !err; i++) {
 		const uint32_t first = next;
 
+		/* The predecessors are sorted by pool. Those of pool i are at [first, next). */
 		while (next < count && predecessors[next].pool == i)
 			next++;
 		if (hf_config_has_discovery(&d->config->pools[i].discover))
@@ -205,12 +225,14 @@ struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *d, 
 		struct hf_pool_members *pool = &members->pools[i];
 
 		pool->source = d->sources[i].history.state;
+		/* Backends were skipped because the pool's Maglev table is full. */
 		pool->source.is_truncated =
 			skipped && skipped[i] && pool->count >= pool->config->table_size;
 	}
 	return members;
 }
 
+/* Records that the sources' latest lists are now in force, and saves those that have changed. */
 void hf_discovery_commit(struct hf_discovery *d)
 {
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
@@ -218,6 +240,8 @@ void hf_discovery_commit(struct hf_discovery *d)
 			continue;
 		hf_endpoint_list_clear(&s->in_force);
 		s->is_changed = false;
+		/* If this list is no real answer of the source, the time of the next changes is
+		 * unknown. */
 		s->history.state.has_gap =
 			s->history.state.is_unconfirmed || s->history.is_inherited;
 		if (!s->history.is_saved)
@@ -226,6 +250,8 @@ void hf_discovery_commit(struct hf_discovery *d)
 	}
 }
 
+/* For new lists that together have too many backends: rolls back the longest uncommitted one.
+ * Returns false if there is none. */
 bool hf_discovery_reject_longest_list(struct hf_discovery *d, const char *reason)
 {
 	struct hf_source *longest = NULL;
@@ -238,6 +264,7 @@ bool hf_discovery_reject_longest_list(struct hf_discovery *d, const char *reason
 	return longest;
 }
 
+/* Returns why the pool's members may be stale, or NULL. */
 const char *hf_discovery_error(const struct hf_discovery *d, uint32_t pool)
 {
 	if (d && d->sources[pool].history.last_error[0])

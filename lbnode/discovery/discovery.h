@@ -20,14 +20,14 @@
 struct hf_discovery;
 
 /*
- * Loads the sources' lists as the previous lbnode process stored them. `config` is the
- * configuration which that process had. `config` and `instance` must outlive the result, which the
- * caller frees with hf_discovery_delete(). Returns NULL if out of memory.
+ * Loads the sources' lists from disk, where the previous lbnode process has stored them. `config`
+ * is the configuration which that process had. `config` and `instance` must outlive the result,
+ * which the caller frees with hf_discovery_delete(). Returns NULL if out of memory.
  */
 struct hf_discovery *hf_discovery_load(const struct hf_config *config, const char *instance);
 
 /* Creates the discovery state for the next configuration, with the same ownership rules as
- * hf_discovery_load(). Copies what `old` knows, and reads the member files. After
+ * hf_discovery_load(). Carries over the lists of `old`, and reads the member files. After
  * hf_discovery_start(), on_change() is called whenever the members must be rebuilt. */
 struct hf_discovery *hf_discovery_new(const struct hf_config *config,
 				      const struct hf_discovery *old,
@@ -39,14 +39,14 @@ void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
  * more afterwards. */
 void hf_discovery_delete(struct hf_discovery *discovery);
 
-/* Builds the members of all pools from the sources' last lists. For `skipped` and the result, see
- * hf_all_members_new(). */
+/* Builds the members of all pools from the sources' last lists. skipped[i] is set to the number of
+ * discovered backends that pool i can't use. The result is that of hf_all_members_new(). */
 struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *discovery,
 						  uint32_t *skipped);
 /* Records that the members last built are now in force, and saves the lists that have changed. */
 void hf_discovery_commit(struct hf_discovery *discovery);
-/* Rolls back the longest of the lists that have changed since the last commit, and logs `reason`.
- * Returns false if no list has changed. */
+/* For new lists that together have too many backends. Of the lists that have changed since the last
+ * commit, rolls back the longest, and logs `reason`. Returns false if no list has changed. */
 bool hf_discovery_reject_longest_list(struct hf_discovery *discovery, const char *reason);
 
 /* Returns why the members of the pool with this index may be outdated, or NULL. `discovery` may be

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Discovers pool members by DNS: all addresses of a name, or of the targets of its SRV records.
+ * Discovers pool members (backends) by DNS. The members are the addresses of the **targets**:
+ * either the configured name itself, or the hosts in its SRV records.
  *
- * A **round** queries all addresses of the families that this node can reach. The next round starts
- * when the first answer expires. Until then, queries that have failed are repeated in further
- * **passes**.
+ * A **round** finds the targets, and queries their addresses in each family that this node can
+ * reach. A **pass** sends all of the round's address queries that still lack an answer, and then
+ * reports the members. If a query has failed, another pass follows. The next round starts when the
+ * shortest TTL of the answers expires.
  */
 #include "lbnode/discovery/dns.h"
 
@@ -16,13 +18,15 @@
 #include "lbnode/discovery/dns_client.h"
 #include "lbnode/discovery/dns_targets.h"
 
-#define TTL_MIN	 1   /* seconds */
-#define TTL_MAX	 300 /* seconds; the cap ensures that new addresses are found in time */
+#define TTL_MIN 1   /* seconds */
+#define TTL_MAX 300 /* seconds; the cap ensures that new addresses are found in time */
+/* Delay before a failed round, or the failed queries of a pass, are tried again. */
 #define RETRY_MS 5000
 
-/* At most QUERY_WINDOW queries are sent at once, because servers drop what overflows their socket
- * buffer. Each answer allows one more query. A server may also ignore some queries, so the window
- * reopens after STALLED_MS without an answer, instead of after their full timeout. */
+/* At most QUERY_WINDOW queries are sent in a burst, because a server drops what overflows its
+ * socket buffer. Each answer allows one more query. A server may ignore some queries, and waiting
+ * for their timeouts would stall the others. So after STALLED_MS without an answer, another full
+ * burst is sent. */
 #define QUERY_WINDOW 32
 #define STALLED_MS   200
 
@@ -37,14 +41,19 @@ struct hf_dns_watcher {
 	uv_timer_t timer;		/* starts the next round or pass, or sends more queries */
 	uv_getaddrinfo_t server_lookup; /* resolves the DNS server's own name */
 	int open_handles; /* how many of `timer` and `server_lookup` are still in use */
+	/* Set by hf_dns_unwatch(); the struct is freed when `open_handles` is 0. */
 	bool closing;
-	/* State of the current round: */
+	/* State of the current round: whether any address query was answered, and whether any
+	 * answer was NXDOMAIN. */
 	bool has_answer, is_nxdomain;
-	/* uv_now() when the round's first pass ended; 0: it has not ended. */
+	/* uv_now() when the round's first pass ended, from which the TTL counts; 0: it has not
+	 * ended. */
 	uint64_t first_pass_end;
-	/* State of the current pass over the queries: */
+	/* State of the current pass: the ID of the next query to consider, and the number of
+	 * queries that await an answer. */
 	uint32_t next_query, outstanding;
 	uint32_t credit; /* number of queries that may still be sent now */
+	/* Why the last failed query of this pass has failed; empty if none has. */
 	char last_error[128];
 };
 
@@ -71,7 +80,8 @@ static const char *describe_error(const struct hf_dns_watcher *dns, int err)
 }
 
 /* Reports a round that has found no members, and schedules a retry. `failure` is the error of a
- * query; NULL or "" means that all queries were answered. */
+ * query. If it is NULL or "", all queries were answered, and `err` is the reason: -ENODATA means
+ * that the name really has no members. */
 static void end_round_without_members(struct hf_dns_watcher *dns, const char *failure, int err)
 {
 	if (failure && failure[0]) {
@@ -110,12 +120,14 @@ static void end_pass(struct hf_dns_watcher *dns)
 		uv_timer_start(&dns->timer, on_round_timer, expires - MIN(expires, now), 0);
 }
 
+/* Sends as many of the pass's queries as `credit` allows. Ends the pass when all have been sent and
+ * have finished. */
 static void send_queries(uv_timer_t *timer)
 {
 	struct hf_dns_watcher *dns = timer->data;
 	const uint32_t count = dns->targets.count * HF_DNS_FAMILIES;
 
-	if (!dns->credit) /* no answer has come for STALLED_MS */
+	if (!dns->credit) /* the window is used up, and no answer has come for STALLED_MS */
 		dns->credit = QUERY_WINDOW;
 	for (; dns->credit && dns->next_query < count; dns->next_query++) {
 		const struct hf_dns_target *t =
@@ -145,8 +157,8 @@ static void start_pass(uv_timer_t *timer)
 	send_queries(timer);
 }
 
-/* Schedules address queries for all targets. `err` is the result of setting the targets; an error
- * ends the round. */
+/* Marks the address queries of all targets as pending, and schedules the round's first pass. `err`
+ * is the result of finding the targets; an error ends the round instead. */
 static void query_targets(struct hf_dns_watcher *dns, int err)
 {
 	if (err) {
@@ -228,8 +240,8 @@ static void on_server_resolved(uv_getaddrinfo_t *request, int status, struct add
 	uv_freeaddrinfo(addresses);
 }
 
-/* Looks up the configured DNS server through the system's resolver, since it may be given by
- * name. */
+/* The configured DNS server may be given by name. Resolves that name through the system's
+ * resolver. */
 static void resolve_server(struct hf_dns_watcher *dns, const char *text)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };
@@ -244,6 +256,7 @@ static void resolve_server(struct hf_dns_watcher *dns, const char *text)
 		fail_and_retry(dns, "the DNS server can't be looked up");
 }
 
+/* Starts a round. If the pool names its own DNS server, looks that server up first. */
 static void on_round_timer(uv_timer_t *timer)
 {
 	struct hf_dns_watcher *dns = timer->data;

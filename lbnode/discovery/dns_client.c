@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A DNS client on top of c-ares and libuv. It has one c-ares channel for each transport (UDP with
- * EDNS, plain UDP, TCP), and moves a query to the next transport if it fails or its answer may be
- * truncated. */
+/* A DNS client on top of c-ares and libuv. It has one c-ares channel for each transport. A query is
+ * first sent over UDP with EDNS, and if that fails, over plain UDP. Some servers omit records from
+ * a UDP answer without setting the TC bit. So a UDP answer that may be incomplete is confirmed over
+ * TCP. */
 #include "lbnode/discovery/dns_client.h"
 
 #include <ares.h>
@@ -40,6 +41,7 @@ struct socket_watch {
 	struct socket_watch *next;
 };
 
+/* A query in progress. */
 struct question {
 	struct hf_dns_client *dns;
 	uint32_t id;
@@ -89,6 +91,8 @@ static void set_timeout(struct hf_dns_client *dns)
 	uv_timer_start(&dns->timeout, on_timeout, wait.tv_sec * 1000 + wait.tv_usec / 1000 + 1, 0);
 }
 
+/* Called by c-ares to say which events it awaits on a socket. Neither event means that the socket
+ * is being closed. */
 static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int writable)
 {
 	struct hf_dns_client *dns = context;
@@ -141,9 +145,9 @@ static int count_records(const uint8_t *answer, int length)
 	return ns_initparse(answer, length, &message) < 0 ? 0 : ns_msg_count(message, ns_s_an);
 }
 
-/* Whether the server may have omitted records: it has ignored EDNS, or the datagram is more than
- * half full. An answer longer than a datagram is complete: it had TC set, so c-ares has fetched it
- * over TCP. */
+/* Whether the server may have omitted records from a UDP answer. That is assumed if it has ignored
+ * EDNS (the answer has no OPT record), or if the datagram is more than half full. An answer longer
+ * than EDNS_SIZE is complete, since c-ares can only have fetched it over TCP. */
 static bool may_be_truncated(const uint8_t *answer, int length)
 {
 	ns_msg message;
@@ -223,8 +227,8 @@ static void handle_dns_answer(struct question *q, int status, const uint8_t *ans
 }
 
 /*
- * Only names without a dot use the search list of resolv.conf. For other names, a wildcard in a
- * search domain would answer once the name is gone.
+ * A name with a dot is queried as it is. Only other names use the search list of resolv.conf.
+ * Otherwise, once a name is deleted, a wildcard in a search domain could answer for it.
  *
  * From version 1.28 on, c-ares passes a parsed record to the callback; older versions pass the raw
  * packet.
@@ -335,8 +339,8 @@ static void close_channels(struct hf_dns_client *dns)
 	}
 }
 
-/* c-ares reads resolv.conf only when a channel is created, so a change of the file needs new
- * channels. */
+/* Reopens the channels if resolv.conf has changed, because c-ares reads that file only when a
+ * channel is created. Returns whether the channels are open. */
 bool hf_dns_client_prepare(struct hf_dns_client *dns)
 {
 	struct stat file_stat = { 0 };
@@ -355,8 +359,9 @@ bool hf_dns_client_prepare(struct hf_dns_client *dns)
 	return false;
 }
 
-/* Passes c-ares as many of the server's addresses as fit the buffer, since some may be of a family
- * that this node lacks. */
+/* Makes all channels use this server, and returns whether that succeeded. c-ares gets as many of
+ * the server's addresses as fit the buffer, since this node may be unable to reach one of the
+ * address families. */
 bool hf_dns_client_set_server(struct hf_dns_client *dns, const struct addrinfo *addresses,
 			      uint16_t port)
 {

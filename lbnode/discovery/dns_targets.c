@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Parses SRV, A and AAAA answers, and turns the addresses of the targets (the names that were
- * looked up) into a weighted list of pool members. */
+/*
+ * Parses SRV, A and AAAA answers, and turns them into a weighted list of pool members (backends).
+ * The members are the addresses of the **targets**: either the hosts in SRV records, or a single
+ * configured name. An SRV target's weight is divided among its addresses. A single name has weight
+ * 0, which gives each address the default weight.
+ *
+ * **Inherited** members were known before these lookups began. They stay in the list while a target
+ * that they may belong to has no answer.
+ */
 #include "lbnode/discovery/dns_targets.h"
 
 #include <errno.h>
@@ -15,7 +22,7 @@
 /* Offsets in a SRV record (RFC 2782). */
 enum { SRV_PRIORITY = 0, SRV_WEIGHT = 2, SRV_TARGET = 6 };
 
-#define ROUNDED_WEIGHT_MIN 25 /* from this weight on, rounding changes it by at most 2 % */
+#define ROUNDED_WEIGHT_MIN 25 /* rounding changes a weight of at least this by at most 2 % */
 
 static void free_targets(struct hf_dns_target *list, uint32_t count)
 {
@@ -81,8 +88,9 @@ int hf_dns_targets_set_name(struct hf_dns_targets *t, const char *name)
 	return 0;
 }
 
-/* Finds the answer's next record of a type, starting at index *next. Also lowers t->ttl to the TTL
- * of each record that it passes. */
+/* Finds the answer's next record of a type, starting at index *next, and returns whether there is
+ * one. Skips SRV records that are too short. Also lowers t->ttl to the TTL of each record that it
+ * reads. */
 static bool next_record(struct hf_dns_targets *t, ns_msg *message, ns_type type, int *next,
 			ns_rr *rr)
 {
@@ -147,6 +155,7 @@ int hf_dns_targets_parse_srv(struct hf_dns_targets *t, const uint8_t *answer, in
 	return err;
 }
 
+/* Replaces a target's addresses of one family. A NULL `answer` means that the name has none. */
 int hf_dns_targets_parse_addresses(struct hf_dns_targets *t, uint32_t target,
 				   enum hf_dns_family family, const uint8_t *answer, int length)
 {
@@ -167,6 +176,7 @@ int hf_dns_targets_parse_addresses(struct hf_dns_targets *t, uint32_t target,
 		if (ns_rr_rdlen(rr) != hf_address_length(address->family))
 			continue;
 		memcpy(address->word, ns_rr_rdata(rr), ns_rr_rdlen(rr));
+		/* An unroutable address is not counted, so the next one overwrites it. */
 		parsed.count += hf_address_is_routable(address);
 	}
 	free(to->address);
@@ -179,9 +189,10 @@ static uint32_t count_target_addresses(const struct hf_dns_target *target)
 	return target->addresses[HF_DNS_IPV4].count + target->addresses[HF_DNS_IPV6].count;
 }
 
-/* Returns the smallest factor for all weights that lets each target's weight be divided among its
- * addresses, as far as the maximum weight allows. A weight of 1, for example, can't be divided
- * between two addresses. */
+/* Weights are integers, so a target's weight may not divide among its addresses: a weight of 1
+ * can't be split between two. All weights are therefore multiplied by a common factor. Returns the
+ * smallest factor with which each division is exact or nearly so. Stops earlier if a weight would
+ * exceed the maximum. */
 static uint32_t find_weight_factor(const struct hf_dns_targets *t)
 {
 	for (uint32_t factor = 1;; factor++) {
@@ -242,8 +253,8 @@ static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, b
 	return kept;
 }
 
-/* Drops inherited members, except those that may belong to a target whose query has no answer
- * yet. */
+/* Drops the inherited members that are no longer needed. One stays only if a query of its address
+ * family is still unanswered, and it is not among the `count` sorted members in `known`. */
 static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *known,
 			    uint32_t count)
 {
@@ -264,6 +275,8 @@ static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *
 	t->inherited.count = kept;
 }
 
+/* Replaces `members` with the targets' addresses and the remaining inherited members. Returns 0,
+ * -ENODATA if the targets have no addresses, or -ENOMEM. */
 int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list *members)
 {
 	struct hf_endpoint *all, *end;
@@ -281,6 +294,7 @@ int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list 
 	factor = find_weight_factor(t);
 	for (uint32_t i = 0; i < target_count; i++)
 		end = append_target_members(&t->target[i], factor, end);
+	/* Only SRV targets have weights to add up. */
 	count = merge_duplicate_members(all, count, t->target[0].weight);
 	prune_inherited(t, all, count);
 	for (uint32_t i = 0; i < t->inherited.count; i++)

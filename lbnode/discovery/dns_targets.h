@@ -26,7 +26,9 @@ enum hf_dns_family { HF_DNS_IPV4, HF_DNS_IPV6, HF_DNS_FAMILIES };
 
 struct hf_dns_target {
 	char *name;
-	uint32_t weight; /* shared among all its addresses; 0: each has the default weight */
+	/* The SRV weight, which its addresses share; 0: no SRV target, so each address has the
+	 * default weight. */
+	uint32_t weight;
 	struct hf_dns_addresses addresses[HF_DNS_FAMILIES];
 };
 
@@ -34,13 +36,14 @@ struct hf_dns_target {
 struct hf_dns_targets {
 	struct hf_dns_target *target; /* sorted by name */
 	uint32_t count;
-	/* Members that a previous resolver process found, and whose targets are not known yet. */
+	/* Members that were known before these lookups began. They stay in the member list while a
+	 * target that they may belong to has no answer. */
 	struct hf_endpoint_list inherited;
 	uint32_t ttl;	   /* seconds; the minimum over the records that were parsed */
 	bool is_truncated; /* the last member list was cut to HF_DNS_MEMBERS_MAX */
 };
 
-/* Set the targets to a single name, or to those of an SRV answer. These two functions and
+/* These two functions set the targets: to a single name, or to the hosts in an SRV answer. They and
  * hf_dns_targets_parse_addresses() return 0, -EBADMSG or -ENOMEM. An error leaves names and
  * addresses unchanged. */
 int hf_dns_targets_set_name(struct hf_dns_targets *targets, const char *name);
@@ -49,8 +52,8 @@ int hf_dns_targets_parse_srv(struct hf_dns_targets *targets, const uint8_t *answ
 int hf_dns_targets_parse_addresses(struct hf_dns_targets *targets, uint32_t target,
 				   enum hf_dns_family family, const uint8_t *answer, int length);
 
-/* Replaces `members` with the targets' addresses, at most HF_DNS_MEMBERS_MAX. Returns the same
- * values as hf_endpoint_list_set(). */
+/* Replaces `members` with the targets' addresses, at most HF_DNS_MEMBERS_MAX. Returns 0, -ENODATA
+ * if there are no addresses, or -ENOMEM. */
 int hf_dns_targets_to_members(struct hf_dns_targets *targets, struct hf_endpoint_list *members);
 
 void hf_dns_targets_clear(struct hf_dns_targets *targets);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Watches a member file (a list of a pool's backends), and the status file that holdfast-feed
- * writes beside it. Both are polled, so they may be replaced, be missing for a while, or lie on any
- * file system.
+ * Watches a member file: a list of a pool's backends, which an operator or holdfast-feed writes.
+ * holdfast-feed ("the feed") copies the list from an upstream such as Kubernetes, and writes a
+ * status file beside it. Both files are polled, so they may be replaced, be missing for a while, or
+ * lie on any file system.
  *
- * holdfast-feed leaves the member file unchanged while its own source fails or is empty, and across
- * a reboot. So only the status file shows whether the member file is current.
+ * The feed leaves the member file unchanged while its upstream fails or is empty, and across a
+ * reboot. So only the status file shows whether the member file is current. A list is **confirmed**
+ * once it is known to be current.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -32,8 +34,10 @@ static void mark_confirmed(struct hf_source *source)
 	hf_source_set_state(source, state);
 }
 
-/* Handles a file without members. That is accepted if the file only adds to configured backends,
- * and no outdated members stay in use as a result. */
+/* Handles a file without members. The empty list is accepted if the pool also has configured
+ * backends, and the source has no members of its own to lose: its list is empty, or only inherited
+ * from the pool's previous source. Otherwise the usual rule for an empty answer applies: the last
+ * list stays, unless the pool allows an empty one. */
 static void handle_empty_file(struct hf_source *source, const char *reason)
 {
 	const struct hf_config_pool *pool = source->pool;
@@ -44,8 +48,9 @@ static void handle_empty_file(struct hf_source *source, const char *reason)
 		hf_source_set_empty(source, reason);
 }
 
-/* Reads the feed's status file. Returns whether the feed's own source has answered, with members or
- * with an empty list. After any other error its last answer stays in force. */
+/* Reads the feed's status file, and updates `is_feed_empty`. Returns whether the feed's upstream
+ * has answered, with members or with an empty list. Returns false and changes nothing if there is
+ * no status file, or it reports another error. */
 static bool read_feed_status(struct hf_source *source)
 {
 	struct hf_source_history *history = &source->history;
@@ -54,11 +59,13 @@ static bool read_feed_status(struct hf_source *source)
 	if (!hf_feed_file_read(source->pool->discover.file, &status) ||
 	    (status.error[0] && !hf_feed_status_is_empty(&status)))
 		return false;
+	/* The flag is stored on disk with the list, so a change of it must be saved. */
 	history->is_saved &= history->is_feed_empty == hf_feed_status_is_empty(&status);
 	history->is_feed_empty = hf_feed_status_is_empty(&status);
 	return true;
 }
 
+/* Reads the member file and the status file, and passes the members or the error to the source. */
 void hf_file_source_read(struct hf_source *source)
 {
 	const char *path = source->pool->discover.file;
@@ -75,6 +82,8 @@ void hf_file_source_read(struct hf_source *source)
 		hf_source_fail(source, reason);
 	else
 		hf_source_set_members(source, list.member, list.count, "");
+	/* An operator's file is current as soon as it can be read. A feed's file may be from before
+	 * a reboot. */
 	if ((!err || err == -ENODATA) && !hf_feed_file_is_generated(path))
 		mark_confirmed(source);
 	hf_endpoint_list_clear(&list);
@@ -87,9 +96,12 @@ static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *b
 
 	(void)before;
 	(void)now;
+	/* `status` is 0 if the file exists. A newly written file supersedes an earlier status of
+	 * "no members". */
 	if (!status && source->history.is_feed_empty)
 		source->history.is_feed_empty = source->history.is_saved = false;
 	hf_file_source_read(source);
+	/* A file that was just written is current. */
 	if (!status && !source->history.last_error[0])
 		mark_confirmed(source);
 }

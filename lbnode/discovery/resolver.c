@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The lbnode side of DNS discovery. Sends the names to watch to the unprivileged resolver process,
- * and passes the addresses that it reports to the pools' sources (source.h). */
+/* The lbnode side of DNS discovery. DNS answers are untrusted, so an unprivileged resolver process
+ * parses them. This file sends that process the names to watch, and passes the addresses that it
+ * reports to the pools' **sources** (source.h), which hold each pool's list of discovered backends.
+ * The process runs while there are names to watch. */
 #include "lbnode/discovery/resolver.h"
 
 #include <errno.h>
@@ -16,17 +18,23 @@
 
 #define RESTART_DELAY_MS 1000 /* from the exit of a resolver process to the next start */
 
+/* A pool's DNS name that the resolver process is to watch. */
 struct hf_dns_source {
 	struct hf_source *source;
+	/* Identifies the name in messages, as their `number`. */
 	uint32_t id;
+	/* Sends the request to watch the name, and sends it again after a failure. */
 	uv_timer_t watch_timer;
 	LIST_ENTRY(hf_dns_source) link;
 };
 
 static struct hf_child *resolver; /* NULL: the process is not running */
-/* DNS sources of all configurations; two exist during a reload. */
+/* The watched names of all configurations. During a reload, the old and the new configuration both
+ * have some. */
 static LIST_HEAD(, hf_dns_source) sources;
 
+/* Converts an address from a protobuf message. Returns false if it is not valid as a pool
+ * member. */
 bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint)
 {
 	*endpoint = (struct hf_endpoint){ .weight = from->weight };
@@ -62,6 +70,8 @@ static void on_resolved(void *unused, const ProtobufCMessage *base)
 		dns = LIST_NEXT(dns, link);
 	if (!dns)
 		return; /* the name is no longer watched */
+	/* `is_empty`: the server says that there are no members. `failed` is the text of an error,
+	 * or "". */
 	if (message->is_empty)
 		hf_source_set_empty(dns->source, message->failed);
 	else if (!message->n_addresses)
@@ -88,6 +98,7 @@ Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoin
 {
 	Holdfast__ResolvedAddress **list, *addresses;
 
+	/* One allocation holds the pointers, followed by the structs that they point to. */
 	list = calloc(count + 1, sizeof(Holdfast__ResolvedAddress *) + sizeof(*addresses));
 	if (!list)
 		return NULL;
@@ -102,6 +113,8 @@ Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoin
 	return list;
 }
 
+/* Requests that the resolver process watch ("follow") the name. Includes the last known members, so
+ * that a failed query does not remove them. */
 static int send_watch_request(const struct hf_dns_source *dns)
 {
 	const struct hf_config_discover *discover = &dns->source->pool->discover;
@@ -154,6 +167,7 @@ struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loo
 	return dns;
 }
 
+/* Stops watching the name. Stops the resolver process if that was the last name. */
 void hf_dns_source_delete(struct hf_dns_source *dns)
 {
 	Holdfast__ToResolver message = HOLDFAST__TO_RESOLVER__INIT;

@@ -16,10 +16,11 @@
 /* The main function of the resolver process. Returns the exit status. */
 int hf_resolver_main(void);
 
-/* Converts addresses and weights to a list for a protobuf message. The list points into
- * `endpoints`, and the caller frees it. Returns NULL if out of memory. */
+/* Converts addresses and weights to a list for a protobuf message. The caller frees the list with
+ * free(). It points into `endpoints`, which must outlive it. Returns NULL if out of memory. */
 Holdfast__ResolvedAddress **hf_resolved_encode(const struct hf_endpoint *endpoints, uint32_t count);
-/* Converts one address of a message back. Returns false if it is not valid as a pool member. */
+/* Converts one address of a protobuf message to an endpoint. Returns false if it is not valid as a
+ * pool member. */
 bool hf_resolved_decode(const Holdfast__ResolvedAddress *from, struct hf_endpoint *endpoint);
 
 #endif

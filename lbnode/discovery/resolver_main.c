@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The main loop of the unprivileged resolver process (resolver.h). It watches the DNS names that
- * lbnode requests, and reports their addresses back. Requests come from lbnode, and are trusted. */
+/* The main loop of the unprivileged resolver process (resolver.h). It watches DNS names for lbnode,
+ * and reports their addresses as pool members (backends). lbnode sends two kinds of request:
+ * `follow` starts watching a name, and `leave` stops it. A name is identified by its `number`.
+ * Requests are trusted. If memory runs out, the process aborts, and lbnode restarts it. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -19,6 +21,8 @@ struct watched_name {
 
 static struct watched_name *names;
 
+/* Sends the name's members to lbnode. `reason` says why some or all could not be looked up, or is
+ * "". */
 static void report_members(void *context, const struct hf_endpoint *endpoints, uint32_t count,
 			   const char *reason)
 {
@@ -35,6 +39,7 @@ static void report_members(void *context, const struct hf_endpoint *endpoints, u
 	free(message.addresses);
 }
 
+/* Reports that the DNS server says that the name has no members. */
 static void report_empty(void *context, const char *reason)
 {
 	const struct watched_name *w = context;
@@ -46,6 +51,7 @@ static void report_empty(void *context, const char *reason)
 	hf_child_send_to_parent(&message.base);
 }
 
+/* Decodes the members that lbnode already has. They stay in use where a query fails. */
 static void decode_last_known(const Holdfast__FollowName *request,
 			      struct hf_endpoint_list *last_known)
 {

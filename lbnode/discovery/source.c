@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Applies the answers and failures of a discovery source (member file or DNS name) to its list of
- * pool members. After a failure, the last good list stays in use. */
+/*
+ * Applies the answers and failures of a pool's discovery source (a member file or a DNS name) to
+ * its list of members (backends). After a failure, the last good list stays in use.
+ *
+ * The flags in `history` qualify that list:
+ * - is_unconfirmed: the list is not yet known to be current.
+ * - is_empty: the source reports no members, so its last ones stay in use.
+ * - is_inherited: the list holds the backends from before the pool got this source.
+ * - is_feed_empty: holdfast-feed, which writes the member file, has found no members, and has left
+ *   the file unchanged.
+ * - is_saved: the copy of the list on disk is up to date.
+ */
 #include "lbnode/discovery/source.h"
 
 #include <errno.h>
@@ -9,8 +19,8 @@
 
 #include "lib/base/log.h"
 
-/* If a source has failed for longer than this, the changes in its next answer do not count as
- * recent. */
+/* If a source has failed for longer than this, the changes in its next answer may have happened
+ * long ago. `has_gap` records that. */
 #define GAP_MS 60000
 
 static const char *source_name(const struct hf_source *source)
@@ -38,8 +48,8 @@ void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
 		hf_discovery_notify_change(source->discovery);
 }
 
-/* Records that the source has answered. That confirms a DNS source. Files are confirmed in
- * file_source.c, since a file that holdfast-feed has written may be stale. */
+/* Records that the source has answered. An answer from DNS confirms that the list is current. A
+ * member file may be stale although it can be read, so file_source.c confirms files. */
 static void record_answer(struct hf_source *source, bool is_empty)
 {
 	struct hf_source_state state = source->history.state;
@@ -50,8 +60,8 @@ static void record_answer(struct hf_source *source, bool is_empty)
 	hf_source_set_state(source, state);
 }
 
-/* Makes `next` the source's list, and takes ownership of it. Saves the list in force for a
- * rollback. */
+/* Makes `next` the source's list, and takes ownership of it. The first change since the last commit
+ * saves the old list in `in_force`, for a rollback. */
 static void replace_list(struct hf_source *source, struct hf_endpoint_list *next)
 {
 	struct hf_source_history *history = &source->history;
@@ -68,6 +78,8 @@ static void replace_list(struct hf_source *source, struct hf_endpoint_list *next
 	*source->list = *next;
 }
 
+/* Applies a list that the source has reported. `reason` is "" if all members are fresh, and
+ * otherwise says why some are stale. */
 void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *endpoints,
 			   uint32_t count, const char *reason)
 {
@@ -95,11 +107,13 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 		source->history.is_inherited = source->history.is_saved = false;
 		hf_discovery_notify_change(source->discovery);
 	}
+	/* If the feed has found no members, any in this list come from the stale file. */
 	record_answer(source, source->history.is_feed_empty && count);
 }
 
-/* A mistyped name also has no members. So an empty answer from a new source does not end the use of
- * the pool's old backends. */
+/* Handles the answer that there are no members. Unless the pool allows that, it is logged as a
+ * failure, and the last list stays. For a new source it does not even count as an answer, since the
+ * name may be mistyped. */
 void hf_source_set_empty(struct hf_source *source, const char *reason)
 {
 	if (source->pool->discover.allows_empty) {
@@ -121,6 +135,7 @@ void hf_source_fail(struct hf_source *source, const char *reason)
 		   source->pool->name, source_name(source), reason, source->list->count);
 }
 
+/* Restores the list that is in force, because the new one can't be applied. */
 void hf_source_rollback(struct hf_source *source, const char *reason)
 {
 	hf_endpoint_list_clear(source->list);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The source of a pool's discovered members: a member file or a DNS name. Internal to this
- * folder. */
+/* The source of a pool's discovered members (backends): a member file or a DNS name. A member file
+ * may be written by holdfast-feed ("the feed"), which copies it from an upstream such as
+ * Kubernetes. A new list from the source takes effect when it is committed, and until then can be
+ * rolled back. Internal to this folder. */
 #ifndef HF_LBNODE_DISCOVERY_SOURCE_H
 #define HF_LBNODE_DISCOVERY_SOURCE_H
 
@@ -9,12 +11,14 @@
 /* The part of a source's state that survives reloads. */
 struct hf_source_history {
 	struct hf_source_state state;
-	/* The source has never answered, so its list holds the pool's old backends. */
+	/* The pool's source was changed, and the new one has not answered yet. So the list holds
+	 * the pool's old backends. */
 	bool is_inherited;
-	bool is_feed_empty;   /* the last answer of the feed that writes the file had no members */
-	bool is_saved;	      /* the stored list is up to date */
-	char last_error[128]; /* why the source fails, as logged; empty if it works */
-	struct hf_ms failing_since; /* 0: the source answers, even if with no members */
+	bool is_feed_empty;   /* the feed's upstream has no members, so the member file is stale */
+	bool is_saved;	      /* the copy of the list on disk is up to date */
+	char last_error[128]; /* why the source fails, as last logged; empty if it works */
+	/* When the current failure began; 0: the source answers, even if with no members. */
+	struct hf_ms failing_since;
 };
 
 /* Where one pool's members come from. */
@@ -23,7 +27,8 @@ struct hf_source {
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
 	struct hf_endpoint_list *list; /* the source's last good list */
-	/* The list that is still in force, valid while `is_changed`. */
+	/* `is_changed` means that `list` is not committed yet. `in_force` then holds the previous
+	 * list, for a rollback. */
 	struct hf_endpoint_list in_force;
 	bool is_changed;
 	struct hf_source_history history;
@@ -36,7 +41,7 @@ void hf_discovery_notify_change(struct hf_discovery *discovery);
 
 /* source.c */
 /* Replaces the source's list with the reported members, if they differ. `endpoints` is copied.
- * `reason` is "", or says why some of them are only last known members that may be gone. */
+ * `reason` is "" if all members are fresh, and otherwise says why some are stale. */
 void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *endpoints,
 			   uint32_t count, const char *reason);
 /* Handles the answer that there are no members. That counts as a failure unless the pool allows an
@@ -44,14 +49,15 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 void hf_source_set_empty(struct hf_source *source, const char *reason);
 /* Records that the source has failed. Each new reason is logged once. */
 void hf_source_fail(struct hf_source *source, const char *reason);
-/* Sets the state that is passed on with the pool's members, and triggers a rebuild if needed. */
+/* Sets the flags that say how far the list can be trusted. Triggers a rebuild of the pools' members
+ * if `is_empty` or `is_unconfirmed` has changed. */
 void hf_source_set_state(struct hf_source *source, struct hf_source_state state);
 /* Restores the list that is in force, because the new one can't be applied. */
 void hf_source_rollback(struct hf_source *source, const char *reason);
 
 /* stored_list.c */
 void hf_stored_list_save(const struct hf_source *source, const char *instance);
-/* Loads the pool's stored list if it came from this source. Older releases did not record the
+/* Loads the pool's list from disk if it came from this source. Older releases did not record the
  * source; their lists are loaded only with `accept_unlabelled`. */
 void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Saves and loads the last member list of a discovery source, in /var/lib/holdfast. The file has
- * the format of a member file. Comments at its top name the source and give its flags
- * (docs/internals/formats.md).
+ * Saves the last list of backends from a pool's discovery source (a member file or a DNS name) in
+ * /var/lib/holdfast, and loads it after a restart. The stored file has the format of a member file.
+ * Comment lines at its top name the source and give two flags (docs/internals/formats.md).
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,9 +12,11 @@
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 
-#define SOURCE_PREFIX  "# source: "
+#define SOURCE_PREFIX "# source: "
+/* The list holds the backends from before the pool got this source, which has not answered yet. */
 #define INHERITED_LINE "# carried\n"
-#define EMPTY_LINE     "# empty\n"
+/* holdfast-feed, which writes the member file, has last found no members, so the list is stale. */
+#define EMPTY_LINE "# empty\n"
 
 #define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
 
@@ -52,6 +54,8 @@ static bool is_from_source(const char *text, const struct hf_config_discover *di
 	return strncmp(text, header, length) == 0 && text[length] == '\n';
 }
 
+/* Loads the pool's stored list if it came from the same source. Older releases wrote no source
+ * line; their lists are loaded only with `accept_unlabelled`. */
 void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled)
 {
 	struct hf_source_history *history = &source->history;

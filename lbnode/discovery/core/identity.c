@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Hashes a backend's tunnel endpoint. The hash key is fixed, so all nodes get the same identity. */
+/* Computes a backend's identity, by which nodes refer to it: a hash of its tunnel endpoint. The
+ * hash key is fixed, so all nodes get the same identity. A backend without a tunnel is hashed like
+ * one with IPIP. */
 #include "lbnode/discovery/core/identity.h"
 
 #include <sodium.h>

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Merges the configured backends of each pool with the discovered ones into one list of members. */
+/* Builds each pool's list of **members**: the backends in its configuration, followed by those that
+ * a file or DNS has reported (discovered backends, or "endpoints"). A configured backend takes
+ * precedence over a discovered one with the same name or address. */
 #include "lbnode/discovery/core/members.h"
 
 #include <stdio.h>
@@ -19,6 +21,8 @@ bool hf_pool_has_configured_backend(const struct hf_config_pool *pool,
 	return false;
 }
 
+/* Whether the node can send tunnels to addresses of that family, 4 or 6. An address with family 0
+ * is not configured. */
 bool hf_node_has_tunnel_source(const struct hf_config_node *node, uint32_t family)
 {
 	if (!node->source_ipv4.address.family && !node->source_ipv6.address.family)
@@ -33,8 +37,9 @@ static struct hf_pool_member make_member(const struct hf_config_pool *pool, cons
 		.address = *address,
 		.weight = weight,
 		.encapsulation = pool->encapsulation,
-		/* The identity uses the pool's encapsulation, so that a backend keeps its health
-		 * state if its own encapsulation changes. */
+		/* The identity is the hash by which nodes refer to the backend. It uses the pool's
+		 * encapsulation, so that a backend keeps its health state if its own encapsulation
+		 * changes. */
 		.identity = hf_backend_identity(address, pool->encapsulation, pool->gue_port),
 	};
 
@@ -49,6 +54,7 @@ struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
 		make_member(pool, endpoint->name, &endpoint->address, endpoint->weight);
 
 	m.is_drained = endpoint->is_drained;
+	/* The backend's IDs in QUIC connection IDs and in cookies are derived from its name. */
 	hf_server_id_of_name(endpoint->name, m.server_id);
 	if (pool->cookie_bits)
 		m.cookie_id = hf_cookie_id_of_name(endpoint->name, pool->cookie_bits);
@@ -100,6 +106,8 @@ static bool init_pool(struct hf_pool_members *pool, const struct hf_config_pool 
 	return pool->member;
 }
 
+/* Builds the members of all pools. lists[i] has the discovered backends of pool i, and skipped[i]
+ * is set to how many of them are unusable. Both arrays may be NULL. */
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
 					  const struct hf_endpoint_list *lists, uint32_t *skipped)
 {

@@ -17,17 +17,23 @@
 #include "lib/config/config.h"
 #include "lib/discovery/endpoint_list.h"
 
-/* What is known about a member that was removed from its pool's list (removed.h). A fallback is a
- * removed member that serves again because the list has no usable one. */
+/* What is known about a member that was removed from its pool's list (removed.h). It is retained
+ * for a while, since it may still have flows. A **fallback** is a removed member that gets new
+ * flows again, because no listed member is usable. */
 struct hf_removal {
 	struct hf_ms removed_at;
+	/* The removed member is forgotten after this time. */
 	struct hf_ms retain_until;
-	struct hf_ms fallback_until; /* 0: the removal was not observed when it happened */
+	/* Until when it can be a fallback; 0: this node did not see when the member was removed. */
+	struct hf_ms fallback_until;
 	/* hf_config_check_digest() of the member's health check at its removal. */
 	uint64_t check_digest;
-	bool is_dropped_by_source; /* the pool's current source was seen to drop the member */
-	bool can_be_fallback; /* the member came from the current source, and could still serve */
-	/* Another node used it as a fallback when this node learned of it. */
+	/* This node saw the pool's current discovery source drop the member. */
+	bool is_dropped_by_source;
+	/* The member came from the pool's current discovery source, and can still be checked and
+	 * used. */
+	bool can_be_fallback;
+	/* When this node learned of the removed member, another node was using it as a fallback. */
 	bool is_in_use_elsewhere;
 	bool has_flows; /* the member has flows on this node */
 };
@@ -38,8 +44,11 @@ struct hf_pool_member {
 	uint32_t port;	 /* the port of the backend's service; 0: the same as the VIP's */
 	uint32_t weight; /* the configured or discovered weight, at least 1 */
 	bool is_drained; /* marked as drained by its source or the configuration */
-	bool is_backup, is_unchecked; /* as in struct hf_config_backend */
-	/* The backend is a node, and gets a tunnel although it is configured for direct routing. */
+	/* `is_backup`: the member is a standby for the others. `is_unchecked`: it gets no health
+	 * checks. */
+	bool is_backup, is_unchecked;
+	/* The backend's machine is also a load balancer node. It gets a tunnel although it is
+	 * configured for direct routing. */
 	bool is_tunnelled_as_node;
 	enum hf_config_encapsulation encapsulation;
 	uint64_t identity; /* hash of its tunnel endpoint (lbnode/discovery/core/identity.h) */
@@ -48,21 +57,25 @@ struct hf_pool_member {
 	uint32_t cookie_id; /* identifies the backend in cookies */
 	bool is_removed;
 	bool has_just_changed; /* the member was just added by its source, or just removed */
+	/* Valid only if `is_removed`. */
 	struct hf_removal removal;
 };
 
-/* How far a pool's discovered members can be trusted. */
+/* How far the list from a pool's discovery source (a file or a DNS name) can be trusted. */
 struct hf_source_state {
 	bool is_empty;	     /* the source reports no members, so its last ones are used */
 	bool is_unconfirmed; /* the source has not answered since this node started */
 	bool is_truncated;   /* the pool's Maglev table has too few slots for all members */
-	bool has_gap;	     /* changes since the previous list may have happened long ago */
+	/* The source was not watched without a break, so its latest changes may have happened long
+	 * ago. */
+	bool has_gap;
 };
 
 struct hf_pool_members {
 	const struct hf_config_pool *config;
 	/* Configured backends first, then discovered ones, then removed ones. */
 	struct hf_pool_member *member;
+	/* Number of configured and discovered members. */
 	uint32_t count;
 	uint32_t removed_count; /* number of removed members, which follow the first `count` */
 	struct hf_source_state source;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Matches the pools of a new configuration with the old pools whose flows they inherit, by pool
- * name and by service. */
+/* Finds the **predecessors** of each pool in a new configuration: the old pools whose flows it
+ * inherits. These are the old pool of the same name, and any old pool that had one of its
+ * services. */
 #include "lbnode/discovery/core/predecessors.h"
 
 #include <stdlib.h>
@@ -37,6 +38,8 @@ static int compare_pairs(const void *a, const void *b)
 	return (x->has_other_name - y->has_other_name) ?: (int)x->old_pool - (int)y->old_pool;
 }
 
+/* Returns *count distinct pairs of a pool and its predecessor, sorted by pool. The predecessor of
+ * the same name comes first. */
 struct hf_predecessor *hf_predecessors_find(const struct hf_config *old,
 					    const struct hf_config *next, uint32_t *count)
 {

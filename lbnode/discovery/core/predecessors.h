@@ -11,6 +11,7 @@
 struct hf_predecessor {
 	uint32_t pool;	   /* the pool's index in the next configuration */
 	uint32_t old_pool; /* the predecessor's index in the old configuration */
+	/* The two pools have different names, and are linked by a service that has moved. */
 	bool has_other_name;
 };
 

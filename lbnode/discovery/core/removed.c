@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Compares a pool's new member list with the old one, and retains the backends that have left it as
- * "removed" members, since they may still have flows. */
+/*
+ * Compares a pool's new list of members (backends) with the old one. Those that have left it are
+ * retained for a while as **removed** members, since they may still have flows.
+ *
+ * A pool's array has the configured members first, then the discovered ones (together `count`), and
+ * then `removed_count` removed ones. Discovered members come from the pool's **source**, a file or
+ * a DNS name. One that the source has dropped can be a **fallback** for a while: it gets new flows
+ * again if no listed member is usable.
+ */
 #include "lbnode/discovery/core/removed.h"
 
 #include <errno.h>
@@ -54,7 +61,11 @@ static void append_removed_member(struct hf_pool_members *pool, struct hf_pool_m
 {
 	const struct hf_config_pool *config = pool->config;
 
+	/* The member might fail a changed check although it still serves, so it is no longer
+	 * checked. */
 	m.is_unchecked |= m.removal.check_digest != check_digest;
+	/* A fallback must be checked, must not be drained, and must have the tunnel that the pool
+	 * now uses. The identity is a hash of the tunnel's endpoint. */
 	m.removal.can_be_fallback &=
 		config->check.type && !m.is_unchecked && !m.is_drained &&
 		m.identity ==
@@ -76,9 +87,11 @@ static void free_nothing(void *node)
 	(void)node;
 }
 
-/* Drops removed members whose address is already in the pool, and renames those whose name is. */
+/* Drops each removed member whose address another member already has. Renames a removed member
+ * after its address if its name is already in use. */
 int hf_removed_deduplicate(struct hf_pool_members *pool)
 {
+	/* Two tsearch(3) trees of the members that have been retained so far. */
 	void *addresses = NULL, *names = NULL;
 	uint32_t kept = 0;
 	bool has_memory = true;
@@ -116,7 +129,9 @@ static bool has_same_list(const struct hf_pool_members *a, const struct hf_pool_
 	return same == a->count && same == b->count;
 }
 
-/* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. */
+/* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. The member came
+ * from the source if `i` is past the configured backends. With `has_gap`, the source was not
+ * watched for a while, so the real time of the removal is unknown. */
 static struct hf_pool_member make_removed_member(const struct hf_pool_members *pool,
 						 const struct hf_pool_members *old, uint32_t i,
 						 uint32_t drain_ms, struct hf_ms now)
@@ -135,8 +150,9 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 	return m;
 }
 
-/* Appends the members of `old`, from index `first` on, as removed members. This includes those that
- * the pool still lists; the caller drops these duplicates. */
+/* Appends the members of `old`, from index `first` on, as removed members, unless their retention
+ * has expired. This includes members that the pool still lists; the caller drops these
+ * duplicates. */
 static int append_old_members(struct hf_pool_members *pool, const struct hf_pool_members *old,
 			      uint32_t first, uint32_t drain_ms, struct hf_ms now)
 {
@@ -162,8 +178,8 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 	return err;
 }
 
-/* Marks the discovered members that `old` lacks. Discovered members are sorted by address, which
- * allows a binary search. */
+/* Marks the discovered members that `old` lacks as just added, unless the time of the change is
+ * unknown (`has_gap`). Discovered members are sorted by address, which allows a binary search. */
 static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *old)
 {
 	const uint32_t first = old->config->backend_count;
@@ -176,6 +192,8 @@ static void mark_added(struct hf_pool_members *pool, const struct hf_pool_member
 				 sizeof(*old->member), compare_addresses);
 }
 
+/* Gives a pool its removed members from one predecessor: an old pool that had its name or one of
+ * its services. */
 static int inherit_pool(struct hf_all_members *next, const struct hf_all_members *old,
 			const struct hf_predecessor *pair, struct hf_ms now)
 {
@@ -186,8 +204,10 @@ static int inherit_pool(struct hf_all_members *next, const struct hf_all_members
 
 	if (is_unchanged && !old_pool->removed_count)
 		return 0;
+	/* The configuration is the same, so the change comes from the source. */
 	if (!is_unchanged && next->config == old->config)
 		mark_added(pool, old_pool);
+	/* If the list is unchanged, only the members that were already removed are carried over. */
 	err = append_old_members(pool, old_pool, is_unchanged ? old_pool->count : 0,
 				 next->config->timeouts.drain_ms, now);
 	return err || is_unchanged ? err : hf_removed_deduplicate(pool);
@@ -200,8 +220,9 @@ int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members 
 	uint32_t count = 0;
 	int err;
 
-	/* Kubernetes pools retain no removed members: a worker's check says nothing about the flows
-	 * of a Service that has left the worker. */
+	/* In Kubernetes, the backends are worker machines, and no removed members are retained. A
+	 * worker's health check says nothing about the flows of a Service that has left that
+	 * worker. */
 	if (next->config->is_for_kubernetes)
 		return 0;
 	pairs = hf_predecessors_find(old->config, next->config, &count);
