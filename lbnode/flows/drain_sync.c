@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the pools to the cluster's key-value store (forwarding/pool_kv.h). A starting node
- * learns from it which removed services and backends still drain. Every node publishes its own
- * drains, its new backends, and the Maglev slots that have UDP flows on another backend. */
+/*
+ * Connects the pools to the cluster's key-value (KV) store, which the daemon syncd replicates
+ * (forwarding/pool_kv.h). Nodes share three things there:
+ *
+ * - Drains: services and backends that were removed from the configuration, but still have flows. A
+ *   starting node can't know them from its own configuration.
+ * - Backends that only some nodes have, as while a new configuration spreads.
+ * - UDP slots: Maglev table entries that have UDP flows on another backend than their own.
+ *
+ * A record is a copy of another node's flow table entry. hf_forwarding_apply() rebuilds the data
+ * plane's tables from the current plan (configuration) and the drains.
+ */
 #include "lbnode/flows/drain_sync.h"
 
 #include "lbnode/flows/flows.h"
@@ -11,8 +20,8 @@
 #include "lib/base/log.h"
 #include "lib/base/step.h"
 
-/* How long a node learns drains from others after its syncd is ready. It sees later drains begin by
- * itself. */
+/* A node learns drains from others for this long after its syncd has become ready. Later drains
+ * begin with a change of its own configuration. */
 #define LEARNING_MS 15000
 /* How often the KV store is compared with the pools while nodes have different tables. */
 #define SHARE_BACKENDS_MS 200
@@ -35,7 +44,8 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-		/* Flow records for these backends have been ignored so far. */
+		/* Records for these backends have been ignored so far, because the backends were
+		 * unknown. */
 		hf_sync_client_fetch_again(drains->sync);
 	}
 	if (!services && !backends)
@@ -55,6 +65,8 @@ struct hf_kv_access hf_kv_access_of(struct hf_health *health)
 				      .context = health };
 }
 
+/* Learns drains from the KV store whenever its digest has changed, during the first LEARNING_MS.
+ * `ready_at` is 0 until syncd is ready. */
 void hf_drain_sync_learn(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("learning drains from other nodes");
@@ -72,6 +84,7 @@ void hf_drain_sync_learn(struct hf_drain_sync *drains)
 	hf_pools_read_udp_slots(drains->forwarding->pools, &access);
 }
 
+/* Publishes backends that other nodes may lack, and learns those that only other nodes have. */
 void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing backends that only some nodes have");
@@ -84,6 +97,7 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;
 	drains->backends_shared_at = access.now;
+	/* This publishes only the pools whose tables keep differing between nodes. */
 	if (drains->sync->status.ready)
 		hf_pools_publish_all_backends(f->pools, &access);
 	learned = hf_pools_learn_remote_backends(f->pools, f->backends,
@@ -91,10 +105,14 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	if (!learned)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
+	/* Import the records that arrived before their backends were known. */
 	hf_sharing_import_deferred(&drains->flows->sharing, access.now);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }
 
+/* Ends the drains of removed VIPs early. The proof that a VIP has no connections comes from the
+ * backends' own reports, which `homes` has, and from the number of flow table entries per backend.
+ * `unused_vips` is a bitmap over the removed VIPs. */
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
 	struct hf_forwarding *f = drains->forwarding;
@@ -129,7 +147,7 @@ void hf_drain_sync_publish(struct hf_drain_sync *drains)
 		return;
 	hf_pools_publish_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
-	/* If a drain ended any earlier, this node would learn it again from the others. */
+	/* If a drain ended within LEARNING_MS, this node would learn it again from the others. */
 	if (access.now.ms - drains->ready_at.ms > LEARNING_MS)
 		end_drains_without_connections(drains, access.now);
 	hf_pools_publish_drains(pools, &access);

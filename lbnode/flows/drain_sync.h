@@ -1,7 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shares forwarding state with other nodes through the cluster's key-value store: draining services
- * and backends, backends that only some nodes have, and the Maglev slots that have UDP flows on
- * another backend. Also ends the drains of removed VIPs that have no connections. */
+/*
+ * Shares forwarding state with other nodes through the cluster's key-value (KV) store, which the
+ * daemon syncd replicates:
+ *
+ * - Drains: services and backends that were removed from the configuration, but still have flows.
+ * - Backends that only some nodes have, as while a new configuration spreads.
+ * - UDP slots: Maglev table entries that have UDP flows on another backend than their own.
+ *
+ * Also ends the drains of removed VIPs that have no connections.
+ */
 #ifndef HF_LBNODE_FLOWS_DRAIN_SYNC_H
 #define HF_LBNODE_FLOWS_DRAIN_SYNC_H
 
@@ -14,14 +21,16 @@ struct hf_drain_sync {
 	/* The caller sets the fields up to `context`, and zeroes the rest. */
 	struct hf_forwarding *forwarding;
 	struct hf_flows *flows;
+	/* Owns the KV store. */
 	struct hf_health *health;
 	struct hf_sync_client *sync;
 	/* Called when the set of VIPs that this node serves has changed. */
 	void (*vips_changed)(void *context);
+	/* Called when the drain of removed VIPs ends early, because they have no connections. */
 	void (*vips_drained)(void *context, const struct hf_prefix *vips);
 	void *context;
 
-	struct hf_ms ready_at; /* when syncd first became ready */
+	struct hf_ms ready_at; /* when syncd first became ready; 0: not yet */
 	struct hf_ms backends_shared_at;
 	uint64_t learned_digest; /* the digest of the KV store when it was last read */
 };
@@ -32,11 +41,12 @@ void hf_drain_sync_learn(struct hf_drain_sync *drains);
 /* Exchanges the backends that only some nodes have. Call this in each tick, after the tables were
  * compared with those of other nodes. */
 void hf_drain_sync_share_backends(struct hf_drain_sync *drains);
-/* Publishes this node's drains and UDP slots. Call this after each pass of the flow table's
- * sweeper. */
+/* Publishes this node's drains and UDP slots, and reads the other nodes' UDP slots. Call this after
+ * each pass over the flow table. */
 void hf_drain_sync_publish(struct hf_drain_sync *drains);
 
-/* Returns the access to the KV store that the functions of forwarding/pool_kv.h need. */
+/* Returns a handle for reading and publishing KV entries, as the functions of forwarding/pool_kv.h
+ * need it. */
 struct hf_kv_access hf_kv_access_of(struct hf_health *health);
 
 #endif

@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the flow table's logic (core/) to the data plane, to syncd and to the event loop. A pin
- * is a flow table entry. A record is a copy of a pin, which syncd sends to the flow's owner nodes.
- * A tentative pin is a guess for a flow that no node knows. */
+/*
+ * Connects the flow table's logic (core/) to the data plane, to the event loop, and to syncd, the
+ * daemon that communicates with other nodes.
+ *
+ * - A pin is a flow table entry. The sweeper visits all pins once a second, and ages them.
+ * - To export a pin is to give syncd a copy, a record. syncd sends it to the flow's owners: the
+ *   nodes that the flow hash selects. There it becomes a replica pin.
+ * - If the data plane gets a packet of an unknown flow, lbnode queries the owners. If none knows
+ *   the flow, lbnode guesses its backend, and makes a tentative pin.
+ * - A slot is an entry of a pool's Maglev table. An exception is a pin whose backend differs from
+ *   its slot's.
+ * - A backend's agent can report its open connections in a connection list. `pools->homes` has
+ *   these lists, and knows which connections need no pin.
+ */
 #include "lbnode/flows/flows.h"
 
 #include <string.h>
@@ -18,8 +29,8 @@
 #include "lib/config/config.h"
 
 /* While fragments wait, a timer runs every FRAGMENT_TICK_MS, and reads at most FRAGMENTS_PER_TICK
- * new ones. A fragment costs some 15 us, so a flood of them gets a fifth of lbnode's time. The
- * others wait in the ring; when that is full, the data plane counts and drops them. */
+ * new ones. A fragment costs some 15 us, so a flood of them gets a fifth of lbnode's time. Further
+ * fragments wait in the ring buffer; when that is full, the data plane counts and drops them. */
 #define FRAGMENT_TICK_MS   5
 #define FRAGMENTS_PER_TICK 64
 
@@ -27,7 +38,8 @@
  * milliseconds. */
 #define COUNTER_READS_PER_TICK 1000
 
-/* One packet of queries. With the default timeout that makes 1,000 flows a second. */
+/* Limits the queries about expired UDP flows to one batch per tick. With the default timeout, that
+ * makes 1,000 flows a second. */
 #define UDP_QUERIES_PER_TICK HF_QUERIES_PER_BATCH
 
 /* Callbacks for core/sharing.h (struct hf_sharing_output). */
@@ -39,6 +51,8 @@ static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 	return hf_pools_is_exception(f->forwarding->pools, flow_hash, backend);
 }
 
+/* Returns the number that identifies the backend in records, and is the same on all nodes; 0: there
+ * is none. */
 static uint32_t backend_name_of(void *context, uint16_t backend)
 {
 	const struct hf_flows *f = context;
@@ -61,6 +75,8 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 	return hf_sync_client_export(f->sync, record, age);
 }
 
+/* Whether the backends' connection lists show that the connection is at the backend `pinned`, and
+ * no longer at `recorded`, as a record of this age says. */
 static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			      struct hf_age age)
 {
@@ -99,9 +115,10 @@ static void retry_queries(struct hf_flows *f)
 		hf_sync_client_query(f->sync, &query);
 }
 
-/* Whether another node may be serving this UDP flow. Nodes of releases that export the ends of
- * connections also send a datagram back if they don't know its flow, and the data plane then pins
- * it. So if there is no pin, another node has served it, although its record may be missing. */
+/* Whether another node may be serving this UDP flow, although no owner has a record. Routers may
+ * send a flow's fragments to another node than its whole datagrams. And if all nodes run a recent
+ * release (`exports_ends`), a datagram that none of them knows comes back here, and gets a pin. So
+ * if there is no pin, another node has forwarded the datagram. */
 static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	return q->is_fragment ||
@@ -116,13 +133,15 @@ static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query
 	const struct hf_pools *pools = f->forwarding->pools;
 	const bool may_be_on_peer = may_be_on_other_node(f, q);
 
-	/* A draining service has no id, and accepts no new flow. */
+	/* HF_MAX_SERVICES stands for a draining service, which accepts no new flow. */
 	if (q->service == HF_MAX_SERVICES)
 		return HF_NO_BACKEND;
-	/* A node without lbnode has exported no record, and has not announced whether it sends
-	 * datagrams back. The flow's next datagram causes another query. */
+	/* A node that runs only syncd has exported no records, and may not send unknown datagrams
+	 * back. So don't guess; the flow's next datagram causes another query. */
 	if (!f->do_peers_have_lbnode && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
+	/* Guess at the first query if nothing suggests an older flow. Otherwise the retry queue
+	 * decides when. */
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_slot_stable(pools, q, hf_now())) ||
 	    hf_retries_on_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
@@ -138,11 +157,15 @@ static uint16_t guess_tcp_backend(struct hf_flows *f, struct hf_flow_query q, bo
 	const struct hf_pools *pools = f->forwarding->pools;
 	const bool is_sure = have_all_replied && hf_pools_is_slot_stable(pools, &q, hf_now());
 
+	/* Retries carry the first query's guess, since the packet went to that backend. */
 	if (!q.attempts)
 		q.tentative_backend = hf_pools_guess_backend(pools, &q);
+	/* Make no pin if there is no guess, for an MPTCP subflow (`is_join`) or a fragment, or if
+	 * the flow has a pin by now. */
 	if (!q.tentative_backend || q.is_join || q.is_fragment ||
 	    hf_sharing_lookup_pin(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
+	/* If in doubt, retry first: the connection may be on another node (the argument `true`). */
 	if ((is_sure && !q.attempts) ||
 	    hf_retries_on_unknown(&f->retries, &q, true, is_sure, hf_now()))
 		return q.tentative_backend;
@@ -153,9 +176,12 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 {
 	uint16_t backend = HF_NO_BACKEND;
 
-	/* A node with another table may have a flow that is too young for any owner to know. */
+	/* If nodes have different Maglev tables for the pool, the flow may have begun on another
+	 * backend, too recently for any owner to know. */
 	if (f->sync->status.all_compare_pools && hf_pools_differ(f->forwarding->pools, q->pool))
 		have_all_replied = false;
+	/* `state` is that of the pin to create. HF_PIN_TENTATIVE means TCP, and HF_PIN_NONE asks
+	 * for no pin. */
 	if (q->state == HF_PIN_UDP_NEW)
 		backend = guess_udp_backend(f, q, have_all_replied);
 	else if (q->state == HF_PIN_TENTATIVE)
@@ -175,8 +201,8 @@ static void on_queries_readable(uv_poll_t *poll, int status, int events)
 	hf_sync_client_flush(f->sync);
 }
 
-/* Fragments that wait in the queue. If it is full, a fragment goes back to the data plane at
- * once. */
+/* Queues a fragment that has arrived before its datagram's first one. If the queue is full, the
+ * fragment goes back to the data plane at once. */
 
 static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 {
@@ -187,8 +213,9 @@ static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 		hf_dataplane_reinject(f->dataplane, fragment);
 }
 
-/* Whether the datagram's first fragment has arrived or, for an MPTCP subflow, whether its
- * connection is known. No datagram has the same key as a connection. */
+/* Whether a queued packet can be forwarded now. For a fragment, `key` identifies its datagram,
+ * whose first fragment must have passed. For an MPTCP subflow, `key` is its connection's flow hash,
+ * which must have a pin. The two kinds of keys never collide. */
 static bool is_destination_known(void *context, uint64_t key)
 {
 	struct hf_flows *f = context;
@@ -211,6 +238,8 @@ static void fragment_packet(void *context, const struct hf_oversized *packet)
 
 static void on_held_readable(uv_poll_t *handle, int status, int events);
 
+/* Reads new fragments, and releases queued ones. When there are none of either, switches from the
+ * timer back to polling. */
 static void on_fragment_tick(uv_timer_t *handle)
 {
 	struct hf_flows *f = handle->data;
@@ -228,7 +257,7 @@ static void on_held_readable(uv_poll_t *handle, int status, int events)
 {
 	struct hf_flows *f = handle->data;
 
-	(void)status; /* even after an error, the timer starts polling again */
+	(void)status; /* errors are ignored, since the timer restarts polling anyway */
 	(void)events;
 	uv_poll_stop(handle);
 	uv_timer_start(&f->fragment_timer, on_fragment_tick, 0, FRAGMENT_TICK_MS);
@@ -238,8 +267,8 @@ static void on_held_readable(uv_poll_t *handle, int status, int events)
 
 void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 {
-	/* A flow with a tentative pin may send only one packet an hour. Its pin is evicted anyway
-	 * if other flows need the space. */
+	/* Tentative pins get the timeout of established ones, because their flow may send only one
+	 * packet an hour. They are evicted anyway if other flows need the space. */
 	const struct hf_ms timeouts[HF_SWEEP_TIMEOUT_KINDS] = {
 		[HF_PIN_EMBRYONIC] = HF_MS(c->timeouts.tcp_embryonic_ms),
 		[HF_PIN_ESTABLISHED] = HF_MS(c->timeouts.tcp_established_ms),
@@ -266,6 +295,8 @@ void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_report *up
 		hf_sharing_nodes_changed(&f->sharing, hf_now());
 	f->nodes_digest = digest;
 	f->do_peers_have_lbnode = !hf_cluster_queries_node_without_lbnode(table, update);
+	/* Find the shards (ranges of flow hashes) that this node owns, and those whose flows
+	 * another node counts. */
 	hf_cluster_find_owned(update, &f->sharing.owned);
 	hf_cluster_find_led_by_others(update, &f->sharing.counted_elsewhere);
 }
@@ -277,6 +308,7 @@ static bool is_backend_gone(void *context, uint16_t id)
 	return !hf_backend_exists(hf_backends_get(f->backends, id));
 }
 
+/* Whether further packets fail to prove that a tentative pin has the right backend. */
 static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_flows *f = context;
@@ -284,9 +316,10 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 
 	if (hf_hosts_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
 		return true;
-	/* A backend that returns packets marks a wrong tentative pin as silent, and one without a
-	 * tunnel resets the connection. Any other backend may be passing the packets on to a second
-	 * one (the last chance), so packets prove nothing. */
+	/* Two kinds of backends reveal a wrong guess: those that return unknown packets to the
+	 * node, and those without a tunnel, which reset the connection. Any other backend may
+	 * silently pass the packets on to the slot's previous backend. That matters if the slot has
+	 * changed. */
 	return !info->host.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
@@ -309,9 +342,10 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 					hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
 
-/* Queries the owners about a UDP flow that expires after a single datagram. An old flow that has
- * moved here looks like a new one. If its datagrams are further apart than `udp_new`, it never
- * becomes established here, and no node would keep its record alive. */
+/* Queries the owners about a UDP flow that expires after a single datagram. It may be an old flow
+ * that has moved here from another node. If its datagrams are further apart than the timeout
+ * `udp_new`, it never becomes established here, and without this query no node would refresh its
+ * record. */
 static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t pin)
 {
 	const struct hf_flow_query query = { hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
@@ -321,6 +355,7 @@ static void query_expired_udp_flow(struct hf_flows *f, uint32_t bucket, uint64_t
 		hf_sync_client_query(f->sync, &query);
 }
 
+/* Returns the replacement for a pin that has timed out, or 0 to remove it. */
 static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	struct hf_flows *f = context;
@@ -332,6 +367,8 @@ static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, ui
 	return hf_sharing_expire(&f->sharing, bucket, position, pin);
 }
 
+/* Called for each pin that survives a sweep. Records which slots have UDP flows, and exports the
+ * pin if that is due. */
 static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 {
 	struct hf_flows *f = context;
@@ -353,7 +390,7 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 }
 
 /* Exports the pins that can't wait for the sweeper, including those for which syncd had no capacity
- * until now. Exception pins, whose backend differs from the Maglev table's, go first. */
+ * until now: first exceptions, then new connections that the data plane has queued. */
 static void export_urgent_pins(struct hf_flows *f)
 {
 	hf_sharing_export_exceptions(&f->sharing, hf_now());
@@ -368,6 +405,7 @@ void hf_flows_on_plan_change(struct hf_flows *f)
 	export_urgent_pins(f);
 }
 
+/* Returns false if the id is not in use. */
 static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_conn_counters count;
@@ -379,6 +417,7 @@ static bool read_backend_counters(struct hf_flows *f, uint16_t id)
 	return true;
 }
 
+/* Returns false if the id is not in use. */
 static bool read_service_counters(struct hf_flows *f, uint16_t id)
 {
 	struct hf_traffic traffic;
@@ -393,7 +432,8 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 }
 
 /* Reads the counters of all backends and services every HF_ANSWER_RATES_INTERVAL_MS, spread over as
- * many ticks as that takes. */
+ * many ticks as that takes. `next` is the next backend id, and 0 between rounds. The service ids
+ * advance in proportion. */
 static void read_next_counters(struct hf_flows *f)
 {
 	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
@@ -412,8 +452,8 @@ static void read_next_counters(struct hf_flows *f)
 	a->next %= HF_MAX_BACKENDS;
 }
 
-/* Finds the sources of a flood in the CPUs' flow caches, most of whose entries then belong to the
- * flood. */
+/* Finds the sources of a flood in the CPUs' caches of recent flows. Only unproven flows count:
+ * those that are half-open, or silent since their handshake. */
 static void sample_flood(struct hf_flows *f)
 {
 	struct hf_cached_flow flows[HF_FLOOD_SAMPLE];
@@ -433,6 +473,7 @@ static void update_peer_flags(struct hf_flows *f)
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
 }
 
+/* Returns true if a pass over the whole flow table has ended. */
 bool hf_flows_tick(struct hf_flows *f)
 {
 	HF_TIMED_STEP("sweeping the flow table");
@@ -451,6 +492,8 @@ bool hf_flows_tick(struct hf_flows *f)
 	retry_queries(f);
 	read_next_counters(f);
 	export_urgent_pins(f);
+	/* A flow may have no pin here if it is on another node, or if its pool needs none for most
+	 * connections. */
 	hf_backends_set_may_lack_pins(f->backends,
 				      f->sync->status.connected ||
 					      f->forwarding->pools->homes.any_pool_has_homes);

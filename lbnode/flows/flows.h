@@ -4,10 +4,10 @@
  * nodes. This file connects core/, which makes the decisions, to the other parts of lbnode. Read
  * core/arbiter.h next, which says who may write a pin, and then core/sharing.h and core/sweeper.h.
  *
- * - The sweeper ages pins, and syncd gets those that other nodes must know.
- * - For a flow that the data plane does not know (docs/internals/connections.md), syncd queries its
- *   owners, the nodes that store copies of its pin. If no node knows it, it gets a tentative pin
- *   from the Maglev table.
+ * - The sweeper ages pins. The daemon syncd gets those that other nodes must know.
+ * - For a flow that the data plane does not know, syncd queries its owners, the nodes that store
+ *   copies of its pin. If no node knows it, it gets a tentative (guessed) pin from the Maglev
+ *   table.
  * - Fragments that came before their datagram's first one, and MPTCP subflows whose connection is
  *   not known yet, are queued here, since the data plane can't store packets.
  * - Connection counters show which backends leave clients without an answer, and where a flood
@@ -40,9 +40,11 @@ struct hf_flows_deps {
 
 struct hf_flows {
 	struct hf_sweeper sweeper;
+	/* Exchanges pins with other nodes. */
 	struct hf_sharing sharing;
+	/* How many of each backend's connections get an answer. */
 	struct hf_answer_rates answer_rates;
-	struct hf_arrival_history arrivals[HF_MAX_SERVICES]; /* by service id */
+	struct hf_arrival_history arrivals[HF_MAX_SERVICES]; /* recent traffic, by service id */
 	struct hf_flood flood;
 
 	/* The remaining fields are private to flows.c. */
@@ -57,24 +59,26 @@ struct hf_flows {
 	struct hf_ms tick_began;
 	/* Number of pins in state HF_PIN_UDP_NEW that have expired in this tick. */
 	uint32_t expired_udp_new;
+	/* A hash of the cluster's nodes, to detect changes. */
 	uint64_t nodes_digest;
-	/* All nodes to which the data plane passes packets run lbnode; false until syncd reports
-	 * that. */
+	/* Whether all nodes to which the data plane passes packets run lbnode, and not only syncd.
+	 * False until syncd has reported on the cluster. */
 	bool do_peers_have_lbnode;
 };
 
 /* `flows` must be all zero. Nothing has to be closed. */
 void hf_flows_init(struct hf_flows *flows, const struct hf_flows_deps *deps,
 		   const struct hf_config *config);
-/* From start to stop, the data plane's queries and fragments are handled. */
+/* Between hf_flows_start() and hf_flows_stop(), the event loop handles the data plane's queries and
+ * fragments. */
 int hf_flows_start(struct hf_flows *flows, uv_loop_t *loop);
 void hf_flows_stop(struct hf_flows *flows);
 
 /* Applies the configuration's flow timeouts. */
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
 
-/* Updates the set of other nodes, and the shards (shares of all flows) that this node owns. `table`
- * was built from `update`. */
+/* Updates the set of other nodes, and the shards (ranges of flow hashes) that this node owns.
+ * `update` is syncd's report, and `table` is the data plane's form of it. */
 void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_report *update,
 			  const struct hf_cluster *table);
 
@@ -85,14 +89,14 @@ bool hf_flows_tick(struct hf_flows *flows);
 /* Call this when a new plan (the tables for a configuration) has been applied. */
 void hf_flows_on_plan_change(struct hf_flows *flows);
 
-/* Call this when no owner knows the queried flow. Unless `have_all_replied`, that is true only of
- * the owners that have replied so far. */
+/* Call this when syncd has found no owner that knows the queried flow. If `have_all_replied` is
+ * false, an owner that has not replied may still know it. */
 void hf_flows_on_unknown(struct hf_flows *flows, const struct hf_flow_query *query,
 			 bool have_all_replied);
 
 struct hf_claim_event;
 
-/* Handles a backend's claim that it has a connection. `flows` is a struct hf_get_flow_table. */
+/* Handles a backend's claim that it has a connection. `flows` is a struct hf_flows. */
 void hf_flows_on_claim(void *flows, const struct hf_claim_event *claim);
 
 #endif

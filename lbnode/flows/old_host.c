@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Handles claims: reports from a backend's agent, lbhost, that it has a connection
- * (bpf/search/old_host/claim.h). Only backends that don't return packets to the node need them. */
+ * (bpf/search/old_host/claim.h). A claim corrects the node's guess of that connection's backend.
+ * Normally lbhost sends a packet back to the node if it lacks the connection. Claims are for
+ * backends that don't, as with an old lbhost. */
 
 #include <string.h>
 
@@ -15,8 +17,8 @@ static struct hf_address address_of(const struct hf_claim_event *claim)
 	return address;
 }
 
-/* Returns the id of the backend that sent the claim. The same address may have other ids in other
- * pools. */
+/* Returns the id of the backend that sent the claim. An address may have a different id in each
+ * pool. So prefer the pool of `choice`, the backend that the Maglev table has for the flow. */
 static uint16_t claiming_backend(const struct hf_backends *backends,
 				 const struct hf_claim_event *claim)
 {
@@ -26,8 +28,8 @@ static uint16_t claiming_backend(const struct hf_backends *backends,
 					   __builtin_bswap16(claim->port));
 }
 
-/* Handles a claim for no flow, by which an lbhost announces that it supports claims. One such claim
- * applies to all pools that its host is in. */
+/* Handles a claim with the flow hash 0, by which an lbhost announces that it answers the node's
+ * queries with claims. That applies to the host's backends of both tunnel types. */
 static void handle_claim_support(const struct hf_flows *f, const struct hf_claim_event *claim)
 {
 	const enum hf_config_encapsulation kinds[] = { HF_CONFIG_IPIP, HF_CONFIG_GUE };

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Tracks what share of each backend's TCP connections get an answer, and detects a backend that
- * answers none. Only connections with a pin (flow table entry) are observed; the rest are
- * estimated. */
+ * answers none. The node sees no replies, so a connection counts as answered when its client
+ * continues after the SYN. Only connections with a pin (flow table entry) are observed: `begun` and
+ * `answered` count those. `unpinned` counts the others, whose answers are estimated. */
 #include "lbnode/flows/core/answer_rates.h"
 
 #define MIN_UNANSWERED 5 /* this many connections without an answer are no coincidence */
 
+/* Estimates how many of c->unpinned got an answer. Uses the rate of the pinned connections in `c`
+ * or, if there are none, in the last interval that had some. */
 uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
 				 const struct hf_conn_counters *c)
 {
@@ -16,6 +19,7 @@ uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
 		       : c->unpinned;
 }
 
+/* Starts a new interval for the backend. `count` has its totals up to now. */
 void hf_answer_rates_update(struct hf_answer_rates *a, uint16_t backend,
 			    const struct hf_conn_counters *count)
 {
@@ -31,6 +35,8 @@ void hf_answer_rates_update(struct hf_answer_rates *a, uint16_t backend,
 	a->previous[backend] = *count;
 }
 
+/* Whether the backend has answered none of several connections, while the rest of the pool has
+ * answered at least 90 % of a fair number. `pool` includes the backend. */
 static bool answers_nothing(const struct hf_conn_counters *backend,
 			    const struct hf_conn_counters *pool)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Counts how many recent TCP connections to each backend got an answer. The node sees no replies,
  * so a connection counts as answered when its client continues after the SYN. That is known only
- * for connections with a pin (flow table entry). No I/O. */
+ * for connections with a pin (flow table entry): `begun` and `answered` count those, and `unpinned`
+ * the others. No I/O. */
 #ifndef HF_LBNODE_FLOWS_ANSWER_RATES_H
 #define HF_LBNODE_FLOWS_ANSWER_RATES_H
 
@@ -12,8 +13,8 @@
 
 #define HF_ANSWER_RATES_INTERVAL_MS 5000 /* how often each backend's counters are read */
 
-/* The recent connections of one backend. The last interval is the first to show that a busy backend
- * has stopped answering. A backend with fewer clients needs two intervals. */
+/* The recent connections of one backend. For a busy backend, one interval shows that it has stopped
+ * answering. A backend with fewer clients needs two. */
 struct hf_answer_rate {
 	/* In the last interval, and in the last two together. */
 	struct hf_conn_counters last, last_two;
@@ -25,6 +26,7 @@ struct hf_answer_rate {
 };
 
 struct hf_answer_rates {
+	/* Each backend's totals at its last update. */
 	struct hf_conn_counters previous[HF_MAX_BACKENDS];
 	struct hf_answer_rate backend[HF_MAX_BACKENDS];
 	/* For the caller's use: the next backend to update, and when the first one was updated. */
@@ -36,13 +38,13 @@ struct hf_answer_rates {
 void hf_answer_rates_update(struct hf_answer_rates *rates, uint16_t backend,
 			    const struct hf_conn_counters *count);
 
-/* Estimates how many of the connections without a pin got an answer, assuming the same rate as for
- * the others. */
+/* Estimates how many of the connections in count->unpinned got an answer. Assumes the same rate as
+ * for the pinned ones in `count` or, if it has none, in rate->last_sampled. */
 uint64_t hf_answer_rate_estimate(const struct hf_answer_rate *rate,
 				 const struct hf_conn_counters *count);
 
-/* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
- * other clients do. `pool` is the sum of all its backends, including this one. */
+/* Whether the backend answers no client at all, while the pool's other backends answer nearly all
+ * of theirs. `pool` is the sum of all its backends, including this one. */
 bool hf_answer_rate_is_failing(const struct hf_answer_rate *backend,
 			       const struct hf_answer_rate *pool);
 

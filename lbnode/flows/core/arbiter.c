@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The decision table for conflicts between a flow's existing pin (flow table entry) and an offer,
- * which is new evidence of the flow's backend. Records are copies of other nodes' pins, and lists
- * are backends' reports of their connections. arbiter.h defines the rows and columns. */
+/*
+ * The decision table for conflicts between a flow's existing pin (flow table entry) and an offer,
+ * which is new evidence of the flow's backend. An offer is one of these:
+ *
+ * - A record: a copy of another node's pin. It may come as the reply to a query.
+ * - An entry of a list: a backend's periodic report of its open connections.
+ * - A claim: a backend's report that it has one particular connection.
+ * - This node's own guess.
+ *
+ * The columns are the kinds of existing pins. A tentative pin is a guess. An opening one has seen
+ * only SYNs, and a new one has just seen the handshake. Packets arrive at this node for an active
+ * pin, but no longer for a silent one. "record" and "listed" pins were made from such offers, and
+ * have had no packet since.
+ */
 #include "lbnode/flows/core/arbiter.h"
 
+/* The actions. SWAP makes the offer the pin. RENEW restarts the pin's timeout. WATCH marks the pin
+ * as silent: a packet undoes that, so the next offer can see whether the pin is in use. */
 #define KEEP   HF_PIN_KEEP
 #define SWAP   HF_PIN_SWAP_IN
 #define RENEW  HF_PIN_RENEW
@@ -22,82 +35,91 @@ static const struct {
 		.other = { SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 		.same  = { SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 	},
-	/* Existing pins are from an earlier flow with these ports, or from an unanswered SYN. */
+	/* A flow has just begun on another node. So a pin here is from an earlier flow with the
+	 * same ports, or from an unanswered SYN. */
 	[HF_OFFER_NEW_FLOW] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   SWAP,   KEEP,   SWAP,   SWAP,   SWAP,   SWAP   },
 		.same  = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 	},
-	/* Packets that arrive here, and lists, count more than packets that arrived at another
-	 * node. */
+	/* Another node has had packets lately. Packets that arrive here, and lists, count more. */
 	[HF_OFFER_RECORD] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   SWAP,   SWAP,   KEEP   },
 		.same  = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 	},
-	/* A record of a silent flow proves nothing against a pin that is silent here. */
+	/* Another node has had no packets lately. That proves nothing against a pin that is silent
+	 * here. */
 	[HF_OFFER_SILENT_RECORD] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 		.same  = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 	},
-	/* The pin is marked as ended, unless a newer connection may be using it. */
+	/* The connection has ended on another node. The pin is replaced by a closed one, unless a
+	 * newer connection may be using it. */
 	[HF_OFFER_CLOSED] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  SWAP,   SWAP,   KEEP   },
 		.same  = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  SWAP,   SWAP,   KEEP   },
 	},
-	/* This node sent the query because it has no pin, or distrusts its pin. */
+	/* The reply to a query, which this node sent because it had no pin, or distrusted its
+	 * pin. */
 	[HF_OFFER_REPLY] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   SWAP,   SWAP,   SWAP   },
 		.same  = { SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 	},
-	/* Any existing pin has developed from a guess. */
+	/* A reply that comes after this node has guessed, so any existing pin stems from that
+	 * guess. */
 	[HF_OFFER_CORRECTION] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP   },
 		.same  = { SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 	},
-	/* Any backend can claim a flow, so it replaces only second-hand knowledge. */
+	/* Any backend can claim a flow. So a claim moves only a pin that is a guess, or comes from
+	 * a record. */
 	[HF_OFFER_CLAIM] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 		.same  = { SWAP,   SWAP,   KEEP,   KEEP,   RENEW,  RENEW,  RENEW,  KEEP,   KEEP   },
 	},
-	/* A listed socket may be dead. To replace a pin, the pinned backend's own list must
-	 * agree. */
+	/* A list has the connection at another backend than the Maglev table. The listed socket may
+	 * be dead, so it replaces a pin for another backend only if that pin is refuted (see
+	 * hf_arbitrate()). */
 	[HF_OFFER_EXCEPTION] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   KEEP,   WATCH,  WATCH,  KEEP,   KEEP,   KEEP   },
 		.same  = { SWAP,   SWAP,   RENEW,  SWAP,   SWAP,   KEEP,   RENEW,  SWAP,   RENEW  },
 	},
-	/* Like HF_OFFER_EXCEPTION, but a pin from a list is rewritten, so that it gets exported. */
+	/* Like HF_OFFER_EXCEPTION, but a listed pin is rewritten, so that it gets sent to other
+	 * nodes. */
 	[HF_OFFER_TO_EXPORT] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   KEEP,   WATCH,  WATCH,  KEEP,   KEEP,   KEEP   },
 		.same  = { SWAP,   SWAP,   RENEW,  SWAP,   SWAP,   KEEP,   RENEW,  SWAP,   SWAP   },
 	},
-	/* The Maglev table leads to the connection without a pin. A new pin stays, because it is a
-	 * sample for passive health checks. */
+	/* A list has the connection where the Maglev table leads, so it needs no pin. A new pin
+	 * stays, because passive health checks use it as a sample. */
 	[HF_OFFER_AT_HOME] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   REMOVE, REMOVE, KEEP,   WATCH,  WATCH,  KEEP,   KEEP,   KEEP   },
 		.same  = { KEEP,   REMOVE, REMOVE, KEEP,   KEEP,   REMOVE, REMOVE, REMOVE, REMOVE },
 	},
-	/* The connection needs its pin until its Maglev slot has settled. */
+	/* A list has the connection at the backend that gets its Maglev slot's new flows. Packets
+	 * without a pin still go to the slot's previous backend, so the pin is needed. */
 	[HF_OFFER_AT_CHOICE] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   REMOVE, REMOVE, KEEP,   WATCH,  WATCH,  KEEP,   KEEP,   KEEP   },
 		.same  = { KEEP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   RENEW,  KEEP,   RENEW  },
 	},
-	/* Until the next list, packets can show that the connection lives. */
+	/* One list lacks the connection. Until the next list, packets can show that it is still
+	 * alive. */
 	[HF_OFFER_MISSING] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 		.same  = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  KEEP,   KEEP,   KEEP   },
 	},
-	/* The pin is removed, unless packets have arrived. */
+	/* Two lists lack the connection. The pin is removed, unless packets have arrived. */
 	[HF_OFFER_ENDED] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
@@ -106,11 +128,14 @@ static const struct {
 	/* clang-format on */
 };
 
+/* If one backend lists a connection whose pin has another backend, `pinned_list` says what the list
+ * of the pin's backend shows. It may lack the connection, or have it with OLDER or NEWER activity
+ * of the client. A pin that this refutes counts only as a guess. */
 enum hf_pin_action hf_arbitrate(enum hf_existing_pin existing, enum hf_offer_kind offer,
 				bool is_same_backend, enum hf_pinned_list pinned_list)
 {
-	/* A list may lack a connection only because the connection is younger than the list, so
-	 * that refutes only silent pins. */
+	/* A connection may be younger than the list that lacks it. So that refutes only pins
+	 * without recent packets: silent, record and listed. */
 	const bool is_refuted =
 		pinned_list == HF_PINNED_LIST_OLDER ||
 		(pinned_list == HF_PINNED_LIST_LACKS && existing >= HF_EXISTING_SILENT);

@@ -1,21 +1,28 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Resolves conflicts between a flow's pin (flow table entry) and an offer, which is new evidence of
- * the flow's backend. Offers come from records (copies of other nodes' pins), from backends'
- * connection lists and claims, and from this node's guesses. Everything that lbnode writes into the
- * flow table passes here, except for ageing (sweeper.h). No I/O.
+ * the flow's backend. An offer comes from one of four sources:
+ *
+ * - A record: a copy of another node's pin. The nodes that store a flow's record are its owners.
+ * - A connection list: a backend's periodic report of all its open connections.
+ * - A claim: a backend's report that it has one particular connection.
+ * - This node's own guess, which makes a tentative pin.
+ *
+ * Everything that lbnode writes into the flow table passes here, except for ageing (sweeper.h). No
+ * I/O.
  */
 #ifndef HF_LBNODE_ARBITER_H
 #define HF_LBNODE_ARBITER_H
 
 #include <stdbool.h>
 
-/* What kind of pin the flow has now. */
+/* What kind of pin the flow has now. The order matters: from HF_EXISTING_SILENT on, no packet has
+ * arrived here lately. */
 enum hf_existing_pin {
 	HF_EXISTING_NONE,
 	HF_EXISTING_TENTATIVE,
 	HF_EXISTING_CLOSED, /* the client has closed or reset its connection */
-	/* Only SYNs have arrived; the idle count shows whether they get an answer. */
+	/* Only SYNs have arrived. */
 	HF_EXISTING_OPENING,
 	HF_EXISTING_NEW,    /* the handshake has just passed this node */
 	HF_EXISTING_ACTIVE, /* packets arrive at this node */
@@ -34,32 +41,38 @@ enum hf_offer_kind {
 	HF_OFFER_SILENT_RECORD, /* a record from a node that has had no packets lately */
 	/* A record from a node at which the client has closed or reset the connection. */
 	HF_OFFER_CLOSED,
-	HF_OFFER_REPLY, /* the reply of an owner node to this node's query */
+	HF_OFFER_REPLY, /* an owner's reply to this node's query */
 	/* An owner's reply that comes after this node has guessed a UDP flow's backend. */
 	HF_OFFER_CORRECTION,
 	HF_OFFER_CLAIM, /* the claim of a backend that was sent a packet (flows/old_host.c) */
-	/* A backend's connection list has the connection. The kind depends on the flow's slot
-	 * (Maglev table entry), which is settled once its unpinned and its new connections go to
-	 * the same backend. */
-	HF_OFFER_EXCEPTION, /* the slot is another backend's; each node creates the pin itself */
-	/* Nodes can't rely on the backend's lists from now on, so the pin is exported. */
+	/* In the next four kinds, a backend's connection list has the connection. They differ in
+	 * the flow's slot (Maglev table entry). A slot has two backends: its choice gets new
+	 * connections, and its home has the existing ones that have no pin. The slot is settled if
+	 * both are the same. */
+	HF_OFFER_EXCEPTION, /* the slot leads to another backend, so a pin is needed */
+	/* The backend's future lists can't be relied on, so the pin is sent to other nodes as a
+	 * record. */
 	HF_OFFER_TO_EXPORT,
-	HF_OFFER_AT_HOME,   /* the slot is this backend's, and is settled */
-	HF_OFFER_AT_CHOICE, /* the slot is this backend's, but has not settled */
-	/* A backend's connection list had the connection earlier, and now lacks it. */
+	HF_OFFER_AT_HOME,   /* the slot is settled on this backend, so no pin is needed */
+	HF_OFFER_AT_CHOICE, /* this backend is the slot's choice, but not yet its home */
+	/* In the last two kinds, a backend's connection list had the connection earlier, and now
+	 * lacks it. */
 	HF_OFFER_MISSING, /* missing from one list, which can happen to a live connection */
 	HF_OFFER_ENDED,	  /* missing from two lists */
 	HF_OFFER_KINDS,
 };
 
-/* If a list puts the connection on another backend than the pin does: what the pinned backend's own
- * list shows. */
+/* For an offer from one backend's connection list, when the pin has another backend: what the list
+ * of the pin's backend shows. */
 enum hf_pinned_list {
-	/* That backend has no list, or its agent can't see the service's sockets. */
+	/* The pin's backend has no list, or can't see the service's sockets. Also for all other
+	 * offers. */
 	HF_PINNED_LIST_UNKNOWN,
+	/* The pin's backend does not have the connection. */
 	HF_PINNED_LIST_LACKS,
-	/* That backend has the flow, too, but the client was last active there earlier. */
+	/* Both backends have the connection. The client was last active at the offered one. */
 	HF_PINNED_LIST_OLDER,
+	/* Both backends have the connection. The client was last active at the pin's. */
 	HF_PINNED_LIST_NEWER,
 };
 
@@ -67,10 +80,12 @@ enum hf_pin_action {
 	HF_PIN_KEEP,
 	HF_PIN_SWAP_IN, /* the offer becomes the pin */
 	HF_PIN_RENEW,	/* restart the pin's timeout */
-	HF_PIN_WATCH,	/* mark the pin as silent, so that packets will show whether it is in use */
+	HF_PIN_WATCH,	/* mark the pin as silent; a packet undoes that, and so proves it in use */
 	HF_PIN_REMOVE,
 };
 
+/* Returns what to do with the flow's pin. `is_same_backend`: the pin and the offer have the same
+ * backend. */
 enum hf_pin_action hf_arbitrate(enum hf_existing_pin existing, enum hf_offer_kind offer,
 				bool is_same_backend, enum hf_pinned_list pinned_list);
 

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Tracks when packets last arrived for a service, how much traffic it had then, and for how long
- * its connections have had no answer. */
+ * its connections have had no answer. The service's counters are read periodically; an interval is
+ * the time between two readings. The node sees no replies, so a connection counts as answered when
+ * its client continues after the SYN. */
 #include "lbnode/flows/core/arrivals.h"
 
 #include "lbnode/flows/core/answer_rates.h"
 
-/* After this long without new connections, a port scan may have ended. */
+/* Unanswered connections are forgotten after this long without new ones, since they may have been a
+ * port scan. */
 #define UNANSWERED_RESET_MS 300000
 
-/* Counts connections without an answer, however few there are: with one connection a minute, the
- * fault is still found, only later. */
+/* Counts the connections since the last answered one. They add up across intervals, so a fault is
+ * found even with one connection a minute. */
 static void update_unanswered(struct hf_arrival_history *a, struct hf_ms now)
 {
 	if (a->last_interval.connections.begun)
@@ -23,9 +26,10 @@ static void update_unanswered(struct hf_arrival_history *a, struct hf_ms now)
 		a->unanswered += a->last_interval.connections.begun;
 }
 
-/* Saves the traffic from before a pause in `last_busy`. The last packets may be few, because the
- * pause began between two updates, or because stragglers arrive later. So a much lower count only
- * halves the saved number, and doesn't replace it. */
+/* Called for each interval with packets. Saves the recent traffic in `last_busy`, to show later how
+ * much there was before a pause. The last intervals before a pause may have few packets: it begins
+ * within an interval, and stragglers arrive later. So a count below a quarter of the saved one only
+ * halves that, and does not replace it. */
 static void update_busy_traffic(struct hf_arrival_history *a, bool had_packets_before,
 				struct hf_ms now)
 {
@@ -43,6 +47,8 @@ void hf_arrivals_update(struct hf_arrival_history *a, const struct hf_traffic *t
 {
 	struct hf_arrival_counts previous;
 
+	/* Start afresh on the first call, or if the counter has fallen because another service has
+	 * got the id. */
 	if (!a->last_packet_at.ms || traffic->packets < a->total.packets)
 		*a = (struct hf_arrival_history){ .last_packet_at = now,
 						  .total.connections = *connections };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Tracks when packets last arrived for each service, and whether its connections get answers. If no
- * packets arrive, routers may have stopped using this node. No I/O. */
+ * packets arrive, routers may have stopped using this node. The node sees no replies, so a
+ * connection counts as answered when its client continues after the SYN. No I/O. */
 #ifndef HF_LBNODE_FLOWS_ARRIVALS_H
 #define HF_LBNODE_FLOWS_ARRIVALS_H
 
@@ -13,24 +14,29 @@ struct hf_arrival_counts {
 	struct hf_conn_counters connections;
 };
 
+/* The recent traffic of one service. An interval is the time between two calls of
+ * hf_arrivals_update(). */
 struct hf_arrival_history {
 	struct hf_arrival_counts total; /* counts up to the last update */
 	/* The last update that found new packets, or else the first update. */
 	struct hf_ms last_packet_at;
 	struct hf_arrival_counts last_interval; /* counts between the last two updates */
 	struct hf_arrival_counts last_two;	/* counts in the last two intervals together */
-	/* The value of `last_two` when packets last arrived. All 0 if none ever did. */
+	/* The traffic before a pause: about the value of `last_two` when packets last arrived. All
+	 * 0 if none ever did. */
 	struct hf_arrival_counts last_busy;
-	struct hf_ms busy_since; /* from then until last_packet_at, each update found new packets */
-	/* Connections begun since the last update that found an answered one. */
+	/* Start of the run of intervals with packets that ends at last_packet_at. */
+	struct hf_ms busy_since;
+	/* Number of connections that have begun since the last update that found an answered
+	 * one. */
 	uint64_t unanswered;
 	/* The update that found the first of the unanswered connections. */
 	struct hf_ms unanswered_since;
 	struct hf_ms last_connection_at; /* the last update that found a new connection */
 };
 
-/* Updates the state from a service's counters up to now. A counter that has fallen belongs to
- * another service with the same id. */
+/* Updates the history from the service's total counters. If the packet counter has fallen, another
+ * service has got the id, and the history starts again. */
 void hf_arrivals_update(struct hf_arrival_history *arrival, const struct hf_traffic *traffic,
 			const struct hf_conn_counters *connections, struct hf_ms now);
 

@@ -1,7 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Helpers that sharing.c and offers.c use on single cells of the flow table. A cell holds one pin
- * (flow table entry), and has an export state beside it (export_state.h). A replica is a pin that
- * this node stores for another node's flow. */
+/*
+ * Helpers that sharing.c and offers.c use on single cells of the flow table. A cell holds one pin
+ * (flow table entry).
+ *
+ * - To export a pin is to give the daemon syncd a copy for other nodes, a record. The export is
+ *   repeated each minute, as a refresh.
+ * - A cell's export state says where its pin came from, and whether an export is due. struct
+ *   hf_export_info is its unpacked form (export_state.h).
+ * - A local pin is one that this node exports. A replica is made from another node's record.
+ * - A pin's idle count rises with time, and a packet resets it. From HF_PIN_IDLE_SILENT on, the pin
+ *   is called silent.
+ */
 #ifndef HF_LBNODE_FLOWS_CELLS_H
 #define HF_LBNODE_FLOWS_CELLS_H
 
@@ -9,7 +18,8 @@
 #include "lbnode/flows/core/export_state.h"
 #include "lbnode/flows/core/sharing.h"
 
-/* The idle count of a replica whose refresh is overdue: 73 to 91 s have passed (sweeper.h). */
+/* A replica reaches this idle count 73 to 91 s after its last record. The refresh is then
+ * overdue. */
 #define HF_IDLE_OVERDUE (HF_PIN_IDLE_SILENT + 5)
 
 /* A cell of the flow table, and its pin as it was read. */
@@ -44,8 +54,8 @@ static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
 	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
-/* Sets the cell's export state. While the cluster has an older release, each export counts as a
- * first one. */
+/* Sets the cell's export state. While a node runs an older release (`exports_ends` is false), a
+ * repeated export can't be told from a first one, so any that is due is stored as HF_DUE_FIRST. */
 static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
@@ -55,15 +65,15 @@ static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 }
 
-/* Call this when the pin is removed, since the next flow with the same ports may get the same
- * cell. */
+/* Call this when the pin is removed. Otherwise the next flow with the same ports, which may get the
+ * same cell, would inherit the export state. */
 static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 {
 	*hf_cell_export_state(s, cell) = (struct hf_export_state){ 0 };
 }
 
-/* Marks the pin as silent, so that the next packet changes it. If a packet changes the pin at this
- * moment, there is nothing more to do. */
+/* Marks the pin as silent, so that the next packet resets its idle count, and can be detected. If
+ * the compare-and-swap fails, a packet has just arrived, and the pin is rightly left alone. */
 static inline void hf_cell_mark_silent(struct hf_cell cell)
 {
 	if (!hf_pin_is_silent(cell.pin))
@@ -75,8 +85,7 @@ static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)
 	return (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
-/* Gives syncd a record (a copy for other nodes) of the pin. Returns false if syncd has no capacity
- * now. */
+/* Gives syncd a record of the pin, dated `age` ago. Returns false if syncd can't accept it now. */
 bool hf_cell_export(struct hf_sharing *sharing, struct hf_cell cell, struct hf_age age);
 /* Exports a local pin if that is due. Returns false if syncd has no capacity now. */
 bool hf_cell_refresh(struct hf_sharing *sharing, struct hf_cell cell);

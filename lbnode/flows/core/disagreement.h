@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when any UDP flow of a pool may be on another backend than this node's Maglev table says,
- * because nodes have different tables for that pool. No I/O.
+ * Decides whether nodes have disagreed about a pool's Maglev table for so long that any UDP flow of
+ * the pool may be on another backend than this node's table says. No I/O.
  *
  * Tables differ for a moment after each change. That does not count, since the nodes that have the
- * change know which slots it affects. But a new node knows of no change, and a canary node forgets
- * it after a while.
+ * change know which slots (table entries) it affects, and distrust only those. That is not enough
+ * for a lasting difference: a node that has just started has seen no change, and a node that tests
+ * a new configuration (a canary) forgets the affected slots after a while.
  */
 #ifndef HF_LBNODE_FLOWS_DISAGREEMENT_H
 #define HF_LBNODE_FLOWS_DISAGREEMENT_H
@@ -14,14 +15,17 @@
 
 #include "lib/base/time.h"
 
+/* A change normally reaches all nodes within this time. */
 #define HF_CHANGE_PROPAGATION_MS 1500
-/* After the last node has got a change, it needs a sweep of its flow table to publish the slots
- * that have UDP flows on other backends. */
+/* A disagreement stays in effect for this long after the tables agree again. The last node to get
+ * the change needs that time to scan its flow table, and to publish which slots have UDP flows on
+ * other backends. */
 #define HF_KV_PROPAGATION_MS 3000
 
 /* The state for one pool. All zero when the node starts. */
 struct hf_disagreement {
 	struct hf_ms since; /* when the tables began to differ; 0: they agree */
+	/* Until then, a lasting disagreement makes all slots suspect. */
 	struct hf_ms in_effect_until;
 	bool have_tables_ever_agreed;
 };
@@ -31,7 +35,8 @@ static inline bool hf_disagreement_is_lasting(const struct hf_disagreement *d, s
 	return d->since.ms && now.ms - d->since.ms >= HF_CHANGE_PROPAGATION_MS;
 }
 
-/* Call this in each tick. Returns whether flows of all slots may be on other backends. */
+/* Call this in each tick. Returns true if a flow of any slot may be on another backend than the
+ * table says. */
 static inline bool hf_disagreement_update(struct hf_disagreement *d, bool do_tables_differ,
 					  struct hf_ms now)
 {

@@ -1,20 +1,32 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Packs the export state of a pin (flow table entry) into 32 bits: where the pin came from, and
- * when it was or must be sent to other nodes. */
+/*
+ * Packs the export state of a pin (flow table entry) into two 16-bit fields. The state says where
+ * the pin came from, and when it was last sent to other nodes (exported), or that an export is due.
+ *
+ * A pin's origin is local, a record (a copy of another node's pin), or a list (a backend's report
+ * of its connections). The data plane replaces pins without touching their states, so `fingerprint`
+ * shows to which pin a state belongs. `when` encodes all the rest.
+ */
 #include "lbnode/flows/core/export_state.h"
 
-/* The field `when` is either the second of the last export, from 1 to WHEN_RANGE, or one of these
- * codes. */
+/* From 1 to WHEN_RANGE, `when` is the second of a local pin's last export, which wraps around. The
+ * other values are codes. WHEN_FIRST: a local pin's first export is due. */
 #define WHEN_FIRST 0
 #define WHEN_RANGE 60000
-/* Values above this add the passes for which a first export is postponed. */
+/* WHEN_AGAIN: another export of a local pin is due.
+ * WHEN_AGAIN + n: its first export waits for n more passes over the table.
+ * WHEN_EXPIRED: a local pin has timed out, and is treated like one from a record.
+ * WHEN_LIST, WHEN_RECORD: the pin has that origin, and no export is due.
+ * WHEN_RECORD_AGAIN: the pin is from a record, and an export is due. */
 #define WHEN_AGAIN	  0xff00
 #define WHEN_EXPIRED	  0xfffc
 #define WHEN_LIST	  0xfffd
 #define WHEN_RECORD_AGAIN 0xfffe
 #define WHEN_RECORD	  0xffff
 
-/* Returns a hash that almost certainly differs from that of the cell's previous pin. */
+/* Hashes the pin's flow and backend, but not its lowest byte, which changes during the flow. Bit 0
+ * is always set, so that a zeroed state matches no pin. Bit 1 flips when the connection is closed,
+ * so that its end is seen as something new to export. */
 static uint16_t fingerprint_of(uint64_t pin)
 {
 	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_closed(pin) << 1;
@@ -30,6 +42,7 @@ struct hf_export_info hf_export_state_unpack(struct hf_export_state packed, uint
 {
 	struct hf_export_info info = { .origin = HF_ORIGIN_LOCAL };
 
+	/* The state is an earlier pin's, so lbnode has not seen this one yet. */
 	if (packed.fingerprint != fingerprint_of(pin))
 		return (struct hf_export_info){ HF_ORIGIN_UNSEEN, .due = HF_DUE_FIRST };
 	if (packed.when >= WHEN_EXPIRED) {

@@ -8,6 +8,8 @@
 #define PREFIX4	   24
 #define PREFIX6	   64 /* one host can choose its addresses within a /64 */
 
+/* Returns how many flows have begun since the start of the previous window, so in the last one to
+ * two windows. `begun` is the total up to now. */
 static uint64_t count_recent_flows(struct hf_flood *f, uint64_t begun, struct hf_ms now)
 {
 	if (!f->window_began.ms || now.ms - f->window_began.ms >= HF_FLOOD_WINDOW_MS) {
@@ -23,6 +25,8 @@ void hf_flood_update(struct hf_flood *f, const struct hf_sweep_counts *counts, u
 {
 	uint64_t recent = count_recent_flows(f, begun, now);
 	uint64_t ended = counts->state[HF_PIN_CLOSING] + counts->state[HF_PIN_RESET];
+	/* Unproven connections fill a third of the table, far outnumber the ended ones, and could
+	 * mostly have begun lately. */
 	bool is_flood = counts->unproven > capacity / 3 && counts->unproven > 4 * ended &&
 			recent > counts->unproven / 2;
 
@@ -56,7 +60,8 @@ static struct network_count *find_largest(struct network_count *networks, uint32
 	return largest;
 }
 
-/* The sample includes flows of real clients, so nine tenths count as nearly all. */
+/* Reports the largest source networks, if at most HF_FLOOD_SOURCES of them cover nine tenths of the
+ * sample. The last tenth allows for real clients. */
 void hf_flood_find_sources(struct hf_flood *f, const struct hf_cached_flow *flows, uint32_t count)
 {
 	struct network_count networks[HF_FLOOD_SAMPLE];

@@ -21,7 +21,8 @@ bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held
 	return true;
 }
 
-/* The remaining fragments are compacted, and keep their order. */
+/* Releases the fragments whose datagram has a backend by now, or whose deadline has passed. The
+ * others move up, and keep their order. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
 			    void (*release)(void *context, const struct hf_held_packet *fragment),

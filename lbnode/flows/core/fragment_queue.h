@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Queues fragments that arrived before the first one of their datagram (bpf/other/fragment.h). They
- * wait until the data plane has found the first fragment's backend, or for HF_FRAGMENT_TIMEOUT_MS.
- * If the queue is full, the caller gives a fragment back to the data plane at once. No I/O. */
+/* Queues fragments that arrived before the first one of their datagram (bpf/other/fragment.h). Only
+ * the first fragment has the ports that select a backend. So the others wait until the data plane
+ * has forwarded it, or for HF_FRAGMENT_TIMEOUT_MS. If the queue is full, the caller gives a
+ * fragment back to the data plane at once. No I/O. */
 #ifndef HF_LBNODE_FLOWS_FRAGMENT_QUEUE_H
 #define HF_LBNODE_FLOWS_FRAGMENT_QUEUE_H
 
@@ -11,9 +12,9 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_FRAGMENT_TIMEOUT_MS \
-	500 /* far above the delay between paths, far below a sender's timeout */
-#define HF_FRAGMENT_QUEUE_MAX 512 /* fragments; 1 MB in all */
+/* Far above the delay between paths, far below a sender's timeout. */
+#define HF_FRAGMENT_TIMEOUT_MS 500
+#define HF_FRAGMENT_QUEUE_MAX  512 /* fragments; 1 MB in all */
 
 struct hf_fragment_queue {
 	struct {
@@ -27,8 +28,8 @@ struct hf_fragment_queue {
 bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held_packet *fragment,
 			   struct hf_ms now);
 
-/* Calls release() for each fragment whose datagram is_known(), or whose deadline has passed, and
- * removes it. */
+/* Calls release() for each fragment that can leave the queue, and removes it. A fragment can leave
+ * if is_known() says that its datagram has a backend, or if its deadline has passed. */
 void hf_fragment_queue_tick(struct hf_fragment_queue *queue, struct hf_ms now,
 			    bool (*is_known)(void *context, uint64_t datagram_key),
 			    void (*release)(void *context, const struct hf_held_packet *fragment),

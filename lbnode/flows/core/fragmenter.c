@@ -13,10 +13,11 @@
 #define OFFSET_UNIT    8 /* bytes per unit of a fragment offset */
 
 #define HEADER_MAX 60
-/* A fragment may have to go to another node. The header for that, the envelope, is longer than a
- * backend's tunnel header. */
+/* Each fragment leaves space for this many bytes, in case it must be passed to another node. The
+ * tunnel header between nodes, the envelope, is longer than that to a backend. */
 #define ENVELOPE_BYTES 72
-/* Half of this holds any TCP header, which the first fragment must have. */
+/* The minimum payload that a fragment must be able to carry. Splitting evenly may halve it, and the
+ * first fragment must still hold the longest TCP header. */
 #define PAYLOAD_MIN 128
 
 union header {
@@ -25,7 +26,8 @@ union header {
 	__u16 word[HEADER_MAX / 2];
 };
 
-/* Later fragments have only the options that are marked for copying. */
+/* Overwrites with NOPs the IP options that belong only in the first fragment: those without the
+ * "copied" flag. */
 static void blank_uncopied_options(union header *h)
 {
 	const uint32_t end = h->ip.ihl * 4;
@@ -85,6 +87,8 @@ static uint32_t read_header(const struct hf_oversized *p, union header *h)
 	return total - header;
 }
 
+/* Calls emit() for each fragment, in order. Returns false if the packet can't be fragmented.
+ * `max_length` is the largest packet that fits the tunnel. */
 bool hf_make_fragments(const struct hf_oversized *p,
 		       void (*emit)(void *context, const struct hf_held_packet *fragment),
 		       void *context)
@@ -98,7 +102,8 @@ bool hf_make_fragments(const struct hf_oversized *p,
 		return false;
 	max_payload = MIN(p->max_length - ENVELOPE_BYTES, HF_HELD_BYTES_MAX - p->l2_length) -
 		      h.ip.ihl * 4;
-	/* Fragments of equal size, because some firewalls drop tiny ones. */
+	/* Use as few fragments as possible, but of equal size, because some firewalls drop tiny
+	 * ones. howmany() divides and rounds up. */
 	fragment_payload =
 		roundup(howmany(payload, howmany(payload, max_payload - max_payload % OFFSET_UNIT)),
 			OFFSET_UNIT);

@@ -1,23 +1,36 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes pins (flow table entries) from offers, as arbiter.h decides. An offer is evidence of a
- * flow's backend: a record (a copy of another node's pin), a backend's connection list or claim, or
- * this node's guess. A pin made from a record is a replica. */
+/*
+ * Writes pins (flow table entries) from offers. An offer is evidence of a flow's backend, and
+ * hf_arbitrate() decides whether it beats the existing pin. The sources of offers are:
+ *
+ * - A record: a copy of a pin that another node has exported through its daemon syncd. It is
+ *   refreshed each minute. The pin made from it is a replica.
+ * - A backend's list of its connections, or its claim to have one particular connection.
+ * - This node's own guess, which makes a tentative pin.
+ *
+ * A pin has an idle count, which rises with time and which packets reset; a pin without recent
+ * packets is silent. Beside each pin, its cell stores its origin, and whether an export is due.
+ *
+ * A record's age also encodes its meaning: about 0 for a new flow, HF_ACTIVE_AGE for one with
+ * recent packets, HF_SILENT_AGE for a silent one. Older releases don't mark new flows this way, and
+ * `exports_ends` is false while any node runs one.
+ */
 #include <sys/param.h>
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/flows/core/cells.h"
 #include "lbnode/flows/core/sweeper.h"
 
-/* Replicas take at most this many of the 16 cells in a flow's two buckets. The other cells are for
- * flows whose packets arrive here. Otherwise, a flood on other nodes would fill this node's table.
- * In a table that is as full as planned, two thirds of the pins are replicas, seven on average. If
- * a record finds no cell here, syncd still has it. */
+/* Replicas take at most this many of the 16 cells in a flow's two buckets, so that a flood on other
+ * nodes can't fill this node's table. In a table that is as full as planned, two buckets have seven
+ * replicas on average. A record that finds no cell here is still stored in syncd. */
 #define REPLICAS_MAX 10
 
 /* A record younger than this announces a new flow. The margin is for differences between nodes'
  * clocks. */
 #define NEW_FLOW_AGE HF_AGE(HF_ACTIVE_AGE.tenths / 2)
-/* A record older than this has not come straight from the node that refreshes it. */
+/* A record older than this has not come straight from the node that refreshes it, but was stored on
+ * the way. */
 #define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_PER_SECOND)
 
 static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
@@ -33,12 +46,14 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
 		return HF_EXISTING_OPENING;
 	if ((cell.pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
 		return HF_EXISTING_NEW;
+	/* The pin comes from a record or a list, and no packet has reset its idle count to 0. */
 	if (origin >= HF_ORIGIN_RECORD && cell.pin & HF_PIN_IDLE_MASK)
 		return origin == HF_ORIGIN_LIST ? HF_EXISTING_LISTED : HF_EXISTING_RECORD;
 	return hf_pin_is_silent(cell.pin) ? HF_EXISTING_SILENT : HF_EXISTING_ACTIVE;
 }
 
-/* Whether the pin is of a connection that began here, and has no record yet. */
+/* Whether the pin belongs to a connection that began on this node, and has not been exported
+ * yet. */
 static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
 	return cell.address && s->exports_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
@@ -46,7 +61,8 @@ static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 	       hf_cell_get_info(s, cell).due == HF_DUE_FIRST;
 }
 
-/* For each kind of offer: the idle count and export state of the new pin. */
+/* For each kind of offer: the new pin's idle count (0: as if a packet had just arrived), its
+ * origin, and which export is due. */
 static const struct {
 	uint8_t idle;
 	enum hf_pin_origin origin;
@@ -95,6 +111,7 @@ static bool write_offer(struct hf_sharing *s, const struct hf_offer *o, struct h
 	if (cell.address &&
 	    !hf_pin_swap(cell.address, cell.pin, next | (cell.pin & HF_PIN_IN_ALTERNATE)))
 		return false;
+	/* The flow has no pin yet, so insert one. Replicas have a quota. */
 	if (!cell.address &&
 	    (origin != HF_ORIGIN_RECORD || has_space_for_replica(s, o->flow_hash)) &&
 	    hf_flow_put(hf_sharing_table(s), o->flow_hash, next) != HF_INSERT_FAILED)
@@ -124,6 +141,7 @@ static bool write_and_notify(struct hf_sharing *s, const struct hf_offer *o, str
 	return true;
 }
 
+/* Applies the arbiter's decision. Returns whether the offer has become the flow's pin. */
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
 	const struct hf_cell cell = hf_cell_find(s, o->flow_hash);
@@ -132,13 +150,13 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	const enum hf_pin_action action = hf_arbitrate(
 		existing, o->kind, hf_pin_backend(cell.pin) == o->backend, o->pinned_list);
 
-	/* If a connection has just begun here, such a record is about an earlier connection,
-	 * however often it is delivered. */
+	/* A connection that has just begun here is unknown to other nodes. So their record, however
+	 * fresh, is about an earlier connection with the same ports. */
 	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED) &&
 	    awaits_first_export(s, cell))
 		return false;
-	/* Don't mark a pin as silent before its first export: that record would lose against one of
-	 * an earlier connection. */
+	/* Don't mark a pin as silent before its first export. It would be exported with the age of
+	 * a silent flow, and lose against the record of an earlier connection. */
 	if (action == HF_PIN_WATCH && s->can_export && awaits_first_export(s, cell))
 		return false;
 	if (action == HF_PIN_SWAP_IN)
@@ -155,6 +173,8 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	return false;
 }
 
+/* Offers the record, if its backend is known and its state is one that nodes export. Returns
+ * whether it has become the flow's pin. */
 static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const struct hf_record *r)
 {
 	const struct hf_offer o = { .kind = kind,
@@ -162,6 +182,7 @@ static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const st
 				    .backend = s->output->backend_by_name(s->context, r->backend),
 				    .state = r->key & HF_RECORD_STATE_MASK };
 
+	/* This counts the records whose backend is unknown here. */
 	s->counters[HF_SHARING_RECORDS_STRANGE] += o.backend == HF_NO_BACKEND;
 	return o.backend &&
 	       (o.state == HF_PIN_ESTABLISHED || o.state == HF_PIN_UDP || hf_record_is_closed(r)) &&
@@ -180,9 +201,9 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 	return hf_record_is_silent(record, age) ? HF_OFFER_SILENT_RECORD : HF_OFFER_RECORD;
 }
 
-/* Advances the idle count of a replica whose record was handed over late, and so expires soon. The
- * replica must become overdue before that, so that this node refreshes the record if no other node
- * does. */
+/* A record that has arrived late expires soon in syncd. So advance its replica's idle count by the
+ * delay. The replica then shows in time that the refresh is overdue, and this node can refresh the
+ * record if no other node does. */
 static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
 {
 	const int64_t late_ms =
@@ -199,6 +220,7 @@ static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct h
 			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
 }
 
+/* Makes a replica from another node's record, if the arbiter agrees. */
 void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
 	const struct hf_cell cell = hf_cell_find(s, hf_record_flow_hash(record));
@@ -206,17 +228,19 @@ void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, str
 	const enum hf_offer_kind kind = classify_record(s, record, age);
 	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND);
 
+	/* Ignore the record if the backends' lists show that the existing pin is right. */
 	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
 	    s->output->is_refuted &&
 	    s->output->is_refuted(s->context, hf_record_flow_hash(record), hf_pin_backend(cell.pin),
 				  recorded_backend, age))
 		return;
-	/* This node does not know the new flow's backend yet. Removing the old pin makes it query
-	 * other nodes. */
+	/* A new flow would replace the pin, but its backend is not known here yet. Remove the stale
+	 * pin, so that the flow's packets cause a query to other nodes. */
 	if (cell.address && !recorded_backend && kind == HF_OFFER_NEW_FLOW &&
 	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_PINNED_LIST_UNKNOWN) ==
 		    HF_PIN_SWAP_IN)
 		remove_pin(s, cell);
+	/* Defer the record until this node gets its backend. */
 	if (!recorded_backend)
 		s->deferred[s->deferred_count++ % HF_DEFERRED_MAX] =
 			(struct hf_deferred_record){ *record, created };
@@ -243,6 +267,7 @@ static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_rec
 	if (age_ms < HF_REPLICA_TIMEOUT_MS && (!pin || hf_pin_backend(pin) == recorded_backend))
 		hf_sharing_import(s, &deferred->record,
 				  HF_AGE(age_ms * HF_STAMPS_PER_SECOND / 1000));
+	/* Marks the entry as done. */
 	deferred->record.backend = 0;
 }
 
@@ -257,6 +282,8 @@ void hf_sharing_import_deferred(struct hf_sharing *s, struct hf_ms now)
 			import_if_backend_known(s, &s->deferred[i % HF_DEFERRED_MAX]);
 }
 
+/* Pins and exports a flow that another load balancer has sent to a backend. Returns false if syncd
+ * had no capacity for the record. */
 bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 				 enum hf_pin_state state)
 {
@@ -271,11 +298,12 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint1
 	return !s->can_export || s->output->export(s->context, &record, HF_SILENT_AGE);
 }
 
+/* Handles the record that another node has sent in reply to this node's query. */
 void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, bool was_guessed)
 {
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
-	/* A half-closed connection may have no record, so this record of an end is an earlier
-	 * connection's. */
+	/* A connection that is half-closed here may never have been exported. A record of a closed
+	 * connection is then about an earlier one with the same ports. */
 	if (hf_record_is_closed(record) &&
 	    hf_pin_is_closed(hf_sharing_lookup_pin(s, hf_record_flow_hash(record))))
 		return;
@@ -291,8 +319,9 @@ void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t flow_hash, uint16_t
 	s->counters[HF_SHARING_FLOWS_GUESSED] += hf_sharing_offer(s, &o);
 }
 
-/* A claimed flow without a pin belongs to another node, on whose behalf this one sent the packet to
- * the backend. Its pin is stored as a replica, and exported once. */
+/* Handles a backend's claim to have a connection. If the flow has no pin here, its packets arrive
+ * at another node, and this node has only passed one on. The claim is then stored as a replica, and
+ * exported once. */
 void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now)
 {
@@ -308,6 +337,7 @@ void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t back
 		hf_pin_backend(cell.pin) != backend || hf_pin_state(cell.pin) != o.state;
 	if (!is_accepted || !cell.address)
 		return;
+	/* Export the pin. If syncd has no capacity for a replica's record, leave the export due. */
 	if (has_pin)
 		hf_cell_refresh(s, cell);
 	else if (!hf_cell_export(s, cell, HF_AGE(0)))

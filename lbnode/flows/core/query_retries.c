@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A queue of queries to repeat, about flows that no other node knew. It also decides when such a
- * flow is pinned to a guessed backend (gets a flow table entry for it). */
+/* A queue of queries to repeat, about flows that their owners did not know. Owners are the nodes
+ * that store a copy of a flow's pin (flow table entry), and that copy may still be on its way. Also
+ * decides when to pin such a flow to a guessed backend. */
 #include "lbnode/flows/core/query_retries.h"
 
 /* Returns false if the queue is full. */
@@ -9,7 +10,8 @@ static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow
 {
 	uint32_t at = (retries->first + retries->count) % HF_RETRIES_MAX_QUEUED;
 
-	/* TCP gets only half of the queue, so that a flood of ACKs leaves space for UDP. */
+	/* HF_PIN_TENTATIVE marks a query for TCP. TCP gets only half of the queue, so that a flood
+	 * of ACKs leaves space for UDP. */
 	if (retries->count >=
 	    (query->state == HF_PIN_TENTATIVE ? HF_RETRIES_MAX_QUEUED / 2 : HF_RETRIES_MAX_QUEUED))
 		return false;
@@ -20,6 +22,9 @@ static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow
 	return true;
 }
 
+/* Returns whether to pin the flow now. A flow that may be on another node is pinned only after the
+ * last retry. Any other flow is pinned at its first query, provided that one retry can be queued to
+ * check the guess. */
 bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
 			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now)
 {

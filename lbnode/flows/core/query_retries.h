@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Repeats queries about flows that their owners did not know, and decides when to guess the
- * backend. Owners are the nodes that store a flow's record, a copy of its pin (flow table entry).
+ * Repeats queries about flows that their owners did not know, and decides when to give up and pin
+ * such a flow to a guessed backend. A pin is a flow table entry. A flow's owners are the nodes that
+ * store a copy of its pin, a record.
  *
  * - Most UDP flows are pinned at once, by the Maglev table. Almost all of them have just begun, and
- *   would be lost if the pool changed again. If one is older, its record may still be on its way,
- *   so the owners are queried once more before they get this node's guess.
- * - Some flows may be on another node: ECMP sends small datagrams on another path than fragments,
- *   and records are missing for a moment after all syncds have restarted. That node exports the
- *   flow within seconds. Only then is it pinned here.
+ *   without a pin they would move at the pool's next change. In case a flow is older and its record
+ *   is still on the way, the owners are queried once more.
+ * - Some flows may be on another node, which exports their record within seconds. For example, ECMP
+ *   sends fragments on another path than whole datagrams, and records are missing for a moment
+ *   after the cluster has restarted. Such a flow is pinned only after the last retry.
  *
- * A TCP connection waits in the same way if its backend does not send unknown packets back. It may
- * have moved here before any node could share it.
+ * A TCP connection waits like the second kind, unless its backend sends unknown packets back. It
+ * may have moved here before its first node could export it.
  */
 #ifndef HF_LBNODE_FLOWS_QUERY_RETRIES_H
 #define HF_LBNODE_FLOWS_QUERY_RETRIES_H
@@ -29,10 +30,11 @@
  * have changed. */
 #define HF_RETRY_LIMIT_UNSURE 12
 
-/* How long to wait before a retry. A pin that differs from the Maglev table is exported at once, so
- * its record has arrived by then. */
+/* How long to wait before a retry. Nodes export a pin at once if it differs from the Maglev table,
+ * so its record arrives within this time. */
 #define HF_RETRY_DELAY_MS 700
 
+/* A ring buffer of the queries to repeat. */
 struct hf_query_retries {
 	struct {
 		struct hf_flow_query query;
@@ -46,7 +48,8 @@ struct hf_query_retries {
 bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
 			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
 
-/* Whether the flow's pin may come from a guess that was made before the reply to this query. */
+/* Whether the query is a retry for a UDP flow, which may have been pinned by a guess meanwhile. The
+ * reply must then override that pin. */
 static inline bool hf_is_retry_after_guess(const struct hf_flow_query *query)
 {
 	return query->attempts && query->state == HF_PIN_UDP_NEW && !query->is_fragment;

@@ -1,21 +1,37 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Exports pins (flow table entries) as records, which syncd sends to the flow's owner nodes. A
- * replica is a pin made from another node's record. An exception is a pin whose backend differs
- * from the Maglev table's. sharing.h lists when each kind of pin is exported. */
+/*
+ * Exports pins (flow table entries). To export a pin is to give a copy, a record, to the daemon
+ * syncd. syncd sends it to the flow's owners: the nodes that own its shard, a range of flow hashes.
+ * The export is repeated each minute, as a refresh.
+ *
+ * - The sweeper visits each pin once a second, and raises its idle count. Packets reset that count.
+ *   A pin without recent packets is silent. A pin is assured once its flow has had packets more
+ *   than a second apart.
+ * - Beside each pin, its cell stores which export is due, and its origin: UNSEEN (just made by the
+ *   data plane), LOCAL (this node exports it), RECORD (a replica of another node's pin), or LIST
+ *   (from a backend's list of its connections).
+ * - An exception is a pin whose backend differs from the Maglev table's. It is exported first.
+ * - Of two records the newer one wins, so a record that proves less is backdated. Its age is 0 for
+ *   a new flow, HF_ACTIVE_AGE for one with recent packets, and HF_SILENT_AGE for a silent one.
+ * - `exports_ends` is false while any node runs an older release. Those don't export the end of a
+ *   connection, and use the age 0 for active flows, too.
+ */
 #include "lbnode/flows/core/sharing.h"
 
 #include <sys/param.h>
 
 #include "lbnode/flows/core/cells.h"
 
-#define POSTPONED_PASSES 12 /* sweeper passes; long enough for two connection lists */
+#define POSTPONED_PASSES 12 /* passes of the sweeper; long enough for two connection lists */
 #define REFRESH_S	 (HF_REFRESH_MS / 1000)
-/* A pin is marked as silent this long before a refresh; less than HF_ACTIVE_AGE. */
+/* A pin is marked as silent this many seconds before its refresh. If it is no longer silent at the
+ * refresh, a packet has arrived within HF_ACTIVE_AGE. */
 #define MARK_SILENT_S 15
 #define END_SEEN_MS   1500 /* the sweeper sees a connection's end within this time */
 
-/* The idle count of a replica that lasts for two more refreshes. Owners ignore the first refresh of
- * a flow that has become silent, because it is dated before the last one. */
+/* The idle count with which an expired pin becomes a replica. It then lasts for two refreshes by
+ * another node. One is not enough: owners ignore the first refresh of a flow that has become
+ * silent, because that record is backdated to before the previous one. */
 #define IDLE_EXPIRED (HF_PIN_IDLE_EXPIRED - 9)
 
 _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE_MASK,
@@ -42,6 +58,8 @@ static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
 				       hf_pin_backend(cell.pin));
 }
 
+/* Only established flows are exported. Under pressure (an overfull table) they must be assured,
+ * too, so that a flood does not spread to other nodes. */
 static bool is_exportable(const struct hf_sharing *s, uint64_t pin)
 {
 	return (hf_pin_state(pin) == HF_PIN_ESTABLISHED || hf_pin_state(pin) == HF_PIN_UDP) &&
@@ -62,6 +80,8 @@ static bool is_known_to_owners(const struct hf_sharing *s, struct hf_cell cell)
 	       hf_cell_get_info(s, cell).due != HF_DUE_FIRST;
 }
 
+/* Whether this node includes the pin's flow in its flow counts. Several nodes may have a pin for an
+ * exported flow, so only the first owner of its shard counts it. */
 bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uint32_t position,
 				uint64_t pin)
 {
@@ -74,6 +94,8 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 				 hf_shard_of(hf_pin_flow_hash(pin, bucket, s->bucket_count)));
 }
 
+/* Returns false if the record could not be given to syncd. An urgent record is flagged as an
+ * exception, which syncd sends at once. */
 static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
 {
 	const struct hf_record record = {
@@ -82,6 +104,7 @@ static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent
 		.backend = s->output->name_of_backend(s->context, hf_pin_backend(cell.pin)),
 	};
 
+	/* The age 0 announces a new connection, so remember when it began. */
 	if (!age.tenths && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED)
 		hf_start_times_set(&s->start_times, record.key, s->now);
 	return s->can_export && record.backend && s->output->export(s->context, &record, age);
@@ -95,20 +118,22 @@ bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age
 static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enum hf_export_due due)
 {
 	if (s->exports_ends && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
-		return HF_AGE(0); /* with its short timeout, a new UDP pin may be silent already */
+		return HF_AGE(0); /* even if it is silent, as a new UDP pin soon is */
 	if (hf_pin_is_silent(pin))
 		return HF_SILENT_AGE;
 	return s->exports_ends && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
 }
 
+/* Exports a local pin if an export or its refresh is due. Returns false if that failed. */
 bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 {
 	const struct hf_export_info info = hf_cell_get_info(s, cell);
 	bool is_exception;
 
 	if (!info.due && info.seconds_since_export < REFRESH_S) {
-		/* Shortly before the refresh, start to detect packets. The window is two seconds,
-		 * since passes drift and may skip one. */
+		/* Shortly before the refresh, mark the pin as silent, to detect further packets.
+		 * Dividing by 2 makes this a window of two seconds, since the sweeper's passes
+		 * drift and may skip a second. */
 		if (s->exports_ends &&
 		    info.seconds_since_export / 2 == (REFRESH_S - MARK_SILENT_S) / 2)
 			hf_cell_mark_silent(cell);
@@ -124,7 +149,8 @@ bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 	return true;
 }
 
-/* A pin from a record or a connection list becomes local as soon as a packet has arrived. */
+/* Handles a pin from a record or a connection list. It becomes local as soon as a packet has reset
+ * its idle count. Until then, it is exported only on request. */
 static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	if ((cell.pin & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT)
@@ -133,9 +159,9 @@ static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_e
 		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_NOTHING);
 }
 
-/* Returns the age for the record of a connection's end. It must be older than the next connection
- * from the same port, but not older than the last record of its own connection, whose time is known
- * only to the second. */
+/* Returns the age for the record of a connection's end. That record must lose against the next
+ * connection from the same port, so it is backdated by up to END_SEEN_MS. But it must beat its own
+ * connection's last record, whose time `before` has only to the second. */
 static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_info before)
 {
 	int64_t ms = END_SEEN_MS;
@@ -145,8 +171,11 @@ static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_inf
 	return HF_AGE(MAX(ms, 0) * HF_STAMPS_PER_SECOND / 1000);
 }
 
-/* Exports the end of a connection that other nodes know. If its client has only closed its own
- * direction, and keeps sending, the connection is refreshed like an open one. */
+/* Handles the pin of a connection that its client has closed or reset. Closing invalidates the
+ * export state, so the origin is UNSEEN at the first visit, and the earlier state is read through
+ * `as_open`. That visit exports the end, if other nodes have a record of the connection. A client
+ * may close only its own direction, and keep sending ACKs. Later visits refresh such a connection
+ * like an open one. */
 static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	const struct hf_cell as_open = { cell.address,
@@ -159,7 +188,8 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 		    before.origin != HF_ORIGIN_LIST &&
 		    !export_pin(s, cell, false, age_of_end(s, before)))
 			return;
-		/* From now on, hf_pin_is_obsolete() is true (bpf/maps/pin.h). */
+		/* A closed and silent pin is obsolete: the data plane no longer trusts it
+		 * (hf_pin_is_obsolete()). */
 		hf_cell_mark_silent(cell);
 	} else if (hf_pin_is_silent(cell.pin) || !hf_pin_is_assured(cell.pin) ||
 		   (info.origin == HF_ORIGIN_LOCAL &&
@@ -170,6 +200,7 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
 }
 
+/* The sweeper calls this for each pin. Exports the pin if that is due. */
 void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, struct hf_ms now)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -185,6 +216,8 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, 
 		return;
 	if (info.origin == HF_ORIGIN_UNSEEN)
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_FIRST);
+	/* `info` is still the state from before this visit. So a new pin waits for the next pass,
+	 * unless it is an exception. */
 	if (info.origin >= HF_ORIGIN_RECORD)
 		visit_replica(s, cell, info);
 	else if (info.origin == HF_ORIGIN_LOCAL || holds_exception(s, cell))
@@ -202,7 +235,9 @@ static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 	       (hf_cell_get_info(s, cell).has_expired ? HF_PIN_IDLE_EXPIRED - 1 : HF_IDLE_OVERDUE);
 }
 
-/* The pin becomes unassured, because its flow may have ended unseen. */
+/* Makes a replica this node's own pin if nodes have changed lately, its refresh is overdue, and
+ * this node is an owner. The node that refreshed it has probably left. The pin becomes unassured,
+ * because its flow may have ended unseen. */
 void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -216,6 +251,8 @@ void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t positi
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
 }
 
+/* Returns the replacement for a pin that has timed out, or 0. The flow may have moved to another
+ * node. So an owner turns its local pin into a replica, which that node's refresh can renew. */
 uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_cell cell = { &s->buckets[bucket].pin[position], pin };
@@ -230,6 +267,8 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t posit
 	return hf_pin_with_idle(pin, IDLE_EXPIRED);
 }
 
+/* Schedules the export of a pin from a connection list, because its backend has stopped sending
+ * lists. */
 void hf_sharing_export_listed(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -238,6 +277,8 @@ void hf_sharing_export_listed(struct hf_sharing *s, uint32_t bucket, uint32_t po
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
 }
 
+/* For a new pin that its backend's next connection list will probably make unnecessary. Counts down
+ * POSTPONED_PASSES, and returns true while the export waits. */
 bool hf_sharing_postpone_export(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -258,8 +299,9 @@ void hf_sharing_tables_changed(struct hf_sharing *s)
 	s->scan_bucket = 0;
 }
 
-/* Exports the pin if it is an exception whose export is due. Returns true if syncd had no capacity
- * for it. */
+/* Exports the pin if it is an exception whose export is due. Returns true only if syncd had no
+ * capacity, so that the scan must stop here. A pin whose backend has no name for records is
+ * skipped. */
 static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -273,6 +315,8 @@ static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t pos
 	       s->output->name_of_backend(s->context, hf_pin_backend(cell.pin));
 }
 
+/* Continues the scan for exceptions that hf_sharing_tables_changed() has started. Returns false if
+ * it had to pause because syncd had no capacity. */
 bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
 {
 	s->now = now;
@@ -303,8 +347,9 @@ static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
 		hf_cell_set_info(s, cell, info.origin, HF_DUE_AGAIN);
 }
 
-/* Both buckets and shards are sorted by flow hash, and a pin's alternate bucket is in the same
- * page. So pages without any of the shards can be skipped. */
+/* Schedules another export of the pins in these shards. The table is sorted by flow hash, as shards
+ * are, and a pin never leaves its page of HF_PAGE_BUCKETS buckets. So pages that overlap none of
+ * the shards are skipped, and all pins in the other pages are marked. */
 void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards)
 {
 	for (uint32_t bucket = 0; bucket < s->bucket_count; bucket++) {
@@ -324,7 +369,7 @@ void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards
 	}
 }
 
-/* Flags the record as an exception, since only exceptions don't wait until a batch is full. */
+/* Exports the flow's pin at once, as that of a new flow. */
 void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
 	const struct hf_cell cell = hf_cell_find(s, flow_hash);
@@ -337,6 +382,8 @@ void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_m
 	s->counters[HF_SHARING_RECORDS_EXPORTED]++;
 }
 
+/* Queues a new connection for an export after HF_YOUNG_MS, ahead of the sweeper. If the queue is
+ * full, the sweeper exports it. */
 void hf_sharing_queue_young(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
 	if (s->young_tail - s->young_head == HF_YOUNG_MAX)
@@ -345,8 +392,9 @@ void hf_sharing_queue_young(struct hf_sharing *s, uint64_t flow_hash, struct hf_
 	s->young[s->young_tail++ % HF_YOUNG_MAX].due.ms = now.ms + HF_YOUNG_MS;
 }
 
-/* Marks a pin as established after a SYN has used it, since it now belongs to a new connection. It
- * may have been tentative, or the previous connection's end may have arrived just after the SYN. */
+/* Marks the pin of a queued new connection as established, if it has a state from before that
+ * connection. It may still be tentative (a guess), or closed, because the record of the previous
+ * connection's end arrived just after the SYN. */
 static void reopen_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	if (!cell.address)

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Replicates pins (flow table entries). Decides which pins are exported to syncd, and when; syncd
- * sends these records to the flow's owner nodes. Also writes the pins that other nodes and backends
- * offer, as arbiter.h decides. No I/O.
+ * Replicates pins (flow table entries). To export a pin is to give a copy, a record, to the daemon
+ * syncd. syncd sends it to the flow's owners: the nodes that own its shard, a range of flow hashes.
+ * There the record becomes a replica pin. This module decides which pins are exported, and when. It
+ * also writes the pins that other nodes and backends offer, as arbiter.h decides. The sweeper
+ * visits each pin once a second. lbhost is the agent on a backend, and reports its open connections
+ * in a connection list. No I/O.
  *
  *   a pin is older than a pass of the sweeper -----------------> exported
  *   its backend is not the Maglev table's (an exception) ------> exported at once
@@ -11,21 +14,21 @@
  *   the client closes a connection that has a record ----------> its end is exported
  *   a record of another node's flow comes ---------------------> a replica pin
  *
- * While the flow table is under pressure, unassured pins are not exported (bpf/maps/pin.h): a flood
- * makes them, and would fill the owners' tables, too.
+ * While the flow table is under pressure, pins are exported only once they are assured: their flow
+ * has had packets more than a second apart. Otherwise a flood would fill the owners' tables, too.
  *
  * A replica is not exported, or its holders would refresh each other's copies for ever. It is
  * removed HF_REPLICA_TIMEOUT_MS after the last record. It becomes this node's own pin when a packet
  * of its flow arrives, or if its refresh is overdue after nodes have changed.
  *
- * A record's age says how much it proves, and the newest record wins:
+ * Of two records, the newer one wins. So a record that proves less is given a higher age:
  *
  *   0              a flow has begun. Pins for another backend belong to an earlier one
  *   HF_ACTIVE_AGE  packets have come here within that time
  *   HF_SILENT_AGE  the flow is silent, or has moved to another node. This only keeps it alive
  *
- * Older releases give the first two the age 0, and export no ends. This release does the same while
- * the cluster has an older one.
+ * Older releases use the age 0 in the first two cases, and don't export the end of a connection.
+ * This release does the same while any node runs an older one.
  */
 #ifndef HF_LBNODE_SHARING_H
 #define HF_LBNODE_SHARING_H
@@ -40,20 +43,24 @@
 #include "lib/base/time.h"
 #include "lib/cluster/record.h"
 
-#define HF_YOUNG_MS	      100 /* most short requests end sooner, and need no record */
+/* How long an early export waits; most short requests end sooner. */
+#define HF_YOUNG_MS 100
+/* The capacities of `young` and `deferred` in struct hf_sharing. */
 #define HF_YOUNG_MAX	      4096
 #define HF_DEFERRED_MAX	      8192
 #define HF_REFRESH_MS	      60000
 #define HF_REPLICA_TIMEOUT_MS 200000 /* a replica lives as long as a record */
 #define HF_ACTIVE_AGE	      HF_AGE(20 * HF_STAMPS_PER_SECOND)
-/* Longer than HF_ACTIVE_AGE, HF_REFRESH_MS and all delays. See hf_record_is_silent(). */
+/* Longer than HF_ACTIVE_AGE, HF_REFRESH_MS and all delays together, so that such a record never
+ * beats that of an active flow. See hf_record_is_silent(). */
 #define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_PER_SECOND)
 
+/* The callbacks that this module needs. */
 struct hf_sharing_output {
 	/* Whether the Maglev table has another backend for the flow than this one. */
 	bool (*is_exception)(void *context, uint64_t flow_hash, uint16_t backend);
-	/* Convert between a backend's local id and its name in records, which is the same on all
-	 * nodes. They return 0 and HF_NO_BACKEND if there is none. */
+	/* Convert between a backend's local id and its name, the number that identifies it in
+	 * records on all nodes. They return 0 and HF_NO_BACKEND if there is none. */
 	uint32_t (*name_of_backend)(void *context, uint16_t backend);
 	uint16_t (*backend_by_name)(void *context, uint32_t name);
 	/* Queues a record for syncd, which adds the timestamp, since only syncd knows the cluster's
@@ -84,13 +91,17 @@ struct hf_sharing {
 	bool can_export;  /* set by the caller: syncd is connected */
 	/* Set by the caller: the flow table is fuller than planned (sweeper.h). */
 	bool is_under_pressure;
-	/* Set by the caller: all nodes export the ends of connections, and use the ages above. */
+	/* Set by the caller: no node runs an older release. So all export the ends of connections,
+	 * and use the ages above. */
 	bool exports_ends;
-	/* Set by the caller: the shards (shares of all flows) that this node owns. */
+	/* Set by the caller: the shards that this node owns. */
 	struct hf_shard_set owned;
-	/* Set by the caller: the shards whose first owner is another node. */
+	/* Set by the caller: the shards whose flows another node counts, because it is their first
+	 * owner. */
 	struct hf_shard_set counted_elsewhere;
+	/* Until then, hf_sharing_take_over() has an effect. Set when nodes change. */
 	struct hf_ms takeover_deadline;
+	/* The table must be scanned for pins that have become exceptions. */
 	bool is_scan_pending;
 	uint32_t scan_bucket; /* the next bucket to scan for exceptions */
 	struct {
@@ -101,6 +112,7 @@ struct hf_sharing {
 	/* A ring; the oldest record is overwritten. */
 	struct hf_deferred_record deferred[HF_DEFERRED_MAX];
 	uint32_t deferred_count; /* total number of records ever put into `deferred` */
+	/* When the latest exported and imported flows began. */
 	struct hf_start_times start_times;
 	/* Set by the caller, or NULL: called when an offer has become a pin. */
 	void (*on_pinned)(void *context, uint64_t flow_hash, uint64_t pin);
@@ -110,22 +122,26 @@ struct hf_sharing {
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 		      struct hf_ms now);
 
-/* Call this before hf_sharing_visit() for a pin that its backend's next connection list should
- * remove. Returns true if the pin need not be exported yet. */
+/* Call this before hf_sharing_visit() for a pin that is not needed, because the Maglev table leads
+ * to its backend anyway. The backend's next connection list will confirm that, and remove the pin.
+ * Returns true while the export can wait for that list. */
 bool hf_sharing_postpone_export(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 
 /* Call this before hf_sharing_visit() if the pin's backend has stopped sending connection lists. A
- * pin that came from such a list is then exported. */
+ * pin that came from such a list is then exported, since other nodes can no longer learn of it from
+ * the backend. */
 void hf_sharing_export_listed(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 
-/* Call this before hf_sharing_visit(), unless a connection list would contain the flow. If a node
- * has left, and no node refreshes a replica's record any more, this node does from now on. */
+/* If a node has left lately, and no node refreshes this replica's record any more, makes the
+ * replica this node's own pin. Call this before hf_sharing_visit(), except for flows that a
+ * connection list covers. */
 void hf_sharing_take_over(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 /* Call this when a node has joined, left or restarted. */
 void hf_sharing_nodes_changed(struct hf_sharing *sharing, struct hf_ms now);
 
-/* Handles a pin that has timed out, and returns its replacement, or 0. Its flow may have moved to
- * another node, so an owner keeps the pin as a replica until that node's next refresh is due. */
+/* Handles a pin that has timed out, and returns its replacement, or 0 to remove it. The flow may
+ * have moved to another node. So if this node is an owner, the pin stays as a replica, long enough
+ * for that node's refresh to arrive. */
 uint64_t hf_sharing_expire(struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 			   uint64_t pin);
 
@@ -133,9 +149,9 @@ uint64_t hf_sharing_expire(struct hf_sharing *sharing, uint32_t bucket, uint32_t
 bool hf_sharing_is_replica(const struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 			   uint64_t pin);
 
-/* Whether this node counts the flow of the cell's pin. Several nodes may have a pin for one flow,
- * so the first owner of its shard counts it. A flow that owners don't know yet counts where its
- * packets arrive, and a connection that has ended counts nowhere. */
+/* Whether this node includes the pin's flow in its flow counts. Several nodes may have a pin for
+ * one flow, so only the first owner of its shard counts it. A flow that has not been exported
+ * counts where its packets arrive, and a closed connection counts nowhere. */
 bool hf_sharing_is_counted_here(const struct hf_sharing *sharing, uint32_t bucket,
 				uint32_t position, uint64_t pin);
 
@@ -167,9 +183,9 @@ void hf_sharing_export_young(struct hf_sharing *sharing, struct hf_ms now);
 /* Returns the flow's pin, or 0 if it has none on this node. */
 uint64_t hf_sharing_lookup_pin(const struct hf_sharing *sharing, uint64_t flow_hash);
 
-/* Adds a flow that another load balancer has sent to a backend. Its owners get a record with the
- * age of a silent flow, since a node that sees its packets knows better. Returns false if syncd had
- * no capacity for the record. */
+/* Pins and exports a flow that another load balancer has sent to a backend. The record has
+ * HF_SILENT_AGE, so that it loses against that of any node that sees the flow's packets. Returns
+ * false if syncd had no capacity for the record. */
 bool hf_sharing_add_foreign_flow(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 				 enum hf_pin_state state);
 
@@ -187,6 +203,7 @@ void hf_sharing_pin_tentative(struct hf_sharing *sharing, uint64_t flow_hash, ui
 void hf_sharing_on_claim(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,
 			 struct hf_ms now);
 
+/* Evidence that a flow is at a backend (arbiter.h). */
 struct hf_offer {
 	enum hf_offer_kind kind;
 	uint64_t flow_hash;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Remembers when the latest shared flows began, since flow table entries have no space for that. A
- * backend's connection list from before that time can only be about an earlier connection with the
- * same ports. No I/O.
+ * Remembers when recent flows began, since flow table entries have no space for that. Backends
+ * periodically report their open connections in lists. A list that is older than a flow can only be
+ * about an earlier connection with the same ports, and must not change the flow's entry. No I/O.
  *
- * This is a cache: a flow may replace any other. An entry is needed for some seconds, until the
- * next lists have arrived.
+ * This is a direct-mapped cache, in which a flow replaces a colliding one. That is enough, since an
+ * entry is needed only for the few seconds until the next lists arrive.
  */
 #ifndef HF_LBNODE_FLOWS_START_TIMES_H
 #define HF_LBNODE_FLOWS_START_TIMES_H

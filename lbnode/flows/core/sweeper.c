@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Ages the pins (flow table entries): each pass raises their 4-bit idle counts, which packets
- * reset, and removes pins whose count has reached its end. A pin is assured once its flow has
- * proved to be alive. A replica is a pin stored for another node's flow. */
+/*
+ * Ages the pins (flow table entries). A pass over the table takes a second, and is done in slices.
+ * Each pin has a 4-bit idle count. Passes raise it in steps, so that it reaches its end after the
+ * pin's timeout; the pin is then removed. A new pin starts at 1, and a packet resets a count above
+ * 1 to 0.
+ *
+ * A pin is assured once its flow has had packets both before and after a pass. In the states of
+ * established flows, the range of counts is split: assured pins age from 2 to 7, and unassured ones
+ * from 8 to 14 (bpf/maps/pin.h).
+ *
+ * A tentative pin is a guess that further packets confirm. A replica is a pin stored for another
+ * node's flow. The table is under pressure if it is more than two thirds full, its planned size.
+ */
 #include "lbnode/flows/core/sweeper.h"
 
 #include <stddef.h>
 #include <string.h>
 #include <sys/param.h>
 
-/* The number of idle steps that make up a timeout. Ageing starts at HF_PIN_IDLE_SILENT. From there
- * to the end are 13 steps, and the first may come at once. In states that can be assured, assured
- * pins have 6 of them, and unassured ones 7 (bpf/maps/pin.h). */
+/* The number of steps that make up a timeout. The whole range from HF_PIN_IDLE_SILENT has 13 steps,
+ * and the assured part of a split range has 6. The first step may come at once, so it does not
+ * count. */
 #define STEPS_IN_TIMEOUT    12
 #define STEPS_IN_HALF_RANGE 5
 
@@ -50,7 +60,9 @@ void hf_sweeper_count_added(struct hf_sweeper *s, uint32_t pins)
 	s->last.added += pins;
 }
 
-/* The unproven pins of a flood do not count, since they are evicted first. */
+/* Returns how many pins may be created from the backend's list of its connections: half of what
+ * other backends leave of the planned size. Unproven pins, as from a flood, don't count as used
+ * space, since they are evicted first. */
 uint32_t hf_sweeper_list_quota(const struct hf_sweeper *s, uint16_t backend)
 {
 	const struct hf_sweep_counts *c = &s->last;
@@ -76,8 +88,8 @@ static int64_t steps_in_timeout(int kind)
 	return has_split_idle_counts(kind) ? STEPS_IN_HALF_RANGE : STEPS_IN_TIMEOUT;
 }
 
-/* Moves the counts and clears `from`. Touches only the used part of the arrays: they have most of a
- * megabyte, of which most nodes use a few bytes. */
+/* Copies the statistics to `to`, and clears `from`. Touches only the used part of the per-backend
+ * arrays: they have most of a megabyte, of which most nodes use a few bytes. */
 static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from)
 {
 	const size_t totals = offsetof(struct hf_sweep_counts, backend);
@@ -93,6 +105,9 @@ static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from
 	memset(from->counted, 0, used);
 }
 
+/* Advances the sweeper's clock, but by two passes at most, so that a stall of lbnode expires no
+ * pins. Then works out, for each kind of timeout, how many step boundaries the clock has
+ * crossed. */
 static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 {
 	const int64_t before = s->clock.ms;
@@ -126,6 +141,7 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 	       callbacks->must_stay_tentative(callbacks->context, flow_hash, hf_pin_backend(pin));
 }
 
+/* Whether the connection is half-open, or has been silent since its handshake, as in a flood. */
 bool hf_sweeper_is_unproven(uint64_t pin)
 {
 	return hf_pin_state(pin) == HF_PIN_EMBRYONIC ||
@@ -146,8 +162,7 @@ static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_cal
 	return hf_pin_state(pin);
 }
 
-/* Returns the pin with this pass's steps added to its idle count, or 0 if it has timed out. Ageing
- * never gives a pin the idle count of a new one. */
+/* Returns the pin with this pass's steps added to its idle count, or 0 if it has timed out. */
 static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_EXPIRED;
@@ -159,9 +174,12 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 		return pin;
 	if (hf_pin_is_assured(pin) && kind != HF_SWEEP_REPLICA)
 		end = HF_PIN_IDLE_UNASSURED;
+	/* A replica uses the whole range, but skips HF_PIN_IDLE_UNASSURED, which would mean that a
+	 * packet has arrived. */
 	if (kind == HF_SWEEP_REPLICA && idle < HF_PIN_IDLE_UNASSURED &&
 	    idle + steps >= HF_PIN_IDLE_UNASSURED)
 		steps++;
+	/* From 0, skip the count 1, which marks a new pin. */
 	idle += steps + (idle == 0);
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
@@ -176,12 +194,15 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 	int kind = timeout_kind_of(s, callbacks, at, pin);
 	uint64_t next;
 
-	/* The next packet must change the pin, however long the steps of its timeout are. */
+	/* Packets don't reset the idle count of a new pin. So "arm" it now, however long its steps
+	 * are: raise the count, so that the next packet resets it, and can be detected. */
 	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
 		return hf_pin_armed(pin);
-	/* Packets that arrived while a pin had to stay tentative don't confirm it later. */
+	/* Packets don't count while a pin must stay tentative. Arm it again, so that they can't
+	 * confirm it later. */
 	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
 		return hf_pin_armed(pin);
+	/* A packet has arrived since the pin was armed, which confirms it. */
 	if (idle == 0 && is_unconfirmed)
 		pin = hf_pin_with_state(pin,
 					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
@@ -191,8 +212,9 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 		       : next;
 }
 
-/* Whether the client has sent its SYN again, or nothing more. A new pin has the idle count 1, and a
- * packet sets it to 0. The first step may come at once, so it does not count. */
+/* Whether a half-open connection seems to get no answer. The idle count 0 means that the client has
+ * repeated its SYN. A count that has risen by two steps means that it has sent nothing more; one
+ * step is not enough, since the first may come at once. */
 static bool is_unanswered(uint64_t pin)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK;
@@ -245,11 +267,14 @@ static uint32_t slice_size(const struct hf_sweeper *s)
 
 static bool is_slice_due(const struct hf_sweeper *s, struct hf_ms now)
 {
+	/* At bucket 0, the next slice starts a new pass, which is due a whole pass after the last
+	 * one began. */
 	uint32_t number = s->next_bucket ? s->next_bucket / slice_size(s) : HF_SWEEP_SLICES;
 
 	return now.ms - s->pass_began.ms >= (int64_t)number * HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
 }
 
+/* Sweeps the slices that are due. Returns true if a pass has ended. */
 bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks)
 {
@@ -259,6 +284,7 @@ bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
 	return false;
 }
 
+/* Sweeps the next slice. Returns true if a pass has ended. */
 bool hf_sweeper_sweep_slice(struct hf_sweeper *s, struct hf_ms now,
 			    const struct hf_sweep_callbacks *callbacks)
 {

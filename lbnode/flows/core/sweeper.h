@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Ages the pins (flow table entries) in passes over the whole flow table, a slice at a time,
- * through lbnode's own mapping of it. A pass raises idle counts, removes pins that have timed out
- * or lost their backend, confirms those that were seen again (bpf/maps/pin.h draws the states), and
- * counts.
+ * Ages the pins (flow table entries) in passes over the whole flow table, a slice at a time. Each
+ * pin has an idle count, which packets reset. A pass raises the counts, and removes pins that have
+ * timed out or lost their backend. It confirms tentative (guessed) pins that have had further
+ * packets, and gathers statistics. bpf/maps/pin.h draws the states.
  *
  * A pin is assured once its flow has had packets both before and after a pass. Established pins
  * that are still unassured live as long as assured ones while the table has space: a client may log
- * in within a moment, and send nothing for an hour. In a table under pressure they live for
- * minutes, since there a flood is more likely (docs/internals/connections.md, "Floods").
+ * in within a moment, and send nothing for an hour. In a table under pressure (overfull) they live
+ * only for minutes, since they more likely come from a flood.
  *
- * A pass takes HF_SWEEP_PASS_MS even if lbnode runs late, since passes also export pins to other
- * nodes (sharing.h). Slices that are overdue are done at once, within a limit.
+ * A pass must take HF_SWEEP_PASS_MS even if lbnode runs late, since passes also export pins to
+ * other nodes (sharing.h). So overdue slices are done at once, within a limit.
  *
- * The sweeper's own clock moves only while it sweeps, and in one pass by the time of two at most.
- * So if an lbnode was stopped, or a machine was suspended, no live flow's pin is removed.
+ * Timeouts use the sweeper's own clock, which advances by at most twice HF_SWEEP_PASS_MS in each
+ * pass. So the time for which lbnode was stopped, or the machine was suspended, expires no pins.
  */
 #ifndef HF_LBNODE_SWEEPER_H
 #define HF_LBNODE_SWEEPER_H
@@ -26,21 +26,22 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-/* A replica (a pin stored for another node's flow) ages in this many steps. It skips
- * HF_PIN_IDLE_UNASSURED, which means that packets arrive. */
+/* The timeout of a replica (a pin stored for another node's flow) is divided into this many steps
+ * of its idle count. The count skips HF_PIN_IDLE_UNASSURED, which would mean that a packet has
+ * arrived. */
 #define HF_SWEEP_REPLICA_STEPS 11
 
-#define HF_SWEEP_PASS_MS 1000 /* a pin's age is accurate to this */
-#define HF_SWEEP_SLICES	 20 /* slices of 50 ms each: for 1 M flows, 18 MB, one costs some 0.2 ms */
+#define HF_SWEEP_PASS_MS 1000 /* the duration of a pass, and the accuracy of a pin's age */
+/* Per pass, so one every 50 ms; with 1 M flows, each costs some 0.2 ms. */
+#define HF_SWEEP_SLICES 20
 
-/* Kinds of timeouts. Each pin state has its own. These two are for replicas, and for unassured pins
- * of established connections while the table is under pressure. */
+/* Kinds of timeouts. Each pin state is one kind. HF_SWEEP_REPLICA is for replicas, and
+ * HF_SWEEP_PRESSURE for unassured pins of established connections in a table under pressure. */
 #define HF_SWEEP_REPLICA       HF_PIN_STATES
 #define HF_SWEEP_PRESSURE      (HF_PIN_STATES + 1)
 #define HF_SWEEP_TIMEOUT_KINDS (HF_PIN_STATES + 2)
 
-/* The minimum lifetime of an unassured pin of an established connection, in a table under
- * pressure. */
+/* The timeout for HF_SWEEP_PRESSURE, unless that of established connections is shorter. */
 #define HF_PRESSURE_TIMEOUT_MS 300000
 
 /* The callbacks that the sweeper needs from its caller. */
@@ -56,23 +57,28 @@ struct hf_sweep_callbacks {
 	void (*visit)(void *context, uint32_t bucket, uint32_t position);
 	/* Returns the replacement for a pin that has timed out, or 0 to remove it. May be NULL. */
 	uint64_t (*expire)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
-	/* Whether this node counts the pin's flow for the cluster. NULL: it counts none. */
+	/* Whether this node includes the pin's flow in the cluster's flow counts. Of the nodes that
+	 * have a pin for a flow, only one does. If NULL, none is included. */
 	bool (*is_counted)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	void *context;
 };
 
+/* The statistics of one pass. */
 struct hf_sweep_counts {
 	struct hf_ms began; /* when the pass began */
+	/* Number of pins in each state. */
 	uint64_t state[HF_PIN_STATES];
 	uint64_t unproven; /* number of pins that are half-open, or established and unassured */
+	/* Number of pins that the pass has removed. */
 	uint64_t expired;
-	/* Pins added from backends' connection lists, which the pass may have missed. */
+	/* Number of pins added from backends' lists of their connections, which the pass may have
+	 * missed. */
 	uint64_t added;
 	uint32_t backend_end; /* from this id on, no backend has a pin */
+	/* By backend: the number of pins. */
 	uint32_t backend[HF_MAX_BACKENDS];
-	/* By backend: the number of connections whose client has repeated its SYN, or has sent
-	 * nothing more for 5 s. If the backend had answered, the client would have continued, and
-	 * its packets pass this node. */
+	/* By backend: the number of connections that seem to get no answer. The node sees no
+	 * replies, but the client has repeated its SYN, or has sent nothing more for 5 s. */
 	uint32_t unanswered[HF_MAX_BACKENDS];
 	/* By backend: the number of pins for which is_counted() is true. */
 	uint32_t counted[HF_MAX_BACKENDS];
@@ -87,8 +93,8 @@ struct hf_sweeper {
 	struct hf_ms timeout[HF_SWEEP_TIMEOUT_KINDS];
 	/* What this pass adds to the idle counts, for each kind of timeout. */
 	uint32_t steps[HF_SWEEP_TIMEOUT_KINDS];
-	bool is_under_pressure; /* evaluated at the start of this pass */
-	struct hf_ms clock;	/* advances only in passes */
+	bool is_under_pressure; /* the table was overfull at the start of this pass */
+	struct hf_ms clock;	/* the time by which pins age; leaves out long stalls of lbnode */
 	struct hf_ms pass_began;
 	struct hf_sweep_counts running; /* counts of the current pass */
 	struct hf_sweep_counts last;	/* counts of the last complete pass */
@@ -114,10 +120,10 @@ bool hf_sweeper_is_unproven(uint64_t pin);
 uint64_t hf_sweeper_capacity(const struct hf_sweeper *sweeper);
 /* Whether the table has more pins than it was sized for, which is two thirds of its capacity. */
 bool hf_sweeper_is_under_pressure(const struct hf_sweeper *sweeper);
-/* Returns how many pins a backend's connection list may create: half of what the other backends
- * leave of the planned size (two thirds of the capacity). hf_sweeper_count_added() counts the pins
- * that a list has just added. */
+/* Returns how many pins may be created from the backend's list of its connections. That is half of
+ * the space that other backends leave free, out of two thirds of the table's capacity. */
 uint32_t hf_sweeper_list_quota(const struct hf_sweeper *sweeper, uint16_t backend);
+/* Call this when a list has created pins, so that later quotas allow for them. */
 void hf_sweeper_count_added(struct hf_sweeper *sweeper, uint32_t pins);
 
 #endif
