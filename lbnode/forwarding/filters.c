@@ -29,6 +29,8 @@ int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 
 	if (lists_hash == p->filters_key)
 		return 0;
+	/* A hash of 0 means that no service has a list. table_fd then stays -1, which removes the
+	 * installed table. */
 	if (lists_hash && (table_fd = build_filter_table(config, service_ids)) < 0)
 		return table_fd;
 	err = hf_dataplane_set_filters(p->dataplane, table_fd);

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes the data plane's backend entries, next hops and MAC addresses from the plan (the pools'
- * backends with their current states and weights) and from the kernel's routes and neighbours. A
- * backend's entry has its tunnel and its next hop, and is rewritten only when it changes. */
+/*
+ * Writes the data plane's (BPF program's) backend entries, next hops and MAC addresses. The inputs
+ * are the plan (the pools' backends with their current states and weights), and the kernel's routes
+ * and neighbours.
+ *
+ * A backend's entry has its tunnel and the id of its next hop. `written_backend` has a copy of each
+ * entry, so that it is rewritten only when it changes. An entry without an encapsulation has never
+ * been written. Backend ids start at 1. A backend whose route is local is this machine itself, the
+ * node's "own backend". Peers are the other nodes of the cluster.
+ */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <net/if.h>
@@ -56,6 +63,7 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	free(f);
 }
 
+/* Returns the source prefix for tunnels: the configured one, or else the route's source address. */
 static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t family,
 				      const struct hf_route *route)
 {
@@ -78,6 +86,8 @@ static uint32_t find_ingress_ifindex(const struct hf_forwarding *f, const struct
 	return f->ifindex[0];
 }
 
+/* Returns whether the backend uses direct routing (no tunnel), but is not a neighbour, so that
+ * packets can't reach it. */
 bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
@@ -102,6 +112,7 @@ static struct hf_backend build_backend_entry(struct hf_forwarding *f, uint16_t i
 		if (route.ifindex == LOOPBACK_IFINDEX)
 			route.ifindex = f->own_backend_ifindex;
 	}
+	/* A measured path MTU (0: none) can only lower the route's MTU. */
 	if (f->path[id].mtu && (!route.mtu || f->path[id].mtu < route.mtu))
 		route.mtu = f->path[id].mtu;
 	return hf_backend_entry(
@@ -119,6 +130,8 @@ static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_bac
 	return err;
 }
 
+/* Writes the backend's entry if it has changed, and logs when the backend loses or regains its
+ * route. */
 static int write_backend(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
@@ -140,6 +153,8 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
+/* Copies the backend's current state into its entry, if it has one. The tunnel and the next hop
+ * stay. */
 int hf_forwarding_update_backend(struct hf_forwarding *f, uint16_t id)
 {
 	struct hf_backend entry = f->written_backend[id];
@@ -163,8 +178,8 @@ int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address 
 	return err;
 }
 
-/* Queries the kernel for the routes to the other nodes and to the backends: all of them if `all`,
- * and otherwise those not queried yet. */
+/* Queries the kernel for the routes to all peers and to the backends. Unless `refresh_all` is set,
+ * backends whose route is known are skipped. */
 static int query_routes(struct hf_forwarding *f, bool refresh_all)
 {
 	for (uint32_t id = 1; id < f->backends->id_end; id++) {
@@ -193,6 +208,7 @@ static int for_each_backend(struct hf_forwarding *f,
 	return err;
 }
 
+/* Marks the backend's next hop as in use, which is a side effect of building its entry. */
 static int claim_nexthop(struct hf_forwarding *f, uint16_t id)
 {
 	build_backend_entry(f, id);
@@ -209,10 +225,12 @@ static void write_macs(struct hf_forwarding *f)
 	for (uint32_t i = 0; i < f->interface_count; i++) {
 		uint32_t ifindex = if_nametoindex(f->interfaces[i]);
 
+		/* An interface that was renamed is not found, and keeps its last ifindex. */
 		if (ifindex)
 			f->ifindex[i] = ifindex;
 		if (!hf_network_macs(&f->network, f->ifindex[i], link_macs))
 			continue;
+		/* The two addresses are the device's own, and that of its bridge. */
 		for (int j = 0; j < 2; j++) {
 			uint32_t at = 0;
 
@@ -233,8 +251,8 @@ bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[
 	return false;
 }
 
-/* Maps the members of bonds to their bond. A NIC that has left its bond need not be removed, since
- * it loses the XDP program, too. */
+/* Tells the data plane to which bond each member NIC belongs. The entry of a NIC that has left its
+ * bond can stay, since that NIC also loses the XDP program. */
 static int write_bond_members(struct hf_forwarding *f)
 {
 	uint32_t member[HF_MAX_BOND_MEMBERS], count;
@@ -249,8 +267,8 @@ static int write_bond_members(struct hf_forwarding *f)
 	return err;
 }
 
-/* Next hops are written before the backend entries that refer to them, and are emptied only after
- * those entries have changed. */
+/* Writes all entries that have changed. Next hops are written before the entries that refer to
+ * them, and unused next hops are emptied last. So no packet finds an empty next hop. */
 int hf_forwarding_write(struct hf_forwarding *f)
 {
 	int err;
@@ -258,6 +276,8 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	write_macs(f);
 	f->own_backend_ifindex = 0;
 	err = for_each_backend(f, claim_nexthop);
+	/* The two links are the veth pair by which the node's own backend sends packets back to the
+	 * data plane. */
 	hf_dataplane_set_own_backend(f->dataplane, f->own_backend_ifindex,
 				     hf_netlink_get_ifindex(HF_NODE_LINK),
 				     hf_netlink_get_ifindex(HF_HOST_LINK));
@@ -273,8 +293,9 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	return err ? err : hf_nexthops_release_unclaimed(&f->nexthops);
 }
 
-/* Writes the backend's state in each of its pools, if these states differ. They are written before
- * the backend's entry refers to them. */
+/* A backend in several pools may have another state (active, down, draining) in each. If so, writes
+ * these states into a separate map, and only then sets the flag in the backend's entry that makes
+ * the data plane read them. */
 static int write_member_state(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_memberships *memberships = &f->pools->memberships;
@@ -334,6 +355,7 @@ int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
 	HF_TIMED_STEP("applying pools and services");
 	int err = apply_plan(f, plan, now);
 
+	/* Roll back to the plan that was active. */
 	if (err && old_plan) {
 		f->plan = old_plan;
 		apply_plan(f, old_plan, now);
@@ -376,8 +398,8 @@ const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint
 			       hf_backends_get(f->backends, id)->address.family);
 }
 
-/* Returns whether the ICMP report quotes this node's tunnel to the backend. The quoted source may
- * be any address of the tunnel's source prefix. */
+/* Returns whether the ICMP "packet too big" error quotes this node's tunnel to the backend. The
+ * quoted source may be any address of the tunnel's source prefix. */
 static bool is_report_for_backend(const struct hf_forwarding *f, uint16_t id,
 				  const struct hf_path_mtu_report *report)
 {
@@ -392,6 +414,8 @@ static bool is_report_for_backend(const struct hf_forwarding *f, uint16_t id,
 	return hf_prefix_contains(&source, &report->source);
 }
 
+/* Returns whether an ICMP error claims a smaller MTU than the one in use. Anyone can forge such an
+ * error, so the caller only measures the path. */
 bool hf_forwarding_should_probe_mtu(const struct hf_forwarding *f,
 				    const struct hf_path_mtu_report *report, uint16_t id)
 {
@@ -404,6 +428,8 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
 	return f->nexthops.entry[f->written_backend[backend].nexthop].written.mtu;
 }
 
+/* Stores a measured path MTU until it expires. An `mtu` of 0 means that the next hop's MTU
+ * applies. */
 void hf_forwarding_set_path_mtu(struct hf_forwarding *f, uint16_t id, uint16_t mtu,
 				bool is_from_icmp, struct hf_ms now)
 {
@@ -434,6 +460,8 @@ int hf_forwarding_on_attached(struct hf_forwarding *f)
 	return hf_forwarding_flush(f);
 }
 
+/* Does deferred work: one step of removing deleted backends from the Maglev tables, and any pending
+ * write of the maps. */
 int hf_forwarding_flush(struct hf_forwarding *f)
 {
 	hf_pools_purge_step(f->pools);
@@ -448,11 +476,14 @@ bool hf_forwarding_is_own_backend(const struct hf_forwarding *f, uint16_t backen
 	return f->has_queried_route[backend] && f->route[backend].is_local;
 }
 
+/* Returns whether the backend's next hop is resolved. An unresolved one has an MTU of 0. */
 bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 {
 	return backend != HF_NO_BACKEND && hf_forwarding_mtu(f, backend);
 }
 
+/* Returns the configured addresses of this node that the kernel does not treat as local. The result
+ * is cached until routes change. */
 const struct hf_missing_address *hf_forwarding_missing_addresses(struct hf_forwarding *f,
 								 uint32_t *count)
 {
@@ -479,11 +510,13 @@ static void remove_drained_backend(void *context, uint16_t id)
 	hf_dataplane_set_backend(f->dataplane, id, &none);
 }
 
+/* Expires drains, path MTUs and flags after each scan (sweep) of the flow table. pin_counts[id] is
+ * the number of flow table entries that the scan found for a backend. */
 void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_counts,
 				 struct hf_ms sweep_start, struct hf_ms now)
 {
 	while (hf_pools_purge_step(f->pools))
-		; /* finish first, or ids that Maglev slots still refer to would be freed */
+		; /* finish now: the next call frees ids that tables may still refer to */
 	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
 				  f);
 	for (uint32_t id = 1; id < f->backends->id_end; id++) {
@@ -494,7 +527,8 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 	}
 	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
 	hf_pools_expire_change_flags(f->pools, now);
-	/* A service that left the configuration has drained. */
+	/* When a removed service has drained, applying the same plan again drops it from the
+	 * service table. */
 	if (hf_service_drains_any_expired(&f->pools->service_drains, now))
 		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Handles backends that only some nodes have: while a change spreads through the cluster, and
- * during a canary.
+ * during a canary (a change that only some nodes get). Any node may receive the packets of any
+ * flow, but can send them only to backends that it knows.
  *
- * A node publishes such a backend in the gossiped KV store, and the other nodes treat it as
- * draining. A node can't search for a connection at a backend that it does not know. So new TCP
- * connections avoid a new backend until all nodes have the same Maglev table, or the KV entry has
- * had time to reach them.
+ * So a node publishes such a backend in the key-value (KV) store that nodes share by gossip. The
+ * other nodes add it as draining: it keeps its flows, but gets no new ones from them. The KV entry
+ * is therefore a struct hf_drain, with `still_serves` set.
  *
- * The change may also have given a service another pool. So an entry lists services, and each other
- * node adds the backend to the pools that these services have there.
+ * A membership (one backend in one pool) is new while its `new_since` is not 0. New TCP connections
+ * avoid a new backend, until all nodes have the same Maglev table, or the KV entry has had time to
+ * reach them.
+ *
+ * The change may also have given a service another pool. So an entry lists its pool's services, and
+ * each other node also adds the backend to the pools that it uses for these services.
  */
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_table.h"
@@ -18,11 +22,13 @@
 /* A KV entry is renewed when half of its lifetime is left. */
 #define ENTRY_LIFETIME_MS 120000
 
-/* Backends are published only while the KV store has fewer entries than this. The limits leave
- * space for drains, and for backends that are new. */
+/* A backend is published only while the KV store has fewer entries than this. Real drains may use
+ * the full limit. So they have priority, followed by new backends. */
 #define STORE_LIMIT_FOR_NEW    (HF_POOL_KV_ENTRIES_MAX / 2)
 #define STORE_LIMIT_FOR_OTHERS (HF_POOL_KV_ENTRIES_MAX / 4)
 
+/* Sets HF_SLOT_NEW_BACKEND in the slots (Maglev buckets) whose backend other nodes may not know
+ * yet, and clears it in the rest. */
 void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
 {
 	bool is_known[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
@@ -42,6 +48,8 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	}
 }
 
+/* Stores each pool's first few stateful services, for its KV entries. A cell with protocol 0 is
+ * empty. */
 void hf_pools_collect_services(struct hf_pools *p)
 {
 	const struct hf_service *cells = p->services->cell;
@@ -72,6 +80,8 @@ static void publish_backend(const struct hf_pools *p, const struct hf_membership
 	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + ENTRY_LIFETIME_MS), kv);
 }
 
+/* Publishes the new backends, and ends their new state once the other nodes should know them.
+ * `is_cut_off`: KV entries can't leave this node now, so that wait starts again. */
 void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 				   const struct hf_kv_access *kv)
 {
@@ -112,6 +122,8 @@ static bool does_any_pool_differ(const struct hf_pools *p)
 	return id < p->homes.pool_end;
 }
 
+/* Publishes all backends of pools whose tables have differed between nodes for a while, since no
+ * node knows which backends the others lack. */
 void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	uint32_t published_count = 0;
@@ -159,6 +171,8 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 	return hf_memberships_extend_drain(&p->memberships, &member);
 }
 
+/* Adds another node's backend to the pool that its KV entry names, and to this node's pools for the
+ * entry's services. Returns whether the data plane must be updated. */
 static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 			  const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
@@ -178,6 +192,8 @@ static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 	return has_changed;
 }
 
+/* Adds the backends that only other nodes use as draining, or prolongs their drains by `drain_ms`.
+ * Returns the number of changes that the data plane needs. */
 uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *backends,
 					uint32_t drain_ms, const struct hf_kv_access *kv)
 {
@@ -192,6 +208,7 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 		if (drain.still_serves && entry->author != kv->self_id)
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
+	/* Make homes/core/ recompute which backends may have each pool's connections. */
 	p->homes.hosts.change_count += count > 0;
 	return count;
 }

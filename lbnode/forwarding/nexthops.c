@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Maintains the data plane's map of next hops (device, neighbour MAC address and MTU), which
- * backends share. In each round, users claim their entries, the claimed ones are written, and the
- * rest are released. */
+/*
+ * Maintains the data plane's map of next hops (device, neighbour MAC address and MTU), which
+ * backends share. Id 0 means "no next hop".
+ *
+ * The map is updated in rounds, as in mark and sweep. Users claim (mark) their entries, the claimed
+ * ones are written, and the rest are released. An entry's `written` is a copy of what the map has;
+ * an ifindex of 0 there means that the neighbour is unresolved. A route is local if the backend is
+ * this machine.
+ */
 #include "lbnode/forwarding/nexthops.h"
 
 #include <errno.h>
@@ -13,9 +19,12 @@
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
-/* Bytes that fit into a page beside XDP's headroom and the kernel's own data. */
+/* The largest MTU whose frames fit into one page, beside XDP's headroom and the kernel's own
+ * data. */
 #define SINGLE_PAGE_MTU 3498
 
+/* Marks the entry for the route's next hop as needed in this round, and creates it if there is
+ * none. Returns its id, or 0 if the map is full. */
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
 {
 	uint32_t free_id = 0;
@@ -76,7 +85,8 @@ static bool device_can_redirect(struct hf_nexthops *hops, uint32_t ifindex, bool
 	return device->can_redirect;
 }
 
-/* A device's support for redirects may change with the XDP programs that are attached to it. */
+/* Refreshes the cache of device_can_redirect(), since the answer may change with the XDP programs
+ * that are attached to a device. Returns whether any answer has changed. */
 bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 {
 	char name[IF_NAMESIZE] = "?";
@@ -88,6 +98,7 @@ bool hf_nexthops_check_devices(struct hf_nexthops *hops)
 
 		changed |= can_redirect != device->can_redirect;
 		device->can_redirect = can_redirect;
+		/* Log only a new fallback to the kernel, or the end of a logged one. */
 		if (can_redirect != device->has_logged_fallback)
 			continue;
 		device->has_logged_fallback = !can_redirect;
@@ -109,6 +120,7 @@ static struct hf_nexthop build_nexthop(struct hf_nexthops *hops, struct hf_hop_e
 {
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
+	/* For a backend on this machine, the ifindex is a flag plus the veth that leads to it. */
 	if (nexthop.ifindex && hop->route.is_local)
 		nexthop.ifindex = HF_OWN_BACKEND | hf_netlink_get_ifindex(HF_HOST_LINK);
 	if (!nexthop.ifindex || hop->route.is_local)
@@ -120,7 +132,8 @@ static struct hf_nexthop build_nexthop(struct hf_nexthops *hops, struct hf_hop_e
 	return nexthop;
 }
 
-/* Makes the kernel keep a neighbour resolved. */
+/* Makes the kernel keep a neighbour resolved by ARP or ND. `is_known`: this node's copy of the
+ * neighbour table has it. */
 static void keep_neighbour_resolved(struct hf_nexthops *hops, const struct hf_hop_entry *hop,
 				    bool is_known)
 {
@@ -145,6 +158,7 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 
 	if (!hop->route.is_local && (!neighbour || (!neighbour->managed && !neighbour->permanent)))
 		keep_neighbour_resolved(hops, hop, neighbour != NULL);
+	/* Log when the next hop becomes resolved after it was not, or stops being resolved. */
 	if (nexthop.ifindex ? hop->was_unresolved : hop->written.ifindex != 0)
 		log_hop(hop, nexthop.ifindex != 0);
 	hop->was_unresolved = !nexthop.ifindex;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Maintains the data plane's table of the other nodes (peers), with the next hops to them. The data
- * plane uses it to pass packets of unknown flows to nodes that may know them. */
+ * plane uses it to pass packets of unknown flows to nodes that may know them. The members come from
+ * syncd, the local daemon that gossips with the peers. `f->cluster` is the table in memory; its
+ * index 0 is unused, and its `self` is 0 until the members are known. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <errno.h>
@@ -17,6 +19,7 @@ static void replace_cluster_table(struct hf_forwarding *f, struct hf_cluster *ne
 	f->cluster = *new_cluster;
 }
 
+/* Derives the hop keys, which authenticate packets between nodes, from the cluster's keys. */
 void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *keys)
 {
 	_Static_assert(HF_KEY_RING_MAX == HF_HOP_KEYS_MAX, "as many hop keys as cluster keys");
@@ -45,6 +48,7 @@ int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_r
 	return err ? err : hf_forwarding_write(f);
 }
 
+/* After a restart, adopts the previous lbnode process's table, until syncd reports. */
 void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 {
 	struct hf_cluster old_cluster;
@@ -53,6 +57,7 @@ void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 		replace_cluster_table(f, &old_cluster);
 }
 
+/* Returns whether entry `i` of the table is in use. */
 static bool is_peer(const struct hf_forwarding *f, uint32_t i)
 {
 	return f->cluster.peer[i].encapsulation != HF_ENCAP_NONE;
@@ -74,6 +79,7 @@ int hf_peers_query_routes(struct hf_forwarding *f)
 	return 0;
 }
 
+/* Sets each peer's next hop, and marks it as in use so that it stays in the map of next hops. */
 void hf_peers_claim_nexthops(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
@@ -119,6 +125,8 @@ int hf_peers_write(struct hf_forwarding *f)
 	return err;
 }
 
+/* Returns whether the MAC address is a peer's on this interface. It is known to be another host's
+ * only if the MAC addresses of all peers are known. */
 enum hf_claimant hf_peers_classify_mac(const struct hf_forwarding *f, uint32_t ifindex,
 				       const uint8_t mac[6])
 {

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shares facts about pools between nodes through the gossiped key-value (KV) store, so that they
- * outlive any one node: digests of the pools' tables, drains, new backends, and slots (Maglev
- * buckets) that have UDP flows on another backend. Each section below names the file that
- * implements it. */
+/*
+ * Shares facts about pools between nodes through the gossiped key-value (KV) store, so that they
+ * outlive any one node. The facts are: digests (hashes) of the pools' Maglev tables, drains, new
+ * backends, and the slots (Maglev buckets) whose UDP flows are not all on the slot's backend. A
+ * drain is a backend or service that gets no new flows, but keeps its old ones until a deadline.
+ *
+ * Each section below names the file that implements it.
+ */
 #ifndef HF_LBNODE_FORWARDING_POOL_KV_H
 #define HF_LBNODE_FORWARDING_POOL_KV_H
 
@@ -10,8 +14,8 @@
 #include "lbnode/plan/core/drain_kv.h"
 #include "lib/cluster/kv_store.h"
 
-/* Limit on the store's size for pool entries. The rest is reserved for health verdicts and
- * operators' overrides. */
+/* Entries about pools are added only while the store has fewer entries than this. The rest is
+ * reserved for health verdicts and operators' overrides. */
 #define HF_POOL_KV_ENTRIES_MAX (HF_KV_ENTRIES_MAX / 4)
 
 /* A handle for reading the KV store and publishing entries, with the current time. */
@@ -27,19 +31,20 @@ struct hf_kv_access {
 
 /* table_digests.c */
 
-/* What syncd knows of the other live nodes. */
+/* What syncd, the local gossip daemon, knows of the other live nodes. */
 struct hf_other_nodes {
 	const uint64_t *ids;
 	uint32_t count;
 	bool all_compare_pools;		   /* all nodes can compare tables pool by pool */
 	enum hf_table_agreement agreement; /* whether the nodes' tables agree as a whole */
-	/* The result of hf_pools_update_homes() on all nodes, if they agree. */
+	/* What hf_pools_update_homes() returns on all nodes, if it returns the same on all. */
 	uint64_t homes_digest;
 };
 
-/* Compares each pool with the other nodes', moves the slots' homes (homes/core/homes.h), and
- * updates the data plane. Returns a digest of all slots whose home waits to move. Call it on each
- * tick. */
+/* Compares each pool with the other nodes', moves the slots' homes, and updates the data plane. A
+ * slot's home is the backend that has its TCP connections without a flow table entry; after a
+ * change it follows the slot's new backend with a delay (homes/core/homes.h). Returns a digest of
+ * all slots whose home has yet to move. Call it on each tick. */
 uint64_t hf_pools_update_homes(struct hf_pools *pools, const struct hf_other_nodes *others,
 			       const struct hf_kv_access *kv);
 
@@ -49,42 +54,48 @@ uint64_t hf_pools_update_homes(struct hf_pools *pools, const struct hf_other_nod
 void hf_pools_publish_drains(const struct hf_pools *pools, const struct hf_kv_access *kv);
 /* Empties this node's KV entries for drains that have ended early. */
 void hf_pools_withdraw_drains(const struct hf_pools *pools, const struct hf_kv_access *kv);
-/* Each adds the KV store's drains of one kind that this node lacks, and returns their number. The
- * caller then applies its plan again. Learn services first, because they bring their pools. */
+/* These two add the drains that the KV store has and this node lacks, and return their number. The
+ * caller then applies its plan (the desired state of all pools) again. Call the first one first: it
+ * creates the pools of removed services, which the second needs. */
 uint32_t hf_pools_learn_service_drains(struct hf_pools *pools, const struct hf_kv_access *kv);
 uint32_t hf_pools_learn_backend_drains(struct hf_pools *pools, struct hf_backends *backends,
 				       const struct hf_kv_access *kv);
 
 /* new_backends.c */
 
-/* Publishes backends that other nodes may not have yet, and lets connections go to backends that
- * are no longer new. Call it on each tick. `is_cut_off`: KV entries can't leave this node right
- * now. */
+/* Publishes backends that other nodes may not have yet. New TCP connections avoid such a backend;
+ * this also ends that wait once the other nodes should know it. Call it on each tick. `is_cut_off`:
+ * KV entries can't leave this node right now. */
 void hf_pools_publish_new_backends(struct hf_pools *pools, bool is_cut_off,
 				   const struct hf_kv_access *kv);
 /* Publishes all backends of pools that keep differing between nodes, since no node knows which
  * backends the others lack. */
 void hf_pools_publish_all_backends(const struct hf_pools *pools, const struct hf_kv_access *kv);
-/* Adds the backends that only other nodes use as draining here, or restarts their drain. Returns
- * how many were unknown, or have gone down or come up. The caller then applies its plan again. */
+/* Adds the backends that only other nodes use, as draining for `drain_ms`, or prolongs their
+ * drains. Returns how many of them were unknown, or have gone down or come up. The caller then
+ * applies its plan again. */
 uint32_t hf_pools_learn_remote_backends(struct hf_pools *pools, struct hf_backends *backends,
 					uint32_t drain_ms, const struct hf_kv_access *kv);
 
 /* pools_udp.c */
 
 /* Records the slot of a UDP pin (flow table entry) if the pin is an exception: its backend differs
- * from the slot's. Call it for each UDP pin in each pass of the flow table sweeper. */
+ * from the slot's. Call it for each UDP pin in each pass of the sweeper, which periodically scans
+ * the flow table. */
 void hf_pools_count_udp_pin(struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
 /* Publishes which slots have UDP exception pins on this node. Call it after each pass of the
  * sweeper. */
 void hf_pools_publish_udp_slots(struct hf_pools *pools, const struct hf_kv_access *kv);
-/* Marks the slots that have UDP exception pins on any node. */
+/* Flags, in this node's Maglev tables, the slots that have UDP exception pins on any node. A
+ * datagram of an unknown flow in such a slot is then passed to the nodes that may know it. */
 void hf_pools_read_udp_slots(struct hf_pools *pools, const struct hf_kv_access *kv);
 
 /* Internal to this folder. */
 
+/* The most KV entries that one call publishes. */
 #define HF_PUBLISH_BATCH_MAX 256
 
+/* Returns a drain that identifies the backend and its pool, for hf_publish_drain(). */
 struct hf_drain hf_pools_describe_member(const struct hf_pools *pools,
 					 const struct hf_membership *member);
 /* Publishes the drain, unless the KV store has it already or is full. Returns whether it did. */

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Creates the set of installed pools, and answers queries about their Maglev tables. A slot is a
- * Maglev bucket, and its choice is the backend for its new flows. A pin is a flow table entry, and
- * a slot's home is the backend that has its unpinned TCP connections. */
+/*
+ * Creates the set of installed pools, and answers queries about their Maglev tables.
+ *
+ * A slot is a Maglev bucket. Its choice, `slot->backend`, gets its new flows, and `slot->previous`
+ * is the choice before that. A pin is a flow table entry. A slot's home is the backend that has its
+ * TCP connections without a pin. In these fields 0 is HF_NO_BACKEND. Pool ids index both `p->pool`
+ * and `p->homes.pool`, and are below `p->homes.pool_end`.
+ */
 #include "lbnode/forwarding/pools.h"
 
 #include <stdio.h>
@@ -14,14 +19,14 @@
 #include "lib/config/budget.h"
 #include "lib/packet/flow_hash.h"
 
-/* How long a changed slot stays flagged as fresh. It may have unknown UDP flows until pools_udp.c
- * has marked it. */
+/* How long a slot keeps the flag HF_SLOT_RECENTLY_CHANGED. Meanwhile pools_udp.c finds out whether
+ * the slot has UDP flows on its previous backend. */
 #define RECENT_CHANGE_MS 30000
-/* How long after a slot's change no unknown flow is assumed to belong to the new choice, since its
- * record (a pin replicated from another node) may still arrive. */
+/* For this long after a slot has changed, an unknown flow is not assumed to belong to the new
+ * choice. A copy of its pin (a record) may still arrive from another node. */
 #define RECORD_WAIT_MS 3000
-/* How long after its start a node leaves it to the others to guess the backends of unknown flows.
- * They have seen changes of slots that it has not. */
+/* For this long after it started without tables, a node does not guess the backend of an unknown
+ * flow at once. The other nodes have seen changes of slots that it has not. */
 #define WARM_UP_MS 300000
 
 /* How many slots one step of the purge of deleted backends visits. This takes some 2 ms. */
@@ -84,6 +89,7 @@ void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers)
 	pools->has_peers = has_peers;
 }
 
+/* Returns the id of the pool with this name and table size, or else the lowest free id. */
 uint16_t hf_pools_find_id(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
 	uint16_t free_id = p->homes.pool_end;
@@ -106,6 +112,8 @@ void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_
 	installed->size = pool->table_size;
 	installed->disagreement =
 		(struct hf_disagreement){ .have_tables_ever_agreed = p->has_any_pool_agreed };
+	/* A name that starts with '?' is a placeholder for a removed pool whose real name is
+	 * unknown. Its hash is 0. Other hashes cover the table size and the name. */
 	installed->name_hash = pool->name[0] == '?' ? 0 : installed->size;
 	for (const char *c = installed->name; installed->name_hash && *c; c++)
 		installed->name_hash = hf_hash_mix64(installed->name_hash ^ (uint8_t)*c);
@@ -150,8 +158,8 @@ int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 	return -1;
 }
 
-/* The table is changed while packets use it. That is safe, since all readers and writers access a
- * slot as one word. */
+/* Clears the flags of slots that changed more than RECENT_CHANGE_MS ago. The table is changed while
+ * packets use it. That is safe, since all readers and writers access a slot as one word. */
 void hf_pools_expire_change_flags(struct hf_pools *p, struct hf_ms now)
 {
 	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++) {
@@ -163,14 +171,19 @@ void hf_pools_expire_change_flags(struct hf_pools *p, struct hf_ms now)
 	}
 }
 
+/* Starts to remove a deleted backend from the slots of all pools. hf_pools_purge_step() does the
+ * work. */
 void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_remove_backend(&p->memberships, id);
+	/* Make homes/core/ recompute what depends on the backends. */
 	p->homes.hosts.change_count++;
 	p->is_purging[id] = true;
 	p->pools_to_purge = HF_MAX_POOLS;
 }
 
+/* Removes the deleted backends from the slots of the next few pools. Returns whether pools are
+ * left. */
 bool hf_pools_purge_step(struct hf_pools *p)
 {
 	uint32_t visited = 0;
@@ -221,11 +234,14 @@ static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow
 	return NULL;
 }
 
+/* Returns whether a pin's backend is not known to be the choice of the flow's slot. */
 bool hf_pools_is_exception(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	return !slot_of_pin(p, flow_hash, backend);
 }
 
+/* Returns whether the flow may belong to another backend than its pin's: the pin is an exception,
+ * or its slot once had another choice. */
 bool hf_pools_is_pin_doubtful(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_slot *slot = slot_of_pin(p, flow_hash, backend);
@@ -240,6 +256,8 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t slot_
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
+/* Returns the backend to which to pin a flow that no node knows, or HF_NO_BACKEND for no pin. A
+ * query in the state HF_PIN_TENTATIVE is for a packet from the middle of a TCP connection. */
 uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_query *query)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
@@ -247,8 +265,10 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	if (slot && query->state == HF_PIN_TENTATIVE) {
 		const struct hf_backend_host *host =
 			&p->homes.hosts.host[slot->home ? slot->home : slot->backend];
-		/* A backend that can deny having a connection has by now either returned the packet
-		 * or got a tentative pin. */
+		/* The backend's agent sends back (returns) packets of connections that it does not
+		 * have, unless the service's sockets are hidden from it. Such a backend has already
+		 * been tried: it has either denied having the connection, or got a pin. No guess is
+		 * made either while services are being moved to other pools (`old_services`). */
 		const bool can_deny =
 			host->return_level && !(host->hidden & hf_service_bit(query->service));
 
@@ -262,6 +282,8 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
+/* Returns whether an unknown flow's backend can be guessed from its slot at once. For a TCP
+ * connection whose slot has a home, it always can. */
 bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_query *query,
 			     struct hf_ms now)
 {
@@ -275,6 +297,7 @@ bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_quer
 	       now.ms - p->pool[query->pool].changed_at.ms >= RECORD_WAIT_MS;
 }
 
+/* Returns whether other nodes may have another table or other services for the pool. */
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 {
 	return pool >= HF_MAX_POOLS || p->homes.pool[pool].agreement == HF_TABLES_DIFFER;
@@ -285,7 +308,8 @@ static bool is_same_pool(const struct installed_pool *installed, const struct hf
 	return installed->size == pool->table_size && strcmp(installed->name, pool->name) == 0;
 }
 
-/* Pools mostly have their ids in the order of the configuration, so each search continues where the
+/* Sets differs[i] if the configuration's i-th pool has differed between nodes for `min_ms`. Ids
+ * mostly follow the order of the configuration, so the look-up of each pool there starts where the
  * last one ended. */
 void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config,
 			     uint32_t min_ms, struct hf_ms now, bool *differs)

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The pools' Maglev tables and the services that use them. They are built from a plan, installed in
- * the data plane together, and remembered, so that a slot knows its previous backend.
+ * The pools' Maglev tables and the services that use them. They are built from a plan (the pools'
+ * backends with their current states and weights), and installed in the data plane together. They
+ * are also remembered, so that a slot knows its previous backend.
  *
  * A **slot** is a Maglev bucket. Its **choice** is the backend that gets its new flows, and its
- * **home** is the backend that has its TCP connections without a **pin** (flow table entry).
+ * **home** is the backend that has its TCP connections without a **pin** (flow table entry). The
+ * **KV store** is the key-value store that nodes share by gossip. A **digest** is a hash by which
+ * nodes compare their state. The "previous lbnode" is the process before a restart, whose BPF maps
+ * this one adopts.
  *
  * Functions return 0 or a negative errno, which is logged, unless their comments say otherwise.
  */
@@ -46,9 +50,11 @@ struct hf_slot_set {
 /* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
 struct hf_udp_slots {
 	bool has_udp_service; /* the pool has a stateful service that is not TCP */
+	/* has_pins_by_client: a UDP pin was found whose slot is unknown, because clients' addresses
+	 * select the slots. is_marked_valid: `marked` has been written to the table. */
 	bool has_pins_by_client, is_marked_valid;
-	struct hf_slot_set local; /* slots found in the current pass of the sweeper */
-	/* Slots that any node has published; slots flagged in the table. */
+	struct hf_slot_set local; /* slots found in the current scan of this node's flow table */
+	/* published: the slots that any node has published. marked: those flagged in the table. */
 	struct hf_slot_set published, marked;
 };
 
@@ -56,9 +62,9 @@ struct hf_udp_slots {
 struct installed_pool {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": this id is free */
 	uint32_t size;
-	uint32_t service_file; /* the pool's service file, as in struct hf_config_pool */
+	uint32_t service_file; /* the configuration file that defines it, as in hf_config_pool */
 	uint64_t choices_key;  /* hash of the inputs of the installed choices (choices.h) */
-	/* The slots are in this lbnode's data plane, not the previous one's. */
+	/* False while `slots` is still a table that the previous lbnode created. */
 	bool is_in_own_dataplane;
 	bool has_quic_lb; /* QUIC connection IDs may carry the server IDs of the pool's backends */
 	struct hf_slot *slots;	 /* the memory-mapped table; NULL: none is installed yet */
@@ -68,8 +74,9 @@ struct installed_pool {
 	struct hf_udp_slots udp;
 	struct hf_pool_services services; /* the pool's stateful services, for KV entries */
 	uint64_t digest;		  /* the pool's digest in the plan; 0: not in the plan */
-	/* The pool's digests in table_comparison and home_comparison. */
+	/* The digests that table_comparison and home_comparison currently have for the pool. */
 	uint32_t reported_table_digest, reported_home_digest;
+	/* Since when nodes have had different tables for the pool. */
 	struct hf_disagreement disagreement;
 };
 
@@ -77,10 +84,11 @@ struct installed_pool {
  * which the functions of homes/core/ update. */
 struct hf_pools {
 	struct hf_ms first_applied_at; /* when the first tables were built */
-	/* Tables were taken over from a previous lbnode. */
+	/* Tables were adopted from the previous lbnode, so the slots know their earlier
+	 * backends. */
 	bool has_adopted_tables;
 	bool has_peers;	   /* there are other nodes that get this node's KV entries */
-	bool lacks_memory; /* a summary could not be allocated; the next plan retries */
+	bool lacks_memory; /* creating a pool's summary (summary.h) failed; the next plan retries */
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	/* Choices computed in advance for the next plan; NULL: none. */
@@ -95,20 +103,22 @@ struct hf_pools {
 	/* Removed services that drain; they are also in `services`. */
 	struct hf_service_drains service_drains;
 	struct hf_server_id_maps server_id_maps;
-	/* The previous lbnode's table, until the first plan. */
+	/* The previous lbnode's service table; NULL once the first plan is installed. */
 	struct hf_service_table *adopted_services;
 	struct hf_all_homes homes;
 	uint64_t filters_key; /* hash of the installed client allow and deny lists */
-	/* Digest of the KV store when UDP slots were last marked, ORed with 1. */
+	/* Digest of the KV store when its UDP slots were last read, ORed with 1. So 0 forces the
+	 * next read. */
 	uint64_t udp_store_digest;
 	uint64_t services_digest; /* the active plan's digest of all services */
 	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
 	struct hf_ms digests_published_at;
+	/* These find the pools whose tables, and whose homes, differ between nodes. */
 	struct hf_comparison table_comparison, home_comparison;
 };
 
-/* Both arguments are borrowed, and must outlive the pools. Backends must have their ids before a
- * plan with them is applied here. Returns NULL if out of memory. */
+/* Both arguments are borrowed, and must outlive the pools. `backends` must have assigned ids to a
+ * plan's backends before that plan is applied here. Returns NULL if out of memory. */
 struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends);
 void hf_pools_delete(struct hf_pools *pools);
 
@@ -118,7 +128,8 @@ void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choices *choic
  * borrowed. */
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
 		       const struct hf_pool_keys *keys);
-/* Sets whether the next plan leaves all services out of the data plane. */
+/* In shadow mode, the data plane gets an empty service table, and so forwards nothing. Takes effect
+ * with the next plan. */
 void hf_pools_set_shadow_mode(struct hf_pools *pools, bool is_shadow_mode);
 /* Sets whether there are other nodes that get this node's KV entries. */
 void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers);
@@ -131,7 +142,7 @@ uint32_t hf_pools_find_outdated(const struct hf_pools *pools, const struct hf_pl
 int hf_pools_apply(struct hf_pools *pools, const struct hf_plan *plan, struct hf_ms now);
 
 /* Adopts the previous lbnode's tables, services and backend states, so that the next
- * hf_pools_apply() builds on them. Those that the configuration does not have drain from `now`
+ * hf_pools_apply() builds on them. Services and backends that `config` lacks drain from `now`
  * on. */
 void hf_pools_take_over(struct hf_pools *pools, const char *instance,
 			const struct hf_config *config, struct hf_ms now);
@@ -144,24 +155,26 @@ bool hf_pools_purge_step(struct hf_pools *pools);
 /* Clears the "recently changed" flags of pools whose slots changed long enough ago. */
 void hf_pools_expire_change_flags(struct hf_pools *pools, struct hf_ms now);
 
-/* Returns whether a pin is an exception: in none of the backend's pools is the backend the choice
- * of the flow's slot. In pools where the client's address selects the slot, a pin does not reveal
- * its slot, so it counts as an exception, and as doubtful. */
+/* Returns whether a pin is an exception: its backend is not the choice of the flow's slot, in any
+ * of the backend's pools. Where the client's address selects the slot, a pin does not reveal its
+ * slot. Such a pin counts as an exception here, and as doubtful below. */
 bool hf_pools_is_exception(const struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
 
-/* Returns whether a flow that is pinned to this backend, its slot's choice, may belong to another
- * backend, because the slot has changed. */
+/* Returns whether the flow may really belong to another backend than that of its pin: the pin is an
+ * exception, or its slot once had another choice. */
 bool hf_pools_is_pin_doubtful(const struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
 
 /* Returns the choice of the slot that `slot_hash` selects; HF_NO_BACKEND if the pool no longer
  * exists. */
 uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t slot_hash);
 
-/* Returns the backend to which to pin a flow that no node knows; HF_NO_BACKEND if the backends have
- * denied having it. */
+/* Returns the backend to which to pin a flow that no node knows. Returns HF_NO_BACKEND if the flow
+ * should get no pin, for example because its likely backend would have accepted the connection if
+ * it had it. */
 uint16_t hf_pools_guess_backend(const struct hf_pools *pools, const struct hf_flow_query *query);
 
-/* Returns false if the flow's slot has just changed, or this node started too recently to know. */
+/* Returns whether hf_pools_guess_backend() can be trusted at once. False if the flow's slot has
+ * just changed, or this node started too recently to know. */
 bool hf_pools_is_slot_stable(const struct hf_pools *pools, const struct hf_flow_query *query,
 			     struct hf_ms now);
 
@@ -189,14 +202,15 @@ void hf_pools_find_differing(const struct hf_pools *pools, const struct hf_confi
 bool hf_pools_is_draining(const struct hf_pools *pools, const struct hf_config_pool *pool,
 			  uint16_t backend);
 
-/* Returns a VIP of one of the backend's pools with TCP services, or NULL. */
+/* Returns a VIP that probes to the backend's agent can use: that of a TCP service in one of the
+ * backend's pools. NULL if there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uint16_t backend);
 
 /* Returns the home of the flow's slot, or HF_NO_BACKEND. */
 uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *flow);
 
-/* Returns a text that says why new TCP flows to the backend get pins; "" if they get none in
- * settled slots (whose home is their choice). */
+/* Returns a text for operators that says why new TCP flows to the backend get pins. Returns "" if
+ * they need none in slots whose home is their choice. */
 const char *hf_pools_pin_reason(const struct hf_pools *pools, const struct hf_config_pool *pool,
 				uint16_t backend);
 
@@ -205,8 +219,8 @@ const char *hf_pools_pin_reason(const struct hf_pools *pools, const struct hf_co
 uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *server_id_maps, uint16_t pool,
 				  const uint8_t *id, size_t length);
 
-/* Returns the pool's id, or a free id if it has none. There are twice as many ids as configured
- * pools. */
+/* Returns the pool's id, or a free id if it has none. One is always free, since there are twice as
+ * many ids as pools in a configuration. */
 uint16_t hf_pools_find_id(const struct hf_pools *pools, const struct hf_config_pool *pool);
 
 /* Lists all installed tables, including those of removed services. The caller frees the list.
@@ -224,14 +238,15 @@ int hf_pools_find_by_hash(const struct hf_pools *pools, uint64_t name_hash);
 void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
 /* Fills each pool's `services`. Call it after the service table is installed. */
 void hf_pools_collect_services(struct hf_pools *pools);
-/* Records which pools have UDP services. If such a service gets other slots, all slots of its pool
- * count as changed. Call it before `next` is installed. */
+/* Records which pools have UDP services. If `next` gives such a service another pool or affinity,
+ * flags all slots of its new pool as recently changed. Call it before `next` is installed. */
 void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,
 			    struct hf_ms now);
 
 /* Sets the pool's digest from the plan; 0: the pool is not in the plan. */
 void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t digest, struct hf_ms now);
-/* Calls hf_all_homes_move(), and removes the old service table once no flow needs it. */
+/* Moves the homes that can move to their slots' choices, and removes the retained service table
+ * (see below) once no flow needs it. Returns a digest of the slots that still wait. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 
 /* Replaces the services' client allow and deny lists, if they have changed. Call it before the
@@ -239,8 +254,8 @@ uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *config,
 			   const uint16_t *service_ids);
 
-/* Retains the current service table as the old one, if existing flows need it. Call it before
- * `next` is installed. */
+/* If `next` maps existing connections to other slots, keeps the current service table installed
+ * beside it, so that their homes can still be found. Call it before `next` is installed. */
 int hf_pools_retain_old_services(struct hf_pools *pools, const struct hf_service_table *next);
 /* Records which pools may have homes. ids[i] is the id of the configuration's i-th pool. Call it
  * after the service table is installed. */

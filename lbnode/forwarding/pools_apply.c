@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Turns a plan (the pools' backends with their current states and weights) into the data plane's
- * Maglev tables and service table. All tables are staged first, and then installed. A slot is a
- * Maglev bucket, and its choice is the backend that gets its new flows. */
+/*
+ * Turns a plan (the pools' backends with their current states and weights) into the data plane's
+ * Maglev tables and service table. All tables are first staged (built in new BPF maps that no
+ * packet uses yet), and then installed.
+ *
+ * A slot is a Maglev bucket. Its choice is the backend that gets its new flows, and its home is the
+ * backend that has its TCP connections without a flow table entry. `p->homes` manages the homes,
+ * and must learn of each change. A pool's summary is a compact copy of its table for the fast path.
+ * A digest is a hash by which nodes compare a pool or the services.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,11 +25,14 @@ struct staged_pool {
 	int table_fd;	       /* -1: the installed table stays */
 	struct hf_slot *slots; /* the memory-mapped new table; NULL: none */
 	const struct hf_config_pool *config;
+	/* choices_key is a hash of the inputs of the choices; digest is the pool's, from the
+	 * plan. */
 	uint64_t choices_key, digest;
 };
 
 /* All tables of a plan. They are all built before the first one is installed. */
 struct staged_plan {
+	/* This array and the next are in the order of the configuration's pools. */
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
 	struct staged_pool pool[HF_CONFIG_POOLS_MAX];
 	bool is_in_plan[HF_MAX_POOLS]; /* indexed by pool id */
@@ -67,15 +77,15 @@ static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_qui
 				 (has_quic_lb ? HF_SLOT_USES_SERVER_IDS : 0);
 }
 
-/* Returns whether the choices would be the same as the installed ones. The key, a hash of their
- * inputs, shows this without computing them. */
+/* Returns whether the installed choices were computed from the same inputs, whose hash is `key`.
+ * Then they need not be computed again. */
 static bool has_same_inputs(const struct installed_pool *installed, uint64_t key)
 {
 	return installed->slots && installed->is_in_own_dataplane && installed->choices_key == key;
 }
 
-/* Computes the pool's choices, and creates a new table if they have changed. `to->choices_key` is
- * set already. */
+/* Computes the pool's choices, and creates a new table if they have changed. `staged->choices_key`
+ * is set already. Returns 0 or a negative errno. */
 static int stage_table(const struct hf_pools *p, const struct installed_pool *installed,
 		       const struct hf_plan_pool *pool, struct staged_pool *staged)
 {
@@ -113,8 +123,10 @@ static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool,
 		err = stage_table(p, installed, pool, staged_pool);
 	if (err)
 		return err;
+	/* Flag the slots whose backend other nodes may not know yet. */
 	if (staged_pool->slots && installed->slots && p->memberships.all)
 		hf_pools_mark_new_backends(p, id, staged_pool->slots);
+	/* An empty name means that the id was free. */
 	if (!installed->name[0])
 		hf_pools_init_pool(p, id, pool->config);
 	staged->pool_ids[staged->pool_count++] = id;
@@ -122,6 +134,7 @@ static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool,
 	return 0;
 }
 
+/* Sets is_outdated[i] for each of the plan's pools that needs new choices. Returns how many do. */
 uint32_t hf_pools_find_outdated(const struct hf_pools *p, const struct hf_plan *plan,
 				bool *is_outdated)
 {
@@ -137,6 +150,8 @@ uint32_t hf_pools_find_outdated(const struct hf_pools *p, const struct hf_plan *
 	return count;
 }
 
+/* Returns the descriptor of a new BPF map with the table, or a negative errno. In shadow mode the
+ * map is empty, so that the node forwards nothing. */
 static int create_service_map(const struct hf_pools *p, const struct hf_service_table *table)
 {
 	struct hf_service_table *empty = p->is_shadow_mode ? calloc(1, sizeof(*empty)) : NULL;
@@ -170,6 +185,8 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 	}
 	staged->services_fd = create_service_map(p, table);
 	err = staged->services_fd < 0 ? staged->services_fd : 0;
+	/* Ids are reused, so reset the counters of a new service's id, and (below) what is known
+	 * about its sockets on the backends. */
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
 		if (is_new[i]) {
 			err = hf_dataplane_clear_service(p->dataplane, ids[i]);
@@ -180,12 +197,16 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 	return err;
 }
 
+/* Sets the pool's digest (0: it has left the plan). The pool counts as different from the other
+ * nodes' until it has been compared again. */
 static void mark_pool_changed(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
 	hf_pools_set_digest(p, id, digest, now);
 	hf_all_homes_on_pool_change(&p->homes, id, HF_TABLES_DIFFER, now);
 }
 
+/* Updates the bookkeeping of the plan's i-th pool. If it has a new table, takes over that mapping
+ * from `staged`. */
 static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, uint32_t i,
 			      struct hf_ms now)
 {
@@ -223,6 +244,7 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
 	for (uint32_t i = 0; i < staged->pool_count; i++) {
 		if (staged->pool[i].table_fd < 0)
 			continue;
+		/* The summary describes the old table, so empty it before that is replaced. */
 		hf_summary_clear(p->homes.pool[staged->pool_ids[i]].summary,
 				 p->pool[staged->pool_ids[i]].size);
 		entries[count++] = (struct hf_outer_entry){ .key = staged->pool_ids[i],
@@ -234,8 +256,8 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
 	return err;
 }
 
-/* Frees a pool's id and tables. Its emptied summary stays in the kernel, until one of the same size
- * replaces it. */
+/* Frees a pool's id and tables. The BPF map of its summary is only emptied. It stays in the kernel
+ * until another of the same size replaces it. */
 static void free_pool(struct hf_pools *p, uint16_t id)
 {
 	hf_summary_clear(p->homes.pool[id].summary, p->pool[id].size);
@@ -245,8 +267,8 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 	p->homes.pool[id] = (struct hf_homes){ .summary = NULL };
 }
 
-/* Marks the pools that have changed by leaving the plan, or by losing flows to another pool's
- * service. */
+/* Marks the pools that have changed although their tables have not: they have left the plan, or
+ * some of their flows now belong to a service of another pool. */
 static void mark_indirect_changes(struct hf_pools *p, const struct staged_plan *staged,
 				  struct hf_ms now)
 {
@@ -260,6 +282,8 @@ static void mark_indirect_changes(struct hf_pools *p, const struct staged_plan *
 	p->services_digest = staged->services_digest;
 }
 
+/* Removes the pools that neither the plan nor a draining service uses. The previous service table
+ * may stay installed for existing connections; its pools then stay, too. */
 static void remove_unused_pools(struct hf_pools *p, const struct staged_plan *staged)
 {
 	struct hf_outer_entry entries[HF_MAX_POOLS];
@@ -269,8 +293,9 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged_plan *st
 		if (!p->pool[id].name[0] || staged->is_in_plan[id] ||
 		    hf_service_drains_has_pool(&p->service_drains, id))
 			continue;
-		/* Stop counting the pool against its service file's quota. There is only one old
-		 * service table, so its pools need no quota. */
+		/* Each configuration file with services has a quota of tables. Stop counting this
+		 * pool against it. Only one previous service table is retained, so its pools can't
+		 * pile up. */
 		p->pool[id].service_file = 0;
 		if (p->homes.pool[id].is_in_old_services)
 			continue;
@@ -311,8 +336,9 @@ static int compare_successors(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct hf_pool_successor));
 }
 
-/* Finds the successors of each pool: itself, and the pools that its services use from now on. Fills
- * `successors` sorted and without duplicates, and returns their number. */
+/* Finds the successors of each pool: itself, and the pools that its services use from now on. A
+ * pool's backends go on draining in its successors. Fills `successors` sorted and without
+ * duplicates, and returns their number. */
 static uint32_t find_successors(const struct hf_pools *p, const struct staged_plan *staged,
 				struct hf_pool_successor *successors)
 {
@@ -338,6 +364,8 @@ static uint32_t find_successors(const struct hf_pools *p, const struct staged_pl
 	return count;
 }
 
+/* Tells the data plane which pools have failed over: a backend is down and has its connections
+ * reset, and at most one other may have connections. */
 static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan,
 			   const struct staged_plan *staged)
 {

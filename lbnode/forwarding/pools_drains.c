@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Publishes which backends and services drain in the gossiped KV store, and learns the drains of
- * other nodes from it (plan/core/drain_kv.h has the format). So a node that joins also serves
- * the remaining flows of backends and services that its configuration never had. */
+/*
+ * Publishes which backends and services drain in the key-value (KV) store that nodes share by
+ * gossip, and learns the drains of other nodes from it. So a node that joins also serves the
+ * remaining flows of backends and services that its configuration never had. plan/core/drain_kv.h
+ * has the format.
+ *
+ * An entry expires when its drain ends, and an entry with an empty body withdraws the drain. Expiry
+ * times are stamps: tenths of a second by the cluster's clock. A drain with `still_serves` is about
+ * a backend that some nodes use, and that drains only on the nodes whose configuration lacks it.
+ * Its `is_down` gives those nodes the backend's health.
+ */
 #include <stdio.h>
 #include <unistd.h>
 
@@ -11,12 +19,13 @@
 #include "lbnode/plan/core/drain_kv.h"
 
 #define MS_PER_STAMP (1000 / HF_STAMPS_PER_SECOND)
-/* Nodes start a drain at slightly different times. A difference up to this needs no new KV
- * entry. */
+/* Nodes start a drain at slightly different times. An entry that expires too early by at most this
+ * many stamps is not replaced. */
 #define EXPIRY_TOLERANCE (60 * HF_STAMPS_PER_SECOND)
 
-/* Returns whether the published entry already describes the drain. Only an entry's author changes
- * it from up to down. Nodes whose checks differ would otherwise correct each other for ever. */
+/* Returns whether the published entry already describes the drain. Only an entry's author may
+ * change it from up to down: nodes whose health checks disagree would otherwise correct each other
+ * for ever. */
 static bool is_already_published(const struct hf_kv_entry *published, const struct hf_drain *drain,
 				 struct hf_stamp expires, const struct hf_kv_access *kv)
 {
@@ -30,6 +39,7 @@ static bool is_already_published(const struct hf_kv_entry *published, const stru
 	return hf_drain_decode(published, &old_drain) && old_drain.is_down == drain->is_down;
 }
 
+/* Publishes the drain, unless the KV store has it already or is full. Returns whether it did. */
 bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
 		      const struct hf_kv_access *kv)
 {
@@ -48,6 +58,8 @@ bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
 	return true;
 }
 
+/* Returns a drain that identifies the backend and its pool. The tunnel's source is not published,
+ * so any will do. */
 struct hf_drain hf_pools_describe_member(const struct hf_pools *p,
 					 const struct hf_membership *member)
 {
@@ -103,6 +115,7 @@ static const struct hf_membership *find_drain_member(const struct hf_pools *p,
 	return pool < 0 ? NULL : hf_memberships_find(&p->memberships, pool, id);
 }
 
+/* Returns whether a KV entry no longer describes this node's state. */
 static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *drain)
 {
 	const struct hf_membership *member;
@@ -116,8 +129,8 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	       (member && member->member_state != HF_IN_POOL_DRAINING);
 }
 
-/* Returns whether the entry says that a backend is down which is up here. Any node withdraws such
- * an entry, because it would move UDP flows, and its author may be dead. */
+/* Returns whether a KV entry calls a backend down that is up on this node. Any node withdraws such
+ * an entry, because it makes UDP flows leave the backend, and its author may be dead. */
 static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
 	const struct hf_membership *member = drain->is_down ? find_drain_member(p, drain) : NULL;
@@ -125,7 +138,8 @@ static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 	return member && member->member_state == HF_IN_POOL_ACTIVE;
 }
 
-/* Publishing may make the iteration skip an entry, which the next call then finds. */
+/* Withdraws this node's entries whose drain has ended early, and anyone's for a backend that is up
+ * again. Publishing may make the iteration skip an entry, which the next call then finds. */
 void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	const struct hf_kv_entry *entry;
@@ -139,6 +153,8 @@ void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_kv_acces
 		      (entry->author == kv->self_id && has_drain_ended(p, &drain))))
 			continue;
 		memcpy(key, entry->key, sizeof(key));
+		/* The body's length is 0, so its pointer (the second `key`) is only a
+		 * placeholder. */
 		kv->publish(kv->context, (struct hf_kv_entry){ key, key, sizeof(key),
 							       .expires = entry->expires });
 	}
@@ -150,8 +166,9 @@ static struct hf_ms drain_deadline(const struct hf_kv_entry *entry, const struct
 		     (int64_t)(entry->expires.tenths - kv->stamp.tenths) * MS_PER_STAMP);
 }
 
-/* Adds a pool that has left the configuration. All its flows have records (replicated flow table
- * entries), so a table of one empty slot is enough. Appends that table to `entries`. Returns the
+/* Adds a pool that this node's configuration lacks, under a placeholder name. It gets no new flows,
+ * and other nodes have replicated flow table entries for its old ones. So a Maglev table of one
+ * empty slot is enough. Appends that table to `entries`, for the caller to install. Returns the
  * pool's id, or -1. */
 static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_outer_entry *entries,
 			    uint32_t *count)
@@ -175,6 +192,7 @@ static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_ou
 	return id;
 }
 
+/* Adds the draining services that only the KV store has, with their pools. Returns how many. */
 uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_kv_access *kv)
 {
 	const struct hf_kv_entry *entry;
@@ -206,6 +224,8 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *p, const struct hf_kv_ac
 	return count;
 }
 
+/* Adds the draining backends that only the KV store has. Returns how many. new_backends.c handles
+ * the entries with `still_serves`. */
 uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *backends,
 				       const struct hf_kv_access *kv)
 {
@@ -226,6 +246,7 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))
 			count += !hf_memberships_add(&p->memberships, &member);
 	}
+	/* Make homes/core/ recompute which backends may have each pool's connections. */
 	p->homes.hosts.change_count += count > 0;
 	return count;
 }

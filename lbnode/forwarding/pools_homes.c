@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the installed pools to homes/core/, and writes its decisions into the data plane. A slot
- * (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow table
- * entry). A pool's summary is a compact copy of its homes for the fast path. */
+/*
+ * Connects the installed pools to homes/core/, and writes its decisions into the data plane.
+ *
+ * A slot (Maglev bucket) may have a home: the backend that has its TCP connections without a pin
+ * (flow table entry). When the slot gets another backend, the home follows as soon as the old
+ * home's connections are pinned, from the list that its agent sends. The slot has then settled. A
+ * pool's summary is a BPF map with a compact copy of its homes, for the fast path.
+ */
 #include "lbnode/forwarding/pools.h"
 
 #include <errno.h>
@@ -13,10 +18,13 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/packet/flow_hash.h"
 
-/* Summaries that are installed together. They share one wait in the kernel, and filling this many
- * takes about as long as that wait. */
+/* The most summaries that are installed together. Each installation waits for an RCU grace period
+ * in the kernel, and filling this many summaries takes about as long. */
 #define SUMMARY_BATCH_MAX 64
 
+/* Call it before the service table `next` is installed. If `next` maps connections to other slots,
+ * their homes can only be found by the old service table. So this installs a copy of that one as
+ * HF_SERVICES_PREVIOUS, unless an even older one is still there. */
 int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_table *next)
 {
 	struct hf_all_homes *homes = &p->homes;
@@ -25,6 +33,8 @@ int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_tab
 
 	if (!old_services || !hf_all_homes_needs_old_services(homes, old_services, next))
 		return 0;
+	/* The fast path looks for pins only in hash ranges that are marked for the packet's pool.
+	 * Flows are about to change pools, so make the marks apply to all. */
 	hf_widen_pin_ranges(homes->pin_ranges);
 	if (homes->old_services)
 		return 0;
@@ -42,6 +52,8 @@ int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_tab
 	return err;
 }
 
+/* Records which pools may have homes: those with `settle: true` and without TCP cookies. ids[i] is
+ * the id of the configuration's i-th pool. */
 void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config,
 			      const uint16_t *ids)
 {
@@ -59,7 +71,9 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	hf_all_homes_configure(&p->homes, p->services, may_settle);
 }
 
-/* Creates and installs missing summaries of one size class, for pools that have homes. */
+/* Creates and installs the missing summaries of pools that have homes. Summaries come in two sizes,
+ * and `are_small` selects one. After a failure, `lacks_memory` stops further attempts until the
+ * pools are configured again. */
 static void add_summaries(struct hf_pools *p, bool are_small)
 {
 	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];
@@ -93,6 +107,8 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	}
 }
 
+/* Moves the homes that can move, and removes the old service table once no connection needs it.
+ * Returns a hash of the slots whose home still waits to move. */
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
 	p->homes.backend_end = p->backends->id_end;
@@ -106,6 +122,8 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 	return hf_all_homes_move(&p->homes, now);
 }
 
+/* Returns a VIP for probes to the backend's agent: that of a TCP service in one of the backend's
+ * pools. NULL if there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_t backend)
 {
 	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
@@ -124,6 +142,8 @@ uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow
 	return slot ? slot->home : HF_NO_BACKEND;
 }
 
+/* Returns a text for operators that says why new TCP connections to the backend get pins; "" if
+ * they get none. */
 const char *hf_pools_pin_reason(const struct hf_pools *p, const struct hf_config_pool *pool,
 				uint16_t backend)
 {

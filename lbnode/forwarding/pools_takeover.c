@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* After a restart, adopts the previous lbnode's Maglev tables and services from its BPF maps. So
- * the first plan still knows each slot's (bucket's) earlier backends, and services that were
- * removed keep draining. */
+/*
+ * After a restart, adopts the Maglev tables and services of the previous lbnode process from its
+ * BPF maps. So the first tables that this process builds still know each slot's (bucket's) earlier
+ * backends, and services that were removed keep draining. A slot's home, the backend that has its
+ * TCP connections without a flow table entry, survives as well.
+ *
+ * The maps have no pool names, and pools get new ids. So "old" ids are the previous process's, and
+ * must be translated.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -14,14 +20,15 @@ struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
 	struct hf_ms drain_until;
-	uint16_t new_id;		     /* id of the pool that is being adopted */
-	struct hf_membership *member_states; /* the previous lbnode's, with its pool ids */
+	uint16_t new_id;		     /* new id of the pool that is being adopted */
+	struct hf_membership *member_states; /* backends' states in each pool, with old pool ids */
 	uint32_t member_state_count;
 	/* By old pool id: the new id plus 1; 0: not adopted. */
 	uint16_t new_id_plus_1[HF_MAX_POOLS];
 };
 
-/* Calls hf_takeover_slots() for the pool that had the id `old_id` in the previous lbnode. */
+/* Memory-maps the table of the pool that had the id `old_id`. Returns its descriptor, or a negative
+ * errno. */
 static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_slot **slots,
 			  uint32_t *size)
 {
@@ -30,8 +37,8 @@ static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_s
 	return hf_takeover_slots(a->instance, old_id < HF_MAX_POOLS ? ids[old_id] : 0, slots, size);
 }
 
-/* Makes `slots`, a memory-mapped table, the table of the pool a->id. The pools own the mapping from
- * now on. */
+/* Makes `slots`, a memory-mapped table, the table of the pool a->new_id. The pools own the mapping
+ * from now on. */
 static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t old_id,
 			struct hf_slot *slots)
 {
@@ -48,7 +55,8 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	for (uint32_t i = 0; i < installed->size && !homes->has_any_home; i++)
 		homes->has_any_home = slots[i].home != HF_NO_BACKEND;
 	p->homes.any_pool_has_homes |= homes->has_any_home;
-	/* A backend that has a slot serves the pool, or did. */
+	/* Rebuild the pool's members from its slots. A backend that adopt_member_states() has added
+	 * keeps that state. */
 	for (uint32_t i = 0; i < installed->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)
 			hf_memberships_add(
@@ -103,7 +111,8 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 	return true;
 }
 
-/* Adopts the remaining pools of these services, under names that no configuration can have. */
+/* Adopts those pools of `services` that were not matched to a configured pool, and installs their
+ * tables. They get placeholder names, which no configuration can have. */
 static void adopt_other_pools(struct adoption *a, const struct hf_service_table *services)
 {
 	struct hf_outer_entry entries[HF_MAX_POOLS];
@@ -155,9 +164,10 @@ static bool is_configured(const struct hf_config *config, const struct hf_servic
 	return false;
 }
 
-/* Adopts the services that were removed before the restart and still drain, or that the restart
- * removes. Then stores in `table`, and retains, the service table under which the flows without a
- * pin (flow table entry) began. */
+/* Adopts as draining the services of `table`, the previous lbnode's active table, that the
+ * configuration lacks. Then retains the service table under which the connections without a flow
+ * table entry began, since it leads to their slots. That is `table`, unless the previous lbnode
+ * still had an older one installed. Takes ownership of `table`. */
 static void adopt_services(struct adoption *a, const struct hf_config *config,
 			   struct hf_service_table *table)
 {
@@ -171,13 +181,14 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 	}
 	if (hf_takeover_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
 		adopt_other_pools(a, table);
+	/* Drop the services whose pool could not be adopted: protocol 0 marks an empty cell. */
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
 		if (table->cell[i].protocol && !renumber_pool(a, &table->cell[i]))
 			table->cell[i].protocol = table->cell[i].pool = 0;
 	a->pools->adopted_services = table;
 }
 
-/* An old pool is matched to a configured one by the services that use it. */
+/* Adopts all tables. An old pool is matched to a configured one by the services that use it. */
 void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct hf_config *config,
 			struct hf_ms now)
 {

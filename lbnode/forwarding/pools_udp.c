@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Tracks which slots (Maglev buckets) have UDP flows on another backend than their choice, the
- * backend for new flows. A datagram does not show whether it starts a flow. So in such a slot, a
- * datagram without a pin (flow table entry) gets a second chance: it is passed to the nodes that
- * may know its flow.
+ * backend for new flows (`slot->backend`). A datagram does not show whether it starts a flow. So in
+ * such a slot, a datagram without a pin (flow table entry) is first passed to the nodes that may
+ * know its flow.
  *
- * Each node with such flows publishes an entry in the gossiped KV store. Its key is
- * HF_KV_UDP_SLOTS, the pool's name hash and the node's id. Its body is a struct hf_slot_set.
+ * There are three steps. A periodic scan of the flow table collects this node's slots in
+ * `udp.local`. After the scan, the node publishes them in the key-value (KV) store that nodes share
+ * by gossip. Each node merges all entries into `udp.published`, and flags these slots with
+ * HF_SLOT_UDP_EXCEPTIONS.
+ *
+ * An entry's key is HF_KV_UDP_SLOTS, the pool's name hash and the node's id. Its body is a struct
+ * hf_slot_set: a bitmap in which slots that are 4,096 apart share a bit.
  */
 #include <string.h>
 
@@ -41,7 +46,8 @@ static bool has_ever_changed(const struct hf_slot *slot)
 	return slot->previous || slot->flags & (HF_SLOT_RECENTLY_CHANGED | HF_SLOT_UDP_EXCEPTIONS);
 }
 
-/* Returns whether, in any of its UDP pools, the backend may be the choice of the flow's slot. */
+/* Returns whether the backend may be the choice of the flow's slot in any of its UDP pools. Where
+ * the client's address selects the slot, the slot is unknown, so any active backend may be. */
 static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
@@ -55,9 +61,14 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 	return false;
 }
 
-/* A pin does not store its pool. If it matches the choice in one of its backend's pools, it counts
- * in the other pools only where slots have changed. Any pin counts in a slot that has just changed,
- * because other nodes may still have the old table. */
+/*
+ * Adds the slot of a UDP pin to `udp.local` if the pin's backend is not the slot's choice.
+ *
+ * A pin does not store its pool, so all pools of its backend are tried. If the pin matches the
+ * choice in one of them, it probably belongs there. It is then added in the other pools only if
+ * their slot has ever changed. A slot that has just changed is added for any pin, because other
+ * nodes may still have the old table.
+ */
 void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	const bool matches_some_pool = may_match_choice(p, flow_hash, backend);
@@ -78,6 +89,8 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 	}
 }
 
+/* Returns whether `found` has a slot that this node's published entry lacks. An entry that is due
+ * for renewal counts as empty. */
 static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv_entry *published,
 			     struct hf_stamp now)
 {
@@ -99,7 +112,8 @@ static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_ac
 	};
 	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
 
-	/* If clients' addresses select the slots, a pin may belong to any slot. */
+	/* If clients' addresses select the slots, a pin does not reveal its slot. So add all slots
+	 * that have ever changed. */
 	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
 			add_slot(&pool->udp.local, i);
@@ -122,6 +136,7 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *
 		p->pool[id].udp.published.byte[i] |= entry->body[i];
 }
 
+/* Makes the slots' flags match `udp.published`. `udp.marked` is the set that was last written. */
 static void mark_udp_slots(struct installed_pool *pool)
 {
 	if (pool->udp.is_marked_valid &&
@@ -146,6 +161,8 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 	const struct hf_kv_entry *entry;
 	uint64_t cursor = 0;
 
+	/* Skip the work if the store has not changed. The "| 1" reserves 0 for "must read
+	 * again". */
 	if (p->udp_store_digest == (hf_kv_digest(kv->store) | 1))
 		return;
 	p->udp_store_digest = hf_kv_digest(kv->store) | 1;
@@ -168,7 +185,8 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 		}
 }
 
-/* Returns whether the service's flows had other slots in `old_table`, which may be NULL. */
+/* Returns whether the service had another pool or affinity in `old_table`, so that its flows now
+ * hash to other slots. `old_table` may be NULL. */
 static bool is_remapped(const struct hf_service_table *old_table, const struct hf_service *s)
 {
 	const struct hf_service *old_service =
@@ -180,6 +198,9 @@ static bool is_remapped(const struct hf_service_table *old_table, const struct h
 	       (old_service->pool != s->pool || old_service->client_bits != s->client_bits);
 }
 
+/* Records which pools have UDP services in `next`, the service table that is about to be installed.
+ * If such a service is remapped, its flows may be on any backend, so all slots of its pool are
+ * flagged as changed. */
 void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *next,
 			    struct hf_ms now)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Chooses paths around failed uplinks among a route's ECMP paths: for the data plane's next hops,
- * and for the kernel's own traffic, such as gossip and health checks. The kernel gets host routes
- * for that, called detours. */
+/* Avoids failed uplinks (routers next to this node) by choosing another of a route's ECMP paths.
+ * This is done for the data plane's next hops, and for the kernel's own traffic, such as gossip and
+ * health checks. For the latter, the kernel gets host routes, called detours. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <stdlib.h>
@@ -46,7 +46,8 @@ void hf_rerouting_avoid_failed(const struct hf_forwarding *f, const struct hf_ad
 		find_other_path(f, to, route);
 }
 
-/* Fills `detours`, and returns their number. Nodes come first, in case not all backends fit. */
+/* Fills `detours` for the other nodes (peers) and backends that need one, and returns their number.
+ * Peers come first, in case not all backends fit. `next` advances only if its entry is needed. */
 static uint32_t build_detours(const struct hf_forwarding *f,
 			      struct hf_detour detours[HF_DETOURS_MAX])
 {
@@ -67,6 +68,8 @@ static uint32_t build_detours(const struct hf_forwarding *f,
 	return next - detours;
 }
 
+/* Updates the kernel's detours if routes may have changed. Does nothing while no uplink has failed
+ * and no detour is left to remove. */
 void hf_rerouting_update_detours(struct hf_forwarding *f)
 {
 	bool is_needed = f->detour_count;
@@ -80,6 +83,8 @@ void hf_rerouting_update_detours(struct hf_forwarding *f)
 	if (!wanted)
 		return;
 	count = build_detours(f, wanted);
+	/* Install the detours if they have changed. Otherwise only restore any that another program
+	 * has deleted. */
 	if (count != f->detour_count ||
 	    (count && memcmp(wanted, f->detours, count * sizeof(*wanted)) != 0))
 		err = hf_detours_set(wanted, count);

@@ -33,6 +33,9 @@ static int write_pool_formats(struct hf_pools *p, uint16_t id, const struct hf_c
 	return hf_dataplane_set_cookie_format(p->dataplane, id, &cookie);
 }
 
+/* Installs the server IDs and formats of a plan (the pools with their current backends).
+ * pool_ids[i] is the id of its i-th pool. Does nothing until the keys that encrypt server IDs have
+ * been loaded for the plan's configuration. */
 int hf_server_id_maps_apply(struct hf_pools *p, const struct hf_plan *plan,
 			    const uint16_t *pool_ids)
 {
@@ -57,6 +60,8 @@ int hf_server_id_maps_apply(struct hf_pools *p, const struct hf_plan *plan,
 	return err;
 }
 
+/* Returns the backend whose server ID is in the QUIC connection ID `bytes`, as the data plane would
+ * find it; HF_NO_BACKEND if there is none. */
 uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *maps, uint16_t pool,
 				  const uint8_t *bytes, size_t length)
 {
@@ -68,6 +73,8 @@ uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *maps, uint16_t
 	if (!length || length > sizeof(conn_id.byte))
 		return HF_NO_BACKEND;
 	memcpy(conn_id.byte, bytes, length);
+	/* The config rotation bits in the ID's first byte select the format. A format of length 0
+	 * is unused. */
 	format = &maps->formats[pool].format[hf_quic_rotation(&conn_id)];
 	if (!format->length || format->length >= length)
 		return HF_NO_BACKEND;

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds out in which pools all nodes have the same Maglev tables and the same homes (the backends
- * that have the slots' unpinned connections). So a change of one pool does not make the others pin
- * their new connections. syncd only reports whether nodes agree in everything.
+ * Finds out in which pools all nodes have the same Maglev tables and the same homes. A slot (Maglev
+ * bucket) has a home: the backend that has its TCP connections without a pin (flow table entry).
+ * While nodes disagree about a pool, they must pin all its new connections. syncd, the gossip
+ * daemon, only reports whether nodes agree in everything. Comparing digests (hashes) pool by pool
+ * keeps a change of one pool from affecting the others.
  *
- * Each node publishes an entry in the gossiped KV store, if all nodes can read it. Its key is
- * HF_KV_POOL_DIGESTS and the node's id. Its body is a byte of flags, and two reports
- * (homes/core/comparison.h): one of tables, and one of homes. An outdated entry only describes
- * tables that its node once had, as outdated gossip does.
+ * Each node publishes an entry in the gossiped key-value (KV) store, if all nodes are new enough to
+ * read it. Its key is HF_KV_POOL_DIGESTS and the node's id. Its body is a byte of flags, and two
+ * reports of digests (homes/core/comparison.h): one of tables, and one of homes. An entry may be
+ * out of date. That is no worse than a delay in syncd's gossip, since it still describes tables
+ * that its node once had.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -17,11 +20,13 @@
 /* An entry is renewed after half of this time. */
 #define ENTRY_LIFETIME_STAMPS (120 * HF_STAMPS_PER_SECOND)
 
-/* The minimum time between two updates of the entry, since each is sent to all other nodes. */
+/* The minimum time between two updates of the entry is the larger of these, since each update is
+ * sent to all other nodes. */
 #define MIN_INTERVAL_MS	     200
 #define INTERVAL_MS_PER_NODE 5
 
-#define HAS_OLD_SERVICES 1 /* flag: all pools of the node need pins (homes/core/all_homes.h) */
+/* flag: the node is moving a service to other slots, so all its pools need pins. */
+#define HAS_OLD_SERVICES 1
 
 struct digests_key {
 	uint8_t kind;
@@ -57,6 +62,8 @@ static bool read_digests(const struct hf_kv_entry *entry, struct digests *digest
 						    entry->body_length - 1 - tables_size);
 }
 
+/* Returns whether the KV store has this node's current digests, in an entry that need not be
+ * renewed yet. */
 static bool is_published(const struct digests *own, const struct hf_kv_access *kv)
 {
 	const struct hf_kv_entry *entry = find_digests_entry(kv->store, kv->self_id);
@@ -99,6 +106,8 @@ static uint32_t shorten_digest(uint64_t digest)
 	return (uint32_t)digest ?: digest != 0;
 }
 
+/* Passes one of this node's digests to the comparison, if it differs from *reported, the value that
+ * was passed last. */
 static void set_own_digest(struct hf_comparison *comparison, uint32_t *reported, uint64_t name_hash,
 			   uint64_t digest, struct hf_ms now)
 {
@@ -108,6 +117,8 @@ static void set_own_digest(struct hf_comparison *comparison, uint32_t *reported,
 	hf_comparison_set(comparison, (struct hf_pool_digest){ name_hash, *reported }, now);
 }
 
+/* Sets the digest of the pool's table and services. 0 means that the pool was removed, and also
+ * withdraws its digest of homes. */
 void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
 	struct installed_pool *pool = &p->pool[id];
@@ -129,6 +140,8 @@ static bool does_pool_agree(const struct hf_comparison *comparison,
 	       hf_comparison_agrees(comparison, pool->name_hash);
 }
 
+/* Updates each pool's agreement. If the nodes' tables differ as a whole, a pool still agrees if its
+ * own digests do. */
 static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *others,
 			   const struct hf_kv_access *kv)
 {
@@ -151,6 +164,8 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 	}
 }
 
+/* Sets each pool's `do_homes_agree`: the same slots wait to move their home on all nodes.
+ * `do_all_agree`: syncd has reported that for all pools together. */
 static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
 			  bool do_all_agree, const struct hf_kv_access *kv)
 {
@@ -175,6 +190,8 @@ static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *other
 			do_all_agree || does_pool_agree(&p->home_comparison, others, &p->pool[id]);
 }
 
+/* Tells the data plane in which pools nodes have disagreed for longer than a change needs to
+ * spread. There, any UDP flow may be on another backend than this node would choose. */
 static void update_disagreements(struct hf_pools *p, struct hf_ms now)
 {
 	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
@@ -189,6 +206,8 @@ static void update_disagreements(struct hf_pools *p, struct hf_ms now)
 	}
 }
 
+/* Compares the tables, moves the homes that can move, compares the homes, and publishes this node's
+ * digests. Returns a digest of all slots whose home still waits to move. */
 uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *others,
 			       const struct hf_kv_access *kv)
 {
