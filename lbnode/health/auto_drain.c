@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Starts and ends automatic drains of backends, by publishing overrides to all nodes. A drained
- * backend keeps its flows but gets no new ones. */
+/* Starts and ends automatic drains of backends. A drained backend keeps its flows but gets no new
+ * ones. A drain is an **override**: an administrative state of a backend, which is published to all
+ * nodes through the cluster's KV store. A struct hf_usable is a backend of a pool, with its current
+ * state. */
 #include "lbnode/health/auto_drain.h"
 
 #include <stdio.h>
@@ -17,6 +19,8 @@ static struct hf_override find_override(const struct hf_drainer *drainer,
 				u->member.name);
 }
 
+/* Publishes the override, which starts or ends a drain. `ttl` is in tenths of a second; 0: no
+ * expiry. */
 static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 			  const struct hf_usable *u, struct hf_override o, uint32_t ttl)
 {
@@ -36,12 +40,14 @@ void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_
 	const struct hf_override current = find_override(drainer, pool, u);
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
-	/* Skips a backend that is already drained or disabled. Holds (named drains) are ignored
-	 * here, because a hold may end before this drain does. */
+	/* Skips a backend that is already drained or disabled. An operator's holds (additional
+	 * drains with a name) are no reason to skip it, because a hold may end before this drain
+	 * does. */
 	if (!hf_backend_is_drained_or_disabled(&u->member, &current))
 		publish_drain(drainer, pool, u, o, ttl);
 }
 
+/* Ends the backend's drain only if it is an automatic one with this reason. */
 void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u, const char *reason)
 {
@@ -74,6 +80,8 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 				    HF_SHUTDOWN_DRAIN_TTL);
 }
 
+/* Drains or undrains each backend whose agent, lbhost, has changed `wants_drain`. lbhost sets that
+ * flag when its machine shuts down. */
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
 			struct hf_forwarding *f)
 {

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects the health check logic (core/health.h), which does no I/O, to the event loop and to the
- * prober. A target is a checked backend, and a probe is a single check of it. */
+/*
+ * Connects the health check logic (core/health.h), which does no I/O, to the event loop and to the
+ * prober, which does the I/O. A **target** is a checked backend, and a **probe** is a single check
+ * of it. Running probes are in an array, indexed by probe ID; ID 0 means none.
+ *
+ * A check goes either to the backend's own address, or to the VIP through the backend's tunnel, as
+ * clients' packets do. In the second case the probe's socket gets a mark, by which a BPF program
+ * redirects its packets into the tunnel. lbhost is the agent on a backend that terminates the
+ * tunnel.
+ */
 #include "lbnode/health/runner.h"
 
 #include <errno.h>
@@ -25,6 +33,8 @@ static void on_probe_result(void *context, bool passed, const char *cause,
 	running->probe = NULL;
 	if (passed)
 		hf_health_on_reported_weight(runner->health, running->target, weight, hf_now());
+	/* A failure without a cause is this node's own fault: the probe was lost, and does not
+	 * count. */
 	if (passed || cause)
 		hf_health_on_probe_result(runner->health, running->target, passed, cause, hf_now());
 	else
@@ -32,9 +42,10 @@ static void on_probe_result(void *context, bool passed, const char *cause,
 	hf_check_runner_reschedule(runner);
 }
 
-/* Returns the address that a tunnelled probe's socket connects to. Nothing is sent there, but the
- * address needs a route. It is the backend's own address if `backend` is set and has the VIP's
- * family. Otherwise it is a reserved address that no host has (RFC 7600, RFC 6666). */
+/* Returns the address that a tunnelled probe's socket connects to. The packets are redirected into
+ * the tunnel and never reach that address, but it needs a route. It is the backend's own address if
+ * `backend` is set and has the VIP's family. Otherwise it is a reserved address that no host has
+ * (RFC 7600, RFC 6666). */
 static struct hf_address select_connect_address(const struct hf_address *backend,
 						const struct hf_address *vip)
 {
@@ -46,8 +57,9 @@ static struct hf_address select_connect_address(const struct hf_address *backend
 	return unassigned;
 }
 
-/* Returns why the check fails without being run, or NULL. An unhealthy kube-proxy counts only for
- * pools that have no check of their own. */
+/* Returns the cause if lbhost's state already shows that the check fails, or else NULL. An
+ * unhealthy kube-proxy fails only a check of type lbhost, since other types test the service
+ * itself. */
 static const char *find_known_failure(const struct hf_config_check *check,
 				      enum hf_lbhost_state lbhost)
 {
@@ -61,8 +73,9 @@ static const char *find_known_failure(const struct hf_config_check *check,
 /*
  * Fills in where and how to probe the target. Returns false if it can't be probed now.
  *
- * This machine can't send packets through a tunnel to itself. So a probe of its own backend goes
- * straight to the VIP or, while its lbhost is not ready, to an address that no host has.
+ * The backend may be this machine, which can't send packets through a tunnel to itself. A tunnelled
+ * check then goes straight to the VIP (HF_HOST_OWN). But while the local lbhost is not ready
+ * (HF_HOST_OWN_UNREADY), the check must not pass, so it goes to an address that no host has.
  */
 static bool fill_probe_target(const struct hf_check_runner *runner,
 			      const struct hf_health_target *t, struct hf_probe_target *to)
@@ -81,6 +94,8 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 		.certificate =
 			runner->callbacks.find_certificate(runner->callbacks.context, t->pool),
 	};
+	/* Only the target's own machine can run its check. From here, just test that the machine is
+	 * up. */
 	if (hf_health_probes_host_only(t)) {
 		to->check = &tcp_check;
 		to->port = check->node_port;
@@ -107,11 +122,13 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 					     &check->vip);
 	to->mark = runner->callbacks.get_tunnel_mark(runner->callbacks.context,
 						     runner->last_probe_id, t->pool, t->member);
+	/* A mark of 0 means that the tunnel is not available. */
 	return to->mark;
 }
 
-/* Starts a probe of the target, and returns its ID, or 0 on failure. IDs are assigned round-robin,
- * because a closed socket may still send packets with the mark of its old ID. */
+/* Starts a probe of the target, and returns its ID, or 0 on failure. A probe's socket mark is
+ * derived from its ID, and a closed socket may still send packets with that mark. So IDs are
+ * assigned round-robin, to delay their reuse. */
 static uint32_t start_probe(void *context, uint32_t target)
 {
 	struct hf_check_runner *runner = context;
@@ -189,8 +206,9 @@ static void run_health_tick(void *context)
 	hf_check_runner_reschedule(runner);
 }
 
-/* Collects the prober's outstanding results, and then runs the tick. If the prober's process was
- * not scheduled, this delays the tick, and a late tick extends the probes' timeouts. */
+/* Collects the prober's outstanding results before it runs the tick, so that no answered probe
+ * times out. The prober reads answers in a separate process. If that process gets no CPU time, the
+ * tick is late, and the health logic then extends the probes' timeouts. */
 static void on_tick_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("starting health checks");
@@ -234,7 +252,8 @@ int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_al
 {
 	int err = hf_health_configure(runner->health, members, hf_now());
 
-	/* Entry 0 is unused, so idle targets may write it. */
+	/* The targets have new indexes, so update those in the running probes. A target without a
+	 * probe has ID 0, and writes to that unused entry. */
 	for (uint32_t i = 0; i < hf_health_target_count(runner->health); i++)
 		runner->probes[hf_health_target(runner->health, i)->probe_id].target = i;
 	hf_check_runner_reschedule(runner);

@@ -14,6 +14,7 @@
 
 struct hf_running_probe {
 	struct hf_check_runner *runner;
+	/* The checked backend, as an index for hf_health_target(). */
 	uint32_t target;
 	struct hf_probe *probe; /* NULL: this entry is free */
 };
@@ -21,11 +22,13 @@ struct hf_running_probe {
 /* Where a checked backend is, relative to this node. */
 enum hf_checked_host {
 	HF_HOST_OTHER,
-	HF_HOST_OWN,	     /* this machine */
-	HF_HOST_OWN_UNREADY, /* this machine, but its lbhost does not return probes */
+	HF_HOST_OWN, /* this machine */
+	/* This machine, but its agent, lbhost, is not ready for tunnelled packets. */
+	HF_HOST_OWN_UNREADY,
 };
 
-/* How lbhost, the agent on a backend, responds through the tunnel. */
+/* How lbhost, the agent on a backend, responds to this node through the backend's tunnel. With
+ * PROXY_UNHEALTHY it answers, but reports that kube-proxy has stopped. */
 enum hf_lbhost_state {
 	HF_LBHOST_UNKNOWN,
 	HF_LBHOST_ANSWERS,
@@ -34,7 +37,9 @@ enum hf_lbhost_state {
 };
 
 struct hf_check_runner_callbacks {
+	/* Sends an entry of the cluster's key-value store to the other nodes. */
 	void (*publish)(void *context, const struct hf_kv_entry *entry);
+	/* Called when backends' states or weights have changed. */
 	void (*on_change)(void *context);
 	/* Returns the socket mark that sends a probe's packets into the backend's tunnel, or 0 if
 	 * that is not possible now. */
@@ -44,6 +49,7 @@ struct hf_check_runner_callbacks {
 	enum hf_checked_host (*locate_backend)(void *context, const struct hf_pool_member *member);
 	enum hf_lbhost_state (*get_lbhost_state)(void *context,
 						 const struct hf_pool_member *member);
+	/* Returns the TLS client certificate for the pool's checks. */
 	struct hf_certificate (*find_certificate)(void *context, const struct hf_config_pool *pool);
 	void *context;
 };
@@ -57,12 +63,13 @@ struct hf_check_runner {
 	struct hf_running_probe *probes; /* indexed by probe ID */
 	uint32_t last_probe_id;		 /* the probe ID that was assigned last */
 	bool running;
-	bool is_flushing; /* a tick is due, and waits for the prober's outstanding results */
+	/* A tick is due, but first waits for the results that the prober has not delivered yet. */
+	bool is_flushing;
 };
 
-/* Creates runner->health and everything else that checks need. `loop` need not be initialised until
- * hf_check_runner_start(). Returns 0 or -ENOMEM; in both cases hf_check_runner_free() frees
- * everything. */
+/* Creates the health logic (runner->health) and the prober, which runs the probes. `loop` need not
+ * be initialised until hf_check_runner_start(). Returns 0 or -ENOMEM; in both cases
+ * hf_check_runner_free() frees everything. */
 int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
 			 const struct hf_check_runner_callbacks *callbacks);
 void hf_check_runner_free(struct hf_check_runner *runner);
@@ -76,8 +83,8 @@ void hf_check_runner_stop(struct hf_check_runner *runner);
 /* Sets the members to check. Ownership and errors are those of hf_health_configure(). */
 int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_all_members *members);
 
-/* Sets the timer for the next hf_health_tick(). Call it after any other function of health.h that
- * has a `now` parameter. */
+/* Sets the timer for the next hf_health_tick(). Call it after any function of health.h that has a
+ * `now` parameter, since those can change when the tick is due. */
 void hf_check_runner_reschedule(struct hf_check_runner *runner);
 
 #endif

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects health checking to the rest of lbnode: gives the check runner its callbacks into syncd
- * and the forwarding state, and attaches the programs that send probes through tunnels. */
+/*
+ * Connects health checking to the rest of lbnode. It gives the check runner its callbacks into the
+ * forwarding state and into syncd, the daemon that shares a key-value (KV) store between the nodes.
+ *
+ * A probe is a single health check. It can go through the backend's tunnel, as clients' packets do.
+ * BPF programs then redirect it by its socket mark; this file attaches them while they are needed.
+ * lbhost is the agent on a backend. It shows that it works by **returning** the node's test
+ * packets, which are separate from health checks.
+ */
 #include "lbnode/health/setup.h"
 
 #include "lbnode/dataplane/probe_tunnel.h"
@@ -26,6 +33,7 @@ static void on_health_changed(void *context)
 	setup->deps.on_change(setup->deps.context);
 }
 
+/* Returns the socket mark that sends the probe into the backend's tunnel, or 0 if there is none. */
 static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct hf_config_pool *pool,
 				const struct hf_pool_member *member)
 {
@@ -36,10 +44,12 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 			     : 0;
 }
 
+/* Returns whether the backend is this machine and, if so, whether its lbhost is ready. */
 static enum hf_checked_host locate_backend(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+	/* lbhost gets test packets only if the backend has a TCP service. */
 	const bool expects_returns = hf_pools_vip_to_probe(setup->forwarding->pools, id);
 
 	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
@@ -56,9 +66,12 @@ static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool
 	const struct hf_hosts *hosts = &setup->forwarding->pools->homes.hosts;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
+	/* The level is 0 unless lbhost returns packets. */
 	if (hosts->host[id].return_level)
 		return hosts->host[id].is_kube_proxy_down ? HF_LBHOST_PROXY_UNHEALTHY
 							  : HF_LBHOST_ANSWERS;
+	/* ID 0 is a backend that the data plane does not have yet. A new one has had no time to
+	 * answer. */
 	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
 }
 
@@ -97,6 +110,8 @@ void hf_health_setup_free(struct hf_health_setup *setup)
 	hf_check_runner_free(&setup->runner);
 }
 
+/* Attaches or detaches the tunnel's BPF programs. They run for each packet, so they stay attached
+ * only while a check or another user needs them. */
 void hf_health_setup_update_tunnel(struct hf_health_setup *setup)
 {
 	const struct hf_config *config = setup->deps.lbnode->config;
@@ -126,6 +141,8 @@ void hf_health_setup_release_tunnel(struct hf_health_setup *setup)
 	hf_health_setup_update_tunnel(setup);
 }
 
+/* Marks the checked backends that run on this machine, since their answers don't show that the
+ * network works. `own_backend_ifindex` is 0 unless this machine is a backend. */
 void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 					 const struct hf_forwarding *f)
 {
@@ -149,10 +166,15 @@ void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 	hf_check_runner_reschedule(&setup->runner);
 }
 
+/* For active/standby pools without preemption: records the active backend in the KV store, so that
+ * it stays active when a failed one recovers. */
 void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
 				   bool has_had_clients)
 {
 	const struct hf_sync_status *sync = &setup->deps.sync->status;
+	/* True if this node is alone, or all nodes have the same tables, and so the same members.
+	 * Otherwise the store may name a backend that only another node knows, which must not be
+	 * overwritten. */
 	const bool do_nodes_agree = !sync->has_other_owners || sync->common_tables == plan->digest;
 
 	for (const struct hf_plan_pool *pool = plan->pools;

@@ -5,7 +5,8 @@
  * Start with core/health.h.
  *
  * This file connects them to the rest of lbnode. It sends verdicts (the health results that the
- * nodes agree on) to syncd and the planner, routes probes through tunnels if so configured, and
+ * nodes agree on) to syncd, which shares them with the other nodes, and to the planner, which
+ * computes the forwarding tables. It also routes probes through tunnels if so configured, and
  * restores the state from before a restart.
  */
 #ifndef HF_LBNODE_HEALTH_SETUP_H
@@ -19,7 +20,7 @@ struct hf_plan;
 struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_sync_client *sync;
-	/* Called when verdicts, overrides or weights have changed. */
+	/* Called when backends' health, administrative state or weights have changed. */
 	void (*on_change)(void *context);
 	/* Returns the TLS client certificate for a pool's checks. `pool` belongs to the
 	 * configuration in force. */
@@ -32,12 +33,13 @@ struct hf_health_setup {
 	struct hf_health_setup_deps deps;
 	struct hf_check_runner runner;
 	const struct hf_forwarding *forwarding; /* NULL until hf_health_setup_start() */
-	struct hf_probe_tunnel *tunnel;		/* NULL: no probe needs a tunnel */
+	/* The BPF programs that put probes into tunnels; NULL: not attached. */
+	struct hf_probe_tunnel *tunnel;
 	uint32_t tunnel_users; /* number of users of `tunnel` other than health checks */
 };
 
-/* Initialises health checking, and loads the KV entries that were stored on disk. Returns 0 or
- * -ENOMEM; call hf_health_setup_free() in both cases. */
+/* Initialises health checking, and restores the verdicts and other entries of the cluster's KV
+ * store from disk. Returns 0 or -ENOMEM; call hf_health_setup_free() in both cases. */
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps);
 void hf_health_setup_free(struct hf_health_setup *setup);
 /* Start and stop checking backends. */
@@ -52,14 +54,16 @@ void hf_health_setup_update_tunnel(struct hf_health_setup *setup);
 void hf_health_setup_acquire_tunnel(struct hf_health_setup *setup);
 void hf_health_setup_release_tunnel(struct hf_health_setup *setup);
 
-/* Marks the checked backends that are this machine itself. Call it after each change of members,
- * and once a second. */
+/* Marks the checked backends that run on this machine, since their answers don't show that the
+ * network works. Call it after each change of the pools' members, and once a second. */
 void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
 					 const struct hf_forwarding *forwarding);
-/* Reports to the health logic that clients' packets have been forwarded. */
+/* Reports to the health logic that clients' packets have been forwarded, which shows that this
+ * node's network works. */
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup);
-/* In pools with `active: one`, lets a backend that has taken over stay active
- * (health/core/active.h). Call it 20 times a second. */
+/* For active/standby pools (`active: one`) without preemption: records which backend is active, so
+ * that it stays active when the failed one recovers (health/core/active.h). `has_had_clients` says
+ * whether this node has forwarded packets since it started. Call it 20 times a second. */
 void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
 				   bool has_had_clients);
 

@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads and builds the KV entry that names the preferred backend of an active/standby pool. An
- * entry is "live" if its version is at least HF_STAMP_EPOCH_MS; one restored from disk may have a
- * lower version, so that live entries win (active.h). */
+/*
+ * Reads and builds the entry that names the preferred backend of an active/standby pool, in the
+ * key-value (KV) store that all nodes replicate. The preferred backend is active whenever it can
+ * serve; without an entry, it is the pool's first. In a pool without preemption, a backend that
+ * takes over becomes the preferred one, so it stays active when the old one recovers.
+ *
+ * The entry with the higher version wins. An entry is **live** if its version is at least
+ * HF_STAMP_EPOCH_MS, as when an operator or a failover has just published it. In a pool without
+ * preemption, an entry that is restored from disk has that constant subtracted from its version, so
+ * that any live entry wins. hf_kv_version_outranked() does the subtraction.
+ *
+ * The array `usable` has the pool's members (backends) with their current states and weights.
+ */
 #include "lbnode/health/core/active.h"
 
 #include <string.h>
@@ -9,11 +19,15 @@
 
 #include "lib/config/edit.h"
 
+/* The key is HF_KV_PREFERRED_BACKEND (1 byte) and a hash of the pool's name (8 bytes). */
 #define KEY_LENGTH 9
 
-/* The body of the KV entry. */
+/* The body of the KV entry. It describes the backend in three ways, so that the backend is still
+ * found after an edit of its address or name. */
 struct preference {
+	/* `identity` is a hash of the backend's tunnel endpoint; 0: no backend is named. */
 	uint64_t identity, address_hash, name_hash;
+	/* 1: nobody chose the backend; it is named only because it was the pool's first. */
 	uint8_t is_default;
 } __attribute__((packed));
 
@@ -56,6 +70,7 @@ void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
 
 bool hf_is_active_entry(const struct hf_kv_entry *entry)
 {
+	/* An older release writes only the first field of the body. */
 	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_KV_PREFERRED_BACKEND &&
 	       entry->body_length >= sizeof(uint64_t);
 }
@@ -100,6 +115,8 @@ static enum match match_member(const struct preference *p, const struct hf_pool_
 	return candidate.name_hash == p->name_hash ? SAME_NAME : NO_MATCH;
 }
 
+/* Returns the member that matches the preference best, or NULL. A removed member is considered only
+ * if it can still serve as a fallback for an unusable list of backends. */
 static const struct hf_pool_member *find_matching_member(const struct preference *p,
 							 const struct hf_pool_members *pool)
 {
@@ -135,17 +152,20 @@ const struct hf_pool_member *hf_active_find_preferred(const struct hf_kv_store *
 	return find_matching_member(&preference, pool);
 }
 
+/* Returns false if the entry names its backend only because that was first in the list. */
 bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_config_pool *pool)
 {
 	return !read_preference(store, pool).is_default;
 }
 
-/* Whether the pool's active backend stays active when a preferred one returns. */
+/* Whether the pool is active/standby, and its active backend stays active when a failed one
+ * recovers. */
 static bool has_no_preemption(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active && !pool->preempts;
 }
 
+/* Whether this entry, read from disk, must rank below live ones. */
 bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry, const struct hf_config *config)
 {
 	if (!hf_is_active_entry(entry))
@@ -156,9 +176,11 @@ bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry, const struc
 		if (memcmp(&pool_hash, entry->key + 1, sizeof(pool_hash)) == 0)
 			return has_no_preemption(&config->pools[i]);
 	}
+	/* The pool is unknown. It may be a pool without preemption that has been renamed. */
 	return true;
 }
 
+/* Builds a live entry from a restored or missing one. Returns false if none is needed. */
 bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     const struct hf_config_pool *pool)
 {
@@ -179,8 +201,9 @@ static const struct hf_usable *find_active(const struct hf_usable *usable, uint3
 	return NULL;
 }
 
-/* Builds nothing if the active backend is not the preferred one, which by default is the first.
- * That case is left to hf_active_find_successor(). */
+/* Builds an entry that describes the active backend exactly, and returns whether one is needed.
+ * Does nothing after a failover, when the active backend is not the preferred one;
+ * hf_active_find_successor() handles that case. */
 bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 const struct hf_config_pool *pool, const struct hf_usable *usable,
 				 uint32_t count)
@@ -189,6 +212,7 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 	const struct hf_usable *preferred = find_matching_state(&preference, usable, count);
 	const struct hf_usable *active = find_active(usable, count);
 
+	/* If the entry names no member, the preferred backend is the first one, usable[0]. */
 	if (!has_no_preemption(pool) || !active || active != (preferred ?: usable) ||
 	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
@@ -197,8 +221,8 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 	return true;
 }
 
-/* Returns a version just above both, which is live if either of them is. It is also above 1, the
- * version of a pool's first entry, which a reinstalled node may publish without knowing any
+/* Returns a version just above `a` and `b`, which is live if either of them is. It is also above 1,
+ * the version of a pool's first entry: a reinstalled node may publish that without knowing any
  * other. */
 static uint64_t version_above(uint64_t a, uint64_t b)
 {
@@ -208,8 +232,9 @@ static uint64_t version_above(uint64_t a, uint64_t b)
 	return MAX(a, b) >= HF_STAMP_EPOCH_MS ? HF_STAMP_EPOCH_MS + version : version;
 }
 
-/* Whether another node has already adapted the entry to the edit, or has published a later
- * preference. */
+/* Whether the stored entry needs no change for a configuration edit: another node has already
+ * adapted it, or has published a later preference. `old` and `next` are the pool before and after
+ * the edit. */
 static bool is_edit_already_applied(const struct hf_kv_store *store,
 				    const struct hf_config_pool *old,
 				    const struct hf_pool_members *next)
@@ -218,14 +243,19 @@ static bool is_edit_already_applied(const struct hf_kv_store *store,
 	const struct hf_pool_member *member = find_matching_member(&current, next);
 	const uint64_t version = hf_kv_version_outranked(read_version(store, next->config->name));
 
+	/* A pool's first entry (version 1) is not a deliberate choice. It is accepted only if it
+	 * names the first backend of the new list. */
 	if (member != next->member && version <= 1)
 		return false;
 	if (strcmp(old->name, next->config->name) == 0)
 		return member && match_member(&current, member) == EXACT_MATCH;
+	/* The pool was renamed, so it has two entries. The one under its new name must be newer. */
 	return (member || !next->count) &&
 	       version > hf_kv_version_outranked(read_version(store, old->name));
 }
 
+/* Builds the entry that keeps the same backend preferred after a configuration edit has changed the
+ * pool from `old` to `next`. Returns false if no entry is needed. */
 bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				const struct hf_pool_members *old,
 				const struct hf_pool_members *next)
@@ -236,14 +266,17 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 	if (!old->config->has_one_active || !next->config->has_one_active ||
 	    is_edit_already_applied(store, old->config, next))
 		return false;
+	/* First describe the backend that was preferred before the edit. */
 	if (member)
 		preference = make_preference(member, preference.is_default);
 	else if (!preference.identity && old->config->backend_count && !next->config->preempts)
 		preference = make_preference(old->member, true);
+	/* Then find that backend in the new list. */
 	member = find_matching_member(&preference, next);
 	if (member)
 		preference = make_preference(member, preference.is_default);
-	/* A renamed pool goes on, since it may not have discovered the backend yet. */
+	/* No member matches. A renamed pool still gets the entry under its new name, because
+	 * discovery may not have found the backend yet. */
 	else if (!preference.identity || strcmp(old->config->name, next->config->name) == 0)
 		return false;
 	build_preference_entry(out, next->config->name, &preference,
@@ -252,8 +285,8 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 	return true;
 }
 
-/* Reads the preference from the KV store again, because it may be newer than the states in
- * `usable`. */
+/* Returns the backend that has taken over and should become the preferred one, or NULL. Reads the
+ * preference from the KV store, which may be newer than the states in `usable`. */
 const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
 						 const struct hf_config_pool *pool,
 						 const struct hf_usable *usable, uint32_t count)
@@ -263,11 +296,13 @@ const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store
 		find_matching_state(&preference, usable, count) ?: usable;
 	const struct hf_usable *active = find_active(usable, count);
 
+	/* is_local_verdict: only this node finds the backend down, and this node may be cut off. */
 	if (!has_no_preemption(pool) || !active || hf_usable_is_up(preferred) ||
 	    preferred->is_local_verdict)
 		return NULL;
-	/* A preferred backend that has just joined may be about to pass its check, so wait. That
-	 * does not apply with `role: primary`, where only one backend passes. */
+	/* A preferred backend that was just added or undrained may be about to pass its health
+	 * check, so wait for that. With `role: primary` there is no need to wait: only one backend
+	 * can pass, and the active one does. */
 	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
 		return NULL;
 	return active;

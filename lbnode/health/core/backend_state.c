@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Derives a backend's state, and the reason for it, from its pool's list, its override and its
- * health verdict. The first rule that matches wins. */
+/*
+ * Derives a backend's state, and the reason for it, from three inputs: its entry in the pool's list
+ * of members, an operator's override (drain or disable), and its verdict (the health check result
+ * that the nodes agree on). The first rule that matches wins.
+ *
+ * A PENDING backend gets no new flows until a health check passes. A fallback is a removed backend
+ * that serves again, because the list has no usable member left.
+ */
 #include "lbnode/health/core/backend_state.h"
 
 #define STATE(state, reason) ((struct hf_backend_status){ HF_USABLE_##state, HF_REASON_##reason })
@@ -15,12 +21,14 @@ struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_i
 		return STATE(DRAINED, OVERRIDE);
 	if (in->member->is_drained)
 		return STATE(DRAINED, LIST);
-	/* If no other backend is up, a new backend counts as down, and `fail_open` decides whether
-	 * it serves. */
+	/* The backend is new, and has no check result yet. It waits as PENDING if another backend
+	 * is up. Otherwise it counts as down, and the pool's `fail_open` setting decides whether it
+	 * serves. */
 	if (hf_verdict_awaits_first_result(in->verdict))
 		return in->is_another_up ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
 	if (!hf_verdict_is_up(in->verdict))
 		return STATE(DOWN, CHECK);
+	/* The backend's drain has ended, and no check has passed since. */
 	if (in->is_undrained && in->is_another_up)
 		return STATE(PENDING, RETURNED);
 	return STATE(UP, NONE);

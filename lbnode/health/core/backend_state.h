@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The state of a pool's backend. It derives from three independent inputs: the pool's member list,
- * an operator's override, and the verdict (the health check result that the nodes agree on). No
- * I/O.
+ * an operator's override (a drain, disable or weight), and the verdict (the health check result
+ * that the nodes agree on). No I/O.
  *
  *	         added                 a new check passes
  *	    --------------> PENDING -----------------------> UP <------.
@@ -17,11 +17,12 @@
  *	    ------> REMOVED ------> forgotten; or PENDING, if it is listed again
  *	    from any state
  *
- * A backend is checked in every state, but a REMOVED one only while it has flows or is a fallback
- * (fallback.h). A PENDING backend keeps its flows and gets no new ones; pending.c decides which
- * check ends that state. A backend without a check is never PENDING or DOWN. A backend is also
- * never PENDING if no other backend of its pool is up, since waiting would leave clients without
- * one.
+ * A backend is checked in every state. A REMOVED one is checked only while it has flows or can be a
+ * fallback, which serves again if the pool's list has no usable member left (fallback.h). A PENDING
+ * backend keeps its flows and gets no new ones; that state ends with a passed check that started
+ * after the backend was added or undrained (pending.c). A backend without a check is never PENDING
+ * or DOWN. A backend is also never PENDING if no other backend of its pool is up, since waiting
+ * would leave clients without one.
  *
  * usable.h turns the states of a pool into weights. It calls an UP backend STARTING during its slow
  * start.
@@ -34,11 +35,13 @@
 #include "lbnode/health/core/verdict.h"
 #include "proto/state.h"
 
+/* Why a backend is in its state. */
 enum hf_backend_reason {
 	HF_REASON_NONE,	    /* the backend is up */
 	HF_REASON_ADDED,    /* no check has finished since the backend joined its pool */
 	HF_REASON_RETURNED, /* no check has passed since the backend's drain ended */
 	HF_REASON_CHECK,    /* checks fail; the verdict has the cause */
+	/* The backend is drained or disabled by an override. */
 	HF_REASON_OVERRIDE,
 	HF_REASON_LIST, /* the pool's list marks the backend as drained, or no longer has it */
 };
@@ -49,7 +52,8 @@ struct hf_backend_state_inputs {
 	const struct hf_verdict *verdict;
 	bool is_undrained;  /* the backend's drain has ended, and no check has passed since */
 	bool is_another_up; /* another backend of its pool is up */
-	bool is_fallback;   /* removed from the list, but serving as a fallback (fallback.h) */
+	/* Removed from the pool's list, but serving again since the list is unusable. */
+	bool is_fallback;
 };
 
 struct hf_backend_status {

@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Selects a backend's checkers (the nodes that run its health checks) among the nodes that have
- * that backend in their pool.
+ * Selects a backend's checkers: the up to three nodes that run its health checks. They are the
+ * nodes with the highest scores by rendezvous hashing, among those that have the backend as a
+ * member of their pool.
  *
- * Normally all nodes have the same members, and nothing is exchanged. While a pool differs between
- * nodes, each node publishes a **request** for checkers for each of its members, in the cluster's
- * KV store. The entry about a removed member also counts as a request. A node that would be a
- * checker, but lacks that member, answers with a **refusal** (HF_KV_LACKS_BACKEND). The node with
- * the next highest score then takes its place. An older release never answers, and so stays a
- * checker.
+ * Normally all nodes have the same members, so they select the same checkers without any messages.
+ * While a pool differs between nodes, they use entries of the key-value (KV) store that all nodes
+ * replicate:
  *
- * A request's key has the member's key, and it has no body. A refusal's key also has the node's ID.
- * Its body is one byte, or empty once the node has the member.
+ *  - Each node publishes a **request** for checkers for each of its members. The entry that
+ *    announces a removed member also counts as a request.
+ *  - A node that would be a checker, but lacks that member, answers with a **refusal**
+ *    (HF_KV_LACKS_BACKEND). The node with the next highest score then takes its place.
+ *
+ * A node of an older release never refuses, and so stays a checker.
+ *
+ * A `member_key` is a hash that identifies a member on all nodes. A request's KV key contains it,
+ * and a refusal's also contains the refusing node's ID. A request has no body. A refusal's body is
+ * one byte, or empty once it is withdrawn. A target is this node's record of a member with a health
+ * check.
  */
 #include "lbnode/health/core/internal.h"
 
@@ -23,6 +30,7 @@ bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key)
 				 (struct hf_member_kv_key){ HF_KV_REMOVED_BACKEND, member_key, 0 });
 }
 
+/* Returns the node's refusal to check the member, or NULL if it has none or has withdrawn it. */
 static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t member_key,
 					      uint64_t node)
 {
@@ -32,8 +40,8 @@ static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_
 	return entry && entry->body_length ? entry : NULL;
 }
 
-/* Selects the checkers among the nodes that have not refused. This node is always a candidate, even
- * if it has published a refusal. */
+/* Fills in the member's checkers, chosen among the nodes that have not refused, and returns their
+ * number. This node always counts itself as a candidate, even if it has published a refusal. */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 			    uint64_t checkers[HF_CHECKERS_MAX])
 {
@@ -58,8 +66,8 @@ static bool is_checker(const struct hf_health *h, uint64_t member_key)
 	return false;
 }
 
-/* Publishes a refusal if this node would check a member that it lacks. Withdraws the refusal once
- * it has the member. */
+/* Publishes or refreshes a refusal if this node would be a checker of a member that it lacks.
+ * Withdraws the refusal once it has the member. */
 static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_ms now)
 {
 	const struct hf_member_kv_key key = { HF_KV_LACKS_BACKEND, member_key, h->self };
@@ -75,6 +83,8 @@ static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_m
 	}
 }
 
+/* Handles a received KV entry. Another node's refusal may make this node a checker, so this node
+ * may have to refuse too. */
 void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
 			      struct hf_ms now)
 {
@@ -85,7 +95,9 @@ void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *ent
 		answer_request(h, key.member, now);
 }
 
-/* Lists the members that checkers are requested for, and returns their number. */
+/* Fills `keys` with the keys of the members for which checkers are requested, and returns their
+ * number. There are up to MEMBER_ENTRIES_MAX requests, and as many entries about removed
+ * members. */
 static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBER_ENTRIES_MAX])
 {
 	const struct hf_kv_entry *entry;
@@ -112,6 +124,7 @@ static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms n
 		if (!t->pool_health->members->may_differ || t->member->is_removed)
 			continue;
 		existing = hf_member_kv_find(h->store, key);
+		/* Skip a request that needs no refresh yet, and a new one beyond the limit. */
 		if (hf_health_is_entry_fresh(existing, hf_health_stamp(h, now)) ||
 		    (!existing && count++ >= MEMBER_ENTRIES_MAX))
 			continue;

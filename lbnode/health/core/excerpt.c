@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Retains the start and the end of a check command's output, with each run of whitespace reduced to
- * one space. */
+/* Retains the start (`head`) and the end (`tail`, a ring buffer) of the output of a health check's
+ * command. Each run of whitespace is reduced to one space. `length` counts all bytes of the
+ * resulting line, including those dropped from its middle. */
 #include "lbnode/health/core/excerpt.h"
 
 #include <ctype.h>
@@ -22,6 +23,7 @@ void hf_excerpt_add(struct hf_excerpt *e, const char *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
 		if (!bytes[i] || isspace((unsigned char)bytes[i])) {
+			/* Whitespace at the start of the line is dropped. */
 			e->needs_space = e->length;
 			continue;
 		}

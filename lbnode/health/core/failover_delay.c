@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Confirms that a backend is down before a failover: at once if it answers and fails its check, or
- * after `failover_delay` if it is silent (gives no answer). Time in which this node was isolated
- * from the network does not count. */
+/*
+ * Confirms that a backend is down before a failover (a reset of its connections, or a change of the
+ * active backend). A backend that answers and fails its health check is **confirmed** at once. A
+ * **silent** one, which gives no answer, is confirmed after the pool's `failover_delay`. Time in
+ * which this node was isolated (received nothing from any host) does not count.
+ *
+ * A target is a backend with a health check, and a probe is a single check of it.
+ */
 #include "lbnode/health/core/failover_delay.h"
 
 #include <sys/param.h>
@@ -11,9 +16,8 @@
 /* A check command that takes this long to fail may have timed out waiting for an answer. */
 #define SLOW_FAILURE_MS 500
 
-/* Whether the failed probe may have got no answer at all. A command does not report that, so it is
- * inferred. A command that uses the network may also fail at once, because this node has no
- * network. */
+/* Whether the failed probe may have got no answer at all. A check that runs a command reports only
+ * an exit status, so silence is inferred. */
 static bool may_be_silence(const struct hf_health_target *t,
 			   const struct hf_self_isolation *isolation, struct hf_ms now)
 {
@@ -21,12 +25,15 @@ static bool may_be_silence(const struct hf_health_target *t,
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
+	/* Assume silence if the command was slow, or if the backend was silent before. Also assume
+	 * it if this node is alone and the backend is another machine: without a network, a command
+	 * fails at once. */
 	return now.ms - t->check.probe_started.ms >= SLOW_FAILURE_MS || t->failover.is_silent ||
 	       (!t->is_local && isolation->node_count == 1);
 }
 
-/* Returns since when the target's silence counts. Time in which this node was isolated is
- * excluded. */
+/* Returns the time from which the target's silence counts: when it began or, if that is later, when
+ * this node's last isolation ended. */
 static struct hf_ms find_silence_start(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
@@ -39,9 +46,9 @@ static struct hf_ms find_delay_end(const struct hf_health_target *t,
 	return HF_MS(find_silence_start(t, isolation).ms + t->pool->failover_delay_ms);
 }
 
-/* Whether the probe that has just failed shows silence up to `time`. Only its first half counts:
- * TCP doubles its retransmission intervals, so the backend may have returned unseen in the second
- * half. */
+/* Whether the probe that has just failed shows that the backend was silent up to `time`. Only the
+ * first half of the probe's duration counts: TCP doubles its retransmission intervals, so the
+ * backend may have returned unnoticed in the second half. */
 static bool was_silent_until(const struct hf_health_target *t, struct hf_ms time, struct hf_ms now)
 {
 	return now.ms - t->probe_duration.ms / 2 >= time.ms;
@@ -54,6 +61,8 @@ bool hf_failover_delay_is_silent_for(const struct hf_health_target *t,
 	return was_silent_until(t, HF_MS(find_silence_start(t, isolation).ms + ms), now);
 }
 
+/* Handles a failed probe: records whether the target is silent, and whether it is confirmed
+ * down. */
 void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_isolation *isolation,
 				  struct hf_ms now)
 {
@@ -61,6 +70,8 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_iso
 
 	if (!may_be_silence(t, isolation, now)) {
 		state->is_silent = false;
+		/* The backend has answered, which confirms the failure, unless the check did not
+		 * run at all. */
 		state->is_confirmed |= hf_failure_classify(t->cause) != HF_FAILURE_NOT_RUN;
 		return;
 	}
@@ -86,6 +97,8 @@ bool hf_failover_delay_is_running(const struct hf_health_target *t)
 	return t->failover.is_silent && hf_failover_delay_is_unconfirmed(t);
 }
 
+/* Whether this node may be isolated without knowing it yet: it still counts other nodes as present,
+ * but no other host has sent anything since the target fell silent. */
 bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
 				       const struct hf_self_isolation *isolation)
 {
@@ -94,8 +107,9 @@ bool hf_failover_delay_may_be_isolated(const struct hf_health_target *t,
 	       isolation->last_received.ms < t->failover.silent_since.ms;
 }
 
-/* An isolated node never confirms a failure. After the delay it still marks the backend down
- * locally, so that it does not show an unreachable backend as up. */
+/* Whether a silent backend of an active/standby pool stays up, because the delay has not passed.
+ * This tests the time as well as is_confirmed: an isolated node never confirms a failure, but must
+ * not show an unreachable backend as up forever. */
 bool hf_failover_delay_must_stay_up(const struct hf_health_target *t,
 				    const struct hf_self_isolation *isolation, struct hf_ms now)
 {
@@ -103,15 +117,20 @@ bool hf_failover_delay_must_stay_up(const struct hf_health_target *t,
 	       !was_silent_until(t, find_delay_end(t, isolation), now);
 }
 
+/* Schedules the next probe so that its failure would confirm the target as down as early as
+ * possible. */
 void hf_failover_delay_schedule_probe(struct hf_health_target *t,
 				      const struct hf_self_isolation *isolation, struct hf_ms now)
 {
-	/* Aim a little later than needed, since the next probe may be shorter than the last one. */
+	/* A probe that starts half its duration before the end of the delay would be enough
+	 * (was_silent_until()). A third leaves a margin, since the next probe may be shorter than
+	 * the last one. */
 	const int64_t due = find_delay_end(t, isolation).ms - t->probe_duration.ms / 3;
 
 	if (!hf_failover_delay_is_running(t) ||
 	    was_silent_until(t, find_delay_end(t, isolation), now))
 		return;
+	/* Move the regular probe if it would start after `due`, or still be running then. */
 	if (due < t->check.next_probe.ms + t->probe_duration.ms)
 		t->check.next_probe.ms = MAX(due, now.ms);
 }

@@ -16,6 +16,7 @@ static const struct {
 	{ HF_CAUSE_NODE_AWAY, HF_FAILURE_NOT_RUN }, { HF_CAUSE_NO_PROXY, HF_FAILURE_NO_PROXY },
 };
 
+/* A cause that is the strerror() text of one of these means that the backend was not reached. */
 static const int network_errors[] = {
 	EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ETIMEDOUT, EADDRNOTAVAIL,
 };
@@ -31,8 +32,9 @@ enum hf_failure hf_failure_classify(const char *cause)
 	return HF_FAILURE_OTHER;
 }
 
-/* A refused connection counts only for a TCP check, which can distinguish roles only by a port that
- * one role opens. */
+/* Whether a healthy backend would fail with this cause if it merely lacked the pool's `role`
+ * (primary or replica). A refused connection counts only for a plain TCP check, whose only way to
+ * test a role is a port that just this role opens. */
 bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool)
 {
 	enum hf_failure failure;

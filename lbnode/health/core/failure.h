@@ -23,15 +23,16 @@ enum hf_failure {
 	HF_FAILURE_BAD_ANSWER, /* the service has answered, but not as the check expects */
 	HF_FAILURE_COMMAND,    /* a command's exit status, which can mean any of the above */
 	HF_FAILURE_NOT_RUN,    /* the check has not run */
-	/* kube-proxy is unhealthy: the worker's rules go stale, but may still work. */
+	/* The backend is a Kubernetes worker whose kube-proxy is unhealthy. Its forwarding rules go
+	 * stale, but may still work. */
 	HF_FAILURE_NO_PROXY,
 	HF_FAILURE_OTHER,
 };
 
 enum hf_failure hf_failure_classify(const char *cause);
 
-/* Whether a healthy server would fail in this way if it merely lacked the pool's `role` (primary or
- * replica). */
+/* Whether a healthy backend would fail with this cause if it merely lacked the `role` (primary or
+ * replica) that the pool's check tests for. */
 bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool);
 
 #endif

@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Selects fallbacks: backends that discovery has recently dropped, and that serve again because the
- * pool's list has too few usable members (fallback.h). */
+/*
+ * Selects fallbacks: backends that the pool's discovery source (a file or DNS) has recently
+ * removed, and that serve again because too few listed members are usable. The source is then
+ * assumed to be faulty (fallback.h).
+ *
+ * The array `usable` has each member of the pool with its state: first the configured members
+ * (config->backend_count), then the discovered ones (up to pool->count), and then the removed ones.
+ * A backup is a member that serves only if too few others do.
+ */
 #include "lbnode/health/core/fallback.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+/* Whether any removed member served as a fallback when weights were last computed. */
 static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	for (uint32_t i = pool->count; i < hf_members_total(pool); i++)
@@ -14,14 +22,16 @@ static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_po
 	return false;
 }
 
-/* Whether a listed member can serve. That includes a new member before its first check if the pool
- * fails open, because it is used if no other backend is up. */
+/* Whether a listed member can serve. One that waits for a check after a drain (HF_REASON_RETURNED)
+ * counts, since it serves if no other is up. So does a new member that waits for its first check,
+ * if the pool fails open. */
 static bool is_usable(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
 	       (u->state == HF_USABLE_PENDING && !pool->fails_closed);
 }
 
+/* Whether the pool's listed members are too few, so that removed ones must serve. */
 static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	bool has_backup = false, has_configured = false, has_only_drained = true;
@@ -38,22 +48,29 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 		else
 			has_only_drained &= hf_usable_is_out_of_service(u);
 	}
+	/* No discovered member is in service, and a backup can take over. */
 	if (has_only_drained && has_backup)
 		return false;
+	/* Nothing is usable, or only discovered members that the source no longer reports. (If a
+	 * source reports nothing, its last members stay listed.) */
 	if (!count || (pool->source.is_empty && !has_configured))
 		return true;
+	/* Below `min_backends`, fallbacks start only if the source is empty, but those in use
+	 * continue. */
 	return count < pool->config->min_backends &&
 	       (pool->source.is_empty || has_had_fallbacks(usable, pool));
 }
 
+/* Whether a removed member qualifies: it was removed only recently (can_be_fallback), is not
+ * drained, is up, and is not waiting for a check after a drain (is_undrained). */
 bool hf_fallback_can_serve(const struct hf_usable *u)
 {
 	return u->can_be_fallback && !hf_backend_is_drained_or_disabled(&u->member, &u->override) &&
 	       hf_verdict_is_up(&u->verdict) && !u->is_undrained;
 }
 
-/* Sorts members in use first, and then by address. So all nodes get the same order even if their
- * last lists differ. */
+/* Sorts members in use before unused removed ones, and then by address. So all nodes get the same
+ * order, even if they disagree on which members are still listed. */
 static int compare_by_use(const void *a, const void *b)
 {
 	const struct hf_usable *x = a, *y = b;
@@ -65,6 +82,7 @@ static int compare_by_use(const void *a, const void *b)
 	return memcmp(&x->member.address, &y->member.address, sizeof(x->member.address));
 }
 
+/* Marks the fallbacks, sorts them in among the discovered members, and returns their number. */
 uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	const uint32_t first = pool->config->backend_count, total = hf_members_total(pool);
@@ -73,6 +91,7 @@ uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_membe
 	if (!needs_fallback(usable, pool))
 		return 0;
 	for (uint32_t i = pool->count; i < total; i++) {
+		/* A pool can't use more members than its Maglev table has slots. */
 		usable[i].is_fallback = hf_fallback_can_serve(&usable[i]) &&
 					pool->count + count < pool->config->table_size;
 		count += usable[i].is_fallback;

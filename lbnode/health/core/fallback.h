@@ -1,27 +1,34 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when backends that a discovery source (file or DNS) has dropped serve again, as
- * **fallbacks**. No I/O. tests/sim/lists checks the rule:
+ * Decides when backends that service discovery has removed from a pool serve again, as
+ * **fallbacks**. A pool's list of members consists of its configured backends, and those that its
+ * discovery source (a file or DNS) reports. No I/O. tests/sim/lists tests the rule:
  *
- *     When a source's list has no usable member left, its last removals are assumed to be part
- *     of that failure. The pool then uses all recently dropped members that pass its check.
+ *     If the list has no usable member left, the source itself is assumed to be faulty, and so
+ *     are its last removals. The pool then uses all recently removed members that pass its
+ *     health check.
  *
- * The fallback ends when the list has `min_backends` usable members. A list that merely shrinks is
- * trusted. A member that was drained stays drained. If the list has only drained members, a backup
- * that is up serves instead. A primary that another server has replaced never serves again.
+ * Fallbacks serve until the list has `min_backends` usable members. There are these limits:
  *
- * While the configured backends suffice, an empty list is treated as a deliberate scale-in.
+ *  - A list that shrinks, but still has a usable member, is trusted.
+ *  - If the source reports nothing but the configured backends suffice, that is a scale-in.
+ *  - If all discovered members are drained, a backup that is up serves instead of fallbacks.
+ *  - A member that was drained stays drained.
+ *  - With `role: primary`, a primary that another backend has replaced never serves again.
+ *
+ * A struct hf_usable is a member with its current state and weight.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H
 
 #include "lbnode/health/core/usable.h"
 
-/* Whether a removed member would serve if the list had no usable one. */
+/* Whether this removed member would serve if its pool needed fallbacks. */
 bool hf_fallback_can_serve(const struct hf_usable *usable);
 
-/* Marks the removed members that must serve, sorts them in among the listed ones, and returns their
- * number. `usable` has all members of the pool, in the pool's order and with their states set. */
+/* Sets is_fallback for the removed members that must serve, moves them in among the listed members,
+ * and returns their number. `usable` has all members of the pool, in the pool's order and with
+ * their states set. */
 uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool);
 
 #endif

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Shortens the timeout and the `fall` count of a backend's health check for a few intervals, after
- * the balancer node on the same host has left or died. */
+/* Detects a backend's failure faster after the balancer node on the same machine has left the
+ * cluster or died. Until `fast_fail_until`, one failed probe (a single health check) can mark the
+ * backend down, instead of `fall` failures. If the node has died rather than left, probes also get
+ * a short timeout. A target is a backend with a health check. */
 #include "lbnode/health/core/fast_fail.h"
 
 #include <string.h>
@@ -8,11 +10,14 @@
 
 #include "lbnode/health/core/failover_delay.h"
 
+/* For how many check intervals fast failing lasts. */
 #define FAST_FAIL_INTERVALS 3
-/* The maximum timeout of a probe that tests only the host's kernel
+/* The maximum timeout of a probe that only tests whether the backend's kernel answers a SYN. Such
+ * probes replace a check that only the backend's own node can run
  * (hf_health_probes_host_only()). */
 #define HOST_PROBE_TIMEOUT_MS 1000
-/* How much longer than the last probe a TCP handshake may take on the host of a dead node. */
+/* The timeout for a backend whose node has died is the duration of its last probe plus this
+ * margin. */
 #define HANDSHAKE_MARGIN_MS 250
 
 static uint32_t normal_timeout(const struct hf_health_target *t)
@@ -37,9 +42,13 @@ uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_
 
 	if (now.ms >= t->fast_fail_until.ms || !t->has_node_died || !begins_with_handshake(t))
 		return normal;
+	/* The duration of a failed probe may be a whole timeout, so only that of a passed one is
+	 * used. */
 	return MIN(normal, (t->check.failures ? 0 : t->probe_duration.ms) + HANDSHAKE_MARGIN_MS);
 }
 
+/* Applies the short timeout to the running probe, if there is one (probe_id is not 0). An extra
+ * probe, which only verifies a changed check after a reload, keeps its timeout. */
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t timeout = hf_fast_fail_probe_timeout(t, now);
@@ -54,13 +63,15 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 				   struct hf_ms now)
 {
 	if (!hf_presence_is_absent(presence)) {
+		/* The node is back. If the backend has been silent, probe it now to avert a
+		 * failover. */
 		t->fast_fail_until.ms = 0;
 		if (hf_failover_delay_is_running(t))
 			t->check.next_probe = now;
 		return;
 	}
-	/* Probes at once, unless the node is merely suspect and that would speed up the count
-	 * towards `fall` or `rise`. */
+	/* Probe at once. If the node is merely suspect, do so only for a backend without failures,
+	 * since an early probe would speed up a count towards `fall` or `rise`. */
 	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_RISE_FALL_UP)
 		t->check.next_probe = now;
 	if (presence == HF_PRESENCE_SUSPECT)
@@ -90,10 +101,13 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
 	return rules;
 }
 
+/* Handles a probe that timed out after a successful handshake. If its timeout was shortened,
+ * discards it, schedules a normal probe, and returns true. */
 bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	if (t->probe_timeout_ms >= normal_timeout(t))
 		return false;
+	/* The machine has answered the handshake, so it is alive. */
 	t->has_node_died = false;
 	t->probe_id = 0;
 	t->check.next_probe = now;

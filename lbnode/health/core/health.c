@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The centre of health checking (health.h). Holds this node's copy of the cluster's KV store and
- * clock, and merges and publishes entries. Also collects each backend's verdict (the health result
- * that the nodes agree on) and override, from which its weight is computed. */
+/*
+ * The centre of health checking. Holds this node's copy of the key-value (KV) store that all nodes
+ * replicate, and merges and publishes its entries. Also collects the inputs from which each
+ * backend's weight is computed.
+ *
+ * A target is a backend with a health check. A few nodes check it, and agree on its verdict, up or
+ * down, which all nodes use. An override is an operator's drain, disable or weight. A stamp is a
+ * time on the cluster's shared clock, in tenths of a second (STAMP_MS each). A struct hf_usable is
+ * a backend with its current state and weight. The callback on_change() makes lbnode compute the
+ * weights again.
+ */
 #include "lbnode/health/core/health.h"
 
 #include <stdlib.h>
@@ -51,12 +59,14 @@ void hf_health_delete(struct hf_health *h)
 	free(h);
 }
 
+/* Returns 31 pseudo-random bits from a linear congruential generator. */
 uint32_t hf_health_random(struct hf_health *h)
 {
 	h->rand_state = h->rand_state * 6364136223846793005ULL + 1442695040888963407ULL;
 	return h->rand_state >> 33;
 }
 
+/* Returns the cluster's time, extrapolated from when the clock was last set. */
 struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
 {
 	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_base_at.ms) / STAMP_MS);
@@ -92,6 +102,7 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key
 	hf_health_publish(h, entry, now);
 }
 
+/* Whether the entry exists and has more than half of its TTL left, so that it needs no refresh. */
 bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp)
 {
 	return entry && entry->expires.tenths > stamp.tenths + MEMBER_ENTRY_TTL / 2;
@@ -102,11 +113,14 @@ bool hf_health_is_locally_up(const struct hf_health_target *t)
 	return hf_rise_fall_is_up(&t->check);
 }
 
+/* Whether this node has lost all other nodes, and no backend has answered since. */
 bool hf_health_has_lost_cluster(const struct hf_health *h)
 {
 	return h->isolation.nodes_before_loss && h->isolation.node_count == 1;
 }
 
+/* Whether this node's own result has differed from the verdict for longer than the other nodes need
+ * to reach the same result. */
 bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 				      const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
@@ -119,9 +133,8 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 	       hf_stamp_age(verdict->since, stamp).tenths > grace;
 }
 
-/* Whether this node's check has only just failed. If the backend is at fault, the other nodes'
- * checks fail within an interval, and a verdict soon results. Until then the VIP stays
- * announced. */
+/* Whether this node's check has failed for at most an interval and a second. That is too early to
+ * blame this node: if the backend is at fault, the other nodes' checks are about to fail too. */
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	return hf_stamp_age(t->result_since, stamp).tenths <=
@@ -129,6 +142,7 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 		       HF_STAMPS_PER_SECOND;
 }
 
+/* Whether this node's check keeps failing although the cluster finds the backend up. */
 bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,
 			       struct hf_ms now)
 {
@@ -138,8 +152,8 @@ bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health
 	       !has_just_failed(t, hf_health_stamp(h, now));
 }
 
-/* syncd reports 0 while it does not know the clock. Its first report only corrects this node's own
- * wall clock. No override was dated by that clock, so none is shifted. */
+/* Sets the cluster's clock as syncd, the cluster daemon, reports it; 0 means unknown. If the clock
+ * jumps, the times in overrides and verdicts are shifted with it. */
 void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_ms now)
 {
 	const struct hf_stamp old = hf_health_stamp(h, now);
@@ -153,13 +167,15 @@ void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_m
 	if (llabs((int64_t)clock.tenths - old.tenths) <= HF_HEALTH_CLOCK_JUMP)
 		return;
 	h->clock_jumped_at = now;
+	/* The first report only replaces this node's own wall clock. No override was dated by that
+	 * clock, so they are shifted by zero. */
 	hf_overrides_on_clock_jump(h, is_first ? clock : old, now);
 	hf_voting_on_clock_jump(h, old, now);
 	h->callbacks.on_change(h->context);
 }
 
-/* Merges an entry into the store, and returns whether it is new. An expired override is merged too,
- * because it still replaces older ones. */
+/* Merges a received entry into the store, and returns whether it is new. Expired entries are
+ * ignored, except overrides: an expired override must still replace older ones. */
 static bool merge_entry(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -171,6 +187,7 @@ static bool merge_entry(struct hf_health *h, const struct hf_kv_entry *entry, st
 	       hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
 }
 
+/* Merges entries from other nodes, and calls on_change() if any of them can affect weights. */
 void hf_health_merge_entries(struct hf_health *h, const struct hf_kv_entry *entries, uint32_t count,
 			     struct hf_ms now)
 {
@@ -191,6 +208,7 @@ void hf_health_merge_entries(struct hf_health *h, const struct hf_kv_entry *entr
 		hf_checkers_handle_entry(h, entry, now);
 		if (hf_is_override_entry(entry) || hf_is_active_entry(entry))
 			h->last_override_time = now;
+		/* The rest applies only to verdicts, and to the votes from which they result. */
 		if (!hf_health_kv_member_key(entry, &key))
 			continue;
 		changed = true;
@@ -207,6 +225,8 @@ uint64_t hf_health_self_id(const struct hf_health *h)
 	return h->self;
 }
 
+/* Publishes an entry to all nodes. If its version is 0, it gets one that supersedes the stored
+ * entry. The class HF_KV_DECISION comprises what operators decide, such as overrides. */
 void hf_health_publish(struct hf_health *h, struct hf_kv_entry entry, struct hf_ms now)
 {
 	const struct hf_kv_entry *old = hf_kv_find(h->store, entry.key, entry.key_length);
@@ -231,6 +251,9 @@ void hf_health_set_preferred(struct hf_health *h, const char *pool,
 	h->last_override_time = now;
 }
 
+/* After a failover in an active/standby pool without preemption, publishes the new active backend
+ * as the preferred one. Otherwise a node that serves clients renews a preference that was only
+ * restored from disk. */
 void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool *pool,
 				const struct hf_usable *usable, uint32_t count, bool has_clients,
 				struct hf_ms now)
@@ -244,6 +267,7 @@ void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool
 		hf_health_publish(h, buf.entry, now);
 }
 
+/* Publishes the active backend as the preferred one, if the KV store does not describe it yet. */
 void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
 			     const struct hf_usable *usable, uint32_t count, struct hf_ms now)
 {
@@ -258,9 +282,8 @@ struct hf_ms hf_health_last_override_time(const struct hf_health *h)
 	return h->last_override_time;
 }
 
-/* Returns the verdict that the cluster has agreed on. Two cases return a verdict that holds only on
- * this node, and set *is_local_verdict: a failure that this node has not yet reported to the
- * others, and a "down" verdict restored from before the restart (restore.c). */
+/* Returns the verdict that this node acts on, which is normally the cluster's. Sets
+ * *is_local_verdict if it returns a "down" verdict that only this node holds. */
 static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key,
 					 bool *is_local_verdict, struct hf_ms now)
 {
@@ -268,10 +291,12 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	struct hf_verdict verdict = hf_verdict_read(h->store, key);
 	struct hf_verdict restored;
 
+	/* The backend was just added, and this node waits for its first check. */
 	if (t && t->pending.reason == HF_REASON_ADDED)
 		return hf_verdict_make_initial(&verdict, t->pending.since);
 	if (!t || !t->is_checked_here)
 		return verdict;
+	/* The backend was down before this node restarted, and nothing newer is known. */
 	if (!t->has_passed && hf_restore_was_down(h, t, &restored)) {
 		*is_local_verdict = true;
 		return restored;
@@ -280,6 +305,9 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
 		return verdict;
 	*is_local_verdict = true;
+	/* This node finds the backend down, but withholds its vote, for example because it may be
+	 * cut off itself. An odd incarnation means down, and a tentative verdict resets no
+	 * connections. */
 	verdict.incarnation++;
 	verdict.since = t->result_since;
 	verdict.is_tentative = hf_pool_silence_is_suspected(t) ||
@@ -288,7 +316,8 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	return verdict;
 }
 
-/* Fills in what the KV store and this node's checks say about the pool's i-th member. */
+/* Fills in the inputs for the weight of the pool's i-th member, from the KV store and this node's
+ * checks. */
 static void fill_usable(const struct hf_health *h, const struct hf_pool_members *pool, uint32_t i,
 			struct hf_usable *u, struct hf_ms now)
 {
@@ -311,7 +340,8 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		u->reported = hf_reported_weight_read(h->store, key);
 }
 
-/* Whether the backend is up by the cluster's verdict, but this node's own check fails. */
+/* Whether the backend is up by the cluster's verdict, but this node's own check fails. Unlike
+ * hf_health_fails_only_here(), this is true at once. */
 static bool fails_only_locally(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
@@ -319,6 +349,8 @@ static bool fails_only_locally(const struct hf_health *h, uint64_t key, const st
 	return hf_usable_is_up(u) && t && t->is_checked_here && !hf_health_is_locally_up(t);
 }
 
+/* Fills `usable` with the states and weights of one pool's members, and returns the pool's
+ * state. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 					     const struct hf_all_members *members,
 					     uint32_t pool_index, struct hf_usable *usable,

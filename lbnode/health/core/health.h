@@ -2,15 +2,22 @@
 /*
  * The health of all backends, as this node and its cluster see it. This module decides which
  * backends this node checks, and when. No I/O: times, probe results and KV entries come in; probe
- * requests, KV entries and change notifications go out.
+ * requests, KV entries and change notifications go out. KV entries belong to the key-value store
+ * that syncd, the cluster daemon, replicates to all nodes.
  *
- * A **target** is a pool member that has a health check, and a **probe** is a single check of it.
- * Up to three nodes, its **checkers**, probe a target and publish their **votes** in the cluster's
- * KV store. A majority sets the **verdict**, which all nodes use (verdict.h). A **stamp** is a
- * time on the cluster's clock, in tenths of a second.
+ * A **member** is a backend in a pool. A **target** is a member that has a health check, and a
+ * **probe** is a single check of it. Up to three nodes, its **checkers**, probe a target and
+ * publish their **votes** in the KV store. A majority sets the **verdict**, up or down, which all
+ * nodes use (verdict.h). An **override** is a drain, disable or weight that is set on top of the
+ * configuration (override.h). From verdicts and overrides result the weights in the **plan**, from
+ * which lbnode builds its forwarding tables.
  *
- * After each call with a `now` parameter, hf_health_deadline() gives the latest time at which the
- * caller must call hf_health_tick().
+ * A member that leaves its pool's list stays for a while as **removed**. It may still have flows,
+ * or serve as a **fallback** if the list has no usable member left (fallback.h).
+ *
+ * A **stamp** is a time on the cluster's shared clock, in tenths of a second. After each call with
+ * a `now` parameter, hf_health_deadline() gives the latest time at which the caller must call
+ * hf_health_tick().
  */
 #ifndef HF_LBNODE_HEALTH_HEALTH_H
 #define HF_LBNODE_HEALTH_HEALTH_H
@@ -26,9 +33,11 @@
 #define HF_HEALTH_NODES_MAX 256
 /* If syncd is disconnected for this long, this node counts as alone in its cluster. */
 #define HF_HEALTH_SYNCD_TIMEOUT_MS 10000
-/* In stamps. A greater adjustment of the cluster's clock counts as a jump. */
+/* If the cluster's clock is adjusted by more than this many tenths of a second, it has jumped, and
+ * stored times are corrected. */
 #define HF_HEALTH_CLOCK_JUMP (10 * HF_STAMPS_PER_SECOND)
-/* For this long after a start or a jump, the cluster's clock may still be corrected. */
+/* For this long after this node's start or a jump of the cluster's clock, the clock is not trusted,
+ * since it may still be corrected. */
 #define HF_HEALTH_CLOCK_TRUST_MS 600000
 
 struct hf_health;
@@ -38,26 +47,33 @@ struct hf_health;
 struct hf_failover_delay {
 	bool is_silent;
 	struct hf_ms silent_since;
-	/* The failure is certain enough for a failover. */
+	/* The failure is certain enough for a failover: the backend has answered wrongly, or has
+	 * been silent for `failover_delay`. */
 	bool is_confirmed;
 	struct hf_ms last_unanswered_probe; /* when the last unanswered probe started */
-	/* The rest of the pool was not silent at the same time (pool_silence.c). */
+	/* The silence is not an outage of the whole pool, such as a failed switch
+	 * (pool_silence.c). */
 	bool is_pool_outage_excluded;
 };
 
-/* State that the targets of one pool share (pool_silence.c). */
+/* State that the targets of one pool share, to detect that all of them are silent at once
+ * (pool_silence.c). */
 struct hf_pool_health {
 	const struct hf_pool_members *members;
 	bool has_unchecked;	  /* the pool has members without a health check */
 	struct hf_ms last_answer; /* when any member last answered this node */
 	bool awaits_answer;	  /* a probe that started after `last_answer` has got no answer */
+	/* The earliest time at which other members are probed again for comparison with a silent
+	 * one. */
 	struct hf_ms next_reference_probe;
 };
 
-/* Why this node gives a backend no new clients yet, although its verdict is up (pending.c). */
+/* A pending backend was just added or undrained. This node gives it no new clients until a new
+ * check passes, even if its verdict is up (pending.c). */
 struct hf_pending {
 	enum hf_backend_reason reason; /* HF_REASON_NONE: the backend is not pending */
-	struct hf_stamp since;	       /* only a check from this time on ends the wait */
+	/* A check must pass at this time or later to end the pending state. */
+	struct hf_stamp since;
 };
 
 enum hf_verification_state {
@@ -67,12 +83,13 @@ enum hf_verification_state {
 	HF_VERIFICATION_PASSED,
 };
 
-/* This node's results of a check since a reload has added or changed it (verification.c). */
+/* Whether a health check that a configuration reload has added or changed passes on this node. To
+ * find that out soon, the node makes extra probes, which affect no vote (verification.c). */
 struct hf_verification {
 	enum hf_verification_state state;
 	uint32_t failures;
 	char cause[HF_CAUSE_MAX + 1]; /* cause of the last failure */
-	/* When the next extra probe is due, and when retries end. */
+	/* When the next extra probe is due, and until when failed ones are retried. */
 	struct hf_ms next_probe, retry_until;
 	bool is_extra_probe; /* the target's last probe counts only for this verification */
 	bool is_stale_probe; /* the target's last probe was started with the old check */
@@ -80,6 +97,7 @@ struct hf_verification {
 
 /* A member of a pool whose backends are checked, by this node or others. */
 struct hf_health_target {
+	/* Identifies the member on all nodes (hf_health_key()). */
 	uint64_t key;
 	const struct hf_config_pool *pool;
 	const struct hf_pool_member *member;
@@ -88,58 +106,71 @@ struct hf_health_target {
 	bool is_checked_here; /* this node checks the target */
 	bool is_local;	      /* the backend is this machine */
 	bool has_passed;      /* a probe has passed since this node started checking it */
-	bool is_result_stale; /* this node does not vote until its next probe has finished */
-	bool has_just_joined; /* the backend has just joined a pool that has other live backends */
-	/* An edit has just changed the backend's address, or its pool's name or tunnel. */
+	/* The result predates a new "up" verdict, so this node does not vote until its next probe
+	 * ends. */
+	bool is_result_stale;
+	/* The backend was just added to its pool, and must pass a check before it serves. */
+	bool has_just_joined;
+	/* A configuration edit has just changed `key`: the backend's address, or its pool's name or
+	 * tunnel. */
 	bool has_new_key;
 	uint32_t probe_id;	     /* ID of the running probe; 0: none is running */
 	struct hf_ms probe_deadline; /* when the running probe times out */
 	uint32_t probe_timeout_ms;   /* the timeout of the running probe */
 	struct hf_ms probe_duration; /* how long the last probe took, until its answer or timeout */
+	/* This node's own result, and the time of its next probe. */
 	struct hf_rise_fall check;
-	uint32_t incarnation; /* incarnation of the last verdict that this node has processed */
-	/* Since when this node's result has stood, and other checkers have had time to reach the
-	 * same one. */
+	/* The change counter of the last verdict that this node has processed. */
+	uint32_t incarnation;
+	/* When this node's own result (up or down) last changed. It is moved later if the other
+	 * checkers could not yet have voted then. */
 	struct hf_stamp result_since;
 	char cause[HF_CAUSE_MAX + 1]; /* cause of the last failure */
-	/* The end of fast failing, which starts when the node on the backend's host goes
-	 * (fast_fail.h). */
+	/* Until this time, one failed probe may mark the backend down, because the cluster has lost
+	 * the node on the same machine (fast_fail.h). 0: that node is present, or there is none. */
 	struct hf_ms fast_fail_until;
 	/* The node on the backend's host has died, rather than left in an orderly way. */
 	bool has_node_died;
 	struct hf_failover_delay failover;
-	/* Set if the target was found down while this node may have been cut off. The result counts
-	 * only on this node, until a probe fails after this time. 0: no recheck is needed. */
+	/* Not 0 if the target was found down while this node may have been cut off from the
+	 * network. This node then withholds its vote, until a probe fails at this time or later. */
 	struct hf_ms recheck_until;
-	/* The backend counts as down only on this node, until clients arrive (split_brain.c). */
+	/* This node withholds its "down" vote until clients arrive here, since the backend may
+	 * still be serving them on the other side of a partition (split_brain.c). */
 	bool awaits_clients;
 	struct hf_pending pending;
 	struct hf_verification verification;
 	bool is_out_of_service; /* drained or disabled */
 	struct hf_stamp out_of_service_since;
-	/* Until this time, a probe that can't start is retried quickly. */
+	/* Until this time, a probe that can't start is retried quickly, since its tunnel may still
+	 * be being set up. */
 	struct hf_ms fast_retry_until;
-	/* Until this time, the backend is probed for comparison with a silent member. */
+	/* Until this time, this node probes the backend even if it is not a checker, to learn
+	 * whether a silent member of the pool is the only silent one. */
 	struct hf_ms reference_until;
-	/* One of the few targets that are probed to test connectivity after nodes were lost. */
+	/* One of the few targets that this node probes to test its own connectivity after it has
+	 * lost other nodes. */
 	bool is_reference_candidate;
 	bool awaits_slow_start; /* the backend's slow start begins once it is up (slow_start.c) */
 	bool is_relisted;	/* the backend was removed, and has just returned to the list */
 	bool is_unneeded;	/* the backend is removed, and no node needs it */
-	/* Copies of these fields of struct hf_usable, from the last plan. */
+	/* Whether a removed backend could serve as a fallback, and whether it did, when weights
+	 * were last computed. */
 	bool can_be_fallback, is_fallback;
+	/* Until when a removed backend can serve as a fallback. */
 	struct hf_ms fallback_until;
-	/* When the backend last served although its source did not list it; 0: never. */
+	/* When the backend last served although its discovery source did not list it; 0: never. */
 	struct hf_ms last_unlisted_use;
-	/* Since when a listed server has been the primary instead of this one; 0: none is. */
+	/* For a removed backend of a pool with `role: primary`: since when a listed backend has
+	 * been the primary instead; 0: none is. */
 	struct hf_ms replaced_since;
-	/* The replacement as primary has lasted long enough to be final. */
+	/* Another backend has been the primary for so long that this one must never serve again. */
 	bool is_replaced_primary;
 };
 
-/* Whether the target is another machine, and only that machine can run its check (`through:
- * local`). While that machine is not among the nodes, a probe tests only whether its kernel
- * answers. */
+/* Whether this node can test only that the target's kernel answers. With `through: local`, the real
+ * check can run only on the backend's own machine. Other nodes probe that machine while it is not a
+ * node of the cluster. */
 static inline bool hf_health_probes_host_only(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_local;
@@ -149,7 +180,8 @@ static inline bool hf_health_probes_host_only(const struct hf_health_target *t)
  * 0. */
 uint64_t hf_health_check_digest(const struct hf_health_target *target);
 
-/* The module's outputs. These callbacks must not call back into the module. */
+/* The module's outputs. These callbacks must not call back into the module. `target` is an index
+ * for hf_health_target(). */
 struct hf_health_callbacks {
 	/* Starts a probe of the target, whose result goes to hf_health_on_probe_result(). Returns
 	 * the probe's ID, or 0 if this node can't start one, which is not the backend's fault. */
@@ -162,6 +194,7 @@ struct hf_health_callbacks {
 	void (*on_change)(void *context);
 };
 
+/* Totals since the start: probes started, failed and not run, and verdicts and votes published. */
 struct hf_health_counters {
 	uint64_t probes, failures, not_run, verdicts, votes;
 };
@@ -173,11 +206,13 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 void hf_health_delete(struct hf_health *health);
 
 /*
- * Sets the members to check, which must stay valid until the next call of this function has
- * returned. Members that remain keep their state and their running probes. All targets get new
- * indexes. If the configuration has changed, overrides and preferred backends move with servers
- * that were renamed. Returns 0, -ENOMEM, or -ENOSPC if the KV store has no space for those entries.
- * After an error, the previous members must be set again.
+ * Sets the members to check. They must stay valid until the next call of this function has
+ * returned. Members that remain keep their state and their running probes, but all targets get new
+ * indexes. If a configuration edit has renamed a backend, its overrides move to the new name, and
+ * it stays preferred if it was.
+ *
+ * Returns 0, -ENOMEM, or -ENOSPC if the KV store has no space for the moved entries. After an
+ * error, the caller must set the previous members again.
  */
 int hf_health_configure(struct hf_health *health, const struct hf_all_members *members,
 			struct hf_ms now);
@@ -186,50 +221,55 @@ int hf_health_configure(struct hf_health *health, const struct hf_all_members *m
  * hf_health_configure(). Returns 0 or -ENOMEM. */
 int hf_health_add_removed(const struct hf_health *health, struct hf_all_members *members,
 			  struct hf_ms now);
-/* Whether hf_health_add_removed() would add any member to those that are set. If so, on_change()
- * has been called. */
+/* Whether the KV store announces a removed member that `members` lacks, so that
+ * hf_health_add_removed() would add it. The arrival of such an entry triggers on_change(). */
 bool hf_health_has_unknown_removed(const struct hf_health *health,
 				   const struct hf_all_members *members, struct hf_ms now);
 
 /* Whether a removed member has flows of this pool on this node. */
 typedef bool (*hf_has_flows_fn)(void *context, const struct hf_config_pool *pool,
 				const struct hf_pool_member *member);
-/* Updates which removed members are still needed, and publishes them. Call it every second, with
- * the members that are set. */
+/* Updates which removed members are still needed, and announces those to other nodes. Call it every
+ * second, with the members last passed to hf_health_configure(). */
 void hf_health_update_removed(struct hf_health *health, struct hf_all_members *members,
 			      hf_has_flows_fn has_flows, void *context, struct hf_ms now);
-/* Whether a removed member has flows on any node, or is a fallback. */
+/* Whether a removed member has flows on any node, or can serve as a fallback. */
 bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now);
 
-/* Sets the members from before the restart, so that hf_health_configure() sees an edit that was
- * made meanwhile. They must stay valid until hf_health_configure() has returned. */
+/* Sets the members that this node had before it restarted, so that hf_health_configure() can detect
+ * configuration edits made while it was stopped. They must stay valid until hf_health_configure()
+ * has returned. */
 void hf_health_restore_members(struct hf_health *health, const struct hf_all_members *members);
 
 /* Sets the IDs of the nodes that run checks, including this one (`self`), as syncd reports them. */
 void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			 uint32_t count, struct hf_ms now);
-/* Handles a change in the presence of the node with this address (fast_fail.h). */
+/* Handles the loss or return of the node with this address. A backend on the same machine is then
+ * checked at once (fast_fail.h). */
 void hf_health_on_node_presence(struct hf_health *health, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now);
-/* Sets whether gossip suspects all other nodes, or has lost them (self_isolation.h). */
+/* Sets whether all other nodes have stopped answering syncd's membership protocol, whether or not
+ * they are declared dead yet (self_isolation.h). */
 void hf_health_set_all_nodes_suspect(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Answers from such a target do not show that the network
  * works. */
 void hf_health_set_local(struct hf_health *health, uint32_t target, bool is_local,
 			 struct hf_ms now);
-/* Records that clients' packets have just arrived. On a node that is itself a backend, they confirm
- * that its network works, since no other backend may be left to confirm it. */
+/* Records that packets from clients have just arrived. `is_backend` says whether this node is
+ * itself a backend. If so, the packets count as proof that its network works, since no other
+ * backend may be left to answer a probe. */
 void hf_health_on_client_traffic(struct hf_health *health, bool is_backend, struct hf_ms now);
-/* Whether this node needs to know if its neighbours on the link still answer. If so, the caller
- * probes them several times a second, and reports each reply with
+/* Whether this node must find out if it is isolated, by probing its neighbours on the link. If so,
+ * the caller probes them several times a second, and reports each reply with
  * hf_health_on_neighbour_reply(). */
 bool hf_health_needs_neighbour_probes(const struct hf_health *health);
 void hf_health_on_neighbour_reply(struct hf_health *health, struct hf_ms now);
-/* Sets whether syncd is connected. */
+/* Sets whether this node is connected to its syncd. */
 void hf_health_set_syncd_connected(struct hf_health *health, bool connected, struct hf_ms now);
 
-/* Sets the cluster's clock, by which KV entries expire and slow starts begin. 0 is ignored. */
+/* Sets the time of the cluster's clock, by which KV entries expire and slow starts begin. A `clock`
+ * of 0 means unknown, and is ignored. */
 void hf_health_set_clock(struct hf_health *health, struct hf_stamp clock, struct hf_ms now);
 
 /* Merges KV entries from other nodes. */
@@ -259,8 +299,8 @@ bool hf_health_is_locally_up(const struct hf_health_target *target);
  * (self_isolation.h). */
 bool hf_health_has_lost_cluster(const struct hf_health *health);
 /* Whether this node's check fails although the verdict is up, which means that this node may be
- * unable to reach the backend. Reads the verdict from the KV store, because the plan lags slightly
- * behind it. */
+ * unable to reach the backend. Uses the latest verdict from the KV store, rather than the plan's
+ * copy. */
 bool hf_health_fails_only_here(const struct hf_health *health,
 			       const struct hf_health_target *target, struct hf_ms now);
 /* Whether this node's result has differed from the verdict for so long that the other checkers
@@ -272,32 +312,36 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *target,
  * 0, -EINVAL if it is malformed, or -ENOSPC if the KV store is full. */
 int hf_health_set_override(struct hf_health *health, const struct hf_override *override,
 			   struct hf_ms now);
-/* Returns the override that applies to a pool member. An operator's drain or disable comes first,
- * then a hold (named drain), then any other override. The action is HF_OVERRIDE_NONE if there is
- * none. */
+/* Returns the override that applies to a pool member. An operator's drain or disable has the
+ * highest priority, then a hold (a named drain), then any other override. The action is
+ * HF_OVERRIDE_NONE if there is none. */
 struct hf_override hf_health_find_override(const struct hf_health *health, const char *pool,
 					   const struct hf_pool_member *member);
 /* Returns a hold that drains the node of this name, or NULL. The pointer is valid until the KV
  * store changes. */
 const struct hf_override *hf_health_find_node_hold(const struct hf_health *health,
 						   const char *node);
-/* The last conflict: an override in force was replaced by one whose author did not know it. */
+/* The last conflict between two overrides: `winner` replaced `lost`, although the author of
+ * `winner` did not know of `lost`. */
 struct hf_override_conflict {
 	uint64_t count; /* number of conflicts since this node started */
 	struct hf_override lost, winner;
 };
 const struct hf_override_conflict *hf_health_last_conflict(const struct hf_health *health);
-/* Publishes that all nodes should prefer this backend as the pool's active one (active.h). */
+/* Publishes that this backend should be the active one of its active/standby pool whenever it can
+ * serve (active.h). */
 void hf_health_set_preferred(struct hf_health *health, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now);
-/* Without `preempt`, makes the pool's active backend the preferred one, so that it stays active
- * (active.h). `has_clients` says whether this node has forwarded packets since it started. */
+/* In an active/standby pool without preemption, makes a backend that has taken over the preferred
+ * one, so that it stays active when the old one recovers (active.h). `usable` has the pool's
+ * members with their states. `has_clients` says whether this node has forwarded packets since it
+ * started. */
 void hf_health_update_preferred(struct hf_health *health, const struct hf_config_pool *pool,
 				const struct hf_usable *usable, uint32_t count, bool has_clients,
 				struct hf_ms now);
-/* Without `preempt`, publishes the pool's active backend if the KV store names none of its members.
- * Call it only while all nodes have the same members, since another node may know the backend that
- * is named. */
+/* In an active/standby pool without preemption, publishes the active backend as preferred if the KV
+ * store names none of the pool's members. Call it only while all nodes have the same members;
+ * otherwise the store may name a backend that only this node lacks. */
 void hf_health_record_active(struct hf_health *health, const struct hf_config_pool *pool,
 			     const struct hf_usable *usable, uint32_t count, struct hf_ms now);
 /* Returns when an override was last set or ended, on this node or by another node's entry; 0:
@@ -319,11 +363,13 @@ struct hf_stamp hf_health_stamp(const struct hf_health *health, struct hf_ms now
 uint32_t hf_health_target_count(const struct hf_health *health);
 const struct hf_health_target *hf_health_target(const struct hf_health *health, uint32_t target);
 const struct hf_health_counters *hf_health_counters(const struct hf_health *health);
-/* Returns the target of that key (hf_health_key()), or NULL if it is not checked. */
+/* Returns the target with this key (hf_health_key()), or NULL if no member with a health check has
+ * that key. */
 const struct hf_health_target *hf_health_find_target(const struct hf_health *health, uint64_t key);
 
-/* Computes the current states and weights of the i-th pool's members, including removed ones
- * (usable.h). If weights are due to change with time alone, on_change() is called at that time. */
+/* Fills `usable` with the current states and weights of the i-th pool's members, including removed
+ * ones (usable.h). Returns whether the pool is normal, fails open or panics. If a slow start will
+ * change the weights later, on_change() is called at that time. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *health,
 					     const struct hf_all_members *members, uint32_t i,
 					     struct hf_usable *usable, struct hf_ms now);

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Maintains a sorted array of the holds (named drains) in force, so that they can be looked up by
- * the backend or node that they drain. */
+/*
+ * Maintains a sorted array of the holds in force, so that they can be looked up by their target. An
+ * override is a drain, disable or weight in the cluster's KV store, and a hold is a drain with a
+ * name. A target names what is drained: "POOL/BACKEND", "+/BACKEND" for that backend in all pools,
+ * or a node.
+ *
+ * A configuration edit may give a backend's name to another server. So an item has two overrides:
+ * `current`, and `displaced` for the server that had the name before. `server`, a hash of the
+ * backend's address, selects between them. An `action` of 0 means that an override has ended.
+ */
 #include "lbnode/health/core/holds.h"
 
 #include <errno.h>
@@ -32,6 +40,8 @@ static bool has_target(const struct hf_holds *holds, uint32_t i, const char *tar
 	return i < holds->count && strcmp(holds->items[i].current.target, target) == 0;
 }
 
+/* Removes the hold from the array, and inserts it again if the KV store has it in force. Returns 0
+ * or -ENOMEM. */
 int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, const char *target,
 		    const char *name)
 {
@@ -81,6 +91,8 @@ const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char
 	return found;
 }
 
+/* Returns the override that applies to the member: an operator's drain or disable, or else a hold,
+ * or else any other override. */
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_kv_store *store, const char *pool,
 					  const struct hf_pool_member *member)

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * State and functions shared by the files that implement health.h. A target is a checked backend, a
- * probe is a single check of it, and a stamp is a time on the cluster's clock in tenths of a
- * second.
+ * State and functions shared by the files that implement health.h. A target is a pool member
+ * (backend) with a health check, and a probe is a single check of it. A few nodes, its checkers,
+ * publish their votes in the key-value (KV) store that all nodes replicate. The majority sets the
+ * verdict, up or down. An override is an operator's drain, disable or weight, and a hold is a named
+ * drain. A stamp is a time on the cluster's clock in tenths of a second. syncd is the cluster
+ * daemon.
  *
  *   health.c              the clock, the KV store, and the weights that result
  *   override_lifecycle.c  how operators' overrides are created, merged and ended
@@ -25,12 +28,14 @@
 #include "lbnode/health/core/member_kv.h"
 #include "lib/config/edit.h"
 
-#define STAMP_MS		 (1000 / HF_STAMPS_PER_SECOND)
-#define DEPARTURES_MAX		 1024
+/* Milliseconds per unit of a stamp. */
+#define STAMP_MS       (1000 / HF_STAMPS_PER_SECOND)
+#define DEPARTURES_MAX 1024
+/* How many targets this node probes to test its own connectivity, after it has lost other nodes. */
 #define REFERENCE_CANDIDATES_MAX 16
 
-/* The TTL, in stamps, and the maximum number of KV entries about removed members, and of requests
- * for checkers. */
+/* For KV entries that announce removed members or request checkers: their TTL in tenths of a
+ * second, and the maximum number of each kind. */
 #define MEMBER_ENTRY_TTL   (30 * HF_STAMPS_PER_SECOND)
 #define MEMBER_ENTRIES_MAX 1024
 
@@ -47,7 +52,8 @@ struct hf_health {
 	/* Verdicts loaded from disk; they are not shared with other nodes. */
 	struct hf_kv_store *restored_verdicts;
 	struct hf_holds holds;
-	uint32_t ended_holds;	 /* number of holds' tombstones in the store at the last review */
+	/* Number of tombstones of ended holds in the store, as last counted. */
+	uint32_t ended_holds;
 	uint64_t latest_version; /* highest version of all overrides and holds */
 	/* This node's ID. */
 	uint64_t self;
@@ -55,14 +61,17 @@ struct hf_health {
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
 	struct hf_self_isolation isolation;
-	/* When a failure that waits for proof of connectivity may count. */
+	/* When to evaluate votes again that are withheld until this node's connectivity is
+	 * confirmed; HF_NEVER: none is due. */
 	struct hf_ms withheld_deadline;
-	bool is_failover_delay_running; /* a silent target is waiting out its `failover_delay` */
-	bool awaits_clients;		/* some target may be waiting for clients (split_brain.c) */
+	/* Some target gives no answer, and its `failover_delay` has not passed. */
+	bool is_failover_delay_running;
+	bool awaits_clients; /* some target may have its own awaits_clients set (split_brain.c) */
 	struct hf_ms last_client_traffic; /* when clients' packets last arrived */
 	bool has_checker_requests;	  /* the store had requests for checkers at the last tick */
 	bool is_syncd_connected;
-	/* When this node counts as alone if syncd stays away; HF_NEVER: not due. */
+	/* When this node will count as alone, unless syncd reconnects; HF_NEVER: no such timeout is
+	 * running. */
 	struct hf_ms alone_at;
 	const struct hf_all_members *members; /* NULL: no members have been set yet */
 	struct hf_health_target *targets;     /* sorted by key */
@@ -72,16 +81,17 @@ struct hf_health {
 	uint32_t next_target; /* index of the target at which the next tick starts */
 	struct departure departures[DEPARTURES_MAX]; /* ring of the most recent departures */
 	uint32_t next_departure;
-	struct hf_stamp stamp_base; /* the cluster's clock at stamp_base_at */
+	struct hf_stamp stamp_base; /* the cluster's clock at the local time stamp_base_at */
 	struct hf_ms stamp_base_at;
 	bool has_cluster_clock; /* false: stamps come from this node's own wall clock */
 	/* When this node started, and when the cluster's clock last jumped. */
 	struct hf_ms started_at, clock_jumped_at;
-	/* When overrides were last checked against the clock. */
+	/* When overrides were last checked for expiry and wrong dates. */
 	struct hf_stamp overrides_reviewed_at;
-	/* When weights change with time alone; UINT32_MAX: never. */
+	/* When a slow start next changes a weight; UINT32_MAX: never. */
 	struct hf_stamp next_weight_change;
 	struct hf_ms reloaded_at; /* when the configuration last changed; 0: never */
+	/* `deadline` is when hf_health_tick() must run next. */
 	struct hf_ms deadline, last_housekeeping, last_override_time;
 	struct hf_override_conflict conflict;
 	uint64_t rand_state;
@@ -111,14 +121,16 @@ void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *ent
 void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
 
 /* override_lifecycle.c */
-/* Publishes an override with these parts in place of the entry `old`, which may be NULL. Returns 0
- * or a negative errno. */
+/* Publishes an override's KV entry, made of these parts, in place of the entry `old`, which may be
+ * NULL. Returns 0 or a negative errno. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
 			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now);
-/* Applies recently ended overrides to the first targets after a start. */
+/* Call it once after a start. Makes backends whose drain ended shortly before the start wait for a
+ * new check, since this node has missed that event. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now);
 /* Merges a received override into the store. Returns whether it is new. */
 bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now);
+/* Ends overrides that have expired, and corrects those with wrong dates. */
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now);
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
@@ -127,31 +139,35 @@ void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, 
 void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now);
 
 /* pending.c */
-/* Makes a target that has joined its pool wait for its first passed check. */
+/* Makes a target that was just added to its pool wait for its first passed check. A target that
+ * waits like this is pending. */
 void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 			struct hf_ms now);
-/* Handles a backend's override that was set or ended at the time `changed`. */
+/* Makes a backend pending if this override has ended its drain. `changed` is when the override was
+ * set or ended. */
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
 				struct hf_stamp changed, struct hf_ms now);
-/* Call it for each target when the members have been set. */
+/* Makes the target pending if a new list of members has ended its drain. Call it for each target
+ * after the members have been set. */
 void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
-/* Ends the target's pending state if its verdict has become recent enough. */
+/* Ends the target's pending state if another node has seen it pass, or if its verdict is down. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Handles a passed probe. Returns whether that ends the target's pending state. */
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* pool_silence.c */
-/* Whether the target is silent (gives no answer), and all other servers of its pool may be silent
+/* Whether the target is silent (gives no answer), and all other members of its pool may be silent
  * too. */
 bool hf_pool_silence_is_suspected(const struct hf_health_target *t);
-/* If the target is silent, schedules probes of other servers of its pool. Call it when a probe of
- * the target starts. */
+/* If the target is silent, schedules probes of other members of its pool, to learn whether they
+ * answer. Call it when a probe of the target starts. */
 void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_health_target *t,
 				      struct hf_ms now);
 /* Call it for each failed probe, after hf_failover_delay_on_failure(). */
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now);
-/* Call it for any answer from a backend, whether the check passes or not. */
+/* Call it for any answer from a backend, whether the check passes or not. `was_silent` says whether
+ * that backend was silent until now. */
 void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
 				   bool was_silent, struct hf_ms now);
 
@@ -162,13 +178,13 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 				    const struct hf_usable *usable, struct hf_ms now);
 
 /* override_renames.c */
-/* Moves overrides to their servers' new names. Returns 0, -ENOMEM, or -ENOSPC if the KV store is
- * full. */
+/* Moves overrides to the new names of backends that a configuration edit has renamed. Returns 0,
+ * -ENOMEM, or -ENOSPC if the KV store is full. */
 int hf_override_renames_apply(struct hf_health *h, const struct hf_config_edit *edit,
 			      struct hf_ms now);
 
 /* slow_start.c */
-/* Returns when the member's slow start began, or 0. */
+/* Returns when the slow start of the member with this key began, or 0. */
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member);
 /* Call it for each pool when the members have been set. */
@@ -185,15 +201,18 @@ void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now);
 
 /* targets.c */
 void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t);
+/* Returns when the member with this key last left its pool; 0: not recently. */
 struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key);
 struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key);
+/* Whether the pool's i-th member has a health check. */
 bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
 
 /* verification.c */
-/* Call it for each new target, after that has inherited from `old`, which may be NULL. */
+/* Call it for each new target, after it has inherited the state of `old`, the same backend's
+ * previous target. `old` may be NULL. */
 void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 			  struct hf_health_target *old, struct hf_ms now);
-/* Returns when the next extra probe is due, or HF_NEVER. */
+/* Returns when the next extra probe, which verifies a changed check, is due; or HF_NEVER. */
 struct hf_ms hf_verification_next_probe(const struct hf_health_target *t);
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Call it with each probe's result. */
@@ -205,13 +224,13 @@ enum hf_withhold_reason {
 	HF_NOT_WITHHELD,
 	HF_WITHHELD_FOR_RECHECK,	/* this node was cut off, so the backend must fail again */
 	HF_WITHHELD_FOR_FAILOVER_DELAY, /* `failover_delay` has not passed yet (failover_delay.h) */
-	/* The active server may still serve beyond a partition (split_brain.c). */
+	/* The backend may still be active on the other side of a partition (split_brain.c). */
 	HF_WITHHELD_FOR_CLIENTS,
 	HF_WITHHELD_FOR_CONNECTIVITY, /* this node may be cut off (self_isolation.h) */
 	HF_WITHHELD_FOR_GOSSIP,	      /* syncd may be about to report that this node is cut off */
 };
 
-/* Whether the backend counts as down in this node's own plan while the vote is withheld. */
+/* Whether this node already stops using the backend while it withholds its vote for this reason. */
 static inline bool hf_withheld_is_down_locally(enum hf_withhold_reason withheld)
 {
 	return withheld != HF_NOT_WITHHELD && withheld != HF_WITHHELD_FOR_GOSSIP;
@@ -221,11 +240,13 @@ static inline bool hf_withheld_is_down_locally(enum hf_withhold_reason withheld)
 enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 						  const struct hf_health_target *t,
 						  struct hf_ms now);
+/* Withholds this node's "down" vote until a probe fails `wait_ms` from now, or later. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now);
 void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_update_all(struct hf_health *h, struct hf_ms now);
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
+/* Makes this node the only one that runs checks. */
 void hf_voting_set_alone(struct hf_health *h, struct hf_ms now);
 void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now);
 

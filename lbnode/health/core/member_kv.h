@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The key of a KV entry (a fact that all nodes share) about one pool member. It consists of the
- * entry's kind, the member's key (hf_health_key()), and optionally a node's ID. */
+/* The key of an entry about one pool member (backend), in the key-value (KV) store that all nodes
+ * replicate. The bytes of this struct are the key. */
 #ifndef HF_LBNODE_HEALTH_MEMBER_KV_H
 #define HF_LBNODE_HEALTH_MEMBER_KV_H
 
@@ -10,9 +10,12 @@
 #include "lib/cluster/kv_store.h"
 
 struct hf_member_kv_key {
+	/* An enum hf_kv_kind. */
 	uint8_t kind;
+	/* The hash that identifies the member on all nodes (hf_health_key()). */
 	uint64_t member;
-	uint64_t node; /* 0: the key has no node ID, and is shorter */
+	/* ID of the node that the entry is about; 0: the key ends before this field. */
+	uint64_t node;
 } __attribute__((packed));
 
 static inline uint16_t hf_member_kv_key_length(const struct hf_member_kv_key *key)

@@ -10,7 +10,8 @@ enum hf_presence {
 	HF_PRESENCE_UNKNOWN,
 	HF_PRESENCE_ALIVE,
 	HF_PRESENCE_SUSPECT, /* the node has not answered for a moment */
-	/* The node's syncd was stopped, or the node went before this lbnode knew it. */
+	/* The node's cluster daemon (syncd) was stopped, or the node was already gone when this
+	 * process first learned of it. */
 	HF_PRESENCE_LEFT,
 	HF_PRESENCE_DEAD, /* the node stopped answering without warning */
 };

@@ -1,7 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Validates overrides (an operator's drain, disable or weight for a backend), and converts them to
- * and from entries of the cluster's KV store. An entry has up to two parts: the operator's decision
- * and an automatic drain. A hold is a named drain, with an entry of its own (override.h). */
+/*
+ * Validates overrides (an operator's drain, disable or weight for a backend), and converts them to
+ * and from entries of the key-value (KV) store that all nodes replicate.
+ *
+ * An override's **target** is "POOL/BACKEND", or "+/BACKEND" for all pools. A **hold** is a drain
+ * with a name and an entry of its own; it may also target a node. An override that has ended stays
+ * as a tombstone, with HF_OVERRIDE_NONE.
+ *
+ * An entry has up to three **parts**. A part whose version is 0 is absent.
+ *
+ *     decision   what an operator has set
+ *     drain      an automatic drain, which a node sets by itself, as at a shutdown
+ *     displaced  the decision about the machine that had this name before a configuration edit;
+ *                `server`, a hash of the address, tells the two machines apart
+ *
+ * The entry's body is a protobuf message. Its outer message is the **effective** part, the one in
+ * force, which is all that older releases read. The other of the first two parts is nested in the
+ * field `behind`, and the displaced part in `former`.
+ */
 #include "lbnode/health/core/override.h"
 
 #include <ctype.h>
@@ -14,7 +30,7 @@
 #include "proto/override.pb-c.h"
 
 #define ALL_POOLS "+"
-/* In stamps (tenths of a second): how long the end of an automatic drain is remembered. */
+/* How long the end of an automatic drain is remembered, in tenths of a second: 30 days. */
 #define DRAIN_TOMBSTONE_TTL (30U * 86400 * HF_STAMPS_PER_SECOND)
 
 const char *hf_override_action_name(enum hf_override_action action)
@@ -87,8 +103,10 @@ static bool drain_beats_weight(const struct hf_override *drain, const struct hf_
 	       weight->action == HF_OVERRIDE_WEIGHT;
 }
 
+/* Whether `a` applies rather than `b`. Normally the newer one does. */
 bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b)
 {
+	/* An operator's drain or disable has priority over an automatic drain. */
 	if (a->is_automatic != b->is_automatic && hf_override_is_drain_or_disable(a) &&
 	    hf_override_is_drain_or_disable(b))
 		return b->is_automatic;
@@ -102,12 +120,14 @@ bool hf_is_override_entry(const struct hf_kv_entry *entry)
 	return entry->key[0] == HF_KV_OVERRIDE || entry->key[0] == HF_KV_HOLD;
 }
 
-/* Returns the offset of the target in a key of this kind. */
+/* Returns the offset of the target in a KV key of this kind. */
 static uint16_t target_offset(uint8_t kind)
 {
 	return kind == HF_KV_HOLD ? 1 + crypto_shorthash_BYTES : 1;
 }
 
+/* Writes the KV key, and returns its length: the kind (1 byte), a hash of the hold's name unless
+ * `hold` is "", and the target. */
 static uint16_t write_override_key(uint8_t *out, const char *target, const char *hold)
 {
 	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast hold..";
@@ -134,7 +154,8 @@ const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store
 	return hf_hold_find_entry(store, target, "");
 }
 
-/* Returns the part that is in force, or else the tombstone which says that none is; or NULL. */
+/* Returns the part that is in force, or else the decision's tombstone. Returns NULL if there is
+ * neither. */
 static const struct hf_override *find_effective_part(const struct hf_override_parts *p,
 						     struct hf_stamp now)
 {
@@ -142,6 +163,8 @@ static const struct hf_override *find_effective_part(const struct hf_override_pa
 	const bool is_decision_current =
 		decision->action == HF_OVERRIDE_NONE || hf_override_is_in_force(decision, now);
 
+	/* A decision that has expired, and is not a tombstone yet, still supersedes an older
+	 * drain. */
 	if (hf_override_is_in_force(drain, now) &&
 	    (is_decision_current ? hf_override_has_priority(drain, decision)
 				 : drain->version > decision->version))
@@ -149,6 +172,9 @@ static const struct hf_override *find_effective_part(const struct hf_override_pa
 	return is_decision_current && decision->version ? decision : NULL;
 }
 
+/* Returns when the KV entry expires; 0: never. An override in force has its own expiry. A
+ * decision's tombstone stays until `forget_at`, and an automatic drain's for
+ * DRAIN_TOMBSTONE_TTL. */
 static struct hf_stamp entry_expiry(const struct hf_override_parts *p,
 				    const struct hf_override *effective)
 {
@@ -167,6 +193,8 @@ struct part_message {
 	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
+/* Sets the author and the reason. Older releases accept only ASCII, so other text is sent twice: as
+ * an ASCII substitute, and in a UTF-8 field. */
 static void set_texts(struct part_message *part, const char *author, const char *reason)
 {
 	Holdfast__Override *to = &part->message;
@@ -214,8 +242,8 @@ static bool fits_in_entry(const Holdfast__Override *body)
 	return holdfast__override__get_packed_size(body) <= HF_KV_BODY_MAX;
 }
 
-/* Adds as much of the displaced decision as fits: first the reason is dropped, then the author,
- * then all of it. */
+/* Adds as much of the displaced decision as fits into the entry. Drops its reason first, then its
+ * author, and finally the whole part. */
 static void add_displaced(Holdfast__Override *body, struct part_message *part,
 			  const struct hf_override *displaced)
 {
@@ -229,6 +257,7 @@ static void add_displaced(Holdfast__Override *body, struct part_message *part,
 		body->former = NULL;
 }
 
+/* Encodes the parts as a KV entry, as of `now`. Returns false if the texts are too long. */
 bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override_parts *parts,
 			struct hf_stamp now)
 {
@@ -248,6 +277,7 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 		encode_part(&hidden[i], candidates[i]);
 		list[body->n_behind++] = &hidden[i].message;
 	}
+	/* Shorten the nested parts first and the outer message last, until the entry fits. */
 	for (size_t i = 0; i <= body->n_behind && !fits_in_entry(body); i++)
 		shorten_ascii_texts(i < body->n_behind ? list[i] : body);
 	if (parts->displaced.version)
@@ -272,13 +302,14 @@ static bool entry_key_matches(const struct hf_kv_entry *entry, const struct hf_o
 	       memcmp(key, entry->key, entry->key_length) == 0;
 }
 
-/* Returns the UTF-8 text if it is valid, or else the ASCII form. A text that this release can't
- * display must not make it ignore the override. */
+/* Returns the UTF-8 text if it is valid, or else the ASCII form. So an override stays valid even if
+ * this release can't display its text. */
 static const char *select_text(const char *utf8, const char *ascii)
 {
 	return utf8[0] && hf_override_text_is_valid(utf8) ? utf8 : ascii;
 }
 
+/* Decodes one part of the entry into *o. Returns whether that part is valid. */
 static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Override *from,
 			struct hf_override *o)
 {
@@ -300,8 +331,8 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
 	snprintf(o->author, sizeof(o->author), "%s", select_text(from->author_utf8, from->author));
 	snprintf(o->reason, sizeof(o->reason), "%s", select_text(from->reason_utf8, from->reason));
-	/* The KV store bounds an entry's version, so the versions of its parts must not exceed
-	 * that. */
+	/* The KV store rejects entries with absurdly high versions. A part's version must not
+	 * exceed its entry's, so that it is bounded too. */
 	return hf_override_is_valid(o) && entry_key_matches(entry, o) &&
 	       o->set_at < INT64_MAX / 2 && (!entry->version || o->version <= entry->version);
 }
@@ -318,6 +349,7 @@ static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);
 	if (!body || body->version || body->n_behind)
 		return body;
+	/* The message has no version, so an older release wrote it. */
 	body->version = body->set_at = entry->version;
 	body->expires = entry->expires.tenths;
 	body->automatic = strcmp(body->reason, HF_DRAIN_WITH_NODE) == 0 ||
@@ -325,6 +357,7 @@ static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 	return body;
 }
 
+/* Decodes only the effective part. Returns false if the entry is not a valid override. */
 bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *o)
 {
 	Holdfast__Override *body = unpack_override(entry);
@@ -342,6 +375,7 @@ bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_overrid
 	if (!body)
 		return false;
 	memset(parts, 0, sizeof(*parts));
+	/* The last iteration decodes the outer message. */
 	for (size_t i = 0; i <= body->n_behind && is_valid; i++) {
 		const Holdfast__Override *part = i < body->n_behind ? body->behind[i] : body;
 
@@ -355,6 +389,8 @@ bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_overrid
 	return is_valid && (parts->decision.version || parts->drain.version);
 }
 
+/* Returns `displaced` if only that part is about the machine `server`, and `effective`
+ * otherwise. */
 const struct hf_override *hf_override_select(const struct hf_override *effective,
 					     const struct hf_override *displaced, uint64_t server)
 {
@@ -363,8 +399,8 @@ const struct hf_override *hf_override_select(const struct hf_override *effective
 		       : effective;
 }
 
-/* Reads the override of "POOL/BACKEND". Returns false if the KV store has no valid one. `server`
- * may be 0. */
+/* Reads the override of "POOL/BACKEND" into *o. Returns false if the KV store has no valid one. If
+ * `server` is 0, the displaced part is not considered. */
 static bool find_override_of_target(const struct hf_kv_store *store, const char *pool,
 				    const char *backend, uint64_t server, struct hf_override *o)
 {
@@ -381,6 +417,7 @@ static bool find_override_of_target(const struct hf_kv_store *store, const char 
 	return true;
 }
 
+/* Returns the time of the backend's latest tombstone, or 0 if it has none. */
 struct hf_stamp hf_override_last_ended(const struct hf_kv_store *store, const char *pool,
 				       const char *backend)
 {

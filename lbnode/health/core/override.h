@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Overrides: an operator's drain, disable or weight for a backend, on top of the configuration.
- * They are entries in the cluster's KV store, so all nodes know them. This file encodes and decodes
- * them; override_lifecycle.c has the rules by which they change. No I/O.
+ * They are entries in the key-value (KV) store that all nodes replicate. This file encodes and
+ * decodes them; override_lifecycle.c has the rules by which they change. No I/O.
  *
- * An entry's key is 'w' and the **target**: "POOL/BACKEND", or "+/BACKEND" for all pools that have
- * a backend of that name. If a backend has both, the newer one applies. An operator withdraws an
- * override by publishing HF_OVERRIDE_NONE, which stays as a tombstone.
+ * An override's **target** is a name: "POOL/BACKEND", or "+/BACKEND" for all pools that have a
+ * backend of that name. If a backend has an override under both, the newer one applies. An operator
+ * withdraws an override by publishing HF_OVERRIDE_NONE, which stays as a tombstone. A configuration
+ * edit may give a name to another machine, so an override also records its **server**, by address.
  *
- * An entry has two **parts**: the operator's decision, and an automatic drain. The drain hides the
- * decision while it lasts. They share one entry because older releases read no other. The body is
- * an Override message (proto/override.proto).
+ * An entry's key is 'w' and the target. Its body is an Override message (proto/override.proto) with
+ * up to two main **parts**: the operator's **decision**, and an **automatic drain**, which a node
+ * sets by itself, as when the backend shuts down. While an automatic drain lasts, it hides an
+ * operator's weight. Both parts share one entry, because older releases read only one entry per
+ * target.
  *
- * A **hold** is a named drain. It replaces no other override, and can be ended only by its name.
- * Its key is 'h', a hash of that name, and the target, which may also be "node:NAME".
+ * A **hold** is a drain with a name. It replaces no other override, and can be ended only by that
+ * name. Its key is 'h', a hash of the name, and the target, which may also be "node:NAME".
  */
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
@@ -26,8 +29,8 @@
 /* The maximum duration of an override. Anything longer belongs in the configuration. */
 #define HF_OVERRIDE_SECONDS_MAX (365U * 86400)
 
-/* The reasons of automatic drains. In entries from older releases, only these texts mark a drain as
- * automatic. */
+/* The `reason` texts of automatic drains. Older releases have no is_automatic flag, so in their
+ * entries only these texts mark a drain as automatic. */
 #define HF_DRAIN_WITH_NODE     "its node is drained"
 #define HF_DRAIN_SHUTTING_DOWN "it is shutting down"
 
@@ -44,12 +47,16 @@ struct hf_override {
 	struct hf_stamp expires; /* on the cluster's clock; 0: never */
 	uint64_t set_at;	 /* when it was created, in ms since 1970 on the cluster's clock */
 	uint64_t version;	 /* orders the overrides of one backend; 0: this struct is empty */
-	uint64_t replaces; /* the previous version that its author knew; 1: none; 0: unknown */
-	/* Hash of the target's address (hf_config_target_address_hash()); 0: unknown. */
+	/* Version of the previous override that the author knew; 1: there was none; 0: unknown. */
+	uint64_t replaces;
+	/* Hash of the address that the target stood for (hf_config_target_address_hash()); 0:
+	 * unknown. */
 	uint64_t server;
-	/* The override was copied to a new target. This original stays for nodes that lack that
-	 * edit (override_renames.c). */
+	/* A configuration edit has renamed the backend, and the override was copied to the new
+	 * name. This original stays for nodes that have not loaded the edit
+	 * (override_renames.c). */
 	bool is_moved;
+	/* A drain that a node has set by itself, rather than an operator. */
 	bool is_automatic;
 	bool is_forced;		   /* a node's hold that was set with `lbctl drain node --force` */
 	struct hf_stamp forget_at; /* when a hold's tombstone leaves the KV store; 0: never */
@@ -59,11 +66,11 @@ struct hf_override {
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
-/* Everything that one KV entry says about its target. */
+/* Everything that one KV entry says about its target. A part whose version is 0 is absent. */
 struct hf_override_parts {
 	struct hf_override decision, drain;
 	/* The decision about the server that had this target's name before a configuration edit
-	 * (override_renames.c). In the message, this is the field `former`. */
+	 * (override_renames.c). The protobuf message calls it `former`. */
 	struct hf_override displaced;
 };
 
@@ -91,8 +98,8 @@ bool hf_override_is_in_force(const struct hf_override *override, struct hf_stamp
 
 bool hf_override_is_drain_or_disable(const struct hf_override *override);
 
-/* Encodes the parts as the KV entry that is correct at `now`. The caller sets its author and
- * version. Returns false if the texts are too long. */
+/* Encodes the parts as a KV entry, with the part that is in force at `now` as its main message. The
+ * caller sets the entry's author and version. Returns false if the texts are too long. */
 bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override_parts *parts,
 			struct hf_stamp now);
 
@@ -103,7 +110,8 @@ bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *ove
 
 bool hf_is_override_entry(const struct hf_kv_entry *entry);
 
-/* Return the KV entry of this target, or of one of its holds; or NULL. `hold` may be "". */
+/* Both functions return the KV entry of a target's override, or of its hold with the name `hold`;
+ * or NULL. With a `hold` of "", both do the same. */
 const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
 						 const char *target);
 const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, const char *target,
@@ -113,13 +121,14 @@ const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, co
  * hold. */
 bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b);
 
-/* Returns `displaced` if that is about the server with this hash and `effective` is not. Otherwise
- * returns `effective`. */
+/* Selects the override for the backend whose address has the hash `server`. Returns `displaced` if
+ * only that is about this server, and `effective` (the part in force) otherwise. */
 const struct hf_override *hf_override_select(const struct hf_override *effective,
 					     const struct hf_override *displaced, uint64_t server);
 
-/* Return the override in force for a pool's backend, ignoring holds. Its action is HF_OVERRIDE_NONE
- * if there is none. hf_override_find() goes by the name alone. */
+/* Both functions return the override in force for a pool's backend, ignoring holds. Its action is
+ * HF_OVERRIDE_NONE if there is none. hf_override_find() goes by the backend's name alone; the other
+ * also considers `server`, the hash of its address. */
 struct hf_override hf_override_find(const struct hf_kv_store *store, const char *pool,
 				    const char *backend);
 struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, const char *pool,

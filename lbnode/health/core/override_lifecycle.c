@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Creates, merges and ends overrides: an operator's drain, disable or weight for a backend
- * (override.h). They are entries in the cluster's KV store, and follow the rule in
- * lib/cluster/kv_kinds.h.
+ * Creates, merges and ends overrides: an operator's drain, disable or weight for a backend. They
+ * are entries in the key-value (KV) store that all nodes replicate, where the higher version wins
+ * (lib/cluster/kv_kinds.h). An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A
+ * hold is a drain with a name. An override that has ended stays as a tombstone, whose `action` is
+ * HF_OVERRIDE_NONE (0).
  *
- * An entry has two parts: the operator's decision and an automatic drain. The store keeps the
- * newest entry for a target, which may have been written for an automatic drain. If a node knows a
- * later decision than the one in that entry, it publishes the entry again with that decision.
+ * An entry has up to three **parts**: the operator's `decision`; an automatic `drain`, which a node
+ * sets by itself; and `displaced`, the decision about the machine that had the backend's name
+ * before a configuration edit. A node that writes an automatic drain may not know the latest
+ * decision, and so may replace it with an older one. Any node that knows the later decision then
+ * publishes the entry again with that.
  *
- * An override that has expired by the cluster's clock is not in force. But the clock may be wrong,
- * so the override becomes a tombstone only when this node has seen it expire, or when the clock can
- * be trusted. If the clock jumps, overrides keep their ages.
+ * Overrides expire by the cluster's shared clock, whose times are called stamps (tenths of a
+ * second). That clock may be wrong. So an expired override becomes a tombstone only if this node
+ * has seen it expire, or if the clock can be trusted. If the clock jumps, the times of overrides
+ * are shifted with it.
  */
 #include <errno.h>
 #include <string.h>
@@ -19,14 +24,15 @@
 #include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 
-/* How much a node raises an override's version when it redates it, or marks it as expired. Both
- * stay below HF_KV_VERSION_STEP, so they never overrule an operator's next decision. */
+/* How much a node raises an override's version when it corrects its dates, or marks it as expired.
+ * An operator's next decision raises it by HF_KV_VERSION_STEP, which is more, and so always
+ * wins. */
 #define VERSION_BUMP_REDATED 1
 #define VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
 
-/* Limits on the tombstones of holds (named drains). Deployments may give each hold a new name, and
- * the tombstones must not fill the KV store. Beyond ENDED_HOLDS_MAX, those older than
- * ENDED_HOLD_TTL stamps are removed. */
+/* Deployment scripts may give each hold (named drain) a new name, and the tombstones of these must
+ * not fill the KV store. If there are more than ENDED_HOLDS_MAX, those older than ENDED_HOLD_TTL
+ * are removed after a further TOMBSTONE_GRACE. Both times are in tenths of a second. */
 #define ENDED_HOLDS_MAX 4096
 #define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_PER_SECOND)
 #define TOMBSTONE_GRACE (3600 * HF_STAMPS_PER_SECOND)
@@ -41,8 +47,8 @@ static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_s
 	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
 }
 
-/* Updates the index of holds and the affected backends. Call it when the KV store has accepted an
- * entry with these parts. Returns 0 or -ENOMEM. */
+/* Updates the index of holds, and makes backends whose drain has ended wait for a new health check.
+ * Call it when the KV store has accepted an entry with these parts. Returns 0 or -ENOMEM. */
 static int on_override_changed(struct hf_health *h, const struct hf_override_parts *parts,
 			       struct hf_ms now)
 {
@@ -61,6 +67,8 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 	return err;
 }
 
+/* After a start, processes the overrides that have ended in the last few minutes, since this node
+ * has missed those events. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -75,7 +83,9 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 			on_override_changed(h, &parts, now);
 }
 
-/* The entry is deterministic: nodes that make the same correction publish the same bytes. */
+/* Publishes the parts in place of the entry `old`, which may be NULL. Returns 0 or a negative
+ * errno. The entry is deterministic, so nodes that make the same correction publish the same
+ * bytes. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
 			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now)
 {
@@ -93,8 +103,8 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	return on_override_changed(h, parts, now);
 }
 
-/* Whether both overrides may apply to the same server: one for a single pool and one for all pools,
- * or one from before a configuration edit and one from after it. */
+/* Whether both overrides may apply to the same machine: their targets have the same backend name,
+ * or they record the same address (`server`). Holds must also have the same name. */
 static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
 {
 	const char *backend_a = strchr(a->target, '/'), *backend_b = strchr(b->target, '/');
@@ -112,9 +122,7 @@ static uint64_t stored_version(const struct hf_kv_store *store, const char *targ
 	return entry ? entry->version : 0;
 }
 
-/* Returns the highest version among the entries that this override must supersede. Its timestamp
- * alone supersedes entries from the past, so the whole store is searched only if some version lies
- * ahead of it. */
+/* Returns the highest version among the entries that the new override `o` must supersede. */
 static uint64_t find_version_to_supersede(const struct hf_health *h, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
@@ -124,6 +132,9 @@ static uint64_t find_version_to_supersede(const struct hf_health *h, const struc
 
 	if (backend)
 		last = MAX(last, stored_version(h->store, HF_FORMAT("+%s", backend), o->hold));
+	/* A version is normally the time of creation, so `o` supersedes older entries anyway. The
+	 * whole store is searched only if some version lies in the future, or if `o` is for all
+	 * pools. */
 	if (o->target[0] != '+' && h->latest_version <= o->set_at)
 		return last;
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
@@ -134,6 +145,8 @@ static uint64_t find_version_to_supersede(const struct hf_health *h, const struc
 	return last;
 }
 
+/* Dates a new override, adds it to its target's entry, and publishes that. Returns 0 or a negative
+ * errno. */
 int hf_health_set_override(struct hf_health *h, const struct hf_override *override,
 			   struct hf_ms now)
 {
@@ -151,13 +164,17 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	dated.is_moved = false;
 	dated.set_at = hf_health_version_now(h, now);
 	dated.version = hf_kv_version_after(find_version_to_supersede(h, &dated), dated.set_at);
-	/* Setting an active hold again continues it, so its flows get no extra drain time. */
+	/* Setting a hold that is already in force keeps its start time, so the backend's flows get
+	 * no extra drain time. */
 	if (dated.hold[0] && dated.action &&
 	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
 		dated.set_at = parts.decision.set_at;
 		dated.is_forced |= parts.decision.is_forced;
 	}
+	/* Record which decision the author knew, so that conflicts can be detected; 1 means
+	 * none. */
 	dated.replaces = MAX(parts.decision.version, 1);
+	/* An operator's weight leaves an automatic drain in place; any other decision ends it. */
 	if (dated.is_automatic)
 		parts.drain = dated;
 	else if (dated.action == HF_OVERRIDE_WEIGHT)
@@ -168,7 +185,8 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	return hf_overrides_publish(h, &parts, old, h->self, now);
 }
 
-/* Whether the entry's effective part, or its expiry, differs from what it should be at `stamp`. */
+/* Whether the entry would be encoded differently at `stamp`: another part is in force, or the entry
+ * has another expiry. */
 static bool needs_reencoding(const struct hf_kv_entry *entry, const struct hf_override_parts *parts,
 			     struct hf_stamp stamp)
 {
@@ -183,8 +201,8 @@ static bool needs_reencoding(const struct hf_kv_entry *entry, const struct hf_ov
 		entry->expires.tenths != expected.entry.expires.tenths);
 }
 
-/* Whether `later` replaces `own` with a different effect, although its author did not know
- * `own`. */
+/* Whether `later` replaces `own` with a different effect, although its author did not know of
+ * `own`. Versions less than HF_KV_VERSION_STEP apart belong to the same decision. */
 static bool is_conflicting_write(const struct hf_override *own, const struct hf_override *later)
 {
 	return later->replaces && later->replaces + HF_KV_VERSION_STEP <= own->version &&
@@ -192,8 +210,12 @@ static bool is_conflicting_write(const struct hf_override *own, const struct hf_
 	       (later->action != own->action || later->weight != own->weight);
 }
 
-/* If the entry omits a part that should be in force, only the next periodic review corrects it.
- * Otherwise nodes whose clocks differ would correct each other in an endless loop. */
+/*
+ * Merges a received entry into the store, and returns whether it is new.
+ *
+ * An unexpired entry that has the wrong part in force is left to the periodic review_overrides().
+ * If it were corrected here, nodes whose clocks differ would correct each other in an endless loop.
+ */
 bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -213,6 +235,8 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 	stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	newer = is_new ? &received : &local;
 	older = is_new ? &local : &received;
+	/* If the entry that lost has the later decision, publish the winner again with that
+	 * decision. */
 	if (stored && older->decision.version > newer->decision.version) {
 		newer->decision = older->decision;
 		newer->displaced = older->displaced;
@@ -247,6 +271,7 @@ static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stam
 	return o->set_at > hf_stamp_to_ms(stamp) + CLOCK_JUMP_MS;
 }
 
+/* Shifts the override's times by `by_stamps` tenths of a second. */
 static void redate(struct hf_override *o, int64_t by_stamps)
 {
 	o->set_at = MAX((int64_t)o->set_at + by_stamps * STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
@@ -262,8 +287,10 @@ struct clock_change {
 	bool is_clock_trusted; /* the clock is no longer likely to be corrected */
 };
 
-/* Shifts the override's times by the clock jump, and returns whether it did. An override that was
- * in the future of the old clock was dated by another clock, so it is left unchanged. */
+/* Shifts the override's times by the clock's jump, and returns whether it did. A jump forward
+ * shifts overrides that were in force, and a jump back those that now lie in the future. An
+ * override that already lay in the future of the old clock was dated by another clock, and is left
+ * unchanged. */
 static bool adjust_for_jump(struct hf_override *o, const struct clock_change *clock_change)
 {
 	const bool is_affected = clock_change->to.tenths > clock_change->from.tenths
@@ -276,8 +303,8 @@ static bool adjust_for_jump(struct hf_override *o, const struct clock_change *cl
 	return true;
 }
 
-/* Ends an override that has expired, or redates one from the future. Returns whether it changed the
- * override. */
+/* Turns an expired override into a tombstone, or moves one that is dated in the future to the
+ * present. Returns whether it changed the override. */
 static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_change *clock_change)
 {
 	if (clock_change->is_clock_trusted && is_dated_in_future(o, clock_change->to)) {
@@ -292,13 +319,14 @@ static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_ch
 	return true;
 }
 
+/* Whether this is a hold's tombstone whose removal is not scheduled yet. */
 static bool is_ended_hold(const struct hf_override *o)
 {
 	return o->hold[0] && o->action == HF_OVERRIDE_NONE && !o->forget_at.tenths;
 }
 
-/* Sets the expiry of an old hold's tombstone, and returns whether it did. The tombstone stays a
- * little longer, so that this change reaches all nodes. */
+/* Schedules the removal of a hold's tombstone if that is old enough, and returns whether it did.
+ * The tombstone stays for TOMBSTONE_GRACE, so that this change reaches all nodes. */
 static bool schedule_tombstone_removal(struct hf_override *o,
 				       const struct clock_change *clock_change)
 {

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Moves overrides and holds (operators' drains, disables and weights; override.h) along with their
- * servers when a configuration edit renames those (lib/config/edit.h). An override's target is the
- * name "POOL/BACKEND".
+ * Makes overrides (an operator's drain, disable or weight) follow their server when a configuration
+ * edit renames a backend or a pool (lib/config/edit.h).
  *
- * Each node does this when it loads the edit, which may be days after the others. So all steps are
- * idempotent, and none overrules a later decision (kv_kinds.h):
+ * An override is stored under a name, its **target**, such as "POOL/BACKEND". Its field `server` is
+ * a hash of the address for which that name stood; 0 means unknown, or no such backend. Each target
+ * has an entry in the cluster's KV store, with up to three **parts**: the operator's `decision`, an
+ * automatic `drain`, and `displaced`. A part whose version is 0 is absent, and an override that has
+ * ended stays as a tombstone (HF_OVERRIDE_NONE). Holds, which are named drains, are treated alike.
  *
- *  - An override is copied to its server's new target, and so is a tombstone.
- *  - It stays in force under its old target, for nodes that have not loaded the edit.
- *  - If another server gets the old name, the override becomes the entry's `displaced` part. That
- *    part applies only to its own server, and is restored if a rollback brings that server back.
- *  - An override records its server's address. If its target gets that address only through this
- *    edit, another node has created or moved it after the edit, so it is left unchanged.
+ * Each node applies these rules when it loads the edit, which may be days after the others. So all
+ * steps are idempotent, and none overrules a later decision (kv_kinds.h):
+ *
+ *  - An override or tombstone is copied to its server's new target.
+ *  - The original stays in force for nodes that have not loaded the edit, marked `is_moved`.
+ *  - If another server gets the old name, the original becomes the `displaced` part. That part
+ *    applies only to its own server, and is restored if a rollback brings that server back.
+ *  - If an override already records the address that its target gets only through this edit,
+ *    another node wrote it after the edit. It is left unchanged.
  *
  * A rollback is an edit like any other.
  */
@@ -28,10 +33,11 @@
  * because two servers may swap their names. */
 struct override_update {
 	struct hf_override override;
-	/* Version of the target's override when this update was planned. */
+	/* The version that the target's override had when this update was planned. */
 	uint64_t replaced_version;
+	/* True: a copy under the server's new target. False: a change under the old target. */
 	bool is_copy;
-	bool is_reassigned; /* the target may have named another server before */
+	bool is_reassigned; /* the target may have stood for another server before the edit */
 };
 
 struct rename_context {
@@ -40,12 +46,14 @@ struct rename_context {
 	struct override_update *updates;
 	uint32_t count;
 	int err;
-	/* The override that is being processed, and what happens to it: */
+	/* The override that is being processed. */
 	const struct hf_override *source;
+	/* Whether the source's server keeps its target, and whether it gets any other target. */
 	bool server_keeps_target, is_copied;
 };
 
-/* Reads the target's KV entry into `parts`, and returns the part that `pattern` would replace. */
+/* Reads the KV entry of pattern->target into `parts`. Returns the part of the same kind as
+ * `pattern`: the automatic drain or the decision. */
 static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 					      const struct hf_override *pattern,
 					      struct hf_override_parts *parts)
@@ -69,23 +77,29 @@ static void add_update(struct rename_context *r, const struct override_update *u
 	r->updates[r->count++] = *update;
 }
 
+/* Whether two targets are equal after the '/'. */
 static bool have_same_backend_name(const char *a, const char *b)
 {
 	return strcmp(strchr(a, '/'), strchr(b, '/')) == 0;
 }
 
-/* Whether the target already has this copy, or a later decision about the same server. */
+/* Whether `copy` is not needed, because `current`, the override already stored under its target, is
+ * the same copy or a later decision about the same server. */
 static bool is_superseded(const struct rename_context *r, const struct hf_override *copy,
 			  const struct hf_override *current)
 {
 	const uint64_t server =
 		current->server ?: hf_config_target_address_hash(r->edit->old, copy->target);
 
+	/* Marking `current` as moved has raised its version by 1, which does not make it a later
+	 * decision. */
 	return (!server || server == copy->server ||
 		have_same_backend_name(copy->target, r->source->target)) &&
 	       current->version >= copy->version + current->is_moved;
 }
 
+/* Called for each target that the source's server has after the edit. Plans a copy to that target,
+ * unless it is the old one. */
 static void copy_to_target(void *context, const char *target)
 {
 	struct rename_context *r = context;
@@ -109,9 +123,10 @@ static void copy_to_target(void *context, const char *target)
 		add_update(r, &update);
 }
 
-/* Whether an override whose target first exists after this edit is meant for the server that gets
- * this target. That is always true for an override that was never moved: it was waiting for a
- * backend of that name. */
+/* For an override whose target stood for no backend before the edit: whether it is meant for
+ * `server`, which gets that target now. An override that was never moved always is, since it was
+ * waiting for a backend of that name. A moved one is only if the backend existed before the edit,
+ * and has the recorded address or the same name. */
 static bool is_meant_for_new_server(const struct rename_context *r, const struct hf_override *o,
 				    uint64_t server)
 {
@@ -121,8 +136,8 @@ static bool is_meant_for_new_server(const struct rename_context *r, const struct
 					   strcmp(origin->name, strchr(o->target, '/') + 1) == 0));
 }
 
-/* Returns the override that a target should have when it passes to `server`, unless it gets a copy:
- * that server's displaced decision, or else a tombstone. */
+/* Returns what replaces `o` when its target passes to another server. That is the displaced
+ * decision if a rollback brings that decision's server back, and otherwise a tombstone. */
 static struct hf_override override_for_new_server(const struct rename_context *r,
 						  const struct hf_override *o,
 						  const struct hf_override *displaced,
@@ -146,6 +161,7 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	const uint64_t new_server = hf_config_target_address_hash(r->edit->next, o->target);
 	struct override_update update = { *o, o->version, .is_copy = false };
 
+	/* Another node has already written this override for the new configuration. */
 	if (old_server && new_server && old_server != new_server && o->server == new_server)
 		return;
 	r->source = o;
@@ -157,6 +173,8 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	update.is_reassigned = !r->server_keeps_target;
 	update.override.server = new_server ?: o->server;
 	update.override.is_moved = !new_server && (o->is_moved || r->is_copied);
+	/* Update the old target only if something has changed. Merely filling in an unknown
+	 * `server` is not worth an update. */
 	if (update.override.action != o->action || update.override.is_moved != o->is_moved ||
 	    (update.override.server != o->server && (o->server || old_server != new_server)))
 		add_update(r, &update);
@@ -178,8 +196,8 @@ static void collect_updates(struct rename_context *r)
 	}
 }
 
-/* Saves the current decision as the `displaced` part if the target passes to another server. Call
- * it before the update replaces the decision in `parts`. */
+/* If the update passes the target to another server, saves the current decision as the `displaced`
+ * part. Call it before the update replaces that decision in `parts`. */
 static void save_displaced(const struct rename_context *r, const struct override_update *update,
 			   struct hf_override_parts *parts)
 {
@@ -189,10 +207,13 @@ static void save_displaced(const struct rename_context *r, const struct override
 	if (o->is_automatic || parts->decision.server == o->server)
 		return;
 	if (!update->is_reassigned || !old_server || old_server == o->server) {
+		/* No server loses this target, so there is no displaced part. */
 		parts->displaced.version = 0;
 		return;
 	}
 	parts->displaced = parts->decision;
+	/* Version 1 makes the part present even without a decision. It records that the old server
+	 * has no override. */
 	parts->displaced.version = parts->decision.version ?: 1;
 	parts->displaced.server = old_server;
 	memcpy(parts->displaced.hold, o->hold, sizeof(o->hold));
@@ -208,7 +229,8 @@ static int publish_update(const struct rename_context *r, const struct override_
 	struct hf_override *current = read_matching_part(h->store, o, &parts);
 	const uint64_t version = MAX(current->version, o->version) + 1;
 
-	/* Skip this update if another update of the same edit has already changed the entry. */
+	/* Another update of the same edit may already have changed the entry. Only a copy may
+	 * replace that change, and only if the copy is not older. */
 	if (current->version != update->replaced_version &&
 	    (!update->is_copy || current->version > o->version))
 		return 0;
@@ -218,6 +240,8 @@ static int publish_update(const struct rename_context *r, const struct override_
 	return hf_overrides_publish(h, &parts, old_entry, h->self, now);
 }
 
+/* Plans all updates for the edit, and publishes them, copies first. Returns 0 or a negative
+ * errno. */
 int hf_override_renames_apply(struct hf_health *h, const struct hf_config_edit *edit,
 			      struct hf_ms now)
 {

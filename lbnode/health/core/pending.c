@@ -1,28 +1,34 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Keeps a backend **pending**, without new clients, after it was added or its drain has ended. That
- * lasts until a check has passed that started after the change (backend_state.h).
+ * Keeps a backend **pending**, without new clients, after it was added to its pool or its drain has
+ * ended. That lasts until a health check passes that started after this change. `pending.reason` is
+ * 0 if the backend is not pending.
  *
- * Each node decides this for itself. So no node sends clients there while a message is still on its
- * way, and a node that learns of the change late disturbs no other. Each node probes the backend at
- * once. The first that sees it pass publishes the verdict (the cluster's health result) again, for
- * nodes that can't check it. The verdict's value does not change, so `fall`, `rise` and slow starts
- * work as usual.
+ * A target is a backend with a health check, and a probe is a single check. Normally a few nodes,
+ * the checkers, probe a target and agree on its verdict (up or down), which they publish in the
+ * cluster's KV store.
  *
- * The checkers of an added backend also publish a verdict that it has joined (verdict.h). Stamps
- * are tenths of a second on the cluster's clock.
+ * The pending state, however, is local to each node. So no node sends clients to the backend while
+ * a message is still on its way, and a node that learns of the change late disturbs no other. Each
+ * node probes a pending backend at once. The first that sees it pass publishes the unchanged
+ * verdict again; its new date tells nodes that can't probe the backend to stop waiting.
+ *
+ * For an added backend, the checkers also publish an initial verdict: down until the first pass.
+ * Stamps are times on the cluster's clock, in tenths of a second.
  */
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
 
-/* In stamps: how much earlier than this node another node may have loaded the same list. */
+/* In tenths of a second: how much earlier than this node another node may have loaded the same list
+ * of backends. */
 #define LIST_LOAD_SKEW (5 * HF_STAMPS_PER_SECOND)
-/* In stamps: the time that checkers need to confirm their own connectivity, and to gossip a
- * verdict. */
+/* In tenths of a second: the time that checkers need to confirm their own connectivity, and to
+ * spread a verdict to all nodes. */
 #define VERDICT_DELAY (3 * HF_STAMPS_PER_SECOND)
-/* For how long the first probe is retried quickly, while its tunnel is being set up. */
+/* For how long a first probe that can't start is retried quickly. The tunnel to the backend may not
+ * be set up yet. */
 #define FAST_RETRY_MS 3000
 
 static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
@@ -43,26 +49,31 @@ static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp 
 					      HF_STAMP(stamp.tenths + 2 * HF_HEALTH_CLOCK_JUMP));
 }
 
+/* Makes a backend that was just added to its pool wait for its first passed check. */
 void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 			struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
+	/* Only a verdict from the last few minutes counts, and only if it is from after the backend
+	 * last left the pool (`departed`; 0: it has not). */
 	const struct hf_stamp since = HF_STAMP(MAX(
 		departed.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_VERDICT_TTL)).tenths));
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
-	/* A server whose checks failed while it was removed, as during its restart, needs only one
-	 * pass, like any other new server. */
+	/* A backend that is listed again may have failed its checks while it was removed, as during
+	 * its restart. It then needs only one pass instead of `rise`, like any other new
+	 * backend. */
 	const bool has_failed_while_removed = t->is_relisted && !hf_verdict_is_up(&verdict) &&
 					      !hf_verdict_awaits_first_pass(&verdict);
 	struct hf_health_kv_buf buf;
 
 	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
+	/* Other nodes have added the backend earlier, and their verdict applies. */
 	if (is_verdict_recent(&verdict, since, stamp) && !has_failed_while_removed)
 		return;
-	/* Publishes that the backend has joined, or else waits locally. A "down" verdict is
-	 * replaced if it is outdated, because nobody has checked the backend under this key
-	 * since. */
+	/* Publish the initial verdict, or else wait locally. Only a checker replaces an "up"
+	 * verdict. Any node replaces a "down" verdict that is left over from an earlier time in
+	 * which the backend had this key. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
 		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
@@ -72,8 +83,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	}
 }
 
-/* Updates whether the target is drained or disabled. If that has just ended, makes it pending until
- * a check from `since` on passes. */
+/* Updates whether the target is drained or disabled. If that has just ended, makes the target
+ * pending until a check passes at `since` or later. */
 static void update_out_of_service(struct hf_health *h, struct hf_health_target *t,
 				  struct hf_stamp since, struct hf_ms now)
 {
@@ -100,6 +111,8 @@ static bool is_just_before_start(const struct hf_health *h, struct hf_stamp chan
 	       hf_stamp_age(changed, start).tenths < HF_JOINED_VERDICT_TTL;
 }
 
+/* Handles an override (a drain, disable or weight) that was set or ended at `changed`. Its `target`
+ * is the text "POOL/BACKEND", and an `action` of 0 means that it has ended. */
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
 				struct hf_stamp changed, struct hf_ms now)
 {
@@ -112,11 +125,14 @@ void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o
 
 		if (strcmp(t->member->name, backend) != 0)
 			continue;
+		/* Pretend that the backend was drained until now, so that the next call makes it
+		 * pending. */
 		t->is_out_of_service |= was_end_missed && !t->has_passed;
 		update_out_of_service(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
 	}
 }
 
+/* Makes the target pending if the pool's new list no longer marks it as drained. */
 void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp since =
@@ -126,8 +142,9 @@ void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, 
 			      now);
 }
 
-/* Whether the checkers would have found the backend down by now. This ends the wait of a node that
- * can't check the backend, if the checkers run an older release that does not publish passes. */
+/* Whether the target has been pending for so long that its checkers would have found it down by
+ * now. Checkers of an older release don't publish passes, so a node that can't probe the backend
+ * needs this timeout. */
 static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);
@@ -136,6 +153,8 @@ static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_
 	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LIST_LOAD_SKEW + VERDICT_DELAY;
 }
 
+/* Ends the pending state if the verdict is down, or was published again after a pass. It also ends
+ * after a timeout, unless this node's own probes fail. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -151,6 +170,8 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 	h->callbacks.on_change(h->context);
 }
 
+/* Handles a passed probe, and returns whether that ends the pending state. A probe that tests only
+ * the backend's kernel, and not its service, does not. */
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);

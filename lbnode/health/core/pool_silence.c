@@ -1,28 +1,35 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Prevents a failover when all servers of a pool fall silent (stop answering) together, as when
- * their rack's switch restarts. tests/sim/failover checks the rule:
+ * Prevents a failover when all backends of a pool fall **silent** (stop answering health checks)
+ * together, as when their rack's switch restarts. A failover resets a backend's connections, or
+ * makes another backend the active one. tests/sim/failover tests the rule:
  *
- *     A silent server is reset or replaced only if another server of its pool answers
- *     meanwhile, or if all the others were dead before.
+ *     A silent backend is failed over only if another backend of its pool answers meanwhile,
+ *     or if all the others were dead before.
  *
- * Until then its "down" verdict is tentative, and ends no connections (verdict.h). When the first
- * server answers again, the others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that
- * would not use its silent servers anyway resets their connections, so that clients stop waiting.
+ * Until then, an outage of the whole pool is **suspected**. The backend's verdict (the health
+ * result that the nodes agree on) is then only tentatively down, which ends no connections. When
+ * the first silent backend answers again, the others get a new `failover_delay` to return too.
  *
- * The nodes that check one server may check the others seldom or never. So along with the silent
- * server they probe a few others, as **references**.
+ * A target is a backend with a health check, and a probe is a single check. `failover.is_confirmed`
+ * means that a target has been silent for `failover_delay`.
+ *
+ * Each backend is checked by only a few nodes, so this node may not be checking any other backend
+ * of the pool. Along with a silent backend it therefore probes a few others, as **references**.
  */
 #include <sys/param.h>
 
 #include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
 
-#define SILENCE_MAX_MS	      15000
-#define REFERENCE_INTERVAL_MS 100 /* minimum; shared by all silent servers of a pool */
+/* After this long, some pools give up waiting and reset connections; see has_timed_out(). */
+#define SILENCE_MAX_MS 15000
+/* Minimum time between two rounds of reference probes in a pool. */
+#define REFERENCE_INTERVAL_MS 100
 #define REFERENCES_MAX	      8
 #define SAMPLE_MAX	      64 /* number of members from which references are selected */
-/* A prime, so that the sample is spread over all racks of a long list. */
+/* The sample takes members at this distance, modulo their number. It is a prime, so that the sample
+ * is spread over all racks of a long list. */
 #define SAMPLE_STRIDE 65537
 
 bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
@@ -37,8 +44,8 @@ static struct hf_health_target *find_member_target(const struct hf_health *h,
 	return hf_targets_find(h, hf_health_key(pool->config->name, pool->member[i].identity));
 }
 
-/* Whether the server was not already known to be silent. A server can be down and still answer, as
- * a replica does. */
+/* Whether the backend may answer a probe: it is not down for certain because of silence. A backend
+ * can be down and still answer, as a replica does in a pool that wants the primary. */
 static bool may_answer(const struct hf_health *h, const struct hf_health_target *t)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -47,8 +54,8 @@ static bool may_answer(const struct hf_health *h, const struct hf_health_target 
 	       hf_failure_classify(verdict.cause) != HF_FAILURE_SILENCE;
 }
 
-/* Finds other servers of the target's pool that were not silent before, to probe as references.
- * Returns their number. */
+/* Finds other backends of the target's pool that may answer, to probe as references. Returns their
+ * number. */
 static uint32_t find_references(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_health_target *references[REFERENCES_MAX])
 {
@@ -73,6 +80,7 @@ static bool may_probe_early(const struct hf_health_target *t)
 	       (t->check.state == HF_RISE_FALL_DOWN && !t->failover.is_silent);
 }
 
+/* If an outage of the target's pool is suspected, makes this node probe some references now. */
 void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_health_target *t,
 				      struct hf_ms now)
 {
@@ -86,6 +94,8 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 
 		reference->reference_until.ms =
 			now.ms + 2 * (int64_t)hf_rise_fall_max_period(&t->rules);
+		/* hf_voting_update() starts checking the reference, because reference_until is
+		 * set. */
 		if (!reference->is_checked_here)
 			hf_voting_update(h, reference, now);
 		else if (may_probe_early(reference))
@@ -94,10 +104,15 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 	hf_schedule_wake_at(h, now);
 }
 
-/* Whether the pool has been silent for so long that the target's failure counts anyway. Never true
- * in a pool that fails open: it goes on using silent servers, so a timeout would only let the first
- * that returns replace the active one. Also never true if this node has lost other nodes, since it
- * may be cut off itself. */
+/*
+ * Whether the pool has been silent for so long that the target's connections are reset anyway, so
+ * that clients stop waiting.
+ *
+ * This applies only to a pool that would not use its silent backends: it fails closed, or has
+ * members without a check, which always serve. Other pools fail open, so a timeout would only let
+ * the first backend that returns replace the active one. There is also no timeout if this node has
+ * lost other nodes, since it may be cut off itself.
+ */
 static bool has_timed_out(const struct hf_health *h, const struct hf_health_target *t,
 			  struct hf_ms now)
 {
@@ -106,6 +121,7 @@ static bool has_timed_out(const struct hf_health *h, const struct hf_health_targ
 	       hf_failover_delay_is_silent_for(t, &h->isolation, SILENCE_MAX_MS, now);
 }
 
+/* Handles a failed probe, and decides whether an outage of the whole pool can be ruled out. */
 void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now)
 {
@@ -115,6 +131,8 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	if (!hf_pool_silence_is_suspected(t))
 		return;
 	t->failover.last_unanswered_probe = t->check.probe_started;
+	/* The failover may proceed if another backend has answered since this probe started, if the
+	 * wait has timed out, or if no other backend can be expected to answer. */
 	t->failover.is_pool_outage_excluded =
 		t->failover.is_confirmed &&
 		(pool->last_answer.ms >= t->failover.last_unanswered_probe.ms ||
@@ -132,6 +150,8 @@ static void restart_failover_delay(struct hf_health *h, struct hf_health_target 
 	hf_schedule_wake_at(h, now);
 }
 
+/* Handles any answer from a backend, and decides about the silent backends that were waiting for
+ * one. `was_silent` says whether the answering backend was silent itself until now. */
 void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
 				   bool was_silent, struct hf_ms now)
 {
@@ -148,6 +168,8 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 		if (!t || !t->is_checked_here || !hf_pool_silence_is_suspected(t) ||
 		    last_answer.ms >= t->failover.last_unanswered_probe.ms)
 			continue;
+		/* If the answering backend was silent too, the pool is returning from an outage,
+		 * and `t` gets time to follow. Otherwise `t` has failed alone. */
 		if (was_silent)
 			restart_failover_delay(h, t, now);
 		t->failover.is_pool_outage_excluded = t->failover.is_confirmed;

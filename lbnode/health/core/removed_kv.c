@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Encodes, validates and decodes the KV entry that describes a removed pool member to other
- * nodes. */
+/* Encodes, validates and decodes the entry of the cluster's KV store that describes a removed pool
+ * member to other nodes. Such a backend has left its pool's list, but still has flows, or can serve
+ * as a fallback if the list has no usable member left. A `fallback_until` of 0 means that it
+ * can't. */
 #include "lbnode/health/core/removed_kv.h"
 
 #include <stdio.h>
@@ -39,6 +41,8 @@ static bool is_name(const char name[HF_CONFIG_NAME_MAX + 1])
 	return !name[HF_CONFIG_NAME_MAX] && hf_text_is_name(name, strlen(name));
 }
 
+/* Returns false if the entry is of another kind or invalid, or if its key does not match its
+ * body. */
 bool hf_removed_kv_decode(const struct hf_kv_entry *entry, struct hf_removed_kv_body *body)
 {
 	struct hf_member_kv_key key;

@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tracks which removed members are still needed, and announces them to other nodes in the KV store
- * (removed_kv.h). A removed member is a backend that has left its pool's list
- * (lbnode/discovery/core/removed.h). It is needed while it has flows, or may serve as a fallback
- * for an unusable list. One that no node needs is neither checked nor shown.
+ * Tracks which removed members are still needed. A removed member is a backend that has left its
+ * pool's list (lbnode/discovery/core/removed.h). It is needed while it has flows, or while it can
+ * be a **fallback**: a recently removed backend that serves again if the list has no usable member
+ * left.
+ *
+ * A node that needs a member announces it with an entry in the cluster's KV store (removed_kv.h).
+ * Other nodes then continue its health checks, and nodes that have started since learn of it. A
+ * member that no node needs is neither checked nor shown.
+ *
+ * A target (`t`) is the health check state of a member; it is NULL for a member without a check. A
+ * struct hf_usable is a member with its current state and weight. Stamps are times on the cluster's
+ * clock, in tenths of a second.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -12,12 +20,13 @@
 #include "lbnode/health/core/internal.h"
 #include "lbnode/health/core/removed_kv.h"
 
-/* For this long after a removal, a member's last flows may be uncounted. */
+/* For this long after its removal, a member is assumed to keep its flows, since the newest ones may
+ * not be counted yet. */
 #define FLOW_COUNT_LAG_MS 10000
 /* How long a member stays after it was last needed, or last served as a fallback. */
 #define LINGER_MS 60000
-/* In stamps (tenths of a second). If a fallback ends more than this much later here than the KV
- * entry says, the entry is published again at once. */
+/* In tenths of a second. If this node's fallback_until is later than the published one by more than
+ * this, the KV entry is published again at once. */
 #define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_PER_SECOND)
 
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
@@ -32,6 +41,7 @@ bool hf_removed_can_be_fallback(const struct hf_health_target *t, struct hf_ms n
 	       now.ms < t->fallback_until.ms;
 }
 
+/* Whether the pool uses only a primary (`role: primary`), and a listed member serves as that. */
 static bool has_listed_primary(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	if (pool->config->role != HF_CONFIG_ROLE_PRIMARY)
@@ -42,6 +52,8 @@ static bool has_listed_primary(const struct hf_usable *usable, const struct hf_p
 	return false;
 }
 
+/* Records which removed members are fallbacks, and since when a removed primary has had a
+ * successor. */
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_usable *usable, struct hf_ms now)
 {
@@ -57,6 +69,8 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 			continue;
 		t->can_be_fallback = u->can_be_fallback;
 		t->is_fallback = u->is_fallback;
+		/* Only a dropped primary that is still up and not drained needs to be marked as
+		 * replaced. */
 		if (!is_replaced || !u->member.removal.is_dropped_by_source ||
 		    !hf_verdict_is_up(&u->verdict) ||
 		    hf_backend_is_drained_or_disabled(&u->member, &u->override))
@@ -66,9 +80,9 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 	}
 }
 
-/* Marks a removed primary as replaced for good. If the list names the primary, the check may pass
- * on any server, and a new server counts as up at first. So the replacement is final only after
- * checks would have found the new server down. */
+/* Marks a removed primary as replaced for good, so that it is never a fallback again. A successor
+ * counts as up at first, and may yet fail its checks. So the replacement is final only after checks
+ * would have found the successor down. */
 static void update_replaced_primary(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now)
 {
@@ -81,6 +95,7 @@ static void update_replaced_primary(struct hf_health *h, struct hf_health_target
 	h->callbacks.on_change(h->context);
 }
 
+/* Whether this node needs the removed member, or another node has asked for checks of it. */
 bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 			     const struct hf_pool_member *m, struct hf_ms now)
 {
@@ -89,6 +104,7 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 	return is_needed_here(hf_targets_find(h, key), m, now) || hf_checkers_are_requested(h, key);
 }
 
+/* Converts the published fallback_until to local time. Returns 0 if it has passed. */
 static struct hf_ms read_fallback_end(const struct hf_health *h,
 				      const struct hf_removed_kv_body *body, struct hf_ms now)
 {
@@ -98,8 +114,9 @@ static struct hf_ms read_fallback_end(const struct hf_health *h,
 	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
 }
 
-/* Updates until when the member can be a fallback. Nodes may have seen the removal at different
- * times, or not at all, so the latest end applies. */
+/* Extends the time until which the member can be a fallback. Nodes may have seen the removal at
+ * different times, or not at all, so the later of this node's time and the published one
+ * applies. */
 static void update_fallback(struct hf_health *h, struct hf_health_target *t,
 			    const struct hf_removed_kv_body *published, struct hf_ms now)
 {
@@ -135,6 +152,8 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 		return;
 	if (t && hf_removed_can_be_fallback(t, now))
 		end.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
+	/* The published entry is good enough if it does not expire soon, and its fallback_until is
+	 * about right. */
 	if (hf_health_is_entry_fresh(entry, stamp) &&
 	    end.tenths <= published.fallback_until.tenths + FALLBACK_END_TOLERANCE)
 		return;
@@ -177,6 +196,7 @@ static struct hf_pool_members *find_pool_missing_member(const struct hf_health *
 	return pool;
 }
 
+/* Adds the removed members that are known only from the KV store. Returns 0 or -ENOMEM. */
 int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *members,
 			  struct hf_ms now)
 {
@@ -199,6 +219,7 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	return err;
 }
 
+/* Whether hf_health_add_removed() would add a member. */
 bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_all_members *members,
 				   struct hf_ms now)
 {

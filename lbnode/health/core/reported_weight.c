@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Parses the weight that a backend reports in its HTTP check response, and shares it with all nodes
- * as an entry of the KV store. */
+/*
+ * Parses the weight that a backend reports in its response to an HTTP health check, and shares it
+ * with all nodes as an entry of the cluster's KV store. Several nodes, the checkers, check a
+ * backend; only one of them publishes its weight.
+ *
+ * The entry's key is HF_KV_WEIGHT (1 byte) and `member_key` (8 bytes), a hash that identifies the
+ * backend. Its body is the time of the last change (4 bytes) and the weight (4 bytes). The weight
+ * is absent if the backend no longer reports one. Stamps are times on the cluster's clock, in
+ * tenths of a second.
+ */
 #include "lbnode/health/core/reported_weight.h"
 
 #include <stdlib.h>
@@ -9,14 +17,16 @@
 #define WEIGHT_KEY_LENGTH 9
 #define DIGITS		  "0123456789"
 
-/* In stamps (tenths of a second): how long an entry is valid, and after how long it is published
- * again. */
+/* In tenths of a second: how long an entry is valid (a day), and after how long it is published
+ * again (an hour). */
 #define WEIGHT_TTL     (86400U * 10)
 #define WEIGHT_REFRESH (3600U * 10)
-/* No more backends get a reported weight once the KV store has this many entries, so that verdicts
- * always have space. */
+/* No more backends get a reported weight once the KV store has this many entries, so that health
+ * check results always have space. */
 #define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 4)
 
+/* Parses a decimal number, and rounds it to a whole number with two significant digits. A positive
+ * number is never rounded down to 0. */
 struct hf_reported_weight hf_reported_weight_parse(const char *text)
 {
 	const struct hf_reported_weight none = { .is_known = false };
@@ -34,6 +44,7 @@ struct hf_reported_weight hf_reported_weight_parse(const char *text)
 	return (struct hf_reported_weight){ true, value || number == 0 ? value : 1 };
 }
 
+/* Writes the entry's key to `bytes`, and returns the entry or NULL. */
 static const struct hf_kv_entry *find_weight_entry(const struct hf_kv_store *store,
 						   uint64_t member_key,
 						   uint8_t bytes[WEIGHT_KEY_LENGTH])
@@ -56,6 +67,7 @@ struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *stor
 					       : (struct hf_reported_weight){ false, 0 };
 }
 
+/* Returns the ID of the first checker that has not voted that the backend is down, or 0. */
 uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t member_key,
 				      const uint64_t *checkers, uint32_t count)
 {
@@ -77,6 +89,8 @@ static bool is_significant_change(struct hf_reported_weight from, struct hf_repo
 	return from.is_known != to.is_known || (difference && 10 * difference >= from.value);
 }
 
+/* Builds an entry if the weight has changed significantly and the rate limit allows it, or if the
+ * old entry is due for a refresh. Returns false otherwise. */
 bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t member_key, uint64_t self,
 			      struct hf_reported_weight reported, struct hf_stamp stamp,

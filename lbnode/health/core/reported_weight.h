@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Weights that backends report in the responses to their HTTP checks (docs/setup/pools.md). No I/O.
+ * Weights that backends report in a header of their responses to HTTP health checks
+ * (docs/setup/pools.md). No I/O.
  *
- * Several nodes check a backend, and a busy backend gives each a different number. So only one
- * checker publishes the weight in the cluster's KV store, and all nodes use that. Each change moves
- * slots (Maglev buckets), so the number is rounded, small differences are ignored, and changes are
- * rate-limited.
+ * Several nodes, the checkers, check a backend, and a busy backend gives each a different number.
+ * But all nodes must use the same weight. So only one checker publishes it, in the key-value (KV)
+ * store that all nodes replicate. Each change reassigns part of the pool's Maglev table, so the
+ * number is rounded, small differences are ignored, and changes are rate-limited.
  *
- * The entry's key is 'r' and the member's key. Its body has two 4-byte numbers: the stamp (cluster
- * time) of the last change, and the weight. The weight is absent if the backend no longer reports
- * one.
+ * The entry's key is 'r' and `member_key`, the hash that identifies the backend in its pool
+ * (hf_health_key()). Its body has two 4-byte numbers: the time of the last change, and the weight.
+ * The weight is absent if the backend no longer reports one. A struct hf_stamp is a time on the
+ * cluster's clock, in tenths of a second.
  */
 #ifndef HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
 #define HF_LBNODE_HEALTH_REPORTED_WEIGHT_H
@@ -18,7 +20,7 @@
 
 #define HF_WEIGHT_HEADER       "X-Load-Balancing-Endpoint-Weight"
 #define HF_REPORTED_WEIGHT_MAX 1000
-/* Minimum time between two changes, in stamps (tenths of a second). */
+/* Minimum time between two changes of a weight, in tenths of a second. */
 #define HF_WEIGHT_CHANGE_INTERVAL 100
 
 struct hf_reported_weight {
@@ -30,17 +32,18 @@ struct hf_reported_weight {
  * fraction. Rounds it to a whole number with two significant digits, but never down to 0. */
 struct hf_reported_weight hf_reported_weight_parse(const char *text);
 
-/* Returns the weight that is in force for the member of that key (hf_health_key()). */
+/* Returns the backend's published weight, which all nodes use. */
 struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *store,
 						  uint64_t member_key);
 
-/* Returns the ID of the checker that publishes the weight: the first one that does not vote "down".
- * Returns 0 if there is none. */
+/* Returns the ID of the node that publishes the weight: the first of `checkers` that has not voted
+ * that the backend is down. Returns 0 if there is none. */
 uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t member_key,
 				      const uint64_t *checkers, uint32_t count);
 
-/* Builds the KV entry for a weight that the node `self` has just received. `version` is the
- * cluster's clock in ms. Returns false if nothing needs to be published now. */
+/* Builds the KV entry for a weight that this node, whose ID is `self`, has just received from the
+ * backend. `stamp` and `version` are both the current time, the latter in ms since 1970. Returns
+ * false if nothing needs to be published now. */
 bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t member_key, uint64_t self,
 			      struct hf_reported_weight reported, struct hf_stamp stamp,

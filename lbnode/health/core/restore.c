@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Restores the entries of the cluster's KV store that this node had saved to disk before a restart,
- * by the rule in lib/cluster/kv_kinds.h.
+ * Restores the entries of the cluster's KV store that this node had saved to disk before a restart.
+ * What happens to an entry depends on its class (lib/cluster/kv_kinds.h):
  *
- * Saved verdicts (the health results that the nodes agree on) never return to the shared store. A
- * verdict is a counter, so a stale one could overrule that of the running cluster. This node only
- * assumes locally that a backend which was down is still down, until its own check passes or the
- * store has a verdict.
+ *     decision               such as an operator's drain; restored even if it has expired
+ *     observation            restored with a lowered version, so that running nodes' entries win
+ *     transient observation  not restored
+ *
+ * Verdicts (the health results that the nodes agree on) are transient. A verdict's version is a
+ * change counter, so a stale one could overrule that of the running cluster. Saved verdicts
+ * therefore go into a private store, `restored_verdicts`. This node assumes that a backend which
+ * was down is still down, until its own check passes or the shared store has a verdict.
  */
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
-/* How long after the start saved verdicts apply; checks have results by then. */
+/* For how long after the start saved verdicts apply. Health checks have new results by then. */
 #define RESTORED_VERDICT_MS 60000
 
 void hf_health_restore_entry(struct hf_health *h, const struct hf_kv_entry *stored,
@@ -26,11 +30,15 @@ void hf_health_restore_entry(struct hf_health *h, const struct hf_kv_entry *stor
 		hf_kv_put(h->restored_verdicts, stored);
 	if (class == HF_KV_TRANSIENT_OBSERVATION)
 		return;
+	/* One kind of decision is lowered too: the preferred backend of a pool without preemption,
+	 * where a failover may have happened meanwhile. */
 	if (class == HF_KV_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
 		entry.version = hf_kv_version_outranked(entry.version);
 	hf_health_merge_entries(h, &entry, 1, now);
 }
 
+/* Whether the target (a checked backend) was down before the restart, and the shared store has no
+ * verdict on it. If so, *restored is the saved verdict. */
 bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,
 			 struct hf_verdict *restored)
 {
@@ -40,6 +48,7 @@ bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_targe
 	return !hf_verdict_is_up(restored);
 }
 
+/* Discards all saved verdicts once RESTORED_VERDICT_MS has passed. */
 void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now)
 {
 	if (now.ms - h->started_at.ms >= RESTORED_VERDICT_MS && hf_kv_count(h->restored_verdicts) &&

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Counts consecutive passed and failed probes of one backend against the `rise` and `fall`
- * thresholds, and schedules the next probe. */
+/* Counts consecutive passed and failed probes (single health checks) of one backend, and schedules
+ * the next probe. `fall` failures in a row take a backend from UP through FAILING to DOWN. `rise`
+ * successes in a row take it through RISING back to UP. `streak` is the length of the current
+ * run. */
 #include "lbnode/health/core/rise_fall.h"
 
 #define JITTER_DIVISOR 10 /* a probe starts up to a tenth of the interval early */
@@ -19,12 +21,14 @@ void hf_rise_fall_init(struct hf_rise_fall *check, const struct hf_rise_fall_rul
 	};
 }
 
+/* Sets the state so that one more success brings the backend up. */
 void hf_rise_fall_arm_rise(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules)
 {
 	check->state = HF_RISE_FALL_RISING;
 	check->streak = rules->rise - 1;
 }
 
+/* Sets the state so that one more failure marks the backend down, and makes a probe due now. */
 void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
 			   struct hf_ms now)
 {
@@ -33,8 +37,9 @@ void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall
 	check->failing_since = check->next_probe = now;
 }
 
-/* Returns the time between the starts of the last probe and the next. It is shorter while FAILING,
- * so that `fall` failures and the last timeout fit into `fall` intervals. */
+/* Returns the time between the starts of the last probe and the next. A dead backend should be down
+ * within `fall` intervals, including the timeout of the last probe. So while FAILING, each of the
+ * `fall` - 1 remaining intervals is shortened by its share of that timeout. */
 static uint32_t next_interval(const struct hf_rise_fall *check,
 			      const struct hf_rise_fall_rules *rules)
 {
@@ -80,6 +85,8 @@ static void count_success(struct hf_rise_fall *check, const struct hf_rise_fall_
 		check->state = HF_RISE_FALL_UP;
 }
 
+/* Counts a result, and schedules the next probe. Returns whether the backend has changed between up
+ * and down. */
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
 				bool passed, struct hf_ms now, uint32_t rand_value)
 {

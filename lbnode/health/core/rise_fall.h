@@ -11,8 +11,8 @@
  *      +------------ `rise` successes in a row ---------------- RISING
  *
  * Only consecutive failures count, and only consecutive successes. While a backend is FAILING,
- * probes come a little sooner. So `fall` failures, the last one's timeout included, take no longer
- * than `fall` intervals from the last success.
+ * probes come a little sooner, to make up for the timeout of the last one. So a dead backend is
+ * DOWN within `fall` intervals of its last success.
  */
 #ifndef HF_LBNODE_HEALTH_RISE_FALL_H
 #define HF_LBNODE_HEALTH_RISE_FALL_H
@@ -54,7 +54,7 @@ struct hf_rise_fall {
 
 /* How far a probe had got when it was cancelled. */
 struct hf_probe_progress {
-	/* The backend has accepted the connection, but not answered the request. */
+	/* The backend has accepted the TCP connection, but has not answered the request. */
 	bool is_accepted;
 	char output[HF_EXCERPT_TEXT]; /* what a check command has printed so far */
 };

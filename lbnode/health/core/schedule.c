@@ -1,7 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The scheduler of health checks: starts probes, times them out, and counts their results. A target
- * is a checked backend, and a probe is a single check of it. A result may change this node's vote,
- * and thereby the verdict on which the nodes agree (voting.c). */
+/*
+ * The scheduler of health checks: starts probes, times them out, and counts their results. A target
+ * is a backend with a health check, and a probe is a single check of it; `probe_id` is 0 while none
+ * is running. After `fall` failures or `rise` passes in a row, this node's result for the target
+ * changes. The node then publishes a vote, and the majority of votes sets the verdict that all
+ * nodes use (voting.c).
+ *
+ * A node may **withhold** a "down" vote: while it may itself be cut off from the network, or while
+ * a **silent** target (one that gives no answer) waits out the pool's `failover_delay`. An **extra
+ * probe** only verifies a check that a reload has changed, and does not count towards `fall` or
+ * `rise` (verification.c).
+ *
+ * Stamps are times on the cluster's clock, in tenths of a second. The callback on_change() makes
+ * lbnode compute the weights of backends again.
+ */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -18,15 +30,15 @@
 #define RETRY_MS	       1000
 #define FAST_RETRY_INTERVAL_MS 50
 
-/* A node whose tick is this late was not just busy: it was frozen, and has received nothing
+/* If a tick is this late, the node was not just busy but frozen, and has received nothing
  * meanwhile. */
 #define FROZEN_MS 1000
 
 /* Limits the probes that one tick starts. Thousands may be due at once, and libcurl's cost grows
  * with the square of the number of running transfers. */
 #define PROBES_PER_TICK 128
-/* Limits the running extra probes (verification.c), so that they leave capacity for regular
- * ones. */
+/* Limits how many extra probes (verification.c) run at once, so that they leave capacity for
+ * regular ones. */
 #define EXTRA_PROBES_MAX 128
 
 /* Makes the next tick happen at `at` or earlier. */
@@ -36,6 +48,7 @@ void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at)
 		h->deadline = at;
 }
 
+/* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). */
 void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)
 {
 	if (h->next_weight_change.tenths != UINT32_MAX)
@@ -44,8 +57,8 @@ void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, st
 						  STAMP_MS));
 }
 
-/* Whether `rise` can be skipped: the backend has only just joined its pool, or the cluster finds it
- * up. */
+/* Whether one passed probe is enough instead of `rise`: the backend is new and has never passed, or
+ * the cluster's verdict is already up. */
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -53,9 +66,9 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 	return hf_verdict_awaits_first_pass(&verdict) || hf_verdict_is_up(&verdict);
 }
 
-/* Returns the time from which the target's new result counts. For a failure that is withheld, that
- * is the end of the wait: no verdict can result while checkers wait to confirm their own
- * connectivity. */
+/* Returns the time from which the target's new result counts, which is normally now. After a
+ * failure, nodes may withhold their votes for HF_NODE_LOSS_DETECTION_MS, to learn whether they are
+ * cut off themselves. No verdict can result before that, so the failure counts from then. */
 static struct hf_stamp result_start_time(const struct hf_health *h,
 					 const struct hf_health_target *t, struct hf_ms now)
 {
@@ -71,12 +84,15 @@ static bool has_answered(bool passed, const char *cause)
 	return passed || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
 }
 
-/* count_pass() and count_failure() return whether the result may change this node's vote. */
+/* Counts a passed probe. Returns whether that may change this node's vote or the backend's
+ * state. */
 static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_pending = hf_pending_handle_pass(h, t, now);
 	struct hf_verdict restored;
 
+	/* This node has assumed so far that the backend is still down, as it was before the
+	 * restart. */
 	if (!t->has_passed && hf_restore_was_down(h, t, &restored))
 		h->callbacks.on_change(h->context);
 	t->has_passed = true;
@@ -89,15 +105,18 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	       was_pending;
 }
 
-/* Whether probes must stay a full interval apart while they fail. An active server's own check
- * replaces a keepalived track script, whose timeout usually equals its interval. With shortened
- * intervals, `fall: 2` would then mark the server down within a millisecond. */
+/* Whether failing probes must stay a full interval apart, instead of coming sooner. This applies
+ * when a machine of an active/standby pool checks itself. Such a check replaces a keepalived track
+ * script, whose timeout usually equals its interval. Intervals are shortened by the timeout, so
+ * `fall: 2` would mark the backend down within a millisecond. */
 static bool needs_full_intervals(const struct hf_health_target *t)
 {
 	return t->is_local && t->pool->has_one_active &&
 	       t->pool->check.through == HF_CONFIG_THROUGH_LOCAL;
 }
 
+/* Counts a failed probe. Returns whether that may change this node's vote: the target has gone
+ * down, or a reason to delay a failover has ended. */
 static bool count_failure(struct hf_health *h, struct hf_health_target *t, const char *cause,
 			  struct hf_ms now)
 {
@@ -117,6 +136,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	if (needs_full_intervals(t))
 		rules.timeout = 0; /* turns off the shortening of intervals (rise_fall.h) */
 	has_reached_fall = hf_rise_fall_is_down_on_failure(&t->check, &rules);
+	/* Keep the target up until `failover_delay` has passed, by making `fall` unreachable. */
 	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->isolation, now))
 		rules.fall = UINT32_MAX;
 	has_flipped =
@@ -125,6 +145,8 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 		hf_failover_delay_schedule_probe(t, &h->isolation, now);
 
 	hf_split_brain_on_failure(h, t, now);
+	/* After this node was cut off, it withholds its vote until a probe fails at recheck_until
+	 * or later. */
 	if (now.ms >= t->recheck_until.ms)
 		t->recheck_until.ms = 0;
 	else if (has_reached_fall)
@@ -143,6 +165,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)
 		return;
+	/* The probe started one timeout before its deadline. */
 	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->probe_timeout_ms);
 	t->is_result_stale = false;
 	t->fast_retry_until.ms = 0;
@@ -153,14 +176,16 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	}
 	if (has_answered(passed, cause) && !t->is_local)
 		hf_voting_confirm_connectivity(h, now);
+	/* Any answer shows that the pool as a whole is reachable, even if the check has failed. */
 	if (!t->failover.is_silent && (passed || hf_failure_classify(cause) != HF_FAILURE_NOT_RUN))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
 	hf_schedule_wake_at(h, t->check.next_probe);
 }
 
-/* Handles a probe which showed only that the host's kernel answers. That says nothing about a
- * service which the host's own node has checked, so such a backend keeps its state. If no node has
- * ever checked it, an answering host counts as up. */
+/* Handles a probe which showed only that the backend's kernel answers. Such probes replace a check
+ * that only the backend's own node can run, while that node is away. They say nothing about the
+ * service, so the backend stays up or down as it was. If the machine has never checked itself
+ * (hf_self_checker_read() is 0), it counts as up. */
 static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -181,6 +206,7 @@ void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed
 
 	if (!t || !t->probe_id)
 		return;
+	/* If only the kernel is tested, a refused connection is an answer too. */
 	if (hf_health_probes_host_only(t) && (passed || strcmp(cause, HF_CAUSE_REFUSED) == 0))
 		finish_host_probe(h, t, now);
 	else
@@ -211,8 +237,9 @@ void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms 
 		retry_probe_later(h, &h->targets[target], now);
 }
 
-/* Handles a probe that could not start. A command that can't be run counts as a failed check. If
- * this node lacks something else, such as sockets, that says nothing about the backend. */
+/* Handles a probe that could not start. A check command that can't be run counts as a failed check.
+ * Any other probe is retried, since this node's lack of a resource, such as sockets, says nothing
+ * about the backend. */
 static void handle_start_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	char cause[HF_CAUSE_MAX];
@@ -230,6 +257,8 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 	const struct hf_probe_progress progress =
 		h->callbacks.cancel_probe(h->context, t - h->targets);
 
+	/* The backend has accepted the connection. If the timeout was shortened because its node
+	 * seemed dead, the probe is repeated with the full timeout. */
 	if (progress.is_accepted && !t->verification.is_extra_probe &&
 	    hf_fast_fail_discard_short_probe(t, now))
 		return;
@@ -259,11 +288,14 @@ static bool has_extra_probe(const struct hf_health_target *t)
 	return t->probe_id && t->verification.is_extra_probe;
 }
 
+/* Times out the target's probe, and starts the next regular one if it is due and `may_start` is
+ * set. */
 static void tick_target(struct hf_health *h, struct hf_health_target *t, bool may_start,
 			struct hf_ms now)
 {
 	if (t->probe_id && now.ms >= t->probe_deadline.ms)
 		time_out_probe(h, t, now);
+	/* An extra probe yields to a regular one. */
 	if (may_start && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
 		hf_targets_cancel_probe(h, t);
 	if (may_start && !t->probe_id && now.ms >= t->check.next_probe.ms) {
@@ -328,8 +360,8 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 	hf_schedule_wake_for_weights(h, stamp, now);
 }
 
-/* If this tick is late, answers may be late through this node's own fault, so running probes get
- * more time. */
+/* If this tick is late, answers may be waiting unread through this node's own fault. So running
+ * probes get more time. */
 static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms due = h->deadline;
@@ -342,6 +374,8 @@ static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 
 		if (t->probe_id)
 			t->probe_deadline = hf_deadline_extend_if_late(t->probe_deadline, due, now);
+		/* The time in which this node was frozen does not count as the backend's
+		 * silence. */
 		if (now.ms - due.ms >= FROZEN_MS)
 			t->failover.silent_since.ms += now.ms - due.ms;
 	}
@@ -355,6 +389,8 @@ void hf_health_tick(struct hf_health *h, struct hf_ms now)
 	extend_deadlines_if_late(h, now);
 	h->deadline.ms = HF_NEVER;
 	h->is_failover_delay_running = false;
+	/* syncd, the cluster daemon, has been disconnected for too long, so this node decides
+	 * alone. */
 	if (now.ms >= h->alone_at.ms)
 		hf_voting_set_alone(h, now);
 	hf_schedule_wake_at(h, h->alone_at);
@@ -364,6 +400,8 @@ void hf_health_tick(struct hf_health *h, struct hf_ms now)
 
 		if (h->targets[index].is_checked_here)
 			tick_target(h, &h->targets[index], may_start, now);
+		/* If the limit is reached, the next tick continues with the first target that was
+		 * not allowed to start a probe. */
 		if (may_start)
 			h->next_target = index + 1;
 	}

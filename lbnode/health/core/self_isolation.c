@@ -1,11 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Tracks whether this node itself has lost its network, so that its failed health checks are not
- * blamed on backends. The node is "cut off" if it has lost other nodes and no backend has answered
- * since. It is "isolated" if it receives nothing at all (self_isolation.h). */
+/*
+ * Tracks whether this node itself has lost its network, so that its failed health checks are not
+ * blamed on backends. There are two degrees:
+ *
+ * The node is **cut off** if it has lost other nodes, and no backend has answered since.
+ * `nodes_before_loss` then holds the earlier number of nodes; otherwise it is 0.
+ *
+ * The node is **isolated** if it receives nothing at all: from no node, backend, client or
+ * neighbour. A neighbour is a host on the same link, such as the router, which the caller probes
+ * while this node is alone.
+ */
 #include "lbnode/health/core/self_isolation.h"
 
 #define NEIGHBOUR_TIMEOUT_MS 1000 /* neighbours are probed several times within this time */
 
+/* A starting node counts as cut off, as if it had lost a second node, until a node or a backend
+ * answers. */
 struct hf_self_isolation hf_self_isolation_init(struct hf_ms now)
 {
 	return (struct hf_self_isolation){ .node_count = 1,
@@ -32,6 +42,7 @@ static bool clear_isolated(struct hf_self_isolation *s, struct hf_ms now)
 	return true;
 }
 
+/* Records a packet from another host. Returns whether this node was isolated until now. */
 bool hf_self_isolation_on_receive(struct hf_self_isolation *s, bool is_neighbour, struct hf_ms now)
 {
 	const bool was_isolated = clear_isolated(s, now);
@@ -46,11 +57,15 @@ bool hf_self_isolation_is_alone(const struct hf_self_isolation *s)
 	return s->node_count == 1 || s->suspects_all_nodes;
 }
 
-/* A node without neighbours receives only an occasional packet from a client or a backend. So
- * unless a neighbour has answered, a quiet second counts as isolation only once. */
+/* Records an unanswered check of a backend that has been silent `since` that time. A node that is
+ * alone is isolated if it has received nothing since then, or if its neighbours have stopped
+ * replying. */
 void hf_self_isolation_on_no_answer(struct hf_self_isolation *s, struct hf_ms since,
 				    bool probes_neighbours, struct hf_ms now)
 {
+	/* Some nodes have no neighbour that replies, so quiet seconds are normal for them. Unless a
+	 * neighbour has replied (has_neighbour), missing replies therefore count only once;
+	 * may_lack_neighbour records that they have. */
 	const bool misses_neighbour = probes_neighbours &&
 				      (s->has_neighbour || !s->may_lack_neighbour) &&
 				      now.ms - s->last_received.ms > NEIGHBOUR_TIMEOUT_MS;
@@ -76,6 +91,8 @@ void hf_self_isolation_set_all_suspect(struct hf_self_isolation *s, bool suspect
 	clear_isolated_if_nodes_answer(s, now);
 }
 
+/* Sets the number of nodes. Returns true if the lost nodes are back, so that this node is no longer
+ * cut off. */
 bool hf_self_isolation_set_node_count(struct hf_self_isolation *s, uint32_t node_count,
 				      struct hf_ms now)
 {
@@ -90,18 +107,23 @@ bool hf_self_isolation_set_node_count(struct hf_self_isolation *s, uint32_t node
 	return node_count >= s->nodes_before_loss && clear_cut_off(s);
 }
 
+/* Records a backend's answer. Returns whether this node was cut off until now. */
 bool hf_self_isolation_on_backend_reply(struct hf_self_isolation *s, struct hf_ms now)
 {
 	s->last_backend_reply = now;
 	return clear_cut_off(s);
 }
 
+/* Whether this node is cut off, or is the only node and has had no backend's answer since the
+ * failure began. */
 bool hf_self_isolation_may_be_cut_off(const struct hf_self_isolation *s, struct hf_ms failing_since)
 {
 	return s->nodes_before_loss ||
 	       (s->node_count == 1 && s->last_backend_reply.ms <= failing_since.ms);
 }
 
+/* Whether it is too early to blame the backend. Unless another backend has answered since the
+ * failure began, this node waits until a loss of nodes would have been reported. */
 bool hf_self_isolation_must_wait(const struct hf_self_isolation *s, struct hf_ms failing_since,
 				 struct hf_ms now)
 {

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Gives a slow start (a gradually rising weight) to a backend that discovery has added. A service
- * registry drops a server while it restarts, so health checks may never have found it down, which
- * would otherwise trigger the slow start.
+ * Gives a slow start (a gradually rising weight) to a backend that service discovery has added to a
+ * pool. Normally a slow start begins when health checks find a backend up again. But a service
+ * registry drops a backend while it restarts, so checks may never have found it down.
  *
- * The first node that gets the member publishes a KV entry, so that all nodes use the same weights.
- * The entry's body is the start time as a stamp (tenths of a second on the cluster's clock), or
- * empty once the member is removed.
+ * All nodes must use the same weights. So the first node that learns of the backend publishes the
+ * start time in the cluster's KV store. The entry's body is that time as a stamp (tenths of a
+ * second on the cluster's clock), or empty once the backend is removed. A member is a backend in a
+ * pool, and a target (`t`) is its health check state, or NULL if it has no check.
  */
 #include "lbnode/health/core/internal.h"
 
-/* In stamps: how much later than the first node another node may get the member. */
-#define LAG_MAX	    (600 * HF_STAMPS_PER_SECOND)
+/* In tenths of a second: how much later than the first node another node may learn of the member.
+ * The entry outlives the slow start by this time, so that such a node does not begin another. */
+#define LAG_MAX (600 * HF_STAMPS_PER_SECOND)
+/* A member that served within this time needs no slow start when it is listed again. */
 #define RECOVERY_MS 60000
 /* No new slow start is published if the KV store has this many entries. The remaining space is left
- * to verdicts and overrides. */
+ * to health results and operators' commands. */
 #define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 8)
 
 static bool has_slow_starts(const struct hf_config_pool *pool)
@@ -22,6 +25,7 @@ static bool has_slow_starts(const struct hf_config_pool *pool)
 	return pool->slow_start_ms && hf_config_has_discovery(&pool->discover);
 }
 
+/* Returns when the slow start of the member with this key began, or 0 if none is published. */
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member)
 {
@@ -45,8 +49,9 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }
 
-/* Whether the member has recently served without being listed, and so needs no slow start. A
- * registry that recovers lists its members again one by one, although none has restarted. */
+/* Whether the member has recently served although the registry did not list it, as happens while
+ * the registry has an outage. It has not restarted then, and needs no slow start when it is listed
+ * again. */
 static bool has_served_recently(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_ms now)
 {
@@ -63,6 +68,8 @@ static void on_member_added_or_removed(struct hf_health *h, const struct hf_conf
 	const bool is_published = hf_slow_start_read(h, pool, key).tenths;
 	struct hf_health_target *t = hf_targets_find(h, key);
 
+	/* A removed member needs an update only if it has a start time to clear. An added member
+	 * needs one only if it has no start time yet, and has not served recently. */
 	if (m->is_removed ? !is_published : is_published || (t && has_served_recently(h, t, now)))
 		return;
 	if (!is_published && hf_kv_count(h->store) >= KV_COUNT_MAX)
@@ -80,8 +87,8 @@ void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_memb
 			on_member_added_or_removed(h, pool->config, &pool->member[i], now);
 }
 
-/* Restarts the slow start when the member is first up, since a registry may list a server long
- * before it passes its check. */
+/* Restarts the slow start when the member is first up, since a registry may list a backend long
+ * before it passes its health check. */
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict;

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Guards an active/standby pool against a split brain: a few standby nodes that are cut off
- * together must not declare the active server down.
+ * Guards an active/standby pool against a split brain, where the same machines are both balancer
+ * nodes and backends.
  *
- * Such nodes still reach each other, so none of them finds itself isolated (self_isolation.h). But
- * an active server that is a node may still have the VIP and all clients, and a "down" verdict
- * would reset its connections when the partition heals. So the standbys treat it as down only
- * locally, until clients arrive at one of them. Those clients are served at once.
+ * Suppose that a partition separates the active machine from a few standby machines. The standbys
+ * still reach each other, so they assume that their own network works, and would vote that the
+ * active backend is down. But the active machine may still have the VIP and all clients, and the
+ * votes would reset its connections when the partition heals.
  *
- * The guard applies only if there are no more nodes than a backend has checkers (HF_CHECKERS_MAX).
- * With more, clients may arrive at a node that needs the verdict in order to serve them.
+ * So a standby withholds its "down" vote while `awaits_clients` is set for that target (a backend
+ * with a health check). It only stops using the backend itself. If clients arrive at the standby,
+ * they are served at once, and their arrival shows that the active machine has lost the VIP.
+ *
+ * The guard applies only if every node checks the backend itself, which needs a cluster of at most
+ * HF_CHECKERS_MAX nodes. In a larger one, clients may arrive at a node that does not check. That
+ * node would go on sending them to the dead backend, because it depends on the withheld votes.
  */
 #include <sys/param.h>
 
@@ -17,17 +22,19 @@
 
 #define PARTITION_HEAL_MS 1000 /* time for hosts to find each other again after a partition */
 
-/* Whether the target may still be serving: it is silent, its node seems dead, and no client has
- * come here since its checks began to fail. */
+/* Whether the target may still be serving on the other side of a partition: it gives no answer, the
+ * node on its machine seems dead, and no client has come here since its checks began to fail. */
 static bool may_serve_beyond_partition(const struct hf_health *h, const struct hf_health_target *t)
 {
+	/* has_node_died is valid only while fast_fail_until is not 0; the node's return clears that
+	 * time. */
 	return t->pool->has_one_active && t->failover.is_silent && t->fast_fail_until.ms &&
 	       t->has_node_died && h->node_count <= HF_CHECKERS_MAX &&
 	       h->last_client_traffic.ms <= t->check.failing_since.ms;
 }
 
-/* Stops waiting for clients. The partition may just have healed, so the server must fail one more
- * probe before this node votes. */
+/* Stops waiting for clients. The partition may just have healed, so the backend must fail one more
+ * health check before this node votes. */
 static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_target *t,
 				     struct hf_ms now)
 {
@@ -35,6 +42,7 @@ static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_targe
 	hf_voting_require_recheck(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
 }
 
+/* Call it for each failed health check. `h->awaits_clients` summarises the flags of all targets. */
 void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (may_serve_beyond_partition(h, t))

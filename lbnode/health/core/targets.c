@@ -1,8 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the list of health check targets, one for each checked backend of each pool. When the
- * members change, a new target inherits the state of the old target of the same server. A target's
- * key is a hash of its pool's name and its tunnel endpoint; verdicts (the cluster's health results)
- * are stored under that key. */
+/*
+ * Builds the sorted array of health check **targets**, one for each checked member (backend) of
+ * each pool. When the members change, all targets are created anew, and each inherits the state of
+ * the same backend's old target.
+ *
+ * A target's **key** is a hash of its pool's name and its tunnel endpoint. The backend's
+ * **verdict**, the health result that the nodes agree on, is stored under that key in the cluster's
+ * KV store. So a backend whose key changes leaves its verdict behind.
+ *
+ * A backend that **joins** a pool normally waits for a passed check before it serves;
+ * `has_just_joined` requests that wait (pending.c). One that leaves the pool's list stays for a
+ * while as **removed**, and may serve as a **fallback** if the list has no usable member left. It
+ * is **relisted** if it returns.
+ *
+ * A pool's members are its configured backends (the first config->backend_count), then the
+ * discovered ones, and then the removed ones. A pool that fails closed never uses backends that are
+ * down. `h->is_configured` is false until the first targets after a start exist.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +33,7 @@ void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t)
 	t->probe_id = 0;
 }
 
+/* Returns when the member with this key last left its pool, or 0 if it has not done so recently. */
 struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key)
 {
 	struct hf_stamp last = HF_STAMP(0);
@@ -45,8 +60,8 @@ struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key
 			       : NULL;
 }
 
-/* Returns the target that the member's server had before the members were set again, or NULL.
- * `old_pool` may be NULL. */
+/* Returns the same backend's target from before the change, or NULL. `old_pool` is the pool before
+ * a configuration edit, which may have changed its name or tunnel; it may be NULL. */
 static struct hf_health_target *find_old_target(const struct hf_health *h,
 						const struct hf_config_pool *pool,
 						const struct hf_config_pool *old_pool,
@@ -63,8 +78,7 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 	return hf_targets_find(h, hf_health_key(old_pool->name, identity));
 }
 
-/* Copies the state that belongs to the server itself, and so stays valid under a new pool name or
- * tunnel. */
+/* Copies the state that belongs to the backend itself, and so stays valid under a new key. */
 static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
 	t->is_local = old->is_local;
@@ -103,12 +117,14 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 			  hf_health_random(h));
 	t->check.failures = old->check.failures;
 	t->check.failing_since = old->check.failing_since;
-	/* If the rules are unchanged, the rise/fall count continues. Otherwise frequent changes of
-	 * other pools would keep a backend from ever reaching `fall`. */
+	/* If the check's timing and thresholds are unchanged, the count towards `rise` or `fall`
+	 * continues. Otherwise frequent changes of other pools would keep a backend from ever
+	 * reaching `fall`. */
 	if (memcmp(&t->rules, &old->rules, sizeof(t->rules)) != 0)
 		return;
 	t->check = old->check;
 	t->probe_duration = old->probe_duration;
+	/* hf_verification_init() decides about a probe that only verifies a changed check. */
 	if (old->verification.is_extra_probe)
 		return;
 	if (t->pool->check.through != old->pool->check.through)
@@ -137,14 +153,16 @@ static bool was_in_pool(const struct hf_health_target *old)
 	return old && (!old->member->is_removed || old->is_fallback);
 }
 
-/* Whether the target serves although its discovery source does not list it now. */
+/* Whether the target serves although its discovery source does not list it now: it is a fallback,
+ * or the source reports nothing, so that its last list is still used. */
 static bool is_used_unlisted(const struct hf_health_target *t)
 {
 	return t->member->is_removed ? t->is_fallback : t->pool_health->members->source.is_empty;
 }
 
-/* Whether the pool has a backend that was there before and can serve. If not, new backends must
- * serve at once. In a pool that does not fail open, any backend that was there before is enough. */
+/* Whether the pool has a backend that was there before the change, and can serve. If not, new
+ * backends must serve without waiting for a check. A pool that fails closed prefers to wait, so any
+ * earlier backend counts there, even one that is down. */
 static bool has_serving_old_backend(const struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_config_pool *old_pool)
 {
@@ -161,10 +179,10 @@ static bool has_serving_old_backend(const struct hf_health *h, const struct hf_p
 	return false;
 }
 
-/* Whether the i-th member must pass a check before it serves. A pool that does not fail open never
- * sends clients to an untested backend, even if a reload replaces all backends. Exempt are
- * discovered backends and those present at this node's start, which may be serving on other
- * nodes. */
+/* Whether the i-th member must pass a check even if no other backend can serve. A pool that fails
+ * closed never sends clients to an untested backend, even if a reload replaces all backends. Exempt
+ * are discovered backends and those present at this node's start, which may already be serving on
+ * other nodes. */
 static bool must_pass_first(const struct hf_health *h, const struct hf_pool_members *pool,
 			    uint32_t i)
 {
@@ -178,6 +196,7 @@ static bool is_added_at_start(const struct hf_health *h, const struct hf_config_
 {
 	if (h->is_configured || !old_pool || i >= pool->backend_count)
 		return false;
+	/* The search starts at index i, where an unchanged backend is. */
 	for (uint32_t k = 0; k < old_pool->backend_count; k++)
 		if (hf_address_equal(&old_pool->backends[(i + k) % old_pool->backend_count].address,
 				     &pool->backends[i].address))
@@ -185,8 +204,8 @@ static bool is_added_at_start(const struct hf_health *h, const struct hf_config_
 	return true;
 }
 
-/* Copies the old target's state. If the key has changed, a server that was up continues to serve,
- * and one that was down must pass a check. */
+/* Copies the old target's state. If the key has changed, a backend that was up continues to serve.
+ * One that was down must pass a check, and can no longer be a fallback. */
 static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 			   struct hf_health_target *old, struct hf_ms now)
 {
@@ -208,8 +227,9 @@ static bool has_new_address(const struct hf_config_pool *pool,
 	       hf_config_matching_backend(pool, &pool->backends[i], old_pool);
 }
 
-/* Initialises the target of a member that has joined its pool. `has_other_backend` says whether the
- * pool has another backend that can serve. */
+/* Initialises the target of a member that is new or relisted, and decides whether it must pass a
+ * check before it serves. `has_other_backend` says whether another backend of the pool can serve
+ * meanwhile. */
 static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 			       const struct hf_config_pool *old_pool, bool has_other_backend,
 			       struct hf_ms now)
@@ -265,9 +285,8 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 	return t - targets;
 }
 
-/* Withdraws "down" verdicts and votes for members without a check, which count as up. A leftover
- * verdict or vote would apply again as soon as the member gets a new check, until that has a
- * result. */
+/* Withdraws "down" verdicts, and this node's votes for them, for members without a health check,
+ * which count as up. Otherwise they would apply again as soon as the member gets a check. */
 static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
 				     struct hf_ms now)
 {
@@ -287,7 +306,8 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 	}
 }
 
-/* Records the departure of each member that the new targets no longer list. */
+/* Records the departure time of each member that was listed, and is missing or removed in the new
+ * `targets`. */
 static void record_departures(struct hf_health *h, const struct hf_health_target *targets,
 			      uint32_t count, struct hf_stamp stamp)
 {
@@ -302,8 +322,8 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 	}
 }
 
-/* Marks the first few listed targets as those that are probed to test this node's own
- * connectivity. */
+/* Selects the first few listed targets as references: this node probes them to test its own
+ * connectivity after it has lost other nodes. */
 static void select_reference_candidates(struct hf_health_target *targets, uint32_t count)
 {
 	for (uint32_t i = 0, chosen = 0; i < count && chosen < REFERENCE_CANDIDATES_MAX; i++) {
@@ -344,7 +364,9 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	return targets ? 0 : -ENOMEM;
 }
 
-/* Moves preferred backends and overrides along with the servers that the edit has renamed. */
+/* Updates the KV entries that refer to backends which the edit has renamed: the preferred backend
+ * of each active/standby pool, and overrides (operators' drains, disables and weights). Returns 0
+ * or a negative errno. */
 static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_members *members,
 				   const struct hf_config_edit *edit, struct hf_ms now)
 {
@@ -361,6 +383,7 @@ static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_memb
 	return hf_override_renames_apply(h, edit, now);
 }
 
+/* Sets the members, and rebuilds all targets. Returns 0 or a negative errno. */
 int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
 {
 	const bool is_edited = h->members && h->members->config != members->config;
@@ -388,6 +411,8 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	return err;
 }
 
+/* Sets the members from before a restart, so that hf_health_configure() detects edits made
+ * meanwhile. */
 void hf_health_restore_members(struct hf_health *h, const struct hf_all_members *members)
 {
 	h->members = members;

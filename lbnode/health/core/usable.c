@@ -1,7 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Computes the state and weight of each backend of a pool, from its health verdict and any
- * operator's override. Applies slow start, fail open, panic, backups and active/standby, as
- * usable.h describes. Stamps are tenths of a second on the cluster's clock. */
+/*
+ * Computes the state and weight of each member (backend) of a pool, in an array of struct
+ * hf_usable. The inputs are each member's verdict (the health result that the nodes agree on) and
+ * its override (an operator's drain, disable or weight). A member **serves** if it has a weight.
+ * Normally those that are up do, with these exceptions:
+ *
+ *     fail open   if all members are down, they serve anyway, unless the pool fails closed
+ *     panic       if too many went down within HF_PANIC_WINDOW, they serve anyway
+ *     backup      serves only while fewer than `min_backends` others do
+ *     one active  in an active/standby pool, only one member serves
+ *     fallback    a removed member that serves again, since no listed member is usable
+ *     half-open   down, but given a small weight to test whether it has recovered
+ *
+ * A member that is up without a weight is **spare**. A **pending** one was just added or undrained,
+ * and waits for a check. A **tentative** "down" verdict is not certain enough to end connections.
+ * Stamps are times on the cluster's clock, in tenths of a second.
+ */
 #include "lbnode/health/core/usable.h"
 
 #include <stdlib.h>
@@ -12,8 +26,9 @@
 #include "lib/cluster/maglev.h"
 
 #define SLOW_START_STEPS 10
-/* The remaining drain time of a member that its list marks as drained: it keeps its flows for as
- * long as it is listed. Half of HF_NEVER, so that adding a time does not overflow. */
+/* The remaining drain time of a member that the pool's list marks as drained: it keeps its flows
+ * for as long as it is listed. The value is half of HF_NEVER, so that adding a time does not
+ * overflow. */
 #define DRAIN_UNLIMITED HF_MS(HF_NEVER / 2)
 
 bool hf_usable_is_out_of_service(const struct hf_usable *u)
@@ -47,6 +62,7 @@ uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count,
 	return serving;
 }
 
+/* Returns the number of entries without the unused removed members, which come last. */
 uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total)
 {
 	while (total && usable[total - 1].member.is_removed && !usable[total - 1].is_fallback)
@@ -54,6 +70,7 @@ uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total)
 	return total;
 }
 
+/* Whether at most half of the members in service would be down if `extra_down` more failed. */
 bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down)
 {
 	uint32_t candidates = 0, down = extra_down;
@@ -65,6 +82,8 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 	return 2 * down <= candidates;
 }
 
+/* Whether a failed member has its connections reset, and at most one member is left whose
+ * connections are not reset. */
 bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count)
 {
 	uint32_t failed = 0, remaining = 0;
@@ -124,6 +143,8 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 {
 	uint32_t step_length = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age,
 		 steps;
+	/* The slow start begins when the verdict last changed to up, or when discovery added the
+	 * backend. An incarnation of 0 means that the verdict has never changed. */
 	const struct hf_stamp start = HF_STAMP(
 		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
 
@@ -143,7 +164,8 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 	return (weight * steps + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
-/* Sets each backend's state and reason. Returns whether any backend is up. */
+/* Sets each backend's state and reason, and returns whether any is up. Backends can be pending only
+ * if `is_another_up` is set. */
 static bool set_states(struct hf_usable *usable, uint32_t count, bool is_another_up)
 {
 	bool is_any_up = false;
@@ -161,10 +183,13 @@ static bool set_states(struct hf_usable *usable, uint32_t count, bool is_another
 	return is_any_up;
 }
 
-/* Totals over the weights that the backends which are up report in their checks. */
+/* Totals over the backends that are up, for the weights that they report in responses to health
+ * checks. */
 struct reported_sums {
-	uint64_t reported, configured; /* sums over the backends that report more than 0 */
-	bool is_any_nonzero;	       /* not all backends report 0 */
+	/* Sums of the reported and the configured weights of the backends that report more than
+	 * 0. */
+	uint64_t reported, configured;
+	bool is_any_nonzero; /* false: all backends report 0, so the reports are ignored */
 };
 
 static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_t count)
@@ -182,9 +207,10 @@ static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_
 	return sums;
 }
 
-/* Returns the backend's weight when it is fully up. Backends may report on any scale, so the
- * configured weight of one that reports nothing is converted to that scale. Otherwise, with 100
- * beside 2 and 3, it would get nearly all flows. */
+/* Returns the backend's weight when it is fully up: the operator's, or else the reported one, or
+ * else the configured one. Backends may report on any scale, so a configured weight is converted to
+ * the scale of the others' reports. Otherwise a backend with a configured 100 would get nearly all
+ * flows beside two that report 2 and 3. */
 static uint32_t compute_full_weight(const struct hf_usable *u, const struct reported_sums *sums)
 {
 	uint64_t scaled;
@@ -221,8 +247,8 @@ static int compare_stamps(const void *a, const void *b)
 	return (left > right) - (left < right);
 }
 
-/* Returns the greatest number of backends that went down within one HF_PANIC_WINDOW. Sorts
- * `since`. */
+/* Returns the greatest number of backends that went down within one HF_PANIC_WINDOW. `since` has
+ * the times at which they went down, and is sorted in place. */
 static uint32_t max_down_in_window(uint32_t *since, uint32_t count)
 {
 	uint32_t max_count = 0, first = 0;
@@ -247,7 +273,7 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 		if (hf_usable_is_out_of_service(&usable[i]) || usable[i].member.is_backup)
 			continue;
 		candidates++;
-		/* A backend that has joined and never passed a check did not "go down". */
+		/* A new backend that has never passed a check did not "go down". */
 		if (usable[i].state != HF_USABLE_DOWN ||
 		    hf_verdict_awaits_first_pass(&usable[i].verdict))
 			continue;
@@ -271,6 +297,7 @@ static enum hf_pool_state evaluate_pool_state(const struct hf_usable *usable,
 {
 	uint32_t candidates = 0, down = 0;
 
+	/* A backup that can take over is better than using backends that are down. */
 	if (pool->config->fails_closed ||
 	    (needs_backups(usable, pool) && hf_usable_count_serving(usable, pool->count, true)))
 		return HF_POOL_NORMAL;
@@ -287,7 +314,8 @@ static enum hf_pool_state evaluate_pool_state(const struct hf_usable *usable,
 enum down_evidence {
 	EVIDENCE_LOCAL_ONLY,	/* only this node, which may be cut off, finds it down */
 	EVIDENCE_CHECK_NOT_RUN, /* the check can't be run */
-	/* kube-proxy is unhealthy, but the backend serves until its rules are stale. */
+	/* The backend is a Kubernetes worker whose kube-proxy is unhealthy; its forwarding rules
+	 * may still work. */
 	EVIDENCE_PROXY_UNHEALTHY,
 	EVIDENCE_FAILED,
 	EVIDENCE_REFUSED, /* the backend refuses connections */
@@ -330,8 +358,9 @@ static bool is_tentatively_down(const struct hf_usable *u)
 	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
 }
 
-/* If no backend has a weight, uses those whose "down" verdict is only tentative. A pool without a
- * serving backend refuses packets, which would reset their connections. */
+/* If no backend has a weight, uses those whose "down" verdict is only tentative. Otherwise the pool
+ * would reject packets, and so reset the very connections that a tentative verdict must
+ * preserve. */
 static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
@@ -342,15 +371,16 @@ static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t coun
 			u->weight = u->full_weight;
 }
 
-/* Whether the backend is a candidate for the one active server. A tentative verdict does not
- * disqualify it. Without `preempt`, neither does a check that is still to come, as after the active
- * server has got another address. */
+/* Whether the backend is a candidate for the active one of an active/standby pool. A tentative
+ * "down" verdict does not disqualify it. In a pool without preemption, the preferred backend also
+ * stays a candidate while it waits for a check, as after a change of its address. */
 static bool may_be_active(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return u->weight || is_tentatively_down(u) ||
 	       (u->is_preferred && !pool->preempts && hf_usable_awaits_check(u));
 }
 
+/* Leaves a weight only to the preferred candidate, or else to the first. */
 static void select_one_active(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	const struct hf_usable *active = NULL;
@@ -366,6 +396,8 @@ static void select_one_active(struct hf_usable *usable, const struct hf_pool_mem
 			u->weight = u->full_weight;
 }
 
+/* Whether the backend has passed a check before, and the cluster now finds that its check runs and
+ * fails. */
 static bool has_really_failed(const struct hf_usable *u)
 {
 	const enum down_evidence evidence = evidence_against(u);
@@ -374,9 +406,9 @@ static bool has_really_failed(const struct hf_usable *u)
 	       !hf_verdict_awaits_first_pass(&u->verdict);
 }
 
-/* Whether a removed server that fails its check may still be finishing its connections. One that
- * shuts down gracefully may close its port or fail its check first. If its process has exited, its
- * own kernel resets the connections. */
+/* Whether a removed backend that fails its check may still be finishing its connections. One that
+ * shuts down gracefully may close its port or fail its check first. As long as its machine answers,
+ * no reset is needed: once the process has exited, its own kernel resets the connections. */
 static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	return u->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
@@ -384,18 +416,19 @@ static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_p
 }
 
 /* Whether the backend's connections must be reset. A reset can't be undone, so it needs a check
- * that has really failed. A drain does not protect the connections of a backend that is down. A
- * standby must have no connections either, or two servers would be in use. */
+ * that has really failed; then it applies even to a drained backend. */
 static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
 		return false;
+	/* In an active/standby pool, only the active backend may have connections. */
 	if (u->is_spare || u->is_replaced_primary)
 		return pool->has_one_active;
 	return has_really_failed(u) && !u->verdict.is_tentative && !may_be_finishing(u, pool);
 }
 
-/* Whether the failed check of a drained or removed backend shows that its server has stopped. */
+/* Whether the failed check of a drained or removed backend shows that it has shut down. One that
+ * still answers with an HTTP status may be finishing its flows. */
 static bool has_server_stopped(const struct hf_usable *u, const struct hf_config_pool *pool)
 {
 	const enum hf_failure failure = hf_failure_classify(u->verdict.cause);
@@ -407,9 +440,8 @@ static bool has_server_stopped(const struct hf_usable *u, const struct hf_config
 		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
 }
 
-/* Sets has_stopped. A failing HTTP status is usually not enough, since a server that shuts down
- * gracefully may still serve its flows. Nothing is marked if no backend passes the check, since the
- * check itself may then be wrong. */
+/* Sets has_stopped, which moves the UDP flows of a drained or removed backend elsewhere. Nothing is
+ * marked if no backend passes the check, since the check itself may then be wrong. */
 static void mark_stopped(struct hf_usable *usable, uint32_t count,
 			 const struct hf_config_pool *pool)
 {
@@ -421,8 +453,9 @@ static void mark_stopped(struct hf_usable *usable, uint32_t count,
 		u->has_stopped = is_any_up && has_really_failed(u) && has_server_stopped(u, pool);
 }
 
-/* Sets has_other_role. In a pool of replicas, that excuses only a single backend: if several fail
- * the check, nothing shows which of them is the primary. */
+/* Sets has_other_role for backends that are down only because they lack the pool's `role` (primary
+ * or replica). In a pool of replicas, only one backend can be the primary. If several fail the
+ * check, nothing shows which one that is, so none is marked. */
 static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	uint32_t count = 0;
@@ -447,6 +480,8 @@ static enum hf_pool_state compute_pool_weights(struct hf_usable *usable,
 	enum hf_pool_state state;
 	bool are_backups_spare;
 
+	/* First assume that some backend is up. If none is, repeat without letting any backend wait
+	 * as pending. */
 	if (!set_states(usable, pool->count, true))
 		set_states(usable, pool->count, false);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
@@ -487,6 +522,7 @@ enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
 		usable[i].member = pool->member[i];
 		usable[i].index = i;
 	}
+	/* Fallbacks are moved to the front of the array, and then count like listed members. */
 	if (pool->removed_count) {
 		set_states(usable, total, true);
 		in_use.count += hf_fallback_select(usable, pool);

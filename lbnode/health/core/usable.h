@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Decides which members (backends) of a pool serve now, and with which weights. The inputs are the
- * same on all nodes: the configuration, the verdicts (agreed health results) and operators'
- * overrides. No I/O.
+ * same on all nodes: the configuration, the verdicts (the health results that the nodes agree on)
+ * and overrides (operators' drains, disables and weights). The result is one struct hf_usable for
+ * each member. No I/O.
  *
  * backend_state.h gives each member its state. Members that are up serve. Members that are down
  * serve in two cases:
@@ -16,11 +17,11 @@
  * A **backup** is spare, and has no weight, while `min_backends` other backends serve. A backup
  * that is up is used in preference to failing open or panicking.
  *
- * If the pool's list has no usable member left, removed members may serve as fallbacks
- * (fallback.h).
+ * If the pool's list has no usable member left, members that service discovery has recently removed
+ * may serve again, as **fallbacks** (fallback.h).
  *
- * With **one active** backend, only one of those that could serve has a weight: the preferred one,
- * or else the first (active.h). The others are spare.
+ * In an **active/standby** pool, only one of the backends that could serve has a weight: the
+ * preferred one, or else the first (active.h). The others are spare.
  *
  * A backend's weight is the one that an operator has set, or else the one that it reports
  * (reported_weight.h), or else the configured one. A backend that has recovered, or that discovery
@@ -33,27 +34,32 @@
 #include "lbnode/health/core/reported_weight.h"
 #include "lib/base/time.h"
 
-#define HF_HALF_OPEN_DIVISOR 10	 /* a half-open backend gets its weight divided by this */
-#define HF_PANIC_WINDOW	     100 /* in stamps (tenths of a second) */
+/* A half-open backend (see is_half_open) gets its weight divided by this. */
+#define HF_HALF_OPEN_DIVISOR 10
+#define HF_PANIC_WINDOW	     100 /* the ten seconds of the panic rule, in tenths of a second */
 
 /* A pool member with its current state and weight, whether it serves or not. */
 struct hf_usable {
 	struct hf_pool_member member;
 	uint32_t index; /* index among the pool's members */
 	struct hf_verdict verdict;
-	/* When discovery added the backend (slow_start.c); 0: not recently. */
+	/* When discovery added the backend, which starts its slow start; 0: not recently. */
 	struct hf_stamp joined_at;
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	/* The verdict is only this node's, which may be cut off (self_isolation.h). */
+	/* Only this node finds the backend down, and this node may be cut off from the network
+	 * (self_isolation.h). */
 	bool is_local_verdict;
-	bool is_half_open; /* down, but given a small share of connections as a test (verdict.h) */
-	bool is_preferred; /* preferred as the pool's one active backend */
-	bool is_undrained; /* the backend's drain has ended, and no check has passed since */
-	bool can_be_fallback;	  /* removed, but dropped by its source only recently */
-	bool is_fallback;	  /* removed, but serving as a fallback */
-	bool was_fallback;	  /* served as a fallback in the last plan */
-	bool is_replaced_primary; /* a removed primary that a listed server has replaced */
+	/* Down, but given a small share of connections to test whether it has recovered. */
+	bool is_half_open;
+	bool is_preferred;    /* preferred as the pool's one active backend */
+	bool is_undrained;    /* the backend's drain has ended, and no check has passed since */
+	bool can_be_fallback; /* removed so recently that it may still serve as a fallback */
+	bool is_fallback;     /* removed, but serving as a fallback */
+	bool was_fallback;    /* served as a fallback when weights were last computed */
+	/* A removed member of a pool with `role: primary`, which a listed member has replaced as
+	 * the primary. */
+	bool is_replaced_primary;
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
 	uint32_t full_weight;	 /* the weight when the backend is fully up */
@@ -62,23 +68,28 @@ struct hf_usable {
 	/* Up but without a weight: a backup, a standby, or a backend that reports 0. */
 	bool is_spare;
 	bool is_reset; /* the backend's connections are reset, because it is down or a standby */
-	/* Drained or removed, and the server has stopped, so UDP flows move away. */
+	/* The backend is drained or removed, and its check shows that it has shut down. Its UDP
+	 * flows then move to other backends. */
 	bool has_stopped;
-	/* Down only because the server lacks the pool's `role`, which is not a fault. */
+	/* Down only because the backend lacks the pool's `role` (primary or replica), which is not
+	 * a fault. */
 	bool has_other_role;
 	struct hf_ms drain_left; /* while DRAINED: the time that the backend's flows have left */
 };
 
 /*
- * Sets the member, state and weights of usable[0..hf_members_total(pool)-1]. The caller must have
- * set verdict, is_local_verdict, is_half_open, override, reported, is_preferred, is_undrained,
- * joined_at, can_be_fallback, was_fallback and is_replaced_primary. `stamp` is the cluster's clock,
- * and `drain_ms` is the duration of a drain.
+ * Computes the state and weight of each member, and returns whether the pool is normal, fails open
+ * or panics. `usable` has hf_members_total(pool) entries. `stamp` is the time on the cluster's
+ * clock, and `drain_ms` is the duration of a drain.
+ *
+ * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
+ * override, reported, is_preferred, is_undrained, joined_at, can_be_fallback, was_fallback and
+ * is_replaced_primary.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *
- * Weights may change with time alone. If that happens before *next_change, *next_change is lowered
- * to the stamp at which to call this function again.
+ * During a slow start, weights change with time. *next_change is then lowered to the time at which
+ * to call this function again.
  */
 enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
 					     const struct hf_pool_members *pool, uint32_t drain_ms,
@@ -87,23 +98,23 @@ enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
 /* Returns the number of entries without the trailing removed members that are not in use. */
 uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total);
 
-/* Whether half of the pool is still up if `extra_down` more backends go down. Backends that are out
- * of service don't count. */
+/* Whether at least half of the pool would not be down if `extra_down` more backends went down.
+ * Backends that are out of service don't count. */
 bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down);
 
-/* Whether some backend's connections are reset because it is down, and at most one backend is left
- * that may have connections. A standby that is reset does not count as down: this node may not know
- * yet that it is active. */
+/* Whether a failure has left at most one backend that may have connections: at least one is down
+ * and has its connections reset, and so have all others but one. The reset of a standby does not
+ * count as a failure, because this node may just not know yet that the standby is active. */
 bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
 
 /* Whether the backend is drained, disabled or removed. */
 bool hf_usable_is_out_of_service(const struct hf_usable *usable);
 
-/* Whether the pool has no use for the backend. That is false for a spare or pending backend, which
- * has no weight either but keeps all its flows. */
+/* Whether the backend has no weight, and is neither spare nor pending. Spare and pending backends
+ * have no weight either, but keep all their flows. */
 bool hf_usable_is_unused(const struct hf_usable *usable);
 
-/* Whether the backend would be up, except that it waits for a new check. */
+/* Whether the backend was just added or undrained, and waits for a new health check. */
 bool hf_usable_awaits_check(const struct hf_usable *usable);
 
 /* Whether the backend is up, including during its slow start. */

@@ -1,7 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Encodes votes and verdicts as entries of the cluster's KV store, and counts the votes. A vote is
- * one checking node's result for a backend. The verdict is the result that all nodes use, and a
- * majority of votes flips it (verdict.h). Stamps are tenths of a second on the cluster's clock. */
+/*
+ * Encodes votes and verdicts as entries of the key-value (KV) store that all nodes replicate, and
+ * counts the votes.
+ *
+ * A backend's **verdict** is the health result that all nodes use. It is a counter, the
+ * **incarnation**: even means up, and odd means down. Up to three nodes, the **checkers**, check
+ * the backend. A checker that disagrees with the verdict publishes an opposing **vote**, and a
+ * majority of those increments the counter. The **cause** is the text of a failure. A **tentative**
+ * "down" verdict is not yet certain enough to end connections.
+ *
+ * A backend that joins a pool gets an **initial** verdict: down, with a `since` of 0. It then
+ * "awaits its first pass", and one vote brings it up. `since` stays 0 until the backend next goes
+ * down.
+ *
+ * `member_key` is a hash that identifies a backend in a pool. Stamps are times on the cluster's
+ * clock, in tenths of a second. The *_build*() functions fill `out` with an entry; those that
+ * return a bool return false if nothing needs to be published.
+ */
 #include "lbnode/health/core/verdict.h"
 
 #include <sodium.h>
@@ -16,6 +31,7 @@
 #define VERDICT_KEY_LENGTH 9
 #define VOTE_KEY_LENGTH	   17
 
+/* The cause in an initial verdict, until a check has finished. */
 static const char not_checked[] = "not checked yet";
 /* These bytes follow the cause in a tentative verdict or vote. Older releases stop reading at the
  * NUL. */
@@ -47,10 +63,12 @@ static uint64_t rendezvous_score(uint64_t node, uint64_t member_key)
 	return hash(both, sizeof(both));
 }
 
+/* Fills `out` with the nodes that have the highest scores, and returns their number. */
 uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t member_key,
 			      uint64_t out[HF_CHECKERS_MAX])
 {
-	/* The extra element receives the node that drops out. */
+	/* The best nodes so far, in descending order of score. The extra element receives the node
+	 * that drops out. */
 	uint64_t scores[HF_CHECKERS_MAX + 1], best[HF_CHECKERS_MAX + 1];
 	uint32_t found = 0;
 
@@ -88,6 +106,8 @@ static const struct hf_kv_entry *find_entry(const struct hf_kv_store *store, cha
 	return hf_kv_find(store, bytes, write_entry_key(bytes, kind, member_key, checker));
 }
 
+/* Returns the ID of the node that is itself this backend and runs its own check, or 0. That node is
+ * the author of an entry without a body. */
 uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_key)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_SELF_CHECKER, member_key, 0);
@@ -141,8 +161,9 @@ struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t memb
 	return verdict;
 }
 
-/* A half-open entry's body has a flag that is 1 while the state lasts (1 byte), and the stamp of
- * its start or end (4 bytes). */
+/* An older release publishes that a down backend is half-open: it gets a small share of connections
+ * as a test. The entry's body has a flag that is 1 while this state lasts (1 byte), and the stamp
+ * of its start or end (4 bytes). */
 bool hf_is_half_open_entry(const struct hf_kv_entry *entry)
 {
 	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_KV_HALF_OPEN &&
@@ -193,8 +214,8 @@ struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key
 	return vote;
 }
 
-/* Returns when the verdict was reached. Returns 0 for a time in the future, which comes from a
- * wrong clock. */
+/* Returns when the verdict was reached; for an initial verdict, when it was published. Returns 0
+ * for a time in the future, which comes from a wrong clock. */
 static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
 	const struct hf_stamp start = hf_verdict_awaits_first_pass(verdict)
@@ -212,6 +233,7 @@ static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_
 {
 	struct hf_vote vote = hf_vote_read(store, member_key, checker);
 
+	/* A vote was published HF_VOTE_TTL before it expires. */
 	if (vote.up != hf_verdict_is_up(verdict) &&
 	    vote.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_VOTE_TTL)
 		vote.exists = false;
@@ -253,7 +275,8 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 {
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
-	/* Older releases count outdated opposing votes, so such a vote is withdrawn too. */
+	/* A checker that agrees with the verdict must also withdraw an opposing vote that is older
+	 * than the verdict, because older releases still count it. */
 	struct hf_vote own_vote =
 		disagrees ? read_current_vote(store, member_key, self, &verdict, stamp)
 			  : hf_vote_read(store, member_key, self);
@@ -267,6 +290,8 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
 	out->body[0] = up;
+	/* `disagrees` is the offset of the cause: 1, after the up/down byte, or 0 for the empty
+	 * body that withdraws a vote. */
 	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), disagrees,
 		     up || !disagrees ? "" : cause);
 	return true;
@@ -277,6 +302,8 @@ static bool is_same_failure(const char *a, const char *b)
 	return hf_failure_classify(a) == hf_failure_classify(b);
 }
 
+/* Builds a "down" vote that proposes a new cause for a "down" verdict. That is needed if this node
+ * sees another kind of failure than the verdict, or than its own previous vote. */
 bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			    uint64_t member_key, uint64_t self, const char *cause,
 			    struct hf_stamp stamp, uint64_t version)
@@ -295,6 +322,8 @@ bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_sto
 	return true;
 }
 
+/* Whether a majority votes for the kind of failure in `cause`, while the verdict has another
+ * kind. */
 bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_key,
 			       const uint64_t *checkers, uint32_t count, const char *cause)
 {
@@ -311,8 +340,8 @@ bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_
 	return 2 * same_cause_votes > count;
 }
 
-/* Returns the verdict's TTL. It is short for a backend that has only joined and is up, because that
- * fact matters only until all nodes know the backend. */
+/* Returns the verdict's TTL. It is short for a new backend that has come up and stayed up: a
+ * missing verdict means up too, so the entry is needed only until all nodes know the backend. */
 static uint32_t verdict_ttl(const struct hf_verdict *verdict)
 {
 	return verdict->since.tenths || !hf_verdict_is_up(verdict) ? HF_VERDICT_TTL
@@ -342,6 +371,8 @@ static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t member_ke
 		hf_health_kv_mark_tentative(out);
 }
 
+/* Counts the checkers' votes, and builds the opposite verdict if they overturn the current one.
+ * Otherwise rebuilds the current one if it is due for a refresh. */
 bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				 uint64_t member_key, const uint64_t *checkers, uint32_t count,
 				 bool is_tentative, struct hf_stamp stamp)
@@ -363,6 +394,8 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 		is_tentative |= vote[i].is_tentative;
 	}
 	flips = 2 * opposing_votes > count || (awaits_first_pass && opposing_votes);
+	/* No refresh is needed if there is no entry, if the entry is meant to expire, or if it is
+	 * recent. */
 	if (!flips && (!verdict.incarnation || verdict_ttl(&verdict) == HF_JOINED_VERDICT_TTL ||
 		       verdict.expires.tenths > stamp.tenths + HF_VERDICT_TTL - HF_VERDICT_REFRESH))
 		return false;
@@ -375,6 +408,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 	return true;
 }
 
+/* Rebuilds a "down" verdict as final (not tentative), and with this cause. */
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 				uint64_t member_key, const char *cause, struct hf_stamp stamp)
 {
@@ -395,6 +429,7 @@ bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_s
 	return verdict->expires.tenths && published_at(verdict).tenths >= since.tenths;
 }
 
+/* Returns an initial verdict, with the next odd incarnation after that of `old`. */
 struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = {
@@ -450,6 +485,8 @@ bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv
 	return true;
 }
 
+/* Rebuilds the verdict on a backend that is gone, so that it expires within seconds and frees its
+ * space in the store. */
 bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			       uint64_t member_key, struct hf_stamp stamp)
 {
@@ -464,6 +501,7 @@ bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_
 	return true;
 }
 
+/* Rebuilds the verdict after the clock has jumped from `from` to `to`, so that it keeps its age. */
 bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			      uint64_t member_key, struct hf_stamp from, struct hf_stamp to)
 {

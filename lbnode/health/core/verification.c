@@ -1,24 +1,32 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Verifies that a health check which a reload has added or changed passes on this node. A canary
- * (the first node to try a new configuration) needs that result. It may not be among the nodes that
- * check the backend, those nodes may still have the old check, and the next regular probe may be a
- * whole interval away.
+ * Verifies that a health check passes on this node, after a configuration reload has added or
+ * changed it. A canary (the first node to try a new configuration) needs that result quickly, and
+ * regular probes can't provide it: each backend is checked by only a few nodes, those may still
+ * have the old check, and their next probe may be a whole interval away.
  *
- * So the node makes **extra probes** until one passes. They affect no vote or verdict, and yield to
- * regular probes, so `fall`, `rise` and the interval keep their meaning.
+ * So the node makes **extra probes** of the target (the checked backend) until one passes. They
+ * don't affect whether the backend is up, and they yield to regular probes, so `fall`, `rise` and
+ * the interval keep their meaning.
+ *
+ * A check that only the backend's own machine can run (hf_health_probes_host_only()) is not
+ * verified by other nodes.
  */
 #include <stdio.h>
 
 #include "lbnode/health/core/internal.h"
 #include "lib/config/digest.h"
 
-#define FIRST_PROBE_SPREAD_MS 1000  /* the first probes are spread over this time */
-#define RETRY_INTERVAL_MS     1000  /* wait after a failure */
-#define RETRY_DURATION_MS     20000 /* as long as a canary waits */
-/* Members that appear this soon after a reload may be due to it. */
+#define FIRST_PROBE_SPREAD_MS 1000 /* the first probes are spread over this time */
+#define RETRY_INTERVAL_MS     1000 /* wait after a failure */
+/* How long failures are retried: as long as a canary waits for the result. */
+#define RETRY_DURATION_MS 20000
+/* A backend that appears this soon after a reload is verified too, since the reload may have
+ * changed how backends are discovered. */
 #define DISCOVERY_LAG_MS 30000
 
+/* Returns a hash of all settings that decide whether a probe of the target passes. It is never
+ * 0. */
 uint64_t hf_health_check_digest(const struct hf_health_target *t)
 {
 	const uint64_t settings = hf_config_check_digest(&t->pool->check);
@@ -28,6 +36,8 @@ uint64_t hf_health_check_digest(const struct hf_health_target *t)
 	return (settings ^ t->key ^ others) ?: 1;
 }
 
+/* Continues the verification of `old`, the same backend's previous target, if the check is
+ * unchanged. Otherwise starts a new one if there was a recent reload. `old` may be NULL. */
 void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 			  struct hf_health_target *old, struct hf_ms now)
 {
@@ -38,6 +48,7 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 		return;
 	if (old && !t->is_relisted && hf_health_check_digest(old) == hf_health_check_digest(t)) {
 		t->verification = old->verification;
+		/* Take over the running extra probe. A probe_id of 0 means that none is running. */
 		if (old->probe_id && old->verification.is_extra_probe) {
 			t->probe_id = old->probe_id;
 			t->probe_deadline = old->probe_deadline;
@@ -45,6 +56,8 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 			old->probe_id = 0;
 		}
 	} else if (is_after_reload) {
+		/* The key, a hash, serves as jitter. A probe that is already running uses the old
+		 * check, so its result is stale. */
 		t->verification = (struct hf_verification){
 			.state = HF_VERIFICATION_PENDING,
 			.next_probe = HF_MS(now.ms + t->key % FIRST_PROBE_SPREAD_MS),
@@ -54,6 +67,7 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 	}
 }
 
+/* Returns when the next extra probe is due, or HF_NEVER. */
 struct hf_ms hf_verification_next_probe(const struct hf_health_target *t)
 {
 	const struct hf_verification *v = &t->verification;
@@ -68,7 +82,8 @@ struct hf_ms hf_verification_next_probe(const struct hf_health_target *t)
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	t->verification.next_probe.ms = now.ms + RETRY_INTERVAL_MS;
-	hf_schedule_wake_at(h, now); /* another extra probe may be waiting for this one to finish */
+	/* Another target's extra probe may be waiting for this one to finish. */
+	hf_schedule_wake_at(h, now);
 }
 
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,

@@ -1,8 +1,25 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides which backends (targets) this node checks, and when it publishes a vote or a verdict in
- * the cluster's KV store. Up to three nodes, the checkers, check each target. A vote is one
- * checker's result, and the verdict is the majority's, which all nodes use (verdict.h). A node
- * withholds a "down" vote while it may itself be cut off from the network (self_isolation.h). */
+/*
+ * Decides which backends this node checks, and when it publishes a vote or a verdict in the
+ * key-value (KV) store that all nodes replicate.
+ *
+ * A **target** is a backend with a health check, and a **probe** is a single check of it. Up to
+ * three nodes, the **checkers**, probe each target; `t->check` is this node's own result. A checker
+ * that disagrees with the **verdict** (up or down), which all nodes use, publishes a **vote**. A
+ * majority changes the verdict, and increments its `incarnation` (verdict.h).
+ *
+ * A node that has lost its network must not blame the backends. It is **cut off** if it has lost
+ * other nodes and no backend has answered since; `isolation.nodes_before_loss` is then not 0. It
+ * **withholds** "down" votes until an answer confirms its connectivity, and probes a few more
+ * backends, as **references**, to get one (self_isolation.h).
+ *
+ * A **silent** target gives no answer at all. It is **confirmed** down only after the pool's
+ * `failover_delay`; until then its verdict is **tentative**, and resets no connections.
+ *
+ * A machine can be both a node and a backend. With `through: local`, only that machine can run its
+ * check. syncd is the cluster daemon, which reports the nodes that are present. The callback
+ * on_change() makes lbnode compute the weights of backends again.
+ */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -11,7 +28,8 @@
 #include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
 
-/* How soon a new checker probes a backend that has not passed a check since it joined. */
+/* A checker that starts checking a new backend, which has never passed, sends its first probe
+ * within this time. */
 #define FIRST_PROBE_SPREAD_MS 1000
 
 /* Whether the target is this machine, and only this machine can run its check. */
@@ -20,15 +38,15 @@ static bool is_self_checked(const struct hf_health_target *t)
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_local;
 }
 
-/* Triggers a new plan if this node's own checks have the target down. Call it before that result is
- * discarded, since the current plan may depend on it. */
+/* Calls on_change() if the target is down by this node's own checks. Call it before that result is
+ * discarded, since the current weights may depend on it. */
 static void notify_if_locally_down(struct hf_health *h, const struct hf_health_target *t)
 {
 	if (t->is_checked_here && !hf_rise_fall_is_up(&t->check))
 		h->callbacks.on_change(h->context);
 }
 
-/* Starts checking a target, in the state that the cluster has agreed on. */
+/* Starts or restarts checking a target. This node's own result starts out equal to the verdict. */
 static void start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key), restored;
@@ -36,10 +54,13 @@ static void start_checking(struct hf_health *h, struct hf_health_target *t, stru
 	notify_if_locally_down(h, t);
 	hf_rise_fall_init(&t->check, &t->rules, hf_verdict_is_up(&verdict), now,
 			  hf_health_random(h));
+	/* The backend was down before this node restarted, so one failure is enough. */
 	if (hf_restore_was_down(h, t, &restored))
 		hf_rise_fall_arm_fall(&t->check, &t->rules, now);
 	if (hf_verdict_awaits_first_pass(&verdict))
 		t->check.next_probe.ms = now.ms + hf_health_random(h) % FIRST_PROBE_SPREAD_MS;
+	/* Probe at once if the result is urgent: the backend's node was just lost, the backend was
+	 * just added or undrained, or no other node can check it. */
 	if (now.ms < t->fast_fail_until.ms || now.ms < t->fast_retry_until.ms ||
 	    is_self_checked(t) || hf_verdict_awaits_first_result(&verdict))
 		t->check.next_probe = now;
@@ -57,9 +78,9 @@ static void stop_checking(struct hf_health *h, struct hf_health_target *t)
 	t->is_checked_here = false;
 }
 
-/* Handles a new "up" verdict while this node's check fails. If the backend has just joined, probes
- * again before voting. One checker is enough to bring such a backend in, but the others are a
- * majority, so their earlier failures must not take it out again. */
+/* Handles a new "up" verdict while this node's check fails. A new backend (`since` is 0) comes up
+ * as soon as one checker sees it pass. The other checkers are a majority, and their earlier
+ * failures must not take it down again. So this node probes again before it votes. */
 static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_target *t,
 				     const struct hf_verdict *verdict, struct hf_ms now)
 {
@@ -72,9 +93,9 @@ static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_targe
 	hf_schedule_wake_at(h, now);
 }
 
-/* Aligns this node's check state with the verdict. If other checkers have found the backend up,
- * this node agrees, unless it has seen a failure since its last success. In that case it may merely
- * be slower, and gets time to probe again. */
+/* Aligns this node's own result with the verdict. If the verdict is up and this node has the
+ * backend down, it adopts the verdict, unless its last probe has failed. In that case it may merely
+ * be slower than the others, and gets time to probe again. */
 static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
@@ -85,17 +106,17 @@ static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, 
 		else if (t->incarnation != verdict.incarnation)
 			recheck_after_up_verdict(h, t, &verdict, now);
 	}
-	/* Only a passed check may contradict a "down" verdict; the initial assumption that a
-	 * backend is up may not. If the other nodes have found this very host dead, its check must
-	 * pass again. */
+	/* This node must not contradict a "down" verdict before one of its probes has passed. If
+	 * the backend is this very machine, and other nodes have newly declared it down, a probe
+	 * must pass again. */
 	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
 	    (!t->has_passed || (is_self_checked(t) && t->incarnation != verdict.incarnation)))
 		start_checking(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
-/* Schedules another evaluation of withheld votes, for when syncd would have reported any lost
- * nodes. */
+/* Schedules another evaluation of withheld votes, for the time by which syncd would have reported
+ * any lost nodes. */
 static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_since,
 				     struct hf_ms now)
 {
@@ -106,10 +127,15 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 	hf_schedule_wake_at(h, h->withheld_deadline);
 }
 
-/* Whether this node probes the target without being one of its checkers. If all backends that it
- * checks are dead, none can confirm that its network works (self_isolation.h). So after losing
- * other nodes it probes a few more as references, until one answers. It also probes references in a
- * pool with a silent server (pool_silence.c), and any backend that is pending. */
+/*
+ * Whether this node probes the target although it is not one of its checkers. There are three
+ * cases:
+ *
+ *  - This node has lost other nodes, and needs any backend's answer to confirm that its network
+ *    works. The backends that it normally checks may all be dead.
+ *  - Another backend of the pool is silent, and this one is probed for comparison (pool_silence.c).
+ *  - The target was just added or undrained, and each node waits for it to pass (pending.c).
+ */
 static bool needs_probe_as_non_checker(const struct hf_health *h, const struct hf_health_target *t,
 				       struct hf_ms now)
 {
@@ -134,6 +160,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 	return hf_checkers_select(h, t->key, checkers);
 }
 
+/* Tells the other nodes that this machine is the backend, and checks itself. */
 static void publish_self_checker(struct hf_health *h, const struct hf_health_target *t,
 				 struct hf_ms now)
 {
@@ -146,9 +173,10 @@ static void publish_self_checker(struct hf_health *h, const struct hf_health_tar
 	hf_health_publish(h, buf.entry, now);
 }
 
-/* Whether this node has confirmed the target as down, and another checker, which was sure of its
- * connectivity, also votes "down". A standby that is a node may be unable to confirm its own
- * connectivity: no other backend is left, and a third node has the clients. */
+/* Whether this node has confirmed the target as down, and another checker already votes "down".
+ * That checker was sure of its own connectivity, so this node need not be. A node that is itself
+ * the standby backend may have no other way to know: no other backend is left to answer, and
+ * clients arrive at a third node. */
 static bool is_confirmed_by_other_checker(const struct hf_health *h,
 					  const struct hf_health_target *t)
 {
@@ -165,28 +193,35 @@ static bool is_confirmed_by_other_checker(const struct hf_health *h,
 	return false;
 }
 
+/* Returns why this node does not yet vote that the target is down, or HF_NOT_WITHHELD (0). */
 enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 						  const struct hf_health_target *t,
 						  struct hf_ms now)
 {
 	if (hf_rise_fall_is_up(&t->check))
 		return HF_NOT_WITHHELD;
+	/* The failures so far may be due to this node's network; see
+	 * hf_voting_require_recheck(). */
 	if (t->recheck_until.ms)
 		return HF_WITHHELD_FOR_RECHECK;
 	if (t->pool->has_one_active && hf_failover_delay_is_running(t))
 		return HF_WITHHELD_FOR_FAILOVER_DELAY;
 	if (is_confirmed_by_other_checker(h, t))
 		return HF_NOT_WITHHELD;
+	/* The backend may still be serving on the other side of a partition (split_brain.c). */
 	if (t->awaits_clients)
 		return HF_WITHHELD_FOR_CLIENTS;
 	if (is_self_checked(t) ||
 	    !hf_self_isolation_must_wait(&h->isolation, t->check.failing_since, now))
 		return HF_NOT_WITHHELD;
+	/* FOR_GOSSIP: no loss of nodes is known, but syncd may be about to report one. */
 	return hf_self_isolation_may_be_cut_off(&h->isolation, t->check.failing_since)
 		       ? HF_WITHHELD_FOR_CONNECTIVITY
 		       : HF_WITHHELD_FOR_GOSSIP;
 }
 
+/* Publishes this node's vote if it differs from the verdict. For a new backend, also publishes the
+ * cause of its first failure. */
 static void publish_vote(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -207,7 +242,8 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 	}
 }
 
-/* Whether a backend that fails its check with this cause is still alive. */
+/* Whether a backend that fails its check with this cause is still alive: it merely has another role
+ * (such as replica instead of primary), or only its kube-proxy is unhealthy. */
 static bool is_alive_despite_failure(const char *cause, const struct hf_config_pool *pool)
 {
 	return hf_failure_indicates_other_role(cause, pool) ||
@@ -220,9 +256,10 @@ static bool is_confirmed_down(const struct hf_health_target *t)
 	       !hf_pool_silence_is_suspected(t);
 }
 
-/* Whether this node knows more about a backend that is down than the verdict says. Either it has
- * confirmed a tentative verdict, or the backend has died or come back to life since. Only the first
- * checker reports the latter, so that two checkers can't contradict each other forever. */
+/* Whether this node should publish a "down" verdict again, with its own cause. It does so if it has
+ * confirmed a tentative verdict. It also does so if the backend has changed between dead and alive
+ * but failing. Only the first checker reports that change, so that two checkers can't contradict
+ * each other forever. */
 static bool should_update_down_verdict(const struct hf_health *h, const struct hf_health_target *t,
 				       bool is_first_checker)
 {
@@ -249,7 +286,7 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 			   const uint64_t *checkers, uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	/* With one active server, a verdict need not be tentative, since the votes have already
+	/* In an active/standby pool a verdict need not be tentative, since the votes have already
 	 * waited for `failover_delay`. */
 	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
 	struct hf_health_kv_buf buf;
@@ -262,9 +299,10 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 		publish_verdict(h, t, &buf.entry, now);
 }
 
-/* Votes on a new cause for a drained or removed backend that is down. A server that shuts down
- * first fails its check, and later stops answering. Pools in which a failure may be normal are left
- * to should_update_down_verdict(). */
+/* Votes on a new cause for a drained or removed backend that is down. The cause decides whether its
+ * flows stay: a backend that shuts down first fails its check but still answers, and later stops
+ * answering. Pools in which a live backend may fail its check (by its role, or its lbhost agent)
+ * are left to should_update_down_verdict(). */
 static void revise_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
 			 uint32_t count, struct hf_ms now)
 {
@@ -284,8 +322,9 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 		publish_verdict(h, t, &buf.entry, now);
 }
 
-/* Returns whether the target is removed, and no node needs it any more. Its checks then stop and
- * its verdict expires soon; otherwise servers that come and go would fill the KV store. */
+/* Returns whether the target was removed from its pool, and no node needs it any more. Its checks
+ * then stop and its verdict expires soon; otherwise backends that come and go would fill the KV
+ * store. */
 static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const bool was_unneeded = t->is_unneeded;
@@ -323,7 +362,8 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	should_check = is_checker || needs_probe_as_non_checker(h, t, now);
 	if (should_check && !t->is_checked_here)
 		start_checking(h, t, now);
-	/* Probe a reference at once, since withheld failures may be waiting for its answer. */
+	/* A node that starts checking without being a checker probes at once, since a withheld vote
+	 * or a new backend is waiting for the answer. */
 	if (should_check && !t->is_checked_here && !is_checker) {
 		t->check.next_probe = now;
 		hf_schedule_wake_at(h, now);
@@ -366,6 +406,7 @@ void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct h
 		    hf_verdict_build_redated(&redated[count], h->store, t->key, from, to))
 			count++;
 	}
+	/* The redated entries were built first, since this call may remove the old ones. */
 	hf_kv_expire(h->store, to);
 	for (uint32_t i = 0; i < count; i++)
 		hf_health_put_and_send(h, &redated[i].entry);
@@ -395,6 +436,7 @@ static void on_node_count_change(struct hf_health *h, struct hf_ms now)
 	hf_voting_update_all(h, now);
 }
 
+/* Makes this node the only checker of all targets, because syncd is away or reports no nodes. */
 void hf_voting_set_alone(struct hf_health *h, struct hf_ms now)
 {
 	h->alone_at.ms = HF_NEVER;
@@ -415,9 +457,9 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 		hf_voting_set_alone(h, now);
 }
 
-/* Restarts the check of a silent target whose node is back, since the silence may have been a
- * partition. If this node was cut off itself, discard_failures_since() handles all targets together
- * instead. */
+/* Restarts the check of a silent target when the node on the same machine is back, since the
+ * silence may have been a partition. If this node was cut off itself, discard_failures_since()
+ * handles all targets together instead. */
 static void discard_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
@@ -428,8 +470,9 @@ static void discard_silence(struct hf_health *h, struct hf_health_target *t, str
 	t->check.next_probe = now;
 }
 
-/* If the node has gone, a few other backends are also probed at once, because a failure counts only
- * when this node's connectivity is confirmed. */
+/* Handles the loss or return of the node at `host`, for backends on the same machine. After a loss,
+ * the references are probed at once too: the backend's failure counts only when another answer has
+ * confirmed this node's connectivity. */
 void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now)
 {
@@ -449,6 +492,7 @@ void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *ho
 			h->targets[i].check.next_probe = now;
 }
 
+/* Sets whether the target with this index is this machine. */
 void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_local, struct hf_ms now)
 {
 	struct hf_health_target *t = &h->targets[target];
@@ -472,8 +516,9 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
 }
 
-/* Discounts the target's failures so far. If they have marked it down, new connections still avoid
- * it, but this node votes "down" only if it still fails after `wait_ms`. */
+/* Requires new evidence that the target is down. This node withholds its "down" vote until a probe
+ * fails `wait_ms` from now, or later. If it has already marked the target down, its new connections
+ * still avoid the target. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now)
 {
@@ -483,8 +528,9 @@ void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, 
 	hf_schedule_wake_at(h, now);
 }
 
-/* Records a packet from another host. If that ends this node's isolation, silent targets must fail
- * again before they count. */
+/* Records a packet from another host; `is_neighbour` means a reply to a probe of a host on this
+ * link. If this node has received nothing at all until now, silent targets must fail again before
+ * they count. */
 static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
 	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
@@ -524,9 +570,9 @@ void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 }
 
 /* Requires a recheck of all failing targets, once clients' packets show that this node is no longer
- * cut off. Unlike after a backend's answer, the targets are not reset to up. A node that has just
- * lost its peer gets clients as soon as it has the VIP, and must not send them to that peer
- * again. */
+ * cut off. Unlike discard_failures_since(), this does not reset the targets to up. A node that
+ * takes over the VIP from a dead peer gets clients at once, and must not send them to the backend
+ * on that peer. */
 static void recheck_failures(struct hf_health *h, struct hf_ms now)
 {
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
@@ -539,6 +585,8 @@ static void recheck_failures(struct hf_health *h, struct hf_ms now)
 	}
 }
 
+/* Records that clients' packets have arrived. If this node is itself a backend, they confirm its
+ * connectivity as a backend's answer would, since no other backend may be left. */
 void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf_ms now)
 {
 	bool was_cut_off;
@@ -565,6 +613,8 @@ void hf_health_set_syncd_connected(struct hf_health *h, bool connected, struct h
 	hf_schedule_wake_at(h, h->alone_at);
 }
 
+/* Publishes the weight that a backend has reported in a check, if this node is the one checker that
+ * does so. */
 void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 				  struct hf_reported_weight weight, struct hf_ms now)
 {

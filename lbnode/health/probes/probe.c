@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Starts, cancels and completes probes (single health checks of a backend). Opens a probe's socket,
- * and dispatches to the code for its type of check. */
+ * and dispatches to its **kind**: the table of functions for its type of check. The prober holds
+ * the state that all probes share. If it has a `program`, the kinds that parse backends' answers
+ * run in that program, as an unprivileged child process. */
 #include "lbnode/health/probes/probe.h"
 
 #include <errno.h>
@@ -55,6 +57,8 @@ static const struct hf_probe_kind *kind_of(enum hf_config_check_type type)
 	return &hf_probe_tcp;
 }
 
+/* Sets the mark that sends a socket's packets through a backend's tunnel; 0 means no tunnel. The
+ * special TTL lets the backend distinguish checks from clients. */
 int hf_probe_mark_socket(int fd, uint32_t mark)
 {
 	/* This MSS fits into any network's MTU with any tunnel's header. UDP sockets reject the
@@ -107,6 +111,7 @@ struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done_fn done, void *context)
 {
+	/* The lbhost kind sends nothing, and only reports a result that is already known. */
 	const struct hf_probe_kind *kind =
 		target->known_failure ? &hf_probe_lbhost : kind_of(target->check->type);
 	int fd = kind->socket_type ? open_probe_socket(target, kind->socket_type) : -1,
@@ -115,6 +120,7 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 
 	if (kind->socket_type && fd < 0)
 		return NULL;
+	/* The kind takes the socket away. A duplicate lets hf_probe_cancel() read the TCP state. */
 	if (kind->reads_answers && kind->socket_type == SOCK_STREAM)
 		socket_copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (prober->program && kind->reads_answers)
@@ -134,6 +140,8 @@ static void end_probe(struct hf_probe *probe)
 	probe->kind->end(probe);
 }
 
+/* Ends the probe without a result. Returns how far it had got, to explain a timeout: whether its
+ * TCP connection was established, and what its command has printed. */
 struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe)
 {
 	struct hf_probe_progress progress = { .output = "" };
@@ -154,6 +162,7 @@ void hf_probe_complete(struct hf_probe *probe, bool passed, const char *cause)
 	end_probe(probe);
 }
 
+/* Whether an errno is this node's own fault, and so says nothing about the backend. */
 bool hf_probe_is_local_error(int err)
 {
 	return err == EADDRNOTAVAIL || err == EAGAIN || err == ENOBUFS || err == ENOMEM ||

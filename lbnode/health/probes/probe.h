@@ -17,8 +17,8 @@
 #include "lib/config/config.h"
 
 /* The destination of a probe. This struct, and all that it points to, must stay valid until the
- * probe has its result or is cancelled. A prober with a `program` needs them only to start the
- * probe. */
+ * probe has its result or is cancelled. The exception is a probe that runs in the unprivileged
+ * process (hf_prober_new()), which gets a copy. */
 struct hf_probe_target {
 	const struct hf_config_check *check;
 	const char *pool, *backend; /* names, passed to check commands */
@@ -28,7 +28,9 @@ struct hf_probe_target {
 	/* For probes through a tunnel: */
 	uint32_t mark;		      /* socket mark that selects the tunnel; 0: no tunnel */
 	const struct hf_address *vip; /* the packets' destination inside the tunnel */
-	const char *known_failure; /* a static cause with which the probe fails at once, or NULL */
+	/* If not NULL, nothing is sent, and the probe fails at once with this static text as its
+	 * cause. */
+	const char *known_failure;
 };
 
 /* Receives a probe's result. It is called once, and never from within hf_probe_start(). `cause`
@@ -41,9 +43,10 @@ typedef void (*hf_probe_done_fn)(void *context, bool passed, const char *cause,
 struct hf_prober; /* state shared by all probes of an event loop */
 struct hf_probe;
 
-/* Creates a prober. `program`, which must call hf_prober_main(), is run as an unprivileged process
- * that reads the backends' answers (prober_process.h). If it is NULL, this process reads them.
- * Returns NULL if out of memory. The caller frees the result with hf_prober_delete(). */
+/* Creates a prober. Backends' answers are untrusted, so they are parsed in an unprivileged child
+ * process (prober_process.h). `program` is the path of its executable, which must call
+ * hf_prober_main(). If `program` is NULL, this process parses the answers. Returns NULL if out of
+ * memory. The caller frees the result with hf_prober_delete(). */
 struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *program);
 /* Frees the prober. All probes must have ended. The event loop must then run until all handles are
  * closed. */
@@ -54,17 +57,17 @@ void hf_prober_delete(struct hf_prober *prober);
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done_fn done, void *context);
 
-/* Makes a socket send through the tunnel that `mark` selects, with a TTL by which backends can
- * distinguish checks from clients. Does nothing if `mark` is 0. Returns the same as
- * setsockopt(2). */
+/* Sets the socket mark that sends a socket's packets through a backend's tunnel. Also sets a
+ * special TTL, by which backends distinguish checks from clients. Does nothing if `mark` is 0.
+ * Returns the same as setsockopt(2). */
 int hf_probe_mark_socket(int fd, uint32_t mark);
 
 /* Cancels a running probe, without a call of done(). Returns how far it had got. */
 struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe);
 
-/* Calls on_flushed(), possibly at once, when the results of all answers that have arrived so far
- * are delivered. No probe may be timed out before that, since the unprivileged process may not have
- * been scheduled lately. Only one flush may be outstanding. */
+/* Delivers the results of all answers that have arrived so far, and then calls on_flushed(),
+ * possibly at once. Flush before timing out any probe: the child process may have had no CPU time
+ * to read the answer. Only one flush can be outstanding. */
 void hf_prober_flush(struct hf_prober *prober, void (*on_flushed)(void *context), void *context);
 
 #endif

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A health check that runs an operator's program; it passes if the program exits with 0.
- * Environment variables say which backend to check. On a timeout, the program is killed together
- * with all processes that it has started. */
+/* A health check (probe) that runs an operator's program; it passes if the program exits with 0.
+ * Environment variables say which backend to check. The program runs under a **supervisor**, a
+ * forked process that writes its output and exit status to shared memory. On a timeout, the
+ * supervisor kills the program together with all processes that it has started. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -39,7 +40,9 @@ static void report_command_result(struct command_probe *c)
 		hf_probe_complete(
 			&c->probe, false,
 			HF_FORMAT(HF_CAUSE_UNABLE " %s: %s", c->program, strerror(r->error)));
-	else if (!r->has_ended) /* the supervisor was killed, so the probe is lost */
+	/* The supervisor was killed. A NULL cause means that the probe is lost, and does not count
+	 * against the backend. */
+	else if (!r->has_ended)
 		hf_probe_complete(&c->probe, false, NULL);
 	else
 		hf_probe_complete(
@@ -98,6 +101,7 @@ static struct hf_probe *start_command(struct hf_prober *prober,
 	return &c->probe;
 }
 
+/* Cancels the command if it still runs. on_supervisor_ended() frees the probe later. */
 static void end_command(struct hf_probe *probe)
 {
 	struct command_probe *c = (struct command_probe *)probe;

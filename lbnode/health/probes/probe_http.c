@@ -25,7 +25,7 @@ struct http_probe {
 	struct hf_probe probe;
 	struct hf_curl_loop *curl;
 	CURL *easy;
-	int socket; /* -1: libcurl owns the socket */
+	int socket; /* the probe's socket; -1 once libcurl has taken it over */
 	struct curl_slist *connect_to;
 	/* The body's first HF_PROBE_ANSWER_MAX bytes; NULL if the check expects no text. */
 	char *body;
@@ -35,13 +35,15 @@ struct http_probe {
 	size_t discarded;	  /* bytes discarded since the result was reported */
 	uv_timer_t discard_timer; /* limits the time for reading the rest of the response */
 	LIST_ENTRY(http_probe) link;
+	/* The response's weight header and Transfer-Encoding header, and how often each has
+	 * occurred. */
 	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
 };
 
-/* Whether the response is complete. A response without a length or chunks ends when its connection
- * does. That end may be a reset, if the server has not read the request, as with a script under
- * inetd. */
+/* Whether the response is complete. A response with neither a length nor chunks ends with its
+ * connection, so a receive error after some of the body also counts as its end. A server resets the
+ * connection if it has not read the request, as a script under inetd may do. */
 static bool is_complete(const struct http_probe *h, CURLcode result)
 {
 	curl_off_t length = -1;
@@ -76,6 +78,7 @@ static bool check_response(const struct http_probe *h, CURLcode result, char *ca
 		snprintf(cause, size, HF_CAUSE_STATUS " %ld", status);
 		return false;
 	}
+	/* The cause is written in advance, and used only if the body lacks the text. */
 	snprintf(cause, size, HF_CAUSE_BODY "%s",
 		 h->body_length < HF_PROBE_ANSWER_MAX ? "" : "; only its first 64 KiB are read");
 	return !check->body || memmem(h->body, h->body_length, check->body, strlen(check->body));
@@ -86,8 +89,8 @@ static void report_response(struct http_probe *h, CURLcode result)
 	char cause[CURL_ERROR_SIZE];
 	const bool passed = check_response(h, result, cause, sizeof(cause));
 
-	/* Only a single weight header counts. Two either contradict each other or form a list,
-	 * which is not a weight. */
+	/* A backend can report its own weight in a header. That counts only if the header occurs
+	 * once: two would either contradict each other or form a list. */
 	if (passed && h->probe.target->check->reads_weight && h->weight.count == 1)
 		h->probe.weight = hf_reported_weight_parse(h->weight.value);
 	hf_probe_complete(&h->probe, passed, cause);
@@ -112,7 +115,8 @@ static void on_discard_timeout(uv_timer_t *timer)
 	close_http(timer->data);
 }
 
-/* Reports the result before the response has ended. The probe's target is invalid afterwards. */
+/* Reports the result before the response has ended, and starts to discard the rest. The caller may
+ * free h->probe.target as soon as it has the result, so it must not be used afterwards. */
 static void report_early(struct http_probe *h)
 {
 	h->is_reported = true;
@@ -132,8 +136,8 @@ static void on_transfer_done(CURL *easy, CURLcode result)
 		report_response(h, result);
 }
 
-/* libcurl's callback for body data. There is a body because probes use GET, since some servers
- * don't support HEAD. Returning 0 aborts the transfer. */
+/* libcurl's callback for body data. Even a check that ignores the body gets one: probes use GET,
+ * since some servers don't support HEAD. Returning 0 aborts the transfer. */
 static size_t on_body_data(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http_probe *h = context;
@@ -163,6 +167,8 @@ static size_t on_header_line(char *bytes, size_t size, size_t count, void *conte
 	hf_curl_field_read(&h->weight, HF_WEIGHT_HEADER, bytes, size * count);
 	hf_curl_field_read(&h->encoding, "Transfer-Encoding", bytes, size * count);
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
+	/* If the check expects no text in the body, the result is known at the end of the
+	 * header. */
 	if (!h->body && !h->is_reported && status >= 200 && (bytes[0] == '\r' || bytes[0] == '\n'))
 		report_early(h);
 	return h->header_length <= HF_PROBE_ANSWER_MAX ? size * count : 0;
@@ -200,10 +206,13 @@ static bool set_target(struct http_probe *h, const struct hf_probe_target *t)
 	char url[2048], port[16];
 	const char *host = check->host ? check->host : name, *bracket;
 
+	/* Without a configured host, the URL has the VIP of a tunnelled probe, or else the
+	 * address. */
 	format_url_host(t->vip ? t->vip : &t->address, name);
 	bracket = strrchr(host, ']');
 	format_url_host(&t->address, address);
 	snprintf(port, sizeof(port), ":%u", t->port);
+	/* The port is appended unless the host has one: a colon after any IPv6 bracket. */
 	snprintf(url, sizeof(url), "%s://%s%s%s",
 		 check->type == HF_CONFIG_CHECK_HTTPS ? "https" : "http", host,
 		 strchr(bracket ? bracket : host, ':') ? "" : port,
@@ -231,6 +240,7 @@ static void set_options(struct http_probe *h)
 	curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, h);
 }
 
+/* Ends the probe. If its result was reported early, the transfer lives on to discard the rest. */
 static void end_http(struct hf_probe *probe)
 {
 	struct http_probe *h = (struct http_probe *)probe;
@@ -246,6 +256,7 @@ void hf_probe_http_free(struct hf_prober *prober)
 	hf_curl_loop_free(prober->curl);
 }
 
+/* Sets up libcurl, unless that was done before. Returns false if out of memory. */
 bool hf_probe_http_init(struct hf_prober *prober)
 {
 	if (!prober->curl)
@@ -280,4 +291,5 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 	return NULL;
 }
 
+/* The `true` is `reads_answers`: this kind of probe parses untrusted data. */
 const struct hf_probe_kind hf_probe_http = { start_http, end_http, SOCK_STREAM, true, NULL };

@@ -17,19 +17,22 @@ struct hf_prober {
 	uv_loop_t *loop;
 	struct hf_curl_loop *curl;	   /* NULL until HTTP is first needed */
 	LIST_HEAD(, http_probe) transfers; /* HTTP transfers; some outlive their probes */
-	const char *program;		   /* see hf_prober_new() */
+	/* Executable of the child process; NULL: all probes run in this process. */
+	const char *program;
 	/* The unprivileged child process, which reads backends' answers: */
 	struct hf_child *child;		     /* NULL: the process is not running */
 	struct hf_ms child_started_at;	     /* when the process was last started */
 	LIST_HEAD(, hf_remote_probe) probes; /* the probes that run in the process */
 	uint32_t last_probe_id;		     /* the ID of the last probe sent to it */
+	/* The callback of the outstanding hf_prober_flush(), or NULL; and its argument. */
 	void (*on_flushed)(void *context);
 	void *context;
 };
 
 struct hf_probe_kind {
-	/* Starts a probe on this socket, and takes ownership of the socket even on failure. Returns
-	 * the first member of the kind's own struct, or NULL as hf_probe_start() does. */
+	/* Starts a probe on this socket, and takes ownership of the socket even on failure. Each
+	 * kind has its own struct, which begins with a struct hf_probe; returns a pointer to that.
+	 * Returns NULL if this node lacks sockets or memory. */
 	struct hf_probe *(*start)(struct hf_prober *prober, const struct hf_probe_target *target,
 				  int socket);
 	/* Closes the probe, and frees it now or when the event loop allows. */
@@ -43,8 +46,10 @@ struct hf_probe_kind {
 struct hf_probe {
 	const struct hf_probe_kind *kind;
 	const struct hf_probe_target *target;
-	int socket_copy; /* a duplicate of the probe's socket, for getsockopt(); -1: none */
-	/* The backend's reported weight, if any; set before hf_probe_complete(). */
+	/* A duplicate of the probe's TCP socket, to read its state on a timeout; -1: none. */
+	int socket_copy;
+	/* The weight that the backend has reported in its answer, if any. The kind sets it before
+	 * it calls hf_probe_complete(). */
 	struct hf_reported_weight weight;
 	hf_probe_done_fn done;
 	void *context;
@@ -60,7 +65,8 @@ extern const struct hf_probe_kind hf_probe_in_child;
 struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
 					   const struct hf_probe_target *target, int socket,
 					   hf_probe_done_fn done, void *context);
-/* Sets up libcurl, which loads files. Returns false if out of memory. */
+/* Sets up libcurl. That reads files, so the child process calls it before entering its sandbox.
+ * Returns false if out of memory. */
 bool hf_probe_http_init(struct hf_prober *prober);
 void hf_probe_http_free(struct hf_prober *prober);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A health check that sends nothing, because this node already knows whether lbhost, the agent on
- * the backend, answers through the tunnel (homes/core/hosts.h). A timer reports that known result
- * from the event loop. */
+/* A health check (probe) that sends nothing, because its result is already known. The node
+ * separately tracks whether lbhost, the agent on the backend, answers through the tunnel
+ * (homes/core/hosts.h). The caller passes the result in as `known_failure`. A timer reports it,
+ * because a result must not be delivered from within the call that starts the probe. */
 #include <stdlib.h>
 
 #include "lbnode/health/probes/probe_kind.h"
@@ -9,6 +10,7 @@
 struct lbhost_probe {
 	struct hf_probe probe;
 	uv_timer_t timer;
+	/* Why the probe fails; NULL: it passes. */
 	const char *failure;
 };
 

@@ -34,6 +34,8 @@ struct socket_probe {
 	uint16_t id; /* ID of the DNS query */
 };
 
+/* Whether a UDP answer contains the expected text. *cause is set in any case, and is used only on
+ * failure. */
 static bool contains_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
 			      const char **cause)
 {
@@ -43,8 +45,8 @@ static bool contains_expected(const struct socket_probe *s, const uint8_t *answe
 	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
 }
 
-/* Whether the answer has a record of this type. A truncated answer counts: the server has more
- * records than fit, and may send none of them. */
+/* Whether the answer has a record of this type. A truncated answer (TC bit) also counts: it shows
+ * that the server has records, even if it includes none. */
 static bool has_record(ns_msg *message, uint32_t type)
 {
 	ns_rr rr;
@@ -55,6 +57,7 @@ static bool has_record(ns_msg *message, uint32_t type)
 	return ns_msg_getflag(*message, ns_f_tc);
 }
 
+/* Whether the DNS answer passes the check. If not, *cause says why. */
 static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
 				const char **cause)
 {
@@ -133,6 +136,9 @@ static int send_probe(struct socket_probe *s, const struct hf_config_check *chec
 	return send(s->fd, check->send, check->send_length, 0) < 0 ? -errno : 0;
 }
 
+/* Connects the socket and, with UDP, sends the request. Returns NULL if the failure is this node's
+ * own fault. Any other immediate error fails the probe, but from a timer, since the result must not
+ * be delivered from within this call. */
 static struct hf_probe *start_socket_probe(struct hf_prober *prober,
 					   const struct hf_probe_target *target, int socket)
 {
@@ -179,6 +185,7 @@ static void end_socket_probe(struct hf_probe *probe)
 		 hf_handle_free_data);
 }
 
+/* The boolean is `reads_answers`: only UDP probes parse untrusted data. */
 const struct hf_probe_kind hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM,
 					    false, NULL };
 const struct hf_probe_kind hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,

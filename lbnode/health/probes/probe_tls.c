@@ -16,6 +16,8 @@ static void set_pem(CURL *easy, CURLoption option, char *text)
 	curl_easy_setopt(easy, option, &blob);
 }
 
+/* Verifies no server certificate, and accepts old TLS versions and short keys: a check tests only
+ * whether the service answers. Sets the client certificate, if there is one. */
 void hf_probe_tls_set_options(CURL *easy, const struct hf_certificate *certificate)
 {
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
@@ -29,6 +31,7 @@ void hf_probe_tls_set_options(CURL *easy, const struct hf_certificate *certifica
 	set_pem(easy, CURLOPT_SSLKEY_BLOB, certificate->key);
 }
 
+/* Makes the handshake fail at once, instead of waiting for a server. */
 static int shut_down_reading(void *context, curl_socket_t socket, curlsocktype purpose)
 {
 	(void)context;
@@ -36,8 +39,9 @@ static int shut_down_reading(void *context, curl_socket_t socket, curlsocktype p
 	return shutdown(socket, SHUT_RD) < 0 ? CURL_SOCKOPT_ERROR : CURL_SOCKOPT_OK;
 }
 
-/* libcurl loads a certificate only for a handshake. So this function starts one with a Unix socket
- * of its own, where it fails at once. The error code shows whether the certificate was loaded. */
+/* Whether libcurl can load this client certificate. libcurl loads a certificate only for a
+ * handshake. So this function starts a handshake with a Unix socket of its own, which fails at
+ * once. The error code shows whether the certificate was loaded. */
 bool hf_probe_tls_can_load(const struct hf_certificate *certificate)
 {
 	HF_AUTO_CLOSE int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The main loop of the unprivileged prober process (prober_process.h). It runs the probes (single
- * health checks) that lbnode requests, and reports their results. Requests come from lbnode, and
- * are trusted. */
+/* The main loop of the unprivileged prober process (prober_process.h). It runs probes (single
+ * health checks) for lbnode, and reports their results. Requests come from lbnode, and are trusted.
+ * There are three:
+ * - probe: starts a probe, on a socket that comes with the message.
+ * - give_up: cancels the probe with that `number`.
+ * - settle: a flush. The reply, `settled`, follows the results of all answers that have arrived so
+ *   far. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,8 +37,8 @@ static void end_job(struct job *job)
 	free(job);
 }
 
-/* Reports the result to lbnode, and ends the job. A failure with a NULL `cause` means that the
- * probe was lost. */
+/* Reports the result to lbnode, and ends the job. A failure with a NULL `cause` is this node's own
+ * fault, and does not count against the backend. */
 static void on_job_done(void *context, bool passed, const char *cause,
 			struct hf_reported_weight weight)
 {
@@ -66,6 +70,7 @@ static struct hf_address read_address(const ProtobufCBinaryData *bytes)
 	return address;
 }
 
+/* Converts the job's request to a check and a target for hf_probe_start_in_process(). */
 static void fill_job(struct job *job)
 {
 	const Holdfast__Probe *probe = job->message->probe;
@@ -170,6 +175,8 @@ int hf_prober_main(void)
 
 	uv_loop_init(&loop);
 	prober = hf_prober_new(&loop, NULL);
+	/* libcurl is set up first, because it reads files, and the sandbox gets an empty list of
+	 * readable folders. */
 	if (!prober || !hf_probe_http_init(prober) ||
 	    hf_child_init_sandbox(HF_PROBER_NAME, &loop, (const char *[]){ NULL }) < 0)
 		return EXIT_FAILURE;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The lbnode side of the unprivileged prober process (prober_process.h). Starts that process, sends
- * it probes (single health checks) to run, and receives their results. */
+/* The lbnode side of the prober process, an unprivileged child that parses backends' untrusted
+ * answers (prober_process.h). Starts that process, sends it probes (single health checks) with
+ * their sockets, and receives their results. A probe that fails with a NULL cause is **lost**: it
+ * does not count against the backend. */
 #include "lbnode/health/probes/prober_process.h"
 
 #include <stdlib.h>
@@ -16,7 +18,9 @@
 /* A probe that runs in the prober process. */
 struct hf_remote_probe {
 	struct hf_probe probe;
-	struct hf_prober *prober; /* NULL: the process no longer knows this probe */
+	/* NULL: the probe has ended in the process, and needs no cancellation. */
+	struct hf_prober *prober;
+	/* Identifies the probe in messages, as their `number`. */
 	uint32_t id;
 	LIST_ENTRY(hf_remote_probe) link;
 };
@@ -61,6 +65,7 @@ static void on_child_message(void *context, const ProtobufCMessage *base)
 		finish_flush(p);
 }
 
+/* Completes all probes of the dead process as lost. */
 static void on_prober_ended(void *context)
 {
 	struct hf_prober *p = context;
@@ -123,6 +128,8 @@ static int send_probe_request(struct hf_prober *p, const struct hf_probe_target 
 	probe.key = text_or_empty(t->certificate.key);
 	probe.status_least = check->status_min;
 	probe.status_most = check->status_max;
+	/* lbnode enforces the probe's timeout itself. This one only limits how long the process
+	 * reads the rest of an answer whose result it has reported. */
 	probe.timeout_ms = MIN(check->timeout_ms, check->interval_ms);
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
@@ -169,6 +176,8 @@ static void end_in_child(struct hf_probe *probe)
 	free(remote);
 }
 
+/* Calls on_flushed() once the process has delivered the results of all answers that have arrived so
+ * far. The request for that is called `settle`, and its reply `settled`. */
 void hf_prober_flush(struct hf_prober *p, void (*on_flushed)(void *context), void *context)
 {
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
@@ -184,4 +193,6 @@ void hf_prober_flush(struct hf_prober *p, void (*on_flushed)(void *context), voi
 	send_request(p, &message);
 }
 
+/* A kind of probe that stands in for another, which runs in the process. It opens no socket and
+ * reads no answers itself. */
 const struct hf_probe_kind hf_probe_in_child = { start_in_child, end_in_child, 0, false, NULL };

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reads backends' answers to health checks in an unprivileged process (lib/daemon/child.h), because
- * they are untrusted and lbnode runs as root. lbnode creates each probe's socket, marks it if the
- * probe goes through a tunnel, and passes it to the process (proto/probe.proto).
+ * Reads backends' answers to health checks (probes) in an unprivileged process
+ * (lib/daemon/child.h), because the answers are untrusted and lbnode runs as root. lbnode creates
+ * each probe's socket, sets its socket mark if the probe goes through a tunnel, and passes it to
+ * the process (proto/probe.proto).
  *
- * The process starts with the first probe that needs it. If it dies, its probes are lost, which
- * says nothing about the backends, and a later probe restarts it. lbnode itself runs check
- * commands, which come from the operator, and plain TCP checks, which read nothing.
+ * The process starts with the first probe that needs it. If it dies, its probes end without
+ * counting against the backends, and a later probe restarts it.
+ *
+ * Two types of check run in lbnode itself: commands, which come from the operator, and plain TCP
+ * checks, which read nothing.
  */
 #ifndef HF_LBNODE_HEALTH_PROBER_PROCESS_H
 #define HF_LBNODE_HEALTH_PROBER_PROCESS_H

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A forked process that runs one health check command and collects its output. If the check is
- * cancelled, it kills the command with all its descendants. */
+/* The supervisor: a process that lbnode forks to run one health check command. It writes the
+ * command's output and exit status to shared memory. lbnode cancels the check by shutting down its
+ * end of a socket pair, and the supervisor then kills the command with all its descendants. To find
+ * them all, it is a subreaper (prctl(2)): each orphaned descendant becomes its child. */
 #include "lbnode/health/probes/supervisor.h"
 
 #include <errno.h>
@@ -38,8 +40,8 @@ static char *read_proc_file(const char *path, char text[PROC_TEXT_MAX])
 	return text;
 }
 
-/* Kills a process, switching to its user if needed, because lbnode has CAP_SETUID but not
- * CAP_KILL. */
+/* Kills a process, and returns whether that succeeded. Switches to the process's user if needed,
+ * because lbnode has CAP_SETUID but not CAP_KILL. */
 static bool kill_as_its_user(pid_t pid)
 {
 	static const char key[] = "\nUid:";
@@ -64,7 +66,7 @@ static bool is_own_child(pid_t pid)
 	return waitid(P_PID, pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
-/* Kills the direct children, and returns whether there were any. Their own children then become
+/* Kills the direct children, and returns whether it has killed any. Their own children then become
  * children of this process. */
 static bool kill_children(void)
 {
@@ -77,9 +79,11 @@ static bool kill_children(void)
 	return has_killed;
 }
 
+/* Kills the command's process group. Then kills and reaps children, one generation after another,
+ * until none is left. */
 static void kill_descendants(pid_t command)
 {
-	kill(-command, SIGKILL); /* needed if the kernel has no list of children in /proc */
+	kill(-command, SIGKILL); /* the only means if the kernel has no list of children in /proc */
 	while (kill_children() && wait(NULL) > 0)
 		while (waitpid(-1, NULL, WNOHANG) > 0)
 			continue;
@@ -120,13 +124,15 @@ static bool redirect_streams(int input, int output)
 	       dup2(output, STDERR_FILENO) >= 0;
 }
 
-/* Closes all descriptors inherited from lbnode, and opens the supervisor's own. Returns a
- * descriptor for /dev/null, or -1 with errno set. */
+/* Closes all descriptors inherited from lbnode, and opens the supervisor's own. Points standard
+ * input at /dev/null, and standard output and error at a pipe, for the command to inherit. Returns
+ * a descriptor for /dev/null, or -1 with errno set. */
 static int open_descriptors(int parent, struct pollfd watched[FD_COUNT])
 {
 	int null, output[2];
 	sigset_t child;
 
+	/* Parks the socket to lbnode at descriptor 0, where it survives closefrom(). */
 	if (dup2(parent, STDIN_FILENO) < 0)
 		return -1;
 	closefrom(STDERR_FILENO + 1);
@@ -185,6 +191,7 @@ static void await_command(pid_t command, struct pollfd watched[FD_COUNT],
 	}
 }
 
+/* The supervisor's main function. `parent` is its socket to lbnode. */
 static void supervise(int parent, char *const *arguments, char *const *environment,
 		      struct hf_command_result *result)
 {
@@ -200,17 +207,21 @@ static void supervise(int parent, char *const *arguments, char *const *environme
 	}
 	prctl(PR_SET_NAME, PROCESS_NAME);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
-	/* Allow huge pages again: the command may start a server. */
+	/* lbnode's setting that disables huge pages is inherited. Undo it, since the command may
+	 * start a server. */
 	prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0);
 	signal(SIGCHLD, SIG_DFL);
 	result->error = spawn_command(&child, arguments, environment);
 	if (result->error)
 		return;
+	/* Closes the supervisor's own write ends of the pipe, and makes the read end its standard
+	 * input, for cat(1) below. */
 	redirect_streams(watched[FD_OUTPUT].fd, null);
 	await_command(child, watched, result);
 	if (!result->has_ended)
 		kill_descendants(child);
-	/* Leaves cat(1) to drain the pipe, so that leftover processes don't die of SIGPIPE. */
+	/* Processes that the command has left running still have the pipe open. Start cat(1) to
+	 * drain it, so that they don't die of SIGPIPE. */
 	else if (watched[FD_OUTPUT].fd >= 0)
 		spawn_program(&child, (char *[]){ (char[]){ "/bin/cat" }, NULL }, environment);
 }
@@ -229,6 +240,8 @@ static pid_t fork_without_signals(void)
 	return pid;
 }
 
+/* Forks a supervisor that runs the command. Returns false if this node lacks memory, descriptors or
+ * processes. */
 bool hf_supervisor_start(struct hf_supervisor *s, char *const *arguments, char *const *environment)
 {
 	int pair[2];

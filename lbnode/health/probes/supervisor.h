@@ -3,9 +3,10 @@
  * The supervisor: a short-lived process that runs one health check command, and collects its
  * output.
  *
- * A signal to the command's process group would miss processes that have left the group, as
- * timeout(1) does, and those of other users. The supervisor is a subreaper (prctl(2)), so each
- * descendant eventually becomes its child. It switches to that child's user to kill it.
+ * A cancelled command must be killed with all its descendants. A signal to its process group would
+ * miss those that have left the group, as timeout(1) does, and those of other users. So the
+ * supervisor is a subreaper (prctl(2)): each orphaned descendant becomes its child. It kills its
+ * children until none is left, switching to a child's user where needed.
  */
 #ifndef HF_LBNODE_HEALTH_SUPERVISOR_H
 #define HF_LBNODE_HEALTH_SUPERVISOR_H
@@ -33,8 +34,8 @@ bool hf_supervisor_start(struct hf_supervisor *supervisor, char *const *argument
 			 char *const *environment);
 
 /* Makes the supervisor kill the command and all its descendants. That also happens if the caller
- * dies. A command that has exited by itself may leave processes behind, such as a restarted
- * server. */
+ * dies. If the command has already exited by itself, nothing is killed: processes that it has
+ * started, such as a restarted server, keep running on purpose. */
 void hf_supervisor_cancel(const struct hf_supervisor *supervisor);
 
 /* Waits for the supervisor and frees everything. Call it once the socket is readable. */
