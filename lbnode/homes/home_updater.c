@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Polls lbhost, the agent on each backend: sends probes through the backend's tunnel, which lbhost
- * returns, and fetches its list of TCP connections. The lists become pins (flow table entries),
- * after which a slot (Maglev bucket) can move its home, the backend that has its unpinned
- * connections. homes/core/ makes the decisions. */
+/*
+ * Polls lbhost, the agent on each backend. homes/core/ makes the decisions, and this file does the
+ * I/O:
+ * - It sends probes through the backend's tunnel. lbhost returns them (sends them back) with its
+ *   state, as it does with packets of connections that it does not have.
+ * - It fetches lbhost's list of TCP connections, and turns it into pins (flow table entries).
+ * - It moves homes. The home of a slot (Maglev bucket) is the backend that has its unpinned
+ *   connections. It can follow the slot's new backend once the old home's connections are pinned.
+ *
+ * A backend's `return_level` is not 0 while it returns packets, and its `list_port` is not 0 while
+ * it offers lists. syncd is the local daemon that gossips with the other nodes. A digest is a hash
+ * by which nodes compare their state.
+ */
 #include "lbnode/homes/home_updater.h"
 
 #include <sodium.h>
@@ -30,8 +39,8 @@
 /* Minimum time between two updates of the gossiped digest of homes. */
 #define GOSSIP_INTERVAL_MS 500
 
-/* A node that starts without tables announces VIPs when it has the backends' connection lists, or
- * at the latest after this many ticks. */
+/* A node that has just started reports itself ready when it has the backends' connection lists, or
+ * at the latest after this many ticks (3 s). */
 #define STARTUP_WAIT_TICKS 60
 
 struct list_fetch {
@@ -49,16 +58,21 @@ struct hf_home_updater {
 	struct hf_backends *backends;
 	struct hf_hosts *hosts;
 
-	/* Random value in a backend's probes; 0: the id is not in use. */
+	/* By backend id: a random value that authenticates returned probes; 0: the id is not in
+	 * use. */
 	uint32_t secret[HF_MAX_BACKENDS];
+	/* By backend id: the last regular probe came back, so the next one needs no spare (see
+	 * on_probe_returned()). */
 	bool has_probe_returned[HF_MAX_BACKENDS];
 	struct list_fetch fetch[PARALLEL_FETCHES];
 	uint64_t plan_generation; /* hf_planner_generation() at the last tick */
 	uint64_t gossiped_digest; /* the digest of homes that syncd last got */
 	struct hf_ms gossiped_at;
+	/* The cursors are the backend ids that were last visited, round robin. */
 	uint32_t probe_cursor, fetch_cursor, startup_ticks;
-	bool did_all_settle; /* sync->all_settle at the last tick */
+	bool did_all_settle; /* at the last tick, all nodes supported homes (sync->all_settle) */
 	bool awaits_probe;   /* as of this tick, some backend's first probe may still come back */
+	/* This node's position among the serving nodes, for its share of flow counts. */
 	struct hf_node_rank rank;
 };
 
@@ -69,6 +83,7 @@ static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint1
 	struct hf_address source = { .family = hf_backends_get(u->backends, id)->address.family };
 
 	memcpy(source.word, entry->source, sizeof(source.word));
+	/* If the source is a prefix, use its host number 1. */
 	source.word[source.family == 4 ? 0 : 3] |= entry->entropy_mask & htonl(1);
 	return source;
 }
@@ -82,7 +97,9 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 			     &hf_backends_get(u->backends, id)->address, port);
 }
 
-/* While some node can't use homes, fetches all connection lists at once after each new plan. */
+/* Fetches all connection lists at once after each new plan (state of the pools), if some node is
+ * too old to support homes. Such a node finds a moved connection only by another node's pin. Also
+ * copies the idle timeout from the configuration. */
 static void check_plan_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
@@ -94,6 +111,8 @@ static void check_plan_changes(struct hf_home_updater *u)
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }
 
+/* Translates syncd's status. `common_tables` and `common_homes` are the digests that all nodes
+ * share, or 0. The XOR undoes that in move_homes(). */
 static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *sync,
 						  uint64_t tables_digest)
 {
@@ -108,8 +127,8 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 	return others;
 }
 
-/* Moves homes, and gossips a digest of the slots that still wait. The digest includes that of the
- * tables, so that outdated gossip can't be mistaken for agreement. */
+/* Moves homes, and gossips a digest of the slots whose home still waits to move. The digest of the
+ * tables is XORed into it, so that gossip about older tables can't be mistaken for agreement. */
 static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 {
 	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
@@ -138,7 +157,9 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 		.has_stopped = h->has_stopped,
 		.is_unresponsive = h->is_absent && !h->is_lost,
 	};
-	/* A backend that has switched to direct routing returns no packets, but is not absent. */
+	/* The data plane learns for which services lbhost has seen sockets. A backend with direct
+	 * routing (no tunnel) returns no packets, and so may seem absent; it gets no such
+	 * services. */
 	const bool is_direct = hf_is_direct(forwarding->written_backend[id].encapsulation);
 
 	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
@@ -149,8 +170,8 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 
 /* Probes. */
 
-/* Sends a probe that the backend's lbhost should return. Returns false if the backend has no next
- * hop. */
+/* Sends a probe that the backend's lbhost should return. With direct routing there is no tunnel, so
+ * nothing is sent. Returns false if the backend has no next hop. */
 static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
 {
 	const struct hf_resender *sender = &u->deps.dataplane->resender;
@@ -169,6 +190,8 @@ static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const stru
 	return probe.nexthop->ifindex;
 }
 
+/* Handles a probe that has come back. A spare probe is a second copy from an unprivileged UDP port,
+ * sent while the regular ones get lost. It has HF_SPARE_PROBE set in its secret. */
 static void on_probe_returned(void *context, const struct hf_return_probe *probe)
 {
 	struct hf_home_updater *u = context;
@@ -182,8 +205,9 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 	write_host_state(u, id);
 }
 
-/* Resets the lbhost state if the id was assigned or freed, and returns whether the backend exists.
- * An id is not reused within one sweep of the flow table. */
+/* Resets what is known of the backend's lbhost if its id was assigned or freed since the last call.
+ * Returns whether the backend exists. Each reuse of an id is noticed, since an id stays free for a
+ * whole scan of the flow table. */
 static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
@@ -207,9 +231,9 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 
 	h->is_own = hf_forwarding_is_own_backend(u->deps.forwarding, id);
 	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
-	/* Also probe backends without a TCP service: one that has left its pools may still have
-	 * connections, and the health of Kubernetes workers depends on their probes. lbhost accepts
-	 * any VIP in a probe. */
+	/* A probe needs a VIP, but lbhost accepts any address. So use the backend's own if it has
+	 * no TCP service and must be probed anyway: it may still have connections from a pool that
+	 * it has left, or it is a Kubernetes worker, whose health depends on probes. */
 	if (!vip && (h->is_awaited || u->deps.lbnode->config->is_for_kubernetes ||
 		     (h->return_level && info->state == HF_BACKEND_DRAINING)))
 		vip = &info->address;
@@ -218,6 +242,8 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 	else if (hf_hosts_start_probe(u->hosts, id, now) && !send_return_probe(u, id, vip))
 		hf_hosts_on_probe_unsent(u->hosts, id);
 	u->awaits_probe |= vip && hf_hosts_awaits_probe(u->hosts, id);
+	/* If the backend has stopped sending lists, pin the connections of its last one. This only
+	 * borrows the pointers that all imports share. */
 	hf_list_import_fall_back(&u->fetch[0].import, id, now);
 	write_host_state(u, id);
 }
@@ -279,7 +305,7 @@ static struct list_fetch *find_free_fetch(struct hf_home_updater *u)
 }
 
 /* Periodic work. Each tick continues where the last one stopped, so that all backends get their
- * share. */
+ * share. `end` is the upper bound of the backend ids. */
 
 static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
 {
@@ -309,8 +335,8 @@ static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf
 	}
 }
 
-/* Marks the node as synced once the first probes and lists are in, or the wait for them has timed
- * out. */
+/* Reports the node as ready to announce VIPs once the first probes and lists are in, or the wait
+ * for them has timed out. */
 static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
 {
 	bool is_waiting = u->awaits_probe;
@@ -333,6 +359,7 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 		if (u->fetch[i].backend)
 			hf_host_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
 	move_homes(u, hf_now());
+	/* If the rate limit blocks probes now, assume that some are outstanding. */
 	u->awaits_probe = !hf_hosts_may_probe(u->hosts, hf_now());
 	send_due_probes(u, end, hf_now());
 	start_due_fetches(u, end, hf_now());
@@ -342,6 +369,8 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 
 /* Status for operators. */
 
+/* Computes this node's rank among the serving `nodes`. The rank's node count is 0 if only other
+ * nodes serve, and 1 if none does. */
 void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const uint64_t *nodes,
 			       uint32_t count)
 {
@@ -371,12 +400,16 @@ const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater 
 	return &u->hosts->host[id];
 }
 
+/* Returns whether the backend is alive, and may have connections that only this node's homes lead
+ * to. */
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bool answers_pings)
 {
 	return hf_all_homes_is_at_risk(&u->pools->homes, id) &&
 	       (u->hosts->host[id].return_level || answers_pings);
 }
 
+/* Returns why the backend's lists fail, or "". Only a lasting failure counts: one after which
+ * replicated pins (records) have replaced the lists. */
 const char *hf_home_updater_list_error(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_backend_host *h = &u->hosts->host[id];

@@ -6,8 +6,9 @@
  * agent on each backend. Start with core/homes.h, which has the invariant, and then read
  * core/hosts.h and core/list_import.h. See also docs/internals/connections.md.
  *
- * This module does the I/O for core/, which makes the decisions. It probes backends, fetches their
- * connection lists, and turns these into pins.
+ * This module does the I/O for core/, which makes the decisions. It sends probes through each
+ * backend's tunnel, which lbhost sends back with its state. It also fetches the connection lists,
+ * and turns these into pins.
  */
 #ifndef HF_LBNODE_HOMES_HOME_UPDATER_H
 #define HF_LBNODE_HOMES_HOME_UPDATER_H
@@ -25,13 +26,14 @@ struct hf_home_updater_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_flows *flows;
 	struct hf_sync_client *sync;
-	struct hf_health *health;		/* owns the KV store */
+	struct hf_health *health;		/* owns the key-value store that nodes share */
 	struct hf_readiness *readiness;		/* is notified when the first lists have arrived */
 	struct hf_uplink_probes *uplink_probes; /* gets every probe that comes back */
 };
 
 /* Returns NULL if out of memory. */
 struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *deps);
+/* Cancels the running fetches. */
 void hf_home_updater_stop(struct hf_home_updater *updater);
 void hf_home_updater_delete(struct hf_home_updater *updater);
 
@@ -39,20 +41,24 @@ void hf_home_updater_delete(struct hf_home_updater *updater);
  * second. */
 void hf_home_updater_tick(struct hf_home_updater *updater);
 
-/* Sets the ids of the nodes that serve, among which each backend's flow count is divided. */
+/* Sets the ids of the nodes that serve traffic. Each of them reports an equal share of a backend's
+ * connections, so that the counts of all nodes add up. */
 void hf_home_updater_set_nodes(struct hf_home_updater *updater, uint64_t self,
 			       const uint64_t *nodes, uint32_t count);
 
 /* Returns this node's share of the backend's flows, as hf_hosts_count_flows() does. For display
  * only. */
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint16_t backend);
-/* Returns whether this node has a pin for the backend, or a share of its unpinned connections. */
+/* Returns whether this node has a pin for the backend, or its share of the backend's unpinned
+ * connections is not 0. */
 bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
+/* Returns what is known about the backend's lbhost. */
 const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *updater,
 						   uint16_t backend);
 
-/* Like hf_all_homes_is_at_risk(), except that a backend that answers neither probes nor pings has
+/* Returns whether the backend may have connections that only this node's homes lead to, so that a
+ * new node would not find them. False for a backend that answers neither probes nor pings: it has
  * no connections to lose. */
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *updater, uint16_t backend,
 				bool answers_pings);

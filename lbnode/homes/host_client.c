@@ -8,7 +8,7 @@
 #include "lib/base/step.h"
 #include "lib/net/sockaddr.h"
 
-#define TCP_TIMEOUT_S 3 /* the backend's kernel must acknowledge anything within this time */
+#define TCP_TIMEOUT_S 3 /* give up if data or a keepalive is not acknowledged for this long */
 /* Bytes per read: some 5,000 list entries, which take a millisecond or two. */
 #define READ_SIZE 65536
 
@@ -67,8 +67,8 @@ static void on_host_connected(uv_poll_t *poll, int status, int events)
 		uv_poll_start(poll, UV_READABLE, on_host_readable);
 }
 
-/* Returns a connecting socket, or a negative errno. `from` is local only by a route, and on no
- * interface, so it needs IP_FREEBIND. */
+/* Returns a connecting socket, or a negative errno. The address `from` is not assigned to any
+ * interface (only a local route covers it), so binding to it needs IP_FREEBIND. */
 static int connect_from(const struct hf_address *from, const struct hf_address *to, uint16_t port)
 {
 	static const int options[][3] = {

@@ -11,8 +11,9 @@
 #include "lib/net/address.h"
 
 struct hf_host_client {
-	/* The caller sets the first five fields. on_data() returns -EAGAIN until the reply is
-	 * complete. on_done() gets 0 or a negative errno; the client can then be used again. */
+	/* The caller sets the first five fields. on_data() gets each piece of the reply. It returns
+	 * -EAGAIN for more, 0 if the reply is complete, or another negative errno. on_done() gets 0
+	 * or a negative errno; the client can then be used again. */
 	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t request_size;
 	int (*on_data)(void *context, const uint8_t *bytes, size_t length);
@@ -30,7 +31,8 @@ void hf_host_client_start(struct hf_host_client *client, uv_loop_t *loop,
 			  const struct hf_address *from, const struct hf_address *to,
 			  uint16_t port);
 
-/* Close a started client: the first function at once, the second if it has run for longer than
+/* These two close a started client, after which on_done() is called. The first does so at once,
+ * with the result `err`. The second does so only if the client has run for longer than
  * `timeout`. */
 void hf_host_client_close(struct hf_host_client *client, int err);
 void hf_host_client_check_timeout(struct hf_host_client *client, struct hf_ms timeout);

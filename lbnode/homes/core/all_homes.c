@@ -1,9 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Manages the homes of all pools. A slot (Maglev bucket) has a home: the backend that has its TCP
- * connections without a pin (flow table entry). This file tracks which pools are stable (unchanged,
- * and equal on all nodes), moves homes in batches, and decides how long the old service table must
- * stay after a service was remapped to other slots. A backend is reconciled once its connection
- * list has been turned into pins. No I/O. */
+/*
+ * Manages the homes of all pools. No I/O.
+ *
+ * A slot (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow
+ * table entry). The home can move to the slot's new backend when two things hold. The pool is
+ * stable: unchanged for a moment, and equal on all nodes. And the old home is reconciled: the
+ * connection list from its agent has been turned into pins.
+ *
+ * If a service gets another pool or affinity, its flows are remapped: they hash to other slots. The
+ * old service table (`old_services`) then stays installed until the homes of the old slots are
+ * reconciled.
+ *
+ * An agent returns (sends back) packets of connections that it does not have, so the data plane can
+ * search for a connection by trying one backend after another. `hosts.change_count` rises with each
+ * change of a backend or pool that calls for recomputing any of this.
+ */
 #include "lbnode/homes/core/all_homes.h"
 
 #include <string.h>
@@ -19,6 +30,8 @@ bool hf_is_stateful_tcp(const struct hf_service *s)
 	return s && s->protocol == IPPROTO_TCP && !s->is_stateless;
 }
 
+/* Returns whether unpinned connections of the service `old` get other slots if `next` receives
+ * them. */
 static bool remaps_flows(const struct hf_all_homes *homes, const struct hf_service *old,
 			 const struct hf_service *next)
 {
@@ -42,8 +55,9 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 {
 	const struct hf_prefix vips = hf_service_vips(s);
 	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
-	/* A service with several addresses or ports may overlap several services of the other
-	 * table. */
+	/* A service with one address and port has at most one counterpart in the other table. Any
+	 * other service may overlap several there. So unless that table has the very same key, all
+	 * its cells are scanned. */
 	const struct hf_service *match =
 		is_single ? hf_service_run_all_passes(other_table, s->address, s->family, s->port,
 						      s->protocol)
@@ -62,6 +76,8 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 	return any;
 }
 
+/* Returns whether replacing the service table `old` by `next` remaps unpinned connections. If so,
+ * marks the pools concerned, and makes all pools pin their new connections. */
 bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf_service_table *old,
 				     const struct hf_service_table *next)
 {
@@ -81,7 +97,9 @@ bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf
 	return any;
 }
 
-/* Pools that only the old service table used are removed with the next plan. */
+/* Returns true when the old service table can be dropped, because all homes of remapped flows are
+ * reconciled. Otherwise marks the backends whose lists it waits for. Pools that only the old table
+ * used are removed later, when the pools are next updated. */
 bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 {
 	bool must_wait =
@@ -102,6 +120,8 @@ bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 	return !must_wait;
 }
 
+/* Tells the data plane which flows of each pool get pins. In the mode HF_POOL_HAS_HOMES, old
+ * connections may rely on homes, but all new ones get pins. */
 void hf_all_homes_write_modes(struct hf_all_homes *homes)
 {
 	homes->any_pool_has_homes = false;
@@ -115,6 +135,9 @@ void hf_all_homes_write_modes(struct hf_all_homes *homes)
 	}
 }
 
+/* Records the installed services, and which pools may have homes. Such a pool is allowed to by
+ * may_settle[id], has a stateful TCP service, and has none whose packets name their backend by a
+ * server ID. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
 			    const bool *may_settle)
 {
@@ -145,6 +168,7 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 	hf_all_homes_write_modes(homes);
 }
 
+/* Restarts the wait for the pool to become stable. */
 void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
 				 enum hf_table_agreement agreement, struct hf_ms now)
 {
@@ -165,8 +189,8 @@ static void merge_stability(struct hf_stability *stability, const struct hf_home
 		stability->stable_at.ms = MAX(stability->stable_at.ms, pool->stable_at.ms);
 }
 
-/* A backend without any pool was already draining when this lbnode took over, so it may have been
- * in any pool. */
+/* Sets each backend's `stability` from all its pools. A backend without any pool was already
+ * draining when lbnode restarted. It may have been in any pool, so all pools count. */
 static void update_backend_stability(struct hf_all_homes *homes)
 {
 	struct hf_stability all_pools = { .are_all_stable = true };
@@ -201,14 +225,16 @@ bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uin
 {
 	const struct hf_membership *member = hf_memberships_find(homes->memberships, pool, backend);
 
-	/* A backend without any pool was already draining when this lbnode took over, so it may
-	 * have been in this one. */
+	/* A backend without any pool was already draining when lbnode restarted, so it may have
+	 * been in this one. */
 	return member ? member->member_state != HF_IN_POOL_REMOVED
 		      : !hf_memberships_first(homes->memberships, backend);
 }
 
-/* Adds the backend to those that the data plane tries for unknown connections of its pools. A
- * backend that `can_list` only fills unused places. */
+/* Adds the backend to the unlisted backends (see below) of each of its pools that has homes. One
+ * that sends lists (`can_list`) is added only until it is reconciled, and only if there is space.
+ * The others are counted even if they don't fit, so a count above HF_UNLISTED_MAX means that a
+ * search would miss some. */
 static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends *all, uint16_t id,
 			 bool can_list)
 {
@@ -226,9 +252,15 @@ static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends
 	}
 }
 
-/* Writes, for each pool, the backends that may have unpinned connections that this node does not
- * know of. Until it is reconciled, any backend may have some in slots that no longer refer to it:
- * it may have been their choice for a moment, and got a SYN that passed an old pin. */
+/*
+ * Writes each pool's unlisted backends: those that may have unpinned connections that no list has
+ * shown yet. The data plane tries them for unknown connections. Backends that send no lists come
+ * first.
+ *
+ * A backend that is not reconciled may have such connections even if no slot refers to it any more.
+ * It may have had a slot for a moment, and got a SYN that made no pin because an earlier
+ * connection's pin was still there.
+ */
 static void write_unlisted(struct hf_all_homes *homes)
 {
 	struct hf_unlisted_backends all[HF_MAX_POOLS];
@@ -244,6 +276,8 @@ static void write_unlisted(struct hf_all_homes *homes)
 	memcpy(homes->unlisted, all, homes->pool_end * sizeof(*all));
 }
 
+/* Moves the homes that can move, in as many pools as fit into one tick. Returns a digest (hash) of
+ * all that still waits, for comparison between nodes. */
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 {
 	uint64_t pending_digest = homes->old_services != NULL;
@@ -279,6 +313,10 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 	return &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 }
 
+/* Returns whether the backend may have connections that a node without this node's homes would not
+ * find. That is so if slots wait for the backend (`is_awaited`), no list can reconcile it, and no
+ * search would find them either. An `is_lost` backend has been silent for so long that its
+ * connections are given up. */
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
 	const struct hf_backend_host *h = &homes->hosts.host[backend];

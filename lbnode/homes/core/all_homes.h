@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The homes of all pools, together with the installed services. A slot (Maglev bucket) has a home:
- * the backend that has its TCP connections without a pin (flow table entry). homes.h handles one
- * pool, and defines "stable" and "reconciled". No I/O.
+ * The homes of all pools, together with the installed services. No I/O.
  *
- * If a service gets another pool, table size or affinity, its flows are remapped to other slots,
- * whose homes know nothing of them. Then the old service table and its pools stay installed beside
- * the new one, until all their homes are reconciled. Meanwhile all new flows get pins, so one old
- * table is enough for any number of changes.
+ * A slot (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow
+ * table entry). When a slot gets another backend, its home moves there in two steps (homes.h).
+ * First the pool must be **stable**: unchanged for a moment, and equal on all nodes. Then the old
+ * home must be **reconciled**: the connections that stay there are pinned, from the list that its
+ * agent sends.
+ *
+ * If a service gets another pool, table size or affinity, its flows are **remapped**: they hash to
+ * other slots, whose homes know nothing of them. Then the old service table and its pools stay
+ * installed beside the new one, until all their homes are reconciled. Meanwhile all new flows get
+ * pins, so one old table is enough for any number of changes.
  */
 #ifndef HF_LBNODE_HOMES_ALL_HOMES_H
 #define HF_LBNODE_HOMES_ALL_HOMES_H
@@ -23,26 +27,36 @@
 struct hf_all_homes {
 	const struct hf_memberships *memberships;
 	struct hf_sip_key flow_key; /* key of the flow hash */
-	uint8_t *modes; /* the data plane's enum hf_pool_mode of each pool (bpf/maps/maps.h) */
+	/* By pool id, in the data plane: which flows get pins (enum hf_pool_mode). */
+	uint8_t *modes;
+	/* These two are in the data plane, too. For each pool they have the backends to try for a
+	 * packet of an unknown connection: first those without a recent connection list, and then
+	 * all the rest. */
 	struct hf_unlisted_backends *unlisted;
 	struct hf_returning_backends *returning_backends;
+	/* The data plane's filter of the flow hashes that may have pins (exceptions.h). */
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* upper bounds of the pool ids and backend ids in use */
 	struct hf_homes pool[HF_MAX_POOLS];
 	struct hf_service_table *old_services; /* the old service table; usually NULL */
 
+	/* The state of each backend's agent. */
 	struct hf_hosts hosts;
 	struct hf_removed_vips removed_vips;
 	const struct hf_service_table *services;
-	/* By id of a stateful TCP service: its pool's id plus 1. */
+	/* By id of a stateful TCP service: its pool's id plus 1. 0 for all other ids. */
 	uint16_t pool_plus_1_by_service[HF_MAX_SERVICES];
 	bool any_pool_has_homes;
+	/* In order: hosts.change_count at the last hf_all_homes_move(), the number of changes of
+	 * pools so far, and a round-robin cursor over the pools. */
 	uint32_t changes_at_last_move, generation, next_to_move;
-	/* hosts.progress when the backends' `stability` was last set. */
+	/* hosts.change_count when the backends' `stability` was last set. */
 	uint32_t changes_at_stability_update;
 	struct hf_range_use range_use[HF_MAX_POOLS];
 };
 
+/* Returns whether the service is TCP and tracks its connections. Only those have homes. `service`
+ * may be NULL. */
 bool hf_is_stateful_tcp(const struct hf_service *service);
 
 /* Returns whether `next` remaps unpinned flows to other slots than `old` does. If so, the caller
@@ -53,7 +67,8 @@ bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf
  * must set `old_services` to NULL. */
 bool hf_all_homes_release_old_services(struct hf_all_homes *homes);
 
-/* Sets the installed services. may_settle[id] says whether a pool's configuration allows homes. */
+/* Sets the installed services. may_settle[id] says whether the configuration allows that pool to
+ * have homes. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
 			    const bool *may_settle);
 
@@ -64,14 +79,14 @@ void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t pool,
 /* Updates which pools are stable, and the stability of their backends. Call it after changes. */
 void hf_all_homes_update_stability(struct hf_all_homes *homes, struct hf_ms now);
 
-/* Moves homes in some of the pools. Call it often. Returns a digest of all slots whose home waits
- * to move. */
+/* Moves the homes that can move, in as many pools as fit into one tick. Call it often. Returns a
+ * digest (hash) of all slots whose home still waits to move, for comparison between nodes. */
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now);
-/* Writes each pool's mode into the data plane. Call it after hf_all_homes_move(), once each pool's
- * `do_homes_agree` is set. */
+/* Writes `modes`, which tells the data plane whether each pool's new connections need pins. Call it
+ * after hf_all_homes_move(), once each pool's `do_homes_agree` is set. */
 void hf_all_homes_write_modes(struct hf_all_homes *homes);
 
-/* Returns whether flows of the pool can be at the backend. */
+/* Returns whether the backend may have flows of the pool: it is a member, or still drains there. */
 bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend);
 
 /* Returns the flow's slot in the service's pool; NULL if the pool has no table, or the service is

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds the pools whose digests (hashes of their state) differ between nodes. Each node reports the
- * sum of all its digests and the few that changed recently. The known differences to a node count
- * as complete when they account for its sum. No I/O. */
+/*
+ * Finds the pools whose digests (hashes of their state) differ between nodes. No I/O.
+ *
+ * Each node reports the sum of all its digests, and the few digests that changed recently. For each
+ * other node (peer), this node keeps its differences: the peer's digests that differ from its own.
+ * They are known to be complete when they account for the gap between the two sums.
+ *
+ * A pool is identified by the hash of its name. A digest whose `value` is 0 means that the node has
+ * no such pool.
+ */
 #include "lbnode/homes/core/comparison.h"
 
 #include <stddef.h>
@@ -9,11 +16,13 @@
 
 #include "lib/base/mix.h"
 
-/* How long a change is reported; far longer than gossip needs to repair a loss. */
+/* How long a changed digest stays in the reports; far longer than gossip needs to resend a lost
+ * one. */
 #define RECENT_MS 3000
 
 #define REPORT_HEADER_SIZE offsetof(struct hf_digest_report, digest)
 
+/* Returns what the digest adds to its node's sum. A pool that the node lacks adds nothing. */
 static uint64_t sum_term(struct hf_pool_digest digest)
 {
 	return digest.value ? hf_hash_mix64(hf_hash_mix64(digest.name_hash) + digest.value) : 0;
@@ -35,6 +44,7 @@ static uint32_t find_own_index(const struct hf_comparison *c, uint64_t name_hash
 	return low;
 }
 
+/* Returns this node's digest of the pool; its value is 0 if the node has no such pool. */
 static struct hf_pool_digest find_own(const struct hf_comparison *c, uint64_t name_hash)
 {
 	const uint32_t index = find_own_index(c, name_hash);
@@ -44,6 +54,8 @@ static struct hf_pool_digest find_own(const struct hf_comparison *c, uint64_t na
 	return (struct hf_pool_digest){ name_hash, 0 };
 }
 
+/* Updates the sorted array `own`, and the sum. Inserts the pool if `old` has no value, and removes
+ * it if `next` has none. */
 static void replace_own(struct hf_comparison *c, struct hf_pool_digest old,
 			struct hf_pool_digest next)
 {
@@ -72,7 +84,7 @@ static uint32_t find_pool(const struct hf_pool_digest *digests, uint32_t count, 
 	return i;
 }
 
-/* Returns false if `d` is full. */
+/* Adds the digest, unless `diffs` has one for that pool. Returns false if `diffs` is full. */
 static bool add_if_missing(struct hf_digest_set *diffs, struct hf_pool_digest digest)
 {
 	if (find_pool(diffs->digest, diffs->count, digest.name_hash) < diffs->count)
@@ -83,6 +95,8 @@ static bool add_if_missing(struct hf_digest_set *diffs, struct hf_pool_digest di
 	return true;
 }
 
+/* Moves the pool to the front of `recent_changes`. If it was not there, the oldest change is
+ * dropped. */
 static void record_change(struct hf_comparison *c, uint64_t name_hash, struct hf_ms now)
 {
 	uint32_t last = 0;
@@ -99,7 +113,8 @@ void hf_comparison_set(struct hf_comparison *c, struct hf_pool_digest digest, st
 
 	if (old.value == digest.value || (!old.value && c->own_count == HF_MAX_POOLS))
 		return;
-	/* A node that agreed until now still has the old digest, so it now differs. */
+	/* A peer that agreed about the pool until now still has the old digest, which thus becomes
+	 * a difference. */
 	for (uint32_t i = 0; i < c->peer_count; i++)
 		add_if_missing(&c->peer[i].differences, old);
 	replace_own(c, old, digest);
@@ -114,8 +129,8 @@ static void add_to_report(const struct hf_comparison *c, struct hf_digest_report
 		report->digest[report->count++] = find_own(c, name_hash);
 }
 
-/* The report has the recent changes, and then the pools that still differ. The latter inform nodes
- * that started after the change. */
+/* Fills this node's report: first the recent changes, and then the pools that still differ on any
+ * peer. The latter are for peers that started too late to see the change. */
 void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report *report,
 			  struct hf_ms now)
 {
@@ -128,7 +143,8 @@ void hf_comparison_report(const struct hf_comparison *c, struct hf_digest_report
 		add_to_report(c, report, c->all_differences.digest[i].name_hash);
 }
 
-/* Merges a report's digests into `d`, and drops those that equal this node's. */
+/* Updates `diffs` with the digests in a peer's report. Afterwards it has only digests that differ
+ * from this node's. */
 static void merge_report(const struct hf_comparison *c, struct hf_digest_set *diffs,
 			 const struct hf_digest_report *report)
 {
@@ -145,8 +161,7 @@ static void merge_report(const struct hf_comparison *c, struct hf_digest_set *di
 			add_if_missing(diffs, report->digest[i]);
 }
 
-/* Returns whether the differences `d` account for the gap between another node's `sum` and this
- * node's. */
+/* Returns whether `diffs` accounts for the gap between a peer's `sum` and this node's. */
 static bool explains_sum(const struct hf_comparison *c, const struct hf_digest_set *diffs,
 			 uint64_t sum)
 {
@@ -156,7 +171,8 @@ static bool explains_sum(const struct hf_comparison *c, const struct hf_digest_s
 	return sum == c->sum;
 }
 
-/* Updates `d` from a node's report. Returns whether `d` now has all differences to that node. */
+/* Updates `diffs` from a peer's report. Returns whether `diffs` now has all differences to that
+ * peer. */
 static bool update_differences(const struct hf_comparison *c, struct hf_digest_set *diffs,
 			       const struct hf_digest_report *report)
 {
@@ -165,27 +181,34 @@ static bool update_differences(const struct hf_comparison *c, struct hf_digest_s
 	merge_report(c, diffs, report);
 	if (explains_sum(c, diffs, report->sum))
 		return true;
+	/* The remembered differences may be stale, after a lost report. Try the report alone. */
 	from_report_only.count = 0;
 	merge_report(c, &from_report_only, report);
 	if (!explains_sum(c, &from_report_only, report->sum))
 		return false;
+	/* The report alone explains the sum, so it replaces what was remembered. */
 	diffs->count = 0;
 	merge_report(c, diffs, report);
 	return true;
 }
 
+/* Starts a comparison. The caller then adds each peer. */
 void hf_comparison_begin(struct hf_comparison *c)
 {
 	c->peer_count = c->all_differences.count = 0;
 	c->is_conclusive = true;
 }
 
+/* Compares with the next peer. If `report` is NULL, or does not explain the peer's sum, the whole
+ * comparison is inconclusive. */
 void hf_comparison_add_node(struct hf_comparison *c, uint64_t node,
 			    const struct hf_digest_report *report)
 {
 	struct hf_compared_node *peer = &c->peer[c->peer_count++];
 	struct hf_digest_set *diffs = &peer->differences;
 
+	/* Differences are remembered by position. Forget them if another node had this position in
+	 * the last comparison. */
 	if (peer->id != node)
 		diffs->count = 0;
 	peer->id = node;
@@ -208,6 +231,7 @@ size_t hf_digest_report_size(const struct hf_digest_report *report)
 	return REPORT_HEADER_SIZE + report->count * sizeof(*report->digest);
 }
 
+/* Reads a report from the start of `bytes`, and returns its size; 0 if it is invalid. */
 size_t hf_digest_report_read(struct hf_digest_report *report, const uint8_t *bytes, size_t length)
 {
 	if (length < REPORT_HEADER_SIZE)

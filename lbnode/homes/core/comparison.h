@@ -5,9 +5,9 @@
  *
  * Each node reports the sum of all its digests, and the digests that have changed recently. For
  * each other node, this node remembers only the digests that differ from its own. It trusts these
- * differences only while they account for the reported sum. So a lost report, or too many changes
- * at once, can't make a pool seem equal. They only leave the result unknown, until a report by
- * itself accounts for the sum.
+ * differences only while they account for the reported sum. So neither a lost report nor too many
+ * changes at once can make a pool seem equal. The result is then unknown, until the digests in a
+ * later report account for the sum.
  */
 #ifndef HF_LBNODE_HOMES_COMPARISON_H
 #define HF_LBNODE_HOMES_COMPARISON_H
@@ -15,7 +15,7 @@
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
 
-#define HF_REPORTED_MAX	   20 /* digests per report; two reports fit into a KV entry */
+#define HF_REPORTED_MAX	   20 /* digests per report; two reports must fit into one gossiped entry */
 #define HF_DIFFERENCES_MAX 256
 
 struct hf_pool_digest {
@@ -25,11 +25,13 @@ struct hf_pool_digest {
 
 /* A node's report in wire format: little-endian, and cut off after `count` digests. */
 struct hf_digest_report {
+	/* Sum of a hash of each of the node's digests, including those that are not listed here. */
 	uint64_t sum;
 	uint8_t count;
 	struct hf_pool_digest digest[HF_REPORTED_MAX];
 } __attribute__((packed));
 
+/* A set of digests, with at most one for each pool. */
 struct hf_digest_set {
 	uint32_t count;
 	struct hf_pool_digest digest[HF_DIFFERENCES_MAX];
@@ -37,10 +39,12 @@ struct hf_digest_set {
 
 /* Zero-initialize it. All fields are private to comparison.c. */
 struct hf_comparison {
+	/* This node's sum, as in its report. */
 	uint64_t sum;
 	uint32_t own_count, peer_count;
+	/* The last comparison found all differences to all other nodes (peers). */
 	bool is_conclusive;
-	struct hf_digest_set all_differences; /* pools that differ on any node */
+	struct hf_digest_set all_differences; /* the union of the differences of all peers */
 	struct hf_changed_pool {
 		uint64_t name_hash;
 		struct hf_ms at;
@@ -48,11 +52,12 @@ struct hf_comparison {
 	struct hf_pool_digest own[HF_MAX_POOLS]; /* this node's digests, sorted by name hash */
 	struct hf_compared_node {
 		uint64_t id;
+		/* The peer's digests that differ from this node's. */
 		struct hf_digest_set differences;
 	} peer[HF_MAX_PEERS];
 };
 
-/* Sets one of this node's digests. */
+/* Sets one of this node's digests. A value of 0 removes the pool. */
 void hf_comparison_set(struct hf_comparison *comparison, struct hf_pool_digest digest,
 		       struct hf_ms now);
 

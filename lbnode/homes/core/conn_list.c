@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* A hash set, with linear probing, of the TCP connections that a backend has reported. The key is
- * the flow hash. */
+ * the top 56 bits of the flow hash (the hash of a connection's addresses and ports). A key of 0
+ * marks an empty cell, and the size is a power of two. */
 #include "lbnode/homes/core/conn_list.h"
 
 #include <stdlib.h>
@@ -16,6 +17,7 @@ void hf_conn_list_free(struct hf_conn_list *list)
 /* Returns the cell with this flow hash, or the empty cell where it would be inserted. */
 static struct hf_listed_conn *find_cell(const struct hf_conn_list *list, uint64_t flow_hash)
 {
+	/* Scale the key's top 32 bits to the table's size. */
 	uint32_t index = (flow_hash >> 24) * list->size >> 32;
 
 	while (list->cell[index].flow_hash && list->cell[index].flow_hash != flow_hash)
@@ -63,12 +65,18 @@ static int64_t last_active_ms(const struct hf_conn_list *list, const struct hf_l
 	return entry->idle_ms == HF_IDLE_UNKNOWN ? INT64_MIN : list->as_of.ms - entry->idle_ms;
 }
 
+/* Decides which of two backends has the live connection, if both may list the same addresses and
+ * ports. `entry` is from `list`. `other` is the list of the backend that the flow table names, the
+ * "pinned list". The result says whether `other` lacks the connection, or saw its client earlier
+ * (_OLDER) or later (_NEWER) than `list` did. */
 enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 					 const struct hf_listed_conn *entry,
 					 const struct hf_conn_list *other)
 {
 	const struct hf_listed_conn *other_entry = hf_conn_list_find(other, entry->flow_hash);
 
+	/* `offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING marks an entry that
+	 * was only carried over from the backend's previous list. */
 	if (!other_entry || other_entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION)
 		return HF_PINNED_LIST_LACKS;
 	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)

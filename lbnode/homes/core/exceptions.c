@@ -1,21 +1,35 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Marks the ranges of flow hashes in which the fast path must look for a pin (flow table entry).
- * Elsewhere, packets go straight to their Maglev slot's home, the backend that has its unpinned
- * connections. Marks are per pool and expire, so the flow table sweeper renews them for each pin
- * that is still needed. */
+/*
+ * Maintains the filter that lets most TCP packets skip the look-up of their pin (flow table entry).
+ * Without that look-up, a packet goes to its Maglev slot's home: the backend that has the slot's
+ * unpinned connections. A pool in the mode HF_POOL_SETTLES relies on this for new connections;
+ * other pools pin them all.
+ *
+ * The filter has a byte for each range of flow hashes, and each pool is assigned one of its bits.
+ * To mark a range is to set a pool's bit, so that the pool's packets in this range look for a pin.
+ * Marks expire, so the sweeper, which scans the flow table, renews them for each pin that is still
+ * needed.
+ *
+ * A pin stores its backend, but not its pool. That is found from the backend's connection list,
+ * which its agent sends, and whose keys are flow hashes shifted right by 8. The list is complete if
+ * the backend `can_list`, and no service has its sockets `hidden` from the agent. A backend without
+ * any pool was already draining when lbnode restarted, and may have been in any.
+ */
 #include "lbnode/homes/core/exceptions.h"
 
 #include "lbnode/homes/core/all_homes.h"
 #include "lib/packet/flow_hash.h"
 
-/* This many marks of other pools on its bit cost a pool about 1 % of its packet rate. */
+/* A pool looks for another bit if other pools have this many marks on its bit. They cost it about 1
+ * % of its packet rate. */
 #define MAX_FOREIGN_MARKS 1024
 
 /* What a TCP pin is needed for, considering all pools of its backend. */
 enum pin_kind {
-	PIN_IS_ORDINARY,  /* none of the pools has homes */
+	PIN_IS_ORDINARY,  /* none of the pools has homes, so all packets look for pins */
 	PIN_IS_EXCEPTION, /* the flow is, or may be, on another backend than its slot's */
-	/* The flow is at its slot's home, which the next connection list should confirm. */
+	/* The flow is at its slot's home. The pin is removed once a connection list confirms
+	 * that. */
 	PIN_IS_REDUNDANT,
 };
 
@@ -42,6 +56,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 	return !has_homes ? PIN_IS_ORDINARY : is_redundant ? PIN_IS_REDUNDANT : PIN_IS_EXCEPTION;
 }
 
+/* Returns whether each of the backend's pools with a TCP service has homes. */
 static bool all_pools_have_homes(const struct hf_all_homes *homes, uint16_t backend)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
@@ -59,13 +74,15 @@ static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t p
 	if (!homes->pool[pool].has_any_home && !homes->pool[pool].allows_homes)
 		return;
 	use->mark_count++;
+	/* `next_bit` is not 0 while the pool changes to another bit, and both are set. */
 	hf_mark_pin_range(homes->pin_ranges, flow_hash,
 			  hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
 }
 
-/* Marks the range for those of the backend's pools that have one of `services`, a bitmap. Returns
- * whether it marked any. While a service changes its pool, its flows may be on backends of any
- * pool, so all pools are marked. */
+/* Marks the range for those of the backend's pools that have a service in `service_bits`;
+ * UINT32_MAX selects all services. Returns whether it marked any. While a service changes its pool
+ * (`old_services` is set), its flows may be on backends of any pool, so the range is marked for all
+ * pools. */
 static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t backend,
 			  uint32_t service_bits)
 {
@@ -82,8 +99,9 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 	return has_marked;
 }
 
-/* The service may have got another id since the list was made. If no pool matches, all of the
- * backend's pools are marked. */
+/* Marks the range of a listed connection for its service's pool. The service may have got another
+ * id since the list was made. So if no pool matches, the range is marked for all of the backend's
+ * pools. */
 void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend)
 {
@@ -93,7 +111,8 @@ void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_liste
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 }
 
-/* Returns whether the flow would recently have gone to the backend, if it belonged to the pool. */
+/* Returns whether the pool may recently have sent a flow with this hash to the backend. If clients'
+ * addresses select its slots, the slot is unknown, so it may have. */
 static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_slot *slot;
@@ -116,10 +135,15 @@ static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t 
 	return member;
 }
 
-/* Marks the range of a pin that the backend's connection list lacks: the connection is too young
- * for the list, or has ended. The data plane itself marks the pins that it makes, for their own
- * pool. So if another pool may have made the pin, a pool with settled slots only renews an existing
- * mark, which the pin may need as a sampled connection. */
+/*
+ * Marks the range of a pin that the backend's connection list lacks, because the connection is
+ * younger than the list, or has ended. So the pin's pool must be guessed.
+ *
+ * If the connection is open, and no pool that pins all its connections can have made the pin, the
+ * range is marked for all of the backend's pools. Otherwise it is marked for the pools that pin
+ * all. For the other pools, a mark is only renewed if it exists. Such a pool pins a sample of its
+ * connections, and the data plane has then set the mark itself.
+ */
 static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
@@ -137,6 +161,8 @@ static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, ui
 			mark_pool(homes, flow_hash, member->pool);
 }
 
+/* Marks the pin's range for its pool, or for all of its backend's pools if no connection list can
+ * tell them apart. */
 static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
@@ -156,6 +182,7 @@ static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pi
 		mark_unlisted_pin(homes, flow_hash, pin);
 }
 
+/* Returns whether `pin` is a TCP pin (0 is an empty cell), and any pool has homes. */
 static bool may_need_mark(const struct hf_all_homes *homes, uint64_t pin)
 {
 	return homes->any_pool_has_homes && pin && hf_pin_state(pin) != HF_PIN_UDP &&
@@ -169,6 +196,8 @@ void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, 
 		mark_pin(homes, flow_hash, pin);
 }
 
+/* Handles one cell of the flow table for the sweeper: renews the pin's mark, and replicates
+ * (exports) the pin to other nodes if that is due. */
 void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
 			 uint32_t index, struct hf_ms now)
 {
@@ -188,8 +217,11 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 		is_listed = h->can_list && !h->hidden &&
 			    all_pools_have_homes(homes, hf_pin_backend(pin));
 	}
+	/* Unless lists can restore the pin, keep its replicas alive if their node has left. */
 	if (!is_listed)
 		hf_sharing_take_over(sharing, bucket, index);
+	/* The backend has stopped sending lists, so pins that came from them are replicated,
+	 * too. */
 	if (h->uses_records)
 		hf_sharing_export_listed(sharing, bucket, index);
 	hf_sharing_visit(sharing, bucket, index, now);
@@ -205,8 +237,8 @@ static uint32_t find_emptiest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
 	return best;
 }
 
-/* Moves the pool to the least used bit if other pools set its bit too often. `marks` has the marks
- * of all pools, by bit number. */
+/* Starts to move the pool to the least used bit, if other pools set its bit too often, and the move
+ * would at least halve that. `marks_by_bit` counts the marks of all pools. */
 static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 			       uint32_t marks_by_bit[HF_POOL_BITS])
 {
@@ -222,6 +254,8 @@ static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 	marks_by_bit[best] += use->mark_count;
 }
 
+/* Ends a pass of the sweeper: expires old marks, completes the moves of pools to other bits, and
+ * starts new moves. */
 void hf_exceptions_end_pass(struct hf_all_homes *homes)
 {
 	uint32_t marks_by_bit[HF_POOL_BITS] = { 0 };

@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Marks the ranges of flow hashes that contain exception pins: flow table entries whose backend
- * differs from their Maglev slot's. In a settled slot, whose connections normally need no pins, the
- * fast path reads the flow table only if the packet's range is marked for its pool
- * (bpf/maps/pin_ranges.h). So the pins of one pool don't slow down the others. No I/O.
+ * Maintains the filter that lets most TCP packets skip the flow table. No I/O.
  *
- * A pin does not store its service. If its backend is in several pools, that backend's connection
- * list shows which one the pin belongs to. Pools share the bits of a mark, and a pool moves to
- * another bit if other pools set its bit too often.
+ * Most connections are on the backend of their Maglev slot, and need no pin (flow table entry). A
+ * pin for another backend is an **exception**. The filter (bpf/maps/pin_ranges.h) divides the flow
+ * hashes into 65,536 ranges, and has a byte for each. Each pool is assigned one of the eight bits.
+ * To **mark** a range is to set a pool's bit there. The fast path looks for an exception only if
+ * the packet's range is marked for its pool, so the pins of one pool don't slow down the others.
+ * Several pools may share a bit; a pool gets another bit if the others set it too often.
+ *
+ * Marks expire. The sweeper, which scans the flow table in passes, renews them for the pins that
+ * are still needed.
+ *
+ * A pin does not store its pool. If its backend is in several pools, the pool is found from the
+ * backend's connection list: the TCP connections and their services, as the backend's agent reports
+ * them.
  */
 #ifndef HF_LBNODE_HOMES_EXCEPTIONS_H
 #define HF_LBNODE_HOMES_EXCEPTIONS_H
@@ -17,23 +24,30 @@
 
 struct hf_all_homes;
 
-/* One pool's use of the marks. Zero-initialize it. */
+/* How one pool uses the filter. Zero-initialize it. */
 struct hf_range_use {
-	uint32_t mark_count; /* marks set in the current pass of the flow table sweeper */
-	/* Bit that is also set, and becomes the pool's after this pass; 0: none. */
+	uint32_t mark_count; /* ranges marked for the pool in the sweeper's current pass */
+	/* While the pool changes to another bit: the mask of that bit. Otherwise 0. For one pass,
+	 * the pool's ranges are marked with both bits, so that no mark is missing when it
+	 * switches. */
 	uint8_t next_bit;
 };
 
-/* The sweeper's visit of one pin; use it instead of hf_sharing_visit(). It also marks the pin's
- * range, and postpones the export of a pin that the next connection list should remove. */
+/* Handles the pin at `index` in a flow table bucket; the sweeper calls it for each pin. Marks the
+ * pin's range if needed, and then calls hf_sharing_visit(), which replicates pins to other nodes.
+ * Replication is postponed for a pin that only repeats what its slot says, since such a pin is
+ * normally removed when the backend's next connection list arrives. */
 void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
 			 uint32_t index, struct hf_ms now);
-/* Ages the marks, and moves pools to less used bits. Call it after each pass of the sweeper. */
+/* Expires the marks that were not renewed, and moves pools to less used bits. Call it after each
+ * pass of the sweeper. */
 void hf_exceptions_end_pass(struct hf_all_homes *homes);
 
-/* Marks the range of a new pin, if it may be an exception. The sweeper would do so only later. */
+/* Marks the range of a new pin at once if the pin may be an exception, without waiting for the
+ * sweeper. */
 void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
-/* Marks the range of the pin for an entry of the backend's connection list. */
+/* Marks the range of a connection that was pinned because of `entry` in the backend's connection
+ * list. */
 void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend);
 

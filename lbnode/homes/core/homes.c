@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Moves the homes of one pool's slots (Maglev buckets). A slot's home is the backend that has its
- * TCP connections without a pin (flow table entry). The home follows the slot's backend for new
- * flows, but only after the old home is reconciled: its remaining connections are pinned, from the
- * list that its lbhost agent sends. */
+/*
+ * Moves the homes of one pool's slots (Maglev buckets). No I/O.
+ *
+ * A slot's home is the backend that has its TCP connections without a pin (flow table entry); 0
+ * means that it has none, and all have pins. `slot->backend` gets the slot's new flows. If the two
+ * are the same, the slot is settled, and new connections need no pin.
+ *
+ * When `slot->backend` changes, the home follows only after the old home is reconciled: its
+ * remaining connections are pinned, from the connection list that its agent, lbhost, sends. That
+ * list must be made after the pool became stable: unchanged for a moment, and equal on all nodes.
+ */
 #include "lbnode/homes/core/homes.h"
 
 #include <errno.h>
@@ -10,6 +17,8 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/mix.h"
 
+/* Returns whether slots should get homes: the configuration allows it, and no node is too old for
+ * it. */
 bool hf_homes_are_active(const struct hf_homes *homes)
 {
 	return homes->allows_homes && homes->agreement != HF_NODES_OUTDATED;
@@ -21,12 +30,15 @@ bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts 
 	return homes->is_stable && hf_hosts_is_reconciled_since(hosts, backend, homes->stable_at);
 }
 
-/* Returns the home that the slot should have now, or HF_NO_BACKEND for none. */
+/* Returns the home that the slot should have now, or HF_NO_BACKEND for none. If the old home must
+ * stay until it is reconciled, also marks that backend as awaited, so that its list is fetched
+ * soon. */
 static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 			  struct hf_hosts *hosts)
 {
 	const bool are_active = hf_homes_are_active(homes);
 
+	/* A lost backend has been silent for so long that its connections are given up. */
 	if (slot->home && !hosts->host[slot->home].is_lost) {
 		if (slot->home == slot->backend && are_active)
 			return slot->home;
@@ -35,14 +47,19 @@ static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
 			return slot->home;
 		}
 	}
+	/* Only a backend that has sent a list can become a home, since it must be reconciled one
+	 * day. */
 	return are_active && homes->agreement == HF_TABLES_AGREE &&
 			       hosts->host[slot->backend].has_ever_listed
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
 
+/* Moves the homes that can move. Returns whether it visited the slots. */
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 {
+	/* Skip the visit unless the pool has changed, a backend was lost, or a home waits and some
+	 * backend's state has changed. */
 	if (!homes->slots ||
 	    (homes->is_up_to_date && homes->seen_loss_count == hosts->loss_count &&
 	     (!homes->has_pending_home || homes->seen_change_count == hosts->change_count)))
@@ -59,16 +76,23 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 		struct hf_slot *slot = &homes->slots[i];
 		const uint16_t home = next_home(homes, slot, hosts);
 
+		/* Write only changes, since packets read the table on other CPUs. */
 		if (slot->home != home)
 			slot->home = home;
 		homes->has_any_home |= home != HF_NO_BACKEND;
+		/* Nodes compare the slots that wait. Homes that can't be reconciled are left out,
+		 * or one such backend would force pins for the whole pool. */
 		if (home && home != slot->backend && !hf_hosts_cannot_reconcile(hosts, home))
 			homes->pending_digest += hf_hash_mix64(i + 1);
 	}
+	/* The summary is the fast path's compact copy of the settled slots. */
 	hf_summary_update(homes->summary, homes->slots, homes->size);
 	return true;
 }
 
+/* Returns which connections the data plane pins. New ones go without pins (HF_POOL_SETTLES) only if
+ * all nodes have the same table, and the same slots wait on all. In the mode HF_POOL_HAS_HOMES,
+ * only the old ones do. */
 enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 {
 	if (!homes->has_any_home)
@@ -78,13 +102,16 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 		       : HF_POOL_HAS_HOMES;
 }
 
-/* A pool without any home adds 1 to the digest: a node that gets no connection list at all needs
- * all flows pinned and replicated. */
+/* Returns a hash of the slots whose home waits to move, which nodes compare. A pool without any
+ * home adds 1, so that it differs from a pool in which nothing waits. The other nodes then pin and
+ * replicate all new connections, which a node that gets no connection lists needs. */
 uint64_t hf_homes_digest(const struct hf_homes *homes)
 {
 	return homes->allows_homes ? homes->pending_digest + !homes->has_any_home : 0;
 }
 
+/* Returns a text for operators that says why new TCP connections to the backend get pins; "" if
+ * they get none in settled slots. */
 const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_hosts *hosts,
 				uint16_t backend)
 {

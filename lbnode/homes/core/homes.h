@@ -6,13 +6,17 @@
  *
  * Invariant: a TCP connection is at its slot's home, or it has a pin. So new connections need no
  * pin while the home is the choice; the slot is then **settled**. A home moves only after the old
- * home is **reconciled**: the connections that stay there are pinned, from its connection list
- * (hosts.h).
+ * home is **reconciled**: the connections that stay there are pinned, from the connection list that
+ * the backend's agent sends (hosts.h).
  *
- * Each node moves its own homes. A node that lags behind could skip a home, and would miss that
- * backend's connections. So all new connections get pins unless the same slots wait to move on all
- * nodes. Slots whose home can't be reconciled don't count, or one backend would force pins for all.
- * Instead, the unreconciled backends are then tried for each packet that no other backend accepts.
+ * Each node moves its own homes. Suppose that a slot's choice goes from A to B to C. A node that
+ * lags behind could move the home straight from A to C, and would miss the unpinned connections
+ * that other nodes sent to B. So all new connections get pins, unless the same slots wait to move
+ * on all nodes.
+ *
+ * That comparison ignores slots whose home can't be reconciled, or one such backend would force
+ * pins for the whole pool. Instead, the data plane tries those backends for each packet that no
+ * other backend accepts.
  *
  * A pool is **stable** once all nodes have had the same table and services for it for
  * HF_POOL_STABLE_MS.
@@ -22,14 +26,16 @@
 
 #include "lbnode/homes/core/hosts.h"
 
-/* This delay covers SYNs in flight, and handshakes by SYN cookies, which have no socket yet. */
+/* After this delay, a connection list includes all connections that the old table led to. It covers
+ * SYNs in flight, and handshakes by SYN cookies, which have no socket yet. */
 #define HF_POOL_STABLE_MS 1000
 
 /* Whether all nodes have the same table. */
 enum hf_table_agreement {
 	HF_TABLES_DIFFER, /* the tables differ, or it is not known */
 	HF_TABLES_AGREE,
-	/* Tables agree, but an older node needs all flows pinned and replicated. */
+	/* The tables agree, but a node of an older release does not support homes, and needs all
+	 * flows pinned and replicated. */
 	HF_NODES_OUTDATED,
 };
 
@@ -40,14 +46,16 @@ struct hf_homes {
 	bool has_tcp;	   /* the pool has a stateful TCP service */
 	bool allows_homes; /* the pool's configuration allows homes */
 	bool has_any_home;
-	struct hf_summary *summary; /* the installed summary (summary.h); NULL: none */
-	uint64_t pending_digest;    /* digest of the slots that wait for a connection list */
-	/* The old service table uses the pool; flows of the pool have got other slots
-	 * (all_homes.h). */
+	struct hf_summary *summary; /* the fast path's compact copy of the table; NULL: none */
+	uint64_t pending_digest;    /* hash of the slots whose home waits for a connection list */
+	/* While a service changes its pool, the old service table stays installed (all_homes.h).
+	 * The first flag says that this table uses the pool; the second, that some of the pool's
+	 * flows now hash to other slots. */
 	bool is_in_old_services, has_remapped_flows;
-	uint32_t unlisted_count; /* number of backends that are tried besides those in the slots */
+	uint32_t unlisted_count; /* backends without a recent list, tried for unknown connections */
 	uint32_t service_bits;	 /* a bit for each TCP service, as in struct hf_listed_conn */
 	enum hf_table_agreement agreement; /* set by hf_all_homes_on_pool_change() */
+	/* When the pool became stable, or will if nothing changes. */
 	struct hf_ms stable_at;
 	uint32_t generation; /* sequence number of the pool's last change */
 	bool is_stable;
@@ -58,23 +66,28 @@ struct hf_homes {
 
 	/* The remaining fields are private to homes.c. */
 	bool has_pending_home; /* some home waits to be reconciled */
+	/* The counters of struct hf_hosts when the slots were last visited. */
 	uint32_t seen_change_count, seen_loss_count;
 };
 
 /* Returns whether the pool's connections should rely on homes, and not on a pin each. */
 bool hf_homes_are_active(const struct hf_homes *homes);
 
+/* Returns whether the pool is stable, and a list made since then has reconciled the backend. */
 bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
 			    uint16_t backend);
 
-/* Moves the homes that can move, and marks the backends that the other slots wait for. Returns
- * false at once if nothing has changed since the last call. */
+/* Moves the homes that can move. Sets `is_awaited` for the backends that the other slots wait for.
+ * Returns whether it visited the slots, which it skips if nothing has changed since the last
+ * call. */
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts);
 
+/* Returns which of the pool's TCP connections the data plane must pin: all, all new ones, or none
+ * in settled slots. */
 enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes);
 
-/* Returns a digest of the slots whose home waits to move, which nodes compare; 0 if there are
- * none. */
+/* Returns a hash of the slots whose home waits to move, which nodes compare. It is 0 if the pool
+ * has homes and none waits, or if it does not allow homes. */
 uint64_t hf_homes_digest(const struct hf_homes *homes);
 
 /* Returns a text that says why the pool's new TCP flows to the backend get pins; "" if they get

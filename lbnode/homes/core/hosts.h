@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Tracks lbhost, the agent on each backend, and decides when to probe it and when to fetch its list
- * of TCP connections (docs/internals/connections.md). lbhost **returns** probes, and packets for
- * which it has no connection, to the node. No I/O.
+ * of TCP connections (docs/internals/connections.md). No I/O.
+ *
+ * lbhost **returns** (sends back to the node) probes, and packets for which it has no connection.
+ * So the data plane can **search** for a connection by trying one backend after another. A
+ * service's sockets are **hidden** if lbhost can't see them, as in a container; its connections are
+ * then neither listed nor denied.
  *
  *                a probe is returned          a complete list arrives
  *     (unknown) --------------------> RETURNS ------------------------> RETURNS and LISTS
@@ -10,11 +14,11 @@
  *         '---- 4 probes are lost -----'   '--- lbhost does not run, -----'
  *                                               or a fetch fails
  *
- * A backend is **reconciled** for a pool while this node has a pin (flow table entry) for each of
- * its connections whose slot (Maglev bucket) now belongs to another backend. That needs a list made
- * after all nodes stopped sending it such connections: when the pool was **stable** (homes.h). Any
- * change of the pool ends it. Only then can a slot's home, the backend for its unpinned
- * connections, move away.
+ * The **home** of a slot (Maglev bucket) is the backend that has its connections without a pin
+ * (flow table entry). When the slot gets another backend, the home can move only after the old home
+ * is **reconciled**: this node has pinned each connection that stays there. That needs a list made
+ * after the pool became **stable**, which means that all nodes have had the same table for a moment
+ * (homes.h). After the next change of the pool, the backend must be reconciled again.
  */
 #ifndef HF_LBNODE_SETTLE_HOSTS_H
 #define HF_LBNODE_SETTLE_HOSTS_H
@@ -39,15 +43,16 @@ struct hf_backend_host {
 	enum hf_returns return_level;
 	/* The last fetch gave a complete connection list. */
 	bool can_list;
-	/* The backend has sent no list for a while, so its connections rely on records (replicated
-	 * pins). */
+	/* The backend has sent no list for a while. So its connections get pins, which are
+	 * replicated to other nodes as records. */
 	bool uses_records;
 	bool has_ever_listed; /* the backend has sent a list at some time, so it can be a home */
 	bool has_stopped;     /* lbhost has exited, and no new one has sent a list since */
 	bool is_lost;	      /* the backend has returned nothing for longer than `idle_timeout` */
-	/* The backend answers no probe, and does not even refuse a request for its list. */
+	/* The machine seems to be down or cut off: it answers no probe, and does not even refuse a
+	 * request for its list. */
 	bool is_absent;
-	/* The backend returns nothing, and searches for connections no longer wait for it. */
+	/* The backend returns nothing, so searches skip it, and no longer wait for it to answer. */
 	bool is_unsearchable;
 	bool is_awaited; /* set by the caller: slots wait until the backend is reconciled */
 	struct hf_stability stability; /* set by the caller */
@@ -59,11 +64,13 @@ struct hf_backend_host {
 	uint32_t visible, hidden;
 	/* Services visible to this or an earlier lbhost, and not hidden since. */
 	uint32_t was_visible;
-	/* A service has become hidden, and had connections without a pin before the nodes knew. */
+	/* A service's sockets became hidden while it may have had unpinned connections. No list can
+	 * show those, so the backend can't be reconciled until `idle_timeout` has passed. */
 	bool has_hidden_unpinned;
 	uint16_t list_port;   /* TCP port for connection lists; 0: none are available */
 	uint16_t report_port; /* the last port that offered health reports; 0: never any */
-	/* Cookie from the probe's reply, which a request for the list must carry. */
+	/* A random number that lbhost picks when it starts, and puts into returned probes. A
+	 * request for the list must carry it. */
 	uint32_t ticket;
 	bool has_report_pending; /* lbhost wants nodes to fetch its health report */
 	bool is_kube_proxy_down; /* lbhost reports that kube-proxy has stopped */
@@ -73,16 +80,21 @@ struct hf_backend_host {
 	/* Connections in the last list: all, and those without a pin. */
 	uint32_t connections, unpinned;
 	struct hf_conn_list list; /* the last complete connection list */
-	/* The last list's pinned connections in pools without homes. */
+	/* The last list's pinned connections in pools that have no homes. They only show to which
+	 * pool a pin belongs. */
 	struct hf_conn_list pinned_without_homes;
-	struct hf_removed_vips_usage removed_vips; /* what the last list shows about removed VIPs */
+	/* Which removed VIPs still have connections here. */
+	struct hf_removed_vips_usage removed_vips;
 
-	/* The remaining fields are private to hosts.c. */
+	/* The remaining fields are private to hosts.c. `visibility_seq` changes when lbhost finds
+	 * sockets to be visible or hidden; `listed_visibility_seq` is its value at the last
+	 * list. */
 	uint8_t unanswered_probes, visibility_seq, listed_visibility_seq;
 	bool is_fetching, is_out_of_service, has_answered;
-	/* The earliest times at which these lists may have been made: the last one requested, the
-	 * last complete one, and the one that reconciled the backend. 0: there is none. */
+	/* Lower bounds on when three lists were made: the last one requested, the last complete
+	 * one, and the one that reconciled the backend. 0: there is no such list. */
 	struct hf_ms requested_as_of, listed_as_of, reconciled_as_of;
+	/* A `probe_due_at` or `list_due_at` of 0 means "at once". */
 	struct hf_ms last_seen, probe_due_at, list_due_at, backoff_until, last_able_to_list,
 		hidden_at;
 };
@@ -91,22 +103,25 @@ struct hf_backend_host {
 struct hf_hosts {
 	struct hf_backend_host host[HF_MAX_BACKENDS];
 	struct hf_ms idle_timeout; /* set by the caller: how long an idle flow's pin lives */
-	uint32_t change_count;	   /* increases when the slots that wait must be checked again */
-	bool has_drain_changed;	   /* `has_drain_changed` is set for some backend */
-	uint32_t loss_count; /* increases when a backend is lost, so all slots must be checked */
+	/* Increases when slots that wait for a backend must be checked again. */
+	uint32_t change_count;
+	bool has_drain_changed; /* `has_drain_changed` is set for some backend */
+	uint32_t loss_count;	/* increases when a backend is lost, so all slots must be checked */
 
+	/* Rate limits: the next list and the next probe are allowed from these times on. */
 	struct hf_ms list_budget_at, probe_budget_at;
 };
 
-/* Makes all connection lists due at once. Call it after each change while some node does not
- * support homes: such a node finds a connection in a slot that has moved only by another node's
- * pin. */
+/* Makes all connection lists due at once. Call it after each change of a pool while some node is
+ * too old to support homes. If a slot has got another backend, such a node finds the slot's old
+ * connections only by another node's pins. */
 void hf_hosts_fetch_all_now(struct hf_hosts *hosts);
 
-/* Resets the state of a backend id. `return_level` is what a previous lbnode found. */
+/* Resets the state of a backend id. `return_level` is what lbnode knew before it restarted, if
+ * anything. */
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns return_level,
 		    struct hf_ms now);
-/* Marks the backend as absent, as a previous lbnode found it. Call it after hf_hosts_reset(). */
+/* Restores `is_absent` after a restart of lbnode. Call it after hf_hosts_reset(). */
 void hf_hosts_set_absent(struct hf_hosts *hosts, uint16_t id);
 
 /* Frees the backend's connection lists. */
@@ -126,15 +141,15 @@ void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits);
 bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now);
 /* Returns whether a probe is due. If so, counts it as sent, and the caller must send it. */
 bool hf_hosts_start_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
-/* Call it if a probe could not be sent. A backend that is not known yet gets the next probe at
- * once. */
+/* Call it if a probe could not be sent. If the backend has not answered yet, that probe is not
+ * counted as lost, and the next one is due at once. */
 void hf_hosts_on_probe_unsent(struct hf_hosts *hosts, uint16_t id);
 /* Returns whether the backend's first probe may still come back. */
 bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id);
 /* Returns whether it is too early to conclude that a backend that returns nothing has no lbhost. */
 bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
-/* Returns whether the backend is absent or has an unanswered probe. If so, a packet that it does
- * not return proves nothing. */
+/* Returns whether the backend is absent, or its last probe is unanswered. If so, the fact that it
+ * does not return a packet does not prove that it has the connection. */
 bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id);
 /* Updates the backend's state from a probe that has come back. */
 void hf_hosts_on_probe_returned(struct hf_hosts *hosts, const struct hf_return_probe *probe,
@@ -147,20 +162,23 @@ bool hf_hosts_start_fetch(struct hf_hosts *hosts, uint16_t id, struct hf_conn_li
 /* Returns whether the backend's first list, or the first after a change of its lbhost, is still to
  * come. */
 bool hf_hosts_is_list_pending(const struct hf_hosts *hosts, uint16_t id);
-/* Returns true once when the backend has stopped sending lists. The caller then turns its last list
- * into records (replicated pins). */
+/* Sets `uses_records` if the backend has stopped sending lists, and returns true only at that
+ * transition. The caller then turns the last list into records (replicated pins). */
 bool hf_hosts_switch_to_records(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
 
 /* The outcome of fetching one connection list. */
 struct hf_fetch_result {
 	int error;
 	bool lacks_pin;	  /* a connection needs a pin, but could not get one */
-	bool is_disputed; /* a connection's pin names another backend; the next list decides */
+	bool is_disputed; /* a connection is pinned to another backend; the next list decides */
+	/* Number of entries in the list, of all kinds. */
 	uint32_t entries;
 	uint32_t cost_ms; /* the backend's CPU time for the list; 0: not reported */
-	/* Connections of this node's services: all, and without a pin. */
+	/* How many listed connections belong to this node's services, and how many of these have no
+	 * pin. */
 	uint32_t connections, unpinned;
-	/* Bitmaps of services; `mixed` (partly hidden) ones are in `hidden`, too. */
+	/* Bitmaps of the services whose sockets lbhost can see, can't see, and can see only in
+	 * part. The `mixed` ones are in `hidden`, too. */
 	uint32_t visible, hidden, mixed;
 	struct hf_removed_vips_usage removed_vips;
 };
@@ -168,6 +186,7 @@ struct hf_fetch_result {
 /* Returns whether the lbhost process that got this request still runs. */
 bool hf_hosts_is_same_lbhost(const struct hf_hosts *hosts, uint16_t id,
 			     const struct hf_conn_list_request *request);
+/* Records the outcome of a fetch, and schedules the next one. */
 void hf_hosts_on_fetch_done(struct hf_hosts *hosts, uint16_t id,
 			    const struct hf_conn_list_request *request,
 			    const struct hf_fetch_result *result, struct hf_ms now);
@@ -186,10 +205,14 @@ static inline uint64_t hf_node_share(struct hf_node_rank rank, uint64_t total)
 	return rank.index < rank.nodes ? (total + rank.index) / rank.nodes : 0;
 }
 
-/* Returns this node's share of the backend's flows: its share of the connection list, plus the pins
- * that it counts (hf_sharing_is_counted_here()) and the list lacks. Callers treat a sum of 0 over
- * all nodes as the end of a drain. So a node with any pin returns at least 1, unless the list keeps
- * that sum above 0. */
+/*
+ * Returns this node's share of the backend's flows, so that the shares of all nodes add up. That is
+ * an equal part of the listed connections, plus `counted_pins`: the pins that no list covers, and
+ * that this node is responsible for counting. `pins` is the number of all its pins for the backend.
+ *
+ * Callers treat a sum of 0 over all nodes as the end of a drain. So a node with any pin returns at
+ * least 1, unless the listed connections already keep that sum above 0.
+ */
 uint64_t hf_hosts_count_flows(const struct hf_backend_host *h, struct hf_node_rank rank,
 			      uint32_t pins, uint32_t counted_pins);
 
@@ -203,20 +226,24 @@ bool hf_hosts_has_listed_since(const struct hf_hosts *hosts, uint16_t id, struct
 /* Returns whether the backend sends lists, but its last one predates the last change of one of its
  * pools. */
 bool hf_hosts_is_list_stale(const struct hf_hosts *hosts, uint16_t id);
-/* Returns whether no list can reconcile the backend at present. */
+/* Returns whether no list can reconcile the backend at present: it sends none, or has hidden
+ * connections without pins. */
 bool hf_hosts_cannot_reconcile(const struct hf_hosts *hosts, uint16_t id);
 
-/* Returns the bitmap of once visible services for the data plane. It is 0 if the backend is
- * present, but no longer has an lbhost that returns packets. */
+/* Returns `was_visible` as the data plane should see it: the services for which the backend would
+ * return packets of unknown connections. It is 0 if the machine is up, but no longer has an lbhost
+ * that returns packets. */
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h);
 
 #define HF_PROBE_FRAME_MAX 136
 
+/* What a probe is built from. */
 struct hf_return_probe_params {
 	const struct hf_backend *backend;
 	const struct hf_nexthop *nexthop;
 	struct hf_address vip;
 	uint16_t id; /* the backend's id */
+	/* A random value that comes back with the probe, and authenticates it. */
 	uint32_t secret;
 	uint32_t entropy;     /* selects the ECMP path */
 	bool is_unprivileged; /* with GUE, don't use a privileged source port */

@@ -1,8 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Imports the list of TCP connections that a backend's lbhost agent sends. A connection needs a pin
- * (flow table entry) unless it is at the home of its slot (Maglev bucket), the backend to which
- * unpinned packets go. Each connection is classified, and then offered to the flow table's arbiter,
- * which adds, corrects or removes its pin. No I/O. */
+/*
+ * Imports the list of TCP connections that a backend's agent, lbhost, sends. No I/O.
+ *
+ * A slot (Maglev bucket) has a choice, `slot->backend`, which gets its new flows, and a home, to
+ * which its packets without a pin (flow table entry) go. So a connection needs a pin unless it is
+ * at its slot's home. Each connection is classified as it is read. When the list is complete, each
+ * is offered to the flow table's arbiter, which adds, corrects or removes its pin. The kinds of
+ * offers (HF_OFFER_*) are:
+ * - EXCEPTION: the slot's choice is another backend, so the connection needs a pin.
+ * - TO_EXPORT: it needs a pin that is also replicated to other nodes.
+ * - AT_HOME: it needs no pin. AT_CHOICE: it will need none once the slot's home has moved here.
+ * - MISSING: the previous list had it, and this one does not. ENDED: two lists in a row lack it.
+ *
+ * A stored entry has its kind minus HF_OFFER_EXCEPTION in `offer`, and its flow hash shifted right
+ * by 8. A quota limits how many pins one list can create. `old_services` is the previous service
+ * table, which is set only while a service changes its pool. lbhost can list only the sockets that
+ * are visible to it, not hidden ones, as in a container.
+ */
 #include "lbnode/homes/core/list_import.h"
 
 #include <errno.h>
@@ -16,6 +30,7 @@ static bool needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 	       hf_homes_are_active(&homes->pool[pool]);
 }
 
+/* Starts an import if the backend's list is due, and returns whether it is. */
 bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
 {
 	struct hf_all_homes *homes = import->homes;
@@ -24,6 +39,8 @@ bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struc
 
 	if (!hf_hosts_start_fetch(&homes->hosts, backend, &request, now))
 		return false;
+	/* If the backend is in pools, and none of them uses homes, ask only which services are
+	 * visible, not for the connections. */
 	request.only_services = member;
 	for (; member; member = hf_memberships_next(homes->memberships, member))
 		request.only_services &= !needs_lists(homes, member->pool);
@@ -52,9 +69,10 @@ static void add_service_visibility(struct hf_list_import *import, const struct h
 		import->result.mixed |= hf_service_bit(s->id);
 }
 
-/* Returns which kind of pin the connection needs. `is_remapped`: the backend is the connection's
- * home only by the old service table, in another slot. That home ends with this list, and the
- * current one would not outlast a further change. */
+/* Returns which kind of pin the connection needs. `is_remapped`: the connection's service has
+ * changed its pool, and the backend is the home of the slot in the old pool. Such a connection
+ * always gets a pin, since the old pool is about to go, and the new slot's home could change
+ * again. */
 static enum hf_offer_kind classify_connection(const struct hf_list_import *import, uint16_t pool,
 					      const struct hf_slot *slot, bool is_remapped)
 {
@@ -69,9 +87,9 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *impor
 		       : HF_OFFER_AT_CHOICE;
 }
 
-/* Adds the connection to the list that is being built. Connections that need no pin are stored only
- * as far as the quota would let them get one. Returns false if the quota or the memory is
- * exhausted. */
+/* Adds the connection to the list that is being built. `home` is its slot's home. Connections that
+ * need no pin don't use up the quota, but at most a quota's worth of them is stored, since they may
+ * need a pin later. Returns false if the quota or the memory is exhausted. */
 static bool store_connection(struct hf_list_import *import, struct hf_listed_conn entry,
 			     uint16_t home)
 {
@@ -92,12 +110,14 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 	}
 	if (!hf_conn_list_add(&import->list, entry))
 		return false;
+	/* A duplicate counts, too, so that a list can't be endless. */
 	import->quota_used += needs_pin || import->list.count == old_count;
 	return import->quota_used <= import->quota;
 }
 
-/* Stores a pinned connection of a pool without homes. The entry only shows that the pin is not for
- * another pool of the backend (exceptions.h). */
+/* Stores a connection of a pool without homes, if it has a pin and the backend is in several pools.
+ * A pin does not store its pool, so exceptions.c needs the entry to tell which one it belongs
+ * to. */
 static void store_without_homes(struct hf_list_import *import, struct hf_listed_conn entry)
 {
 	if (hf_memberships_has_several(import->homes->memberships, import->backend) &&
@@ -105,6 +125,8 @@ static void store_without_homes(struct hf_list_import *import, struct hf_listed_
 		hf_conn_list_add(&import->pinned_without_homes, entry);
 }
 
+/* Classifies and stores one connection of the service `s`. Returns false if the quota or the memory
+ * is exhausted. */
 static bool add_connection(struct hf_list_import *import, const struct hf_service *s,
 			   const struct hf_conn_list_entry *reported)
 {
@@ -122,10 +144,14 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 					     hf_service_find(homes->old_services, &reported->flow),
 					     &reported->flow, flow_hash);
 	old_home = old_slot ? old_slot->home : HF_NO_BACKEND;
+	/* Ignore the connection if this node has no reason to send the service's flows to the
+	 * backend. */
 	if (!slot || (import->backend != slot->home && import->backend != old_home &&
 		      !hf_all_homes_is_member(homes, s->pool, import->backend)))
 		return true;
 	import->result.connections++;
+	/* Version 1 of the list has no entries for services, but a connection proves a visible
+	 * socket. */
 	if (reported->kind == HF_CONN_ENTRY_V1)
 		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
@@ -139,6 +165,8 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	return store_connection(import, entry, slot->home);
 }
 
+/* Adds one entry: the list's age, its CPU cost, a service's visibility, or a connection.
+ * `reported->value` depends on the kind. Returns false if the quota or the memory is exhausted. */
 bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list_entry *reported)
 {
 	const struct hf_service *s;
@@ -157,15 +185,18 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 		return true;
 	if (reported->kind != HF_CONN_ENTRY_SERVICE)
 		return add_connection(import, s, reported);
-	/* Visible sockets count even if the backend is not in the service's pool: a replicated pin
-	 * may refer to the host by its address in another pool, and the host can deny having that
-	 * flow, too. */
+	/* Visible sockets count even if the backend is not in the service's pool. The machine may
+	 * be in that pool under another address, and a replicated pin may then lead here. lbhost
+	 * can tell whether it has that connection, too. */
 	if (reported->value == HF_SOCKETS_VISIBLE ||
 	    hf_all_homes_is_member(import->homes, s->pool, import->backend))
 		add_service_visibility(import, s, reported->value);
 	return true;
 }
 
+/* Returns whether the lists refute a record (another node's pin) from the time `as_of`, which says
+ * that a connection is on `other`. They do if `pinned` lists the connection, and a later list of
+ * `other` lacks it, or has only an older one with the same ports. */
 bool hf_list_import_refutes(const struct hf_backend_host *pinned,
 			    const struct hf_backend_host *other, uint64_t flow_hash,
 			    struct hf_ms as_of)
@@ -222,8 +253,8 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 
 	if (result != HF_PINNED_LIST_NEWER && has_begun_after(import, entry, &rival->list))
 		return HF_PINNED_LIST_UNKNOWN;
-	/* A list that lacks the connection proves nothing if it may be incomplete, or predates the
-	 * last change and so perhaps the connection. */
+	/* A list that lacks the connection proves nothing if it may be incomplete. Nor does it if
+	 * it predates the last change of the pool, since the connection may be younger. */
 	if (result == HF_PINNED_LIST_LACKS &&
 	    !(rival->can_list && rival->was_visible >> entry->service & 1 &&
 	      !rival->has_hidden_unpinned && !is_list_stale(import->homes, pinned_backend, entry)))
@@ -255,6 +286,8 @@ static uint16_t offer_pin(const struct hf_list_import *import, uint16_t backend,
 	return backend;
 }
 
+/* Offers each connection of the new list, and records in `result` whether all that need a pin have
+ * got one. */
 static void offer_all_listed(struct hf_list_import *import)
 {
 	for (const struct hf_listed_conn *e = import->list.cell;
@@ -264,6 +297,8 @@ static void offer_all_listed(struct hf_list_import *import)
 
 		if (!e->flow_hash)
 			continue;
+		/* A pool has changed since the connection was classified, so don't remove its
+		 * pin. */
 		if (kind == HF_OFFER_AT_HOME &&
 		    import->pools_generation !=
 			    import->homes->hosts.host[import->backend].stability.generation)
@@ -280,8 +315,9 @@ static void offer_all_listed(struct hf_list_import *import)
 	}
 }
 
-/* Handles the pins of connections that `old_list` had, and the new list lacks. If lbhost has
- * restarted in between, the new process may just not see them, so they keep their pins. */
+/* Handles the connections that are pinned to this backend, and that `old_list` had but the new list
+ * lacks. One list may miss a live connection. So it is carried over into the new list as MISSING,
+ * and has ENDED only if the next list lacks it, too. */
 static void offer_missing(struct hf_list_import *import, const struct hf_conn_list *old_list)
 {
 	for (const struct hf_listed_conn *e = old_list->cell; e < old_list->cell + old_list->size;
@@ -293,6 +329,9 @@ static void offer_missing(struct hf_list_import *import, const struct hf_conn_li
 			    import->sharing, (uint64_t)e->flow_hash << 8)) != import->backend)
 			continue;
 		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
+		/* Another ticket means that lbhost has restarted, and may just not see the
+		 * connection. It then keeps its pin, as it does if no connections were
+		 * requested. */
 		if (old_list->ticket != import->list.ticket || import->request.only_services)
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_TO_EXPORT);
 		else if (e->offer == missing.offer && !has_begun_after(import, e, old_list))
@@ -302,8 +341,8 @@ static void offer_missing(struct hf_list_import *import, const struct hf_conn_li
 	}
 }
 
-/* Returns the service bits for which all of this backend's services are visible. Several services
- * share each bit. */
+/* Returns a bitmap of the visible services, by hf_service_bit(). Several services may share a bit,
+ * which is set only if all of them that use this backend are visible. */
 static uint32_t find_visible_bits(const struct hf_list_import *import)
 {
 	uint32_t any_visible = 0, any_not_visible = 0;
@@ -327,6 +366,8 @@ static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
 		homes->pool[member->pool].is_up_to_date = false;
 }
 
+/* Ends the import. If the list is complete (`error` is 0), updates the pins, and keeps it as the
+ * backend's last list. */
 void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now)
 {
 	struct hf_hosts *hosts = &import->homes->hosts;
@@ -354,6 +395,8 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 		invalidate_pools(import->homes, import->backend);
 }
 
+/* If the backend has just stopped sending lists, turns its last list into pins that are replicated
+ * to other nodes, within the quota. */
 void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t backend,
 			      struct hf_ms now)
 {

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Imports a backend's list of TCP connections into the flow table. Each connection becomes an offer
- * (a proposed change of its pin, or flow table entry) to the arbiter in flows/core/arbiter.h. A
- * list is read completely before it changes any pin, and is kept until the next one arrives. No
- * I/O.
+ * Imports a backend's list of TCP connections, which its agent sends, into the flow table. No I/O.
+ *
+ * A connection needs a pin (flow table entry) unless it is at its Maglev slot's home: the backend
+ * to which the slot's unpinned packets go. For each connection, the import proposes to add, keep or
+ * remove a pin, and flows/core/arbiter.h decides. A list is read completely before it changes any
+ * pin, and is kept until the next one arrives. A quota limits how many pins one backend's list can
+ * create.
  */
 #ifndef HF_LBNODE_HOMES_LIST_IMPORT_H
 #define HF_LBNODE_HOMES_LIST_IMPORT_H
@@ -14,15 +17,22 @@
 /* The import of one list. The caller sets the first three fields. */
 struct hf_list_import {
 	struct hf_all_homes *homes;
+	/* Gives access to the flow table, and replicates pins to other nodes. */
 	struct hf_sharing *sharing;
+	/* Scans the flow table; its counts determine the quota. */
 	struct hf_sweeper *sweeper;
 
 	uint16_t backend;
 	struct hf_conn_list_request request;
 	struct hf_fetch_result result;
+	/* The connections read so far. Those of pools without homes are stored apart, and only if
+	 * they have a pin. */
 	struct hf_conn_list list, pinned_without_homes;
+	/* Both as of the start of the import. The generation rises when any of the backend's pools
+	 * changes. */
 	uint32_t pools_generation, quota;
 	uint32_t quota_used; /* entries that need a pin, or are duplicates */
+	/* Bitmap by service id: the agent can see the service's sockets. */
 	uint64_t visible_services[HF_MAX_SERVICES / 64];
 };
 
@@ -41,8 +51,10 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t backend,
 			      struct hf_ms now);
 
-/* Returns whether their last lists show that the backend `own` has the connection, and that `other`
- * does not, although it had one with the same ports at the time `as_of`. */
+/* Decides whether to ignore a record (another node's pin) from the time `as_of`, which says that a
+ * connection is on the backend `other`, while this node has pinned it to `pinned`. Returns true if
+ * `pinned` lists the connection, and a list that `other` made after `as_of` lacks it, or has only
+ * an older one with the same ports. */
 bool hf_list_import_refutes(const struct hf_backend_host *pinned,
 			    const struct hf_backend_host *other, uint64_t flow_hash,
 			    struct hf_ms as_of);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the probe that tests whether lbhost, the agent on a backend, returns packets to this node:
- * a TCP reset for a VIP, inside the backend's tunnel. */
+/* Builds the probe that tests whether lbhost, the agent on a backend, sends packets of unknown
+ * connections back to this node. The probe is a TCP reset for a VIP, inside the backend's tunnel. A
+ * backend without lbhost ignores it. */
 #include "lbnode/homes/core/hosts.h"
 
 #include <string.h>
@@ -13,7 +14,8 @@
 #define PROBE_SOURCE_IPV4 0xc0000008
 #define PROBE_SOURCE_IPV6 0x01000000
 
-/* Writes the inner packet, a TCP reset that carries the probe's fields. Returns its length. */
+/* Writes the inner packet, and returns its length. It is a TCP reset; struct hf_return_probe lays
+ * the probe's fields over the TCP header. */
 static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_params *params)
 {
 	const bool is_ipv4 = params->vip.family == 4;
@@ -21,11 +23,14 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 	struct hf_outer_header ip = { .source = { htonl(is_ipv4 ? PROBE_SOURCE_IPV4
 								: PROBE_SOURCE_IPV6) },
 				      .protocol = IPPROTO_TCP };
+	/* The data offset is 5 words. `node_version` is the version of the probe protocol. */
 	struct hf_return_probe tcp = { .backend = params->id,
 				       .secret = params->secret,
 				       .offset = 5 << 4,
 				       .flags = HF_TCP_RST,
 				       .node_version = HF_RETURNS_ERRORS_TOO };
+	/* The TCP checksum covers the pseudo-header and the header's non-zero fields. The loop also
+	 * fills in the destination address. */
 	uint64_t sum = (uint64_t)ip.source[0] + htons(IPPROTO_TCP + sizeof(tcp)) + tcp.backend +
 		       tcp.secret + htons(tcp.offset << 8 | tcp.flags) +
 		       htons(tcp.node_version << 8);
@@ -41,11 +46,15 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 	return ip_length + sizeof(tcp);
 }
 
+/* Sets a source port that only root can bind, which shows that no ordinary user has sent the
+ * probe. */
 static void use_privileged_port(struct udphdr *udp, uint32_t entropy)
 {
 	udp->source = htons(HF_PRIVILEGED_PORTS - 1 - entropy % HF_PROBE_PORTS);
 }
 
+/* Writes the probe as an Ethernet frame, encapsulated as the data plane would do it. Returns the
+ * frame's length. */
 size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
 			    const struct hf_return_probe_params *params)
 {
@@ -63,6 +72,7 @@ size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
 
 	hf_write_outer(packet, (void *)packet + sizeof(packet), params->backend, encapsulation,
 		       &inner, outer_length);
+	/* Only GUE tunnels have a UDP header. */
 	if (encapsulation == hf_as_gue(encapsulation) && !params->is_unprivileged)
 		use_privileged_port((void *)packet + outer_length - HF_GUE_BYTES, params->entropy);
 	memcpy(frame, ethernet, l2_length);

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds removed VIPs whose drain can end early, because the backends' connection lists show that
- * they have no connections. Sets of VIPs are bitmaps over the array `vips`. No I/O. */
+/*
+ * Finds removed VIPs whose drain can end early, because they have no connections. The evidence is
+ * the list of TCP connections that lbhost, the agent on each backend, sends. No I/O.
+ *
+ * A list counts only if its backend is reconciled: the list was made after all nodes got the
+ * change, and so stopped accepting new connections. Sets of VIPs are bitmaps over the array `vips`.
+ * Its `generation` rises when the bits get another meaning.
+ */
 #include "lbnode/homes/core/removed_vips.h"
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/homes/core/all_homes.h"
 
+/* Returns the tracked VIPs that overlap the prefix `vips`. */
 static uint64_t find_overlapping(const struct hf_removed_vips *removed,
 				 const struct hf_prefix *vips)
 {
@@ -23,6 +30,8 @@ static bool is_removed_tcp(const struct hf_service *s)
 	return s->is_draining && hf_is_stateful_tcp(s);
 }
 
+/* Fills `removed`. The first loop tracks the VIPs of removed TCP services. The second records their
+ * pools, and drops each VIP that also has any other service. */
 static void find_removed(struct hf_removed_vips *removed, const struct hf_service_table *services)
 {
 	const struct hf_service *const end = services->cell + HF_SERVICE_CELLS;
@@ -60,8 +69,8 @@ static bool are_equal(const struct hf_removed_vips *a, const struct hf_removed_v
 	return is_same;
 }
 
-/* An unchanged set keeps its generation, so that the usage from earlier lists outlasts changes of
- * other pools. */
+/* Finds the removed VIPs in a new service table. If they are the same as before, the generation
+ * stays, so that what earlier lists have shown remains valid. */
 void hf_removed_vips_configure(struct hf_removed_vips *removed,
 			       const struct hf_service_table *services)
 {
@@ -72,6 +81,8 @@ void hf_removed_vips_configure(struct hf_removed_vips *removed,
 		*removed = next;
 }
 
+/* Adds one entry of a connection list to `usage`. The entry is a connection, or says whether lbhost
+ * can see a service's sockets. */
 void hf_removed_vips_add_entry(const struct hf_removed_vips *removed,
 			       const struct hf_conn_list_entry *entry,
 			       struct hf_removed_vips_usage *usage)
@@ -89,6 +100,7 @@ void hf_removed_vips_add_entry(const struct hf_removed_vips *removed,
 		usage->visible |= find_overlapping(removed, &vip);
 }
 
+/* Replaces `known` by what the backend's next list shows, except that a VIP stays visible. */
 void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 				 const struct hf_removed_vips_usage *next)
 {
@@ -98,9 +110,9 @@ void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 	known->visible |= was_visible;
 }
 
-/* Returns the VIPs for which the backend's last list shows no connection. If its lbhost has never
- * seen a connection to a VIP begin, it may be unable to see them. But such connections would have
- * pins (flow table entries). */
+/* Returns the VIPs for which the backend's last list proves that it has no connection. If lbhost
+ * has never seen a socket of a VIP, it may be unable to see them. Such connections would have pins
+ * (flow table entries). So if the backend `has_pins`, only the visible VIPs count. */
 static uint64_t find_without_connections(const struct hf_all_homes *homes, uint16_t id,
 					 bool has_pins)
 {
@@ -119,7 +131,7 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 	const uint64_t unconnected = find_without_connections(homes, id, has_pins);
 	uint64_t used = 0;
 
-	if (!member) /* a backend without pools was already draining when this lbnode took over */
+	if (!member) /* a backend that was draining when lbnode restarted has no known pools */
 		return hf_hosts_is_reconciled(&homes->hosts, id) ? ~unconnected : UINT64_MAX;
 	for (; member; member = hf_memberships_next(homes->memberships, member)) {
 		const bool is_reconciled =
@@ -132,6 +144,8 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 	return used;
 }
 
+/* Returns the VIPs without connections on any backend. pin_counts[id] is the number of flow table
+ * entries that a backend has on this node. */
 uint64_t hf_removed_vips_find_unused(const struct hf_all_homes *homes,
 				     const struct hf_backends *backends, const uint32_t *pin_counts)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Finds VIPs that were removed from the configuration and have no connections, and so need not
- * drain. A mistyped VIP would otherwise stay for timeouts.drain. No I/O.
+ * drain. A mistyped VIP would otherwise stay announced for the whole drain timeout. No I/O.
  *
- * The proof is a connection list from each backend that may have the VIP's connections, made when
- * no node accepted new ones any more. The lists have only TCP, so a VIP with any other service
- * drains for the full time.
+ * Each backend's agent, lbhost, sends a list of its connections. The proof is such a list from each
+ * backend that may have connections of the VIP, made after all nodes stopped accepting new ones.
+ * The lists have only TCP, so a VIP with any other service drains for the full time.
  */
 #ifndef HF_LBNODE_HOMES_REMOVED_VIPS_H
 #define HF_LBNODE_HOMES_REMOVED_VIPS_H
@@ -23,13 +23,15 @@ struct hf_all_homes;
 struct hf_removed_vips {
 	struct hf_prefix vips[HF_REMOVED_VIPS_MAX];
 	uint64_t tracked; /* bitmap of the entries of `vips` that are in use */
+	/* By pool id: bitmap of the VIPs whose removed services use the pool. */
 	uint64_t by_pool[HF_MAX_POOLS];
 	uint32_t service_count; /* number of removed TCP services */
 	uint32_t generation;	/* increases when the bits are assigned to other VIPs */
 };
 
-/* What one backend's connection list shows about the removed VIPs: which have connections, and
- * which have sockets that its lbhost agent can see. */
+/* What one backend's connection list shows about the removed VIPs, as bitmaps: which have
+ * connections, and which have sockets that lbhost can see. They are valid only while `generation`
+ * equals that of struct hf_removed_vips. */
 struct hf_removed_vips_usage {
 	uint32_t generation;
 	uint64_t with_connections, visible;
@@ -44,8 +46,9 @@ void hf_removed_vips_add_entry(const struct hf_removed_vips *removed,
 			       const struct hf_conn_list_entry *entry,
 			       struct hf_removed_vips_usage *usage);
 
-/* Updates `known` from a backend's next list. A VIP stays visible once it has been: the backend's
- * own node may end the drain first, and restart lbhost without that VIP. */
+/* Updates `known` from a backend's next list. A VIP that was visible stays so, because a newer list
+ * may lack it: if the backend is a node, too, it may end the drain first, and restart lbhost
+ * without that VIP. */
 void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 				 const struct hf_removed_vips_usage *next);
 

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes, for each pool, the backends that the data plane may try when it searches for an unknown
- * TCP connection. The array is double-buffered: the unused half is filled, and then each pool's
- * span is switched to it atomically. */
+/*
+ * Writes, for each pool, the backends that the data plane may try when it searches for the backend
+ * of an unknown TCP connection. These are the backends whose agent may return (send back) a packet
+ * that is not theirs.
+ *
+ * All pools share one array, and each has a span of it. The array is double-buffered: the unused
+ * half is filled, and then each pool's span is switched to it atomically.
+ */
 #include "lbnode/homes/core/returning_backends.h"
 
 #include "lib/config/config.h"
@@ -23,6 +28,8 @@ void hf_returning_backends_write(struct hf_returning_backends *returning, uint32
 	uint32_t used = 0;
 
 	returning->active_half ^= 1;
+	/* Count each pool's backends, then lay out the spans, and then fill them. A pool that does
+	 * not fit gets an empty span. */
 	for (uint32_t i = 1; i <= memberships->count; i++)
 		counts[memberships->all[i].pool] += may_return_packets(&memberships->all[i], hosts);
 	for (uint32_t pool = 0; pool < pool_end; pool++) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Writes a pool's summary: a compact copy of its Maglev table that the fast path reads
  * concurrently. A slot has an entry only if its home (the backend of its unpinned connections) also
- * gets its new flows. Entries are 8-bit indexes into `member`, or 16-bit ids if there are too many
- * backends. */
+ * gets its new flows. Other slots have 0. Entries are 8-bit indexes into `member` (the array
+ * `narrow`), or 16-bit backend ids (`wide`, in the same memory) if there are too many backends. */
 #include "lbnode/homes/core/summary.h"
 
 #include <string.h>
@@ -15,6 +15,8 @@ void hf_summary_clear(struct hf_summary *summary, uint32_t size)
 		((volatile uint16_t *)summary->wide)[i] = HF_NO_BACKEND;
 }
 
+/* Lists the table's distinct backends in `member`, from index 1 on. The summary must have been
+ * cleared. */
 void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size)
 {
 	bool is_member[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
