@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Chooses the interfaces that get the data plane if node.interfaces is not configured, and adds
- * more when new uplinks appear. */
+/* Chooses the interfaces that get the data plane's program if node.interfaces is not configured,
+ * and adds more when new uplinks appear. */
 #include "lbnode/network/auto_interfaces.h"
 
 #include <errno.h>
@@ -17,8 +17,8 @@
 #include "lib/kernel/uppers.h"
 #include "lib/packet/own_backend.h"
 
-/* Adds the interface on whose subnet the address lies to `ifindex`, unless it is listed. Returns
- * the new count. */
+/* Finds the interface whose subnet contains `address`, and appends it to the `count` entries of
+ * `ifindex`, unless it is already there. Returns the new count. */
 static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf_address *address,
 				     uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
 {
@@ -36,8 +36,10 @@ static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf
 	return count;
 }
 
-/* Finds the interfaces with a default route. With the section `announce`, packets also arrive on
- * the subnets of VIPs, next hops and backends, so their interfaces are added. */
+/* Writes the names of the interfaces with a default route to ifaces->name_storage. If the node
+ * announces addresses by ARP or ND, packets also arrive on the subnets of its virtual next hops
+ * (`steady`), VIPs and backends, so those interfaces are added. Returns the number of names, or a
+ * negative errno. */
 static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *config,
 			   struct hf_netlink *netlink)
 {
@@ -83,7 +85,9 @@ static bool is_covered(const struct hf_interfaces *ifaces, uint32_t count, const
 	return false;
 }
 
-/* Adds an interface to which the previous lbnode had attached, as a file in bpffs shows. */
+/* Called for each of the instance's files in bpffs. If the file shows that the previous lbnode had
+ * attached to an interface, adds that interface, so that a restart drops none. HF_NODE_LINK, the
+ * node's own veth, is no uplink. */
 static void add_attached_interface(void *interfaces, const char *bpffs_pin)
 {
 	struct hf_interfaces *ifaces = interfaces;
@@ -112,6 +116,7 @@ static bool is_attached_or_declined(const struct hf_interfaces *ifaces, uint32_t
 	return false;
 }
 
+/* Adds an interface that leads to a router, or the device below it if it is a VLAN device. */
 void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 {
 	const uint32_t device = hf_network_base_device(&ifaces->forwarding->network, ifindex);
@@ -130,15 +135,18 @@ void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 			   "in node.interfaces, and restart lbnode",
 			   name);
 	}
+	/* Remember that the interface was not added, so that it is not tried and logged again. */
 	ifaces->declined[ifaces->declined_count++ % HF_INTERFACES_MAX] = device;
 }
 
+/* Offers the interface of each path of the IPv4 and IPv6 default routes. */
 void hf_auto_interfaces_update(struct hf_interfaces *ifaces)
 {
 	for (uint32_t family = 4; family <= 6 && !ifaces->are_configured; family += 2) {
 		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
 		struct hf_fib_match match;
 
+		/* A match with a prefix length above 0 is not the default route. */
 		if (hf_netlink_route_paths(ifaces->forwarding->netlink, &anywhere, &match) < 0 ||
 		    match.length)
 			continue;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Chooses the interfaces automatically if node.interfaces is not configured: those with a default
- * route or a BGP session. An uplink may be down at any time, so interfaces are added while lbnode
- * runs. None is ever removed, not even by the next lbnode.
+ * Chooses the interfaces that get the data plane's program if node.interfaces is not configured:
+ * those with a default route or a BGP session. An uplink may be down at lbnode's start, so
+ * interfaces are also added while lbnode runs. An interface is never removed from the choice, not
+ * even after a restart.
  */
 #ifndef HF_LBNODE_AUTO_INTERFACES_H
 #define HF_LBNODE_AUTO_INTERFACES_H
@@ -20,8 +21,8 @@ void hf_auto_interfaces_find(struct hf_interfaces *interfaces, const struct hf_c
 /* Adds the interfaces of new default routes. Call this when routes have changed. */
 void hf_auto_interfaces_update(struct hf_interfaces *interfaces);
 
-/* Adds an interface on which a router may send packets for VIPs, unless it is already covered or is
- * unsuitable. */
+/* Adds an interface on which a router may send packets for VIPs. Does nothing if it is not
+ * Ethernet, or if its packets already pass through a chosen interface, such as its bond. */
 void hf_auto_interfaces_offer(struct hf_interfaces *interfaces, uint32_t ifindex);
 
 #endif

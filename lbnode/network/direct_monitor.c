@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Sends ARP and neighbour discovery requests to direct backends (those reached by MAC address,
- * without a tunnel). They detect a changed MAC address sooner than the kernel would, and a backend
- * that wrongly answers ARP for a VIP. */
+/*
+ * Sends ARP and neighbour discovery (ND) requests to direct backends (those reached by MAC address,
+ * without a tunnel). In each round, a backend gets up to two requests:
+ *
+ * - One for its own address. The kernel learns from the reply, and so notices a changed MAC address
+ *   sooner than it would by itself.
+ * - One for a VIP of its pool, which it must not answer. A backend that does draws the VIP's
+ *   traffic away from the nodes, and `lbctl backends` reports it.
+ *
+ * The plan holds the current pools and their backends. `monitor->backend` and `forwarding->route`
+ * are indexed by backend id, and the id 0 means no backend.
+ */
 #include "lbnode/network/direct_monitor.h"
 
 #include <string.h>
@@ -11,8 +20,9 @@
 #include "lbnode/plan/core/plan.h"
 #include "lib/kernel/subnet.h"
 
-#define BACKENDS_PER_TICK 200 /* with more backends, each is queried less often */
-#define VIP_REPLY_ROUNDS  3
+#define BACKENDS_PER_TICK 200 /* with more backends, a round takes several ticks */
+/* For how many rounds a backend is reported after it has answered for a VIP. */
+#define VIP_REPLY_ROUNDS 3
 
 void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 			    const struct hf_direct_monitor_deps *deps)
@@ -20,6 +30,8 @@ void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 	monitor->deps = *deps;
 }
 
+/* Returns the backend's MAC address from the kernel's neighbour table, or NULL if it is not
+ * resolved. */
 static const uint8_t *find_mac(const struct hf_forwarding *forwarding, uint16_t id)
 {
 	const struct hf_neighbour *neighbour = hf_network_neighbour(
@@ -28,8 +40,9 @@ static const uint8_t *find_mac(const struct hf_forwarding *forwarding, uint16_t 
 	return neighbour && neighbour->usable ? neighbour->mac : NULL;
 }
 
-/* Returns a VIP of the pool that lies on a local subnet, so that hosts there would resolve it by
- * ARP; or 0. Sets *own and *ifindex to this node's address and interface on that subnet. */
+/* Returns an IPv4 VIP of the pool that lies on one of this node's subnets, where hosts resolve it
+ * by ARP. Returns 0 if there is none. Sets *own and *ifindex to this node's address and interface
+ * on that subnet. */
 static uint32_t find_on_link_vip(const struct hf_config *config, uint32_t pool,
 				 const struct ifaddrs *ifaddrs, struct hf_address *own,
 				 uint32_t *ifindex)
@@ -46,6 +59,8 @@ static uint32_t find_on_link_vip(const struct hf_config *config, uint32_t pool,
 	return 0;
 }
 
+/* Sends the backend a request for its own address and, unless `vip` is 0, one for that VIP. `own`
+ * is the sender's address in the second request. */
 static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32_t vip,
 			  const struct hf_address *own)
 {
@@ -59,11 +74,14 @@ static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32
 
 	if (!link || hf_forwarding_is_off_link(forwarding, id))
 		return;
+	/* Make sure that replies are received. The first request is a unicast, unless the last one
+	 * got no reply: the MAC address may then have changed, so NULL makes it a broadcast. */
 	hf_l2_socket_listen(monitor->deps.l2_socket, monitor->deps.loop);
 	hf_l2_socket_send(monitor->deps.l2_socket, route->ifindex, frame,
 			  hf_neighbour_write_request(frame, &route->via, &route->source, link->mac,
 						     backend->is_reply_pending ? NULL : mac));
 	backend->is_reply_pending = true;
+	/* Count down, but not below 0. */
 	backend->vip_reply_rounds_left -= backend->vip_reply_rounds_left > 0;
 	backend->queried_vip = vip ?: backend->queried_vip;
 	if (vip && mac)
@@ -71,6 +89,7 @@ static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32
 				  hf_neighbour_write_request(frame, &target, own, link->mac, mac));
 }
 
+/* Called once a second. Queries the direct backends that are due. */
 void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_plan *plan)
 {
 	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
@@ -87,13 +106,18 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 			const struct hf_pool_member *member = &plan->pools[i].backends[k].member;
 			uint16_t id;
 
+			/* Number the direct backends while counting them. A backend is due in one
+			 * tick of each round, according to its number. */
 			if (member->encapsulation != HF_CONFIG_DIRECT ||
 			    monitor->direct_count++ % ticks_per_round !=
 				    monitor->ticks % ticks_per_round ||
 			    !(id = hf_backends_id(forwarding->backends, member->identity)))
 				continue;
+			/* Look up the pool's VIP at its first due backend. The node's addresses are
+			 * read at most once per tick. */
 			if (!queried_in_pool++ && (ifaddrs || getifaddrs(&ifaddrs) == 0))
 				vip = find_on_link_vip(plan->config, i, ifaddrs, &own, &ifindex);
+			/* Query for the VIP only if the backend is on the VIP's segment. */
 			query_backend(monitor, id,
 				      ifindex == forwarding->route[id].ifindex ? vip : 0, &own);
 		}
@@ -101,6 +125,8 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 	freeifaddrs(ifaddrs);
 }
 
+/* Handles a frame that says that `address` has the MAC address `mac`. It is a backend's reply for
+ * its own address, or perhaps a backend's reply for a VIP. */
 void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct hf_address *address,
 				const uint8_t mac[6])
 {
@@ -108,7 +134,10 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 	const uint16_t address_owner = hf_backends_id(
 		forwarding->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
 
+	/* If the address is no backend's, `address_owner` is 0, whose entry is unused. */
 	monitor->backend[address_owner].is_reply_pending = false;
+	/* Only if the address is no backend's: look for a backend that was queried for it as a VIP,
+	 * and that has this MAC address. */
 	for (uint32_t id = 1;
 	     monitor->direct_count && !address_owner && id < forwarding->backends->id_end; id++) {
 		const bool was_queried = address->family == 4 &&

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Chooses between native XDP and tc as the data plane's hook, and remembers the choice across
- * restarts. An obstacle is a reason why native XDP can't be used. A drawback is a problem that is
- * tolerated on a node that already runs in native XDP. */
+/*
+ * Chooses between native XDP and tc as the data plane's hook, and remembers the choice across
+ * restarts. The choice has two steps (lib/bpf/xdp_attempt.h): a precheck that disturbs no NIC, and
+ * an attempt to attach in native mode.
+ *
+ * Either step may find an obstacle (a reason why native XDP can't be used) or a drawback (a problem
+ * that is tolerated only on a node that already runs in native XDP). Both are texts, empty if there
+ * is none. While a drawback is tolerated, the state file NATIVE_FILE lists the interfaces, so that
+ * it is still tolerated after a reboot.
+ */
 #include "lbnode/network/hook_choice.h"
 
 #include <errno.h>
@@ -23,14 +30,16 @@
 
 _Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "a trial has room for all interfaces");
 
-/* Whether a release up to 0.3.0 ran here before the last boot. Those releases wrote no NATIVE_FILE,
- * and used native XDP wherever the driver accepted it, so the driver decides once more. */
+/* Whether an older release, up to 0.3.0, ran here before the last boot. Those releases wrote no
+ * NATIVE_FILE, and used native XDP wherever the driver accepted it. Such a node is treated as if it
+ * had run in native XDP. */
 static bool was_left_to_driver(const char *instance, const char *interface)
 {
 	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_saved_config_exists(instance) &&
 	       !hf_node_hooks_is_attached(instance, interface);
 }
 
+/* Whether the interface ran in native XDP before, so that a drawback is tolerated. */
 static bool was_native(const char *instance, const char *interface)
 {
 	size_t length;
@@ -54,9 +63,9 @@ static struct hf_xdp_request make_request(const struct hf_interfaces *ifaces)
 	};
 }
 
-/* Rules out native XDP if an earlier start has turned LRO off. Drivers refuse native XDP while LRO
- * is on, and a start in tc turns LRO off until the next boot. Later starts must not choose another
- * hook because of that. */
+/* Rules out native XDP if an earlier start of lbnode has turned LRO off. Drivers refuse native XDP
+ * while LRO is on, so that start chose tc, and turned LRO off until the next boot. Native XDP would
+ * work now, but the hook must not change from one start to the next. */
 static void check_lro(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->nic_count && !ifaces->xdp_attempt.obstacle[0]; i++)
@@ -66,6 +75,9 @@ static void check_lro(struct hf_interfaces *ifaces)
 					     "had LRO, with which drivers refuse native XDP");
 }
 
+/* The first step: replaces HF_CONFIG_XDP_AUTO in `wanted_mode` by a hook. Attaching in native mode
+ * restarts some NICs, so failed starts back off: returns -EAGAIN if it is too early for another
+ * one, and otherwise 0. */
 int hf_hook_choice_make(struct hf_interfaces *ifaces)
 {
 	const struct hf_xdp_request request = make_request(ifaces);
@@ -81,6 +93,8 @@ int hf_hook_choice_make(struct hf_interfaces *ifaces)
 	return ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE ? hf_xdp_backoff_check(&request) : 0;
 }
 
+/* The second step: tries native XDP, unless the configuration has set the hook. Returns false if a
+ * driver refuses it. */
 bool hf_hook_choice_confirm(struct hf_interfaces *ifaces,
 			    uint32_t attach_order[HF_XDP_INTERFACES_MAX])
 {
@@ -93,8 +107,8 @@ bool hf_hook_choice_confirm(struct hf_interfaces *ifaces,
 	return ifaces->is_hook_configured || hf_xdp_attempt_finish(&ifaces->xdp_attempt, &request);
 }
 
-/* A drawback is accepted here, since an uplink with a drawback is better than one that does not
- * forward. */
+/* Whether an interface that is added while lbnode runs supports the chosen hook. A drawback is
+ * accepted here, since an uplink with a drawback is better than one that does not forward. */
 bool hf_hook_choice_allows(struct hf_interfaces *ifaces, const char *name)
 {
 	const struct hf_xdp_request request = {
@@ -118,6 +132,8 @@ bool hf_hook_choice_allows(struct hf_interfaces *ifaces, const char *name)
 	return true;
 }
 
+/* Ends the backoff after a successful start, and writes NATIVE_FILE, which stays empty unless a
+ * drawback is tolerated. */
 void hf_hook_choice_save(const struct hf_interfaces *ifaces)
 {
 	char text[HF_INTERFACES_MAX * IF_NAMESIZE + 1] = "";

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Chooses the hook of the data plane, native XDP or tc, for `xdp_mode: auto`
- * (lib/bpf/xdp_attempt.h). A node that already runs in native XDP may need its speed. So it stays
- * there even if a NIC has a drawback in that mode, also after a reboot. The state file
- * INSTANCE.native then lists its interfaces, and is empty otherwise.
+ * (lib/bpf/xdp_attempt.h).
+ *
+ * A NIC may have a drawback in native XDP: a problem that makes a new node choose tc. But a node
+ * that already runs in native XDP may need its speed, so it stays there, even after a reboot. For
+ * that, the state file INSTANCE.native lists the node's interfaces while a drawback is tolerated,
+ * and is empty otherwise.
  */
 #ifndef HF_LBNODE_HOOK_CHOICE_H
 #define HF_LBNODE_HOOK_CHOICE_H
 
 #include "lbnode/network/interfaces.h"
 
-/* Decides interfaces->wanted_mode, without disturbing any NIC. Returns 0, or a logged negative
- * errno. */
+/* Sets interfaces->wanted_mode, by checks that disturb no NIC. Returns 0, or a negative errno,
+ * which is logged. */
 int hf_hook_choice_make(struct hf_interfaces *interfaces);
 
-/* Call this just before attaching. Writes the order in which to attach the interfaces. Returns
- * false if a driver refuses native XDP, so that tc must be used after all. */
+/* Call this just before attaching. Writes the indexes of the interfaces to `attach_order`, in the
+ * order in which to attach them. Returns false if a driver refuses native XDP, so that tc must be
+ * used after all. */
 bool hf_hook_choice_confirm(struct hf_interfaces *interfaces,
 			    uint32_t attach_order[HF_XDP_INTERFACES_MAX]);
 

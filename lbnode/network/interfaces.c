@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Attaches the data plane's program to the node's interfaces, in XDP or tc, and keeps it there:
- * reattaches it, restores its files in bpffs, and polls the drivers' loss counters. HF_NODE_LINK,
- * the last in the list if it is used, is this node's end of a veth pair. */
+/*
+ * Attaches the data plane's program to the node's interfaces, in XDP or tc, and keeps it there:
+ * reattaches it, restores its files in bpffs, and polls the drivers' loss counters. The program
+ * stays attached when lbnode exits, and the next lbnode takes it over through those files.
+ *
+ * The arrays of struct hf_interfaces have `count` entries: first `nic_count` NICs, and then, if it
+ * is used, HF_NODE_LINK. That is this node's end of a veth pair, which is needed if the node is
+ * also a backend, or runs in tc. `attached_ifindex` is 0 for an interface without the program, and
+ * `link_fds` holds the BPF links of the XDP attachments.
+ */
 #include "lbnode/network/interfaces.h"
 
 #include <errno.h>
@@ -27,9 +34,12 @@
 #include "lib/nic/nic.h"
 #include "lib/packet/own_backend.h"
 
-#define RETRY_MS       60000 /* pause after a failed repair, since each failure is logged */
-#define LOSS_POLL_MS   10000
-#define GRO_WARNING_MS 600000 /* long, since the uploads that cause it may be rare */
+/* Pause after a failed repair, so that the failures don't flood the log. */
+#define RETRY_MS     60000
+#define LOSS_POLL_MS 10000
+/* How long dropped GRO packets are reported; long, since the uploads that cause them may be
+ * rare. */
+#define GRO_WARNING_MS 600000
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
@@ -39,7 +49,8 @@ bool hf_interfaces_had_node_link(const char *instance)
 
 bool hf_interfaces_send_by_kernel(const struct hf_interfaces *ifaces)
 {
-	/* HF_NODE_LINK's XDP program is native even in generic mode. */
+	/* The kernel sends all redirected packets in tc and in generic XDP. The exception is a node
+	 * with HF_NODE_LINK, whose XDP program is native even in generic mode. */
 	return ifaces->wanted_mode == HF_CONFIG_XDP_TC ||
 	       (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC && ifaces->count == ifaces->nic_count);
 }
@@ -74,8 +85,8 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 	return ifaces->nic_count ? 0 : -ENODEV;
 }
 
-/* Whether the interface is missing, but the previous lbnode had it. Its name is then no typing
- * error, and it may come back. */
+/* Whether the interface is missing, although the previous lbnode was attached to it. Its name is
+ * then not a typing error, and it may come back. */
 static bool is_temporarily_gone(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	return !hf_netlink_get_ifindex(ifaces->names[i]) &&
@@ -111,8 +122,9 @@ void hf_interfaces_close(struct hf_interfaces *ifaces)
 	hf_xdp_attempt_close(&ifaces->xdp_attempt);
 }
 
-/* Falls back to generic XDP if the driver leaves no headroom in front of packets, since a native
- * program could then not add headers. */
+/* Returns the mode for the i-th interface. In XDP, HF_NODE_LINK is always native. A NIC falls back
+ * to generic XDP if its driver leaves no headroom in front of packets, since a native program could
+ * then not add tunnel headers. */
 static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	struct hf_nic nic;
@@ -143,7 +155,9 @@ static void warn_of_vlan_tags(void *mode, const char *name)
 		hf_warning("interface %s: %s; `%s`", name, problem, command);
 }
 
-/* Disabling LRO restarts most NICs, so it is done only once the start can no longer be undone. */
+/* Disables LRO on an interface in tc mode. That restarts most NICs, so it waits until the
+ * attachment is committed, after which a failed start no longer returns to the previous lbnode's
+ * program. */
 static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	if (ifaces->dataplane->attachment.is_committed && ifaces->attached_ifindex[i] &&
@@ -151,6 +165,8 @@ static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 		hf_lro_disable(ifaces->instance, ifaces->names[i]);
 }
 
+/* Attaches the program to the i-th interface, and opens its BPF link. Returns 0 or a negative
+ * errno. */
 static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 {
 	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
@@ -172,8 +188,8 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	return err;
 }
 
-/* Creates the veth pair in tc mode, where the data plane needs it even if this node is no backend
- * (bpf/hook/segmentation.h). */
+/* In tc mode, creates the veth pair if it is missing. The data plane sends GRO-merged packets
+ * through it, to have the kernel segment them (bpf/hook/segmentation.h). */
 static int ensure_node_link(const struct hf_interfaces *ifaces)
 {
 	const int err = ifaces->wanted_mode == HF_CONFIG_XDP_TC ? hf_node_link_ensure() : 0;
@@ -194,6 +210,9 @@ static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 	return 0;
 }
 
+/* Stages the program (pins it in bpffs beside the previous lbnode's), attaches it to all
+ * interfaces, and then commits (replaces the previous lbnode's files). Returns -ERESTART if a
+ * driver refuses native XDP, so that lbnode must start again in tc mode. */
 int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *forwarding)
 {
 	uint32_t attach_order[HF_XDP_INTERFACES_MAX];
@@ -236,6 +255,7 @@ static void move_node_link(struct hf_interfaces *ifaces, uint32_t from, uint32_t
 	ifaces->attached_ifindex[from] = ifaces->link_fds[from] = 0;
 }
 
+/* Grows or shrinks the list of NICs by its last entry, and updates the forwarding tables. */
 static void set_nic_count(struct hf_interfaces *ifaces, uint32_t count)
 {
 	const bool has_node_link = ifaces->count > ifaces->nic_count;
@@ -245,6 +265,7 @@ static void set_nic_count(struct hf_interfaces *ifaces, uint32_t count)
 	ifaces->nic_count = count;
 	ifaces->count = count + has_node_link;
 	ifaces->names[count - 1] = ifaces->name_storage[count - 1];
+	/* Make the next poll of the loss counters a first one, which only sets their baselines. */
 	ifaces->next_loss_poll.ms = 0;
 	hf_forwarding_set_interfaces(ifaces->forwarding, ifaces->names, ifaces->count,
 				     hf_interfaces_send_by_kernel(ifaces));
@@ -270,7 +291,8 @@ bool hf_interfaces_add(struct hf_interfaces *ifaces, const char *name)
 	return false;
 }
 
-/* An interface that disappears loses its program, so one that returns needs it again. */
+/* Attaches the program to each interface whose ifindex has changed. An interface that disappears
+ * loses its program, so one that returns needs it again. */
 void hf_interfaces_update(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++) {
@@ -324,8 +346,9 @@ static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 	return err;
 }
 
-/* Restores one interface's program, or its link's file in bpffs. Returns true if that file was
- * missing. */
+/* Restores the XDP program of the i-th interface, or else the bpffs file of its BPF link. Returns
+ * true if that file was missing, and stores any error in *err. tc filters are restored
+ * elsewhere. */
 static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
 	const char *name = ifaces->names[i];
@@ -344,8 +367,8 @@ static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 }
 
 /* Updates a loss counter from the driver's `counter`, which is negative if it could not be read. If
- * the driver has reset its counter, the whole value is recent. What it counted before this lbnode
- * started is not. */
+ * the driver has reset its counter, its whole value counts as recent. The first poll (`is_first`)
+ * finds nothing recent, since those losses may be older than this lbnode. */
 static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, bool is_first)
 {
 	uint64_t total = counter >= 0 ? (uint64_t)counter : loss->total;
@@ -354,6 +377,8 @@ static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, b
 	loss->total = total;
 }
 
+/* Marks the veth interfaces that drop all that a native XDP program sends, if that breaks this
+ * node's forwarding. */
 static void check_veths(struct hf_interfaces *ifaces)
 {
 	const bool xdp_tx_fails =
@@ -382,8 +407,9 @@ static void poll_loss_counters(struct hf_interfaces *ifaces)
 	ifaces->next_loss_poll.ms = hf_now().ms + LOSS_POLL_MS;
 }
 
-/* Classifies packets that the data plane found too big. One that exceeds the interface's MTU can't
- * have come from the wire, so GRO has merged it. */
+/* Classifies the longest packet that the data plane has found too big for its tunnel since the last
+ * call. If it exceeds the MTU of an interface in generic mode, it can't have come from the wire, so
+ * GRO has merged it. Otherwise its sender is recorded. */
 static void check_oversize_packets(struct hf_interfaces *ifaces)
 {
 	uint32_t sender;
@@ -418,13 +444,14 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 	check_oversize_packets(ifaces);
 	if (hf_now().ms < ifaces->retry_at.ms)
 		return;
+	/* The files of the program and of the flow table stand for all files in bpffs. */
 	if (!is_in_bpffs(ifaces, HF_PROGRAM_BPFFS_PIN) || !is_in_bpffs(ifaces, "flows")) {
 		had_missing_files = true;
 		err = restore_bpffs_pins(ifaces);
 	}
 	if (!err)
 		err = ensure_node_link(ifaces);
-	hf_interfaces_update(ifaces); /* the kernel's notification may not have been read yet */
+	hf_interfaces_update(ifaces); /* netlink may not have reported a change yet */
 	for (uint32_t i = 0; i < ifaces->count && !err; i++)
 		had_missing_files |= repair_one(ifaces, i, &err);
 	if (err)

@@ -4,8 +4,9 @@
  * an interface is removed and returns, or someone detaches the program, deletes its files in bpffs
  * or unmounts bpffs. This module restores them.
  *
- * HF_NODE_LINK is this node's end of a veth pair, which is needed if the node is also a backend, or
- * if the data plane runs in tc.
+ * The list has the NICs first. HF_NODE_LINK may follow: it is this node's end of a veth pair, which
+ * is needed if the node is also a backend, or if the data plane runs in tc. The hook is the place
+ * where the program runs: XDP or tc.
  *
  * This folder manages the node's interfaces, its uplinks and the paths to backends. kernel/ queries
  * the kernel, and core/ draws conclusions from its answers and from probes. Start here.
@@ -45,28 +46,33 @@ struct hf_interfaces {
 	const char *instance;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding; /* NULL until the program is attached */
-	/* The configuration named the interfaces, and the hook, at the start. */
+	/* Whether the configuration named the interfaces, and whether it named the hook, at
+	 * lbnode's start. Otherwise they are chosen automatically. */
 	bool are_configured, is_hook_configured;
 	/* HF_CONFIG_XDP_AUTO is replaced once the hook is chosen. */
 	enum hf_config_xdp_mode wanted_mode;
+	/* The result of trying native XDP, with the reason if it can't be used. */
 	struct hf_xdp_attempt xdp_attempt;
 	char name_storage[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* point into `name_storage` */
 	uint32_t count;
 	uint32_t nic_count; /* `count` without HF_NODE_LINK, which comes last */
-	/* Each interface's ifindex; 0: it is missing. */
+	/* Ifindex of each interface that has the program; 0: it is missing, or has no program. */
 	uint32_t attached_ifindex[HF_INTERFACES_MAX];
 	/* Descriptors of the BPF links. They keep the programs attached if the files in bpffs are
 	 * deleted. 0: not open. */
 	int link_fds[HF_INTERFACES_MAX];
-	/* The mode that configuration and driver allow. */
+	/* The mode in which the program runs on each interface. It differs from `wanted_mode` where
+	 * the driver requires that. */
 	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX];
 	struct hf_ms retry_at; /* no repair is attempted before this time */
 	/* Packets that an interface has lost, which the program's own counters don't include. */
 	struct hf_interface_losses losses[HF_INTERFACES_MAX];
 	struct hf_ms next_loss_poll; /* when the drivers' counters are next read */
+	/* Senders whose packets are too big for their tunnels. */
 	struct hf_oversize oversize;
-	/* Ring of the last ifindexes that were not added automatically. */
+	/* Ring buffer of the last ifindexes that auto_interfaces.c has decided not to add, so that
+	 * it does not try them again. */
 	uint32_t declined[HF_INTERFACES_MAX];
 	uint32_t declined_count; /* number of all additions to `declined` */
 };
@@ -82,8 +88,8 @@ int hf_interfaces_prepare(struct hf_interfaces *interfaces);
 void hf_interfaces_close(struct hf_interfaces *interfaces);
 
 /* Attaches the program to all interfaces, replacing that of a previous lbnode. Returns -ERESTART if
- * a driver refuses native XDP. lbnode must then repeat its start, with the obstacle that is now in
- * `xdp_attempt`. */
+ * a driver refuses native XDP. lbnode must then repeat its start in tc mode; `xdp_attempt` has the
+ * reason. */
 int hf_interfaces_attach(struct hf_interfaces *interfaces, struct hf_forwarding *forwarding);
 
 /* Adds an interface while lbnode runs, and attaches the program. Returns false if that is not

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Restores kernel state that other programs have changed (local routes, the BGP device, LRO), and
- * warns of a strict rp_filter. Netlink notifications are collected, and processed about once a
- * second. */
+/* Restores kernel state that other programs have changed, and warns of a strict rp_filter. That
+ * state is: the local routes that make VIPs and tunnel sources local (node.set_up), the device from
+ * which BIRD announces VIPs, and LRO, which must stay off in tc mode. Netlink notifications are
+ * collected, and processed about once a second. */
 #include "lbnode/network/kernel_reconcile.h"
 
 #include <stdio.h>
@@ -28,8 +29,8 @@ void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
 	reconcile->pending.settings |= changes->settings;
 }
 
-/* Brings lbbgp's device up again, since lbbgp lacks the privilege to do so. While the device is
- * down, BIRD announces no VIP. */
+/* Brings the device that has the announced VIPs up again. While it is down, BIRD announces no VIP.
+ * lbbgp, the daemon that manages the device, lacks the privilege to do this itself. */
 static void restore_bgp_device(const struct hf_config_bgp *bgp)
 {
 	const char *device = bgp->device;
@@ -52,8 +53,9 @@ static void restore_links(const struct hf_lbnode *lbnode, const struct hf_interf
 			hf_lro_disable_again(lbnode->instance, interfaces->names[i]);
 }
 
-/* rp_filter does not affect packets that XDP forwards, but it does affect gossip and the replies to
- * health checks. */
+/* Writes what a strict rp_filter breaks, and the command that loosens it. It does not affect
+ * packets that XDP forwards, but it does affect the gossip between nodes and the replies to health
+ * checks. */
 void hf_explain_strict_rp_filter(const char *interface, char text[HF_SETUP_TEXT],
 				 char remedy[HF_SETUP_TEXT])
 {
@@ -92,6 +94,7 @@ struct hf_netlink_changes hf_reconcile_pop_changes(struct hf_reconcile *reconcil
 void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_changes *changes,
 		      const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces)
 {
+	/* Add any missing local routes. The result says whether there were any. */
 	if (changes->routes && hf_own_addresses_set(NULL, lbnode->config))
 		hf_notice("local routes of node.set_up were missing, and are back");
 	if (changes->links_or_neighbours)
@@ -100,6 +103,8 @@ void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_ch
 		check_rp_filters(reconcile, interfaces);
 }
 
+/* Replaces the local routes of the previous lbnode's saved configuration by those of `next`, which
+ * may be NULL. */
 void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next)
 {
 	const struct hf_config *old_config = hf_saved_config_load(instance);

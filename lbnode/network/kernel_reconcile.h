@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reconciles kernel state that this node needs, and that other programs can change. What Holdfast
- * has set up is restored within about a second, and a strict rp_filter is reported. Only state
- * whose changes netlink reports is checked here; interfaces.h checks the rest. Missing addresses
- * are found by hf_forwarding_missing_addresses().
+ * Reconciles kernel state that this node needs, and that other programs can change: local routes
+ * for VIPs, the device from which BGP announces them, and disabled LRO. These are restored within
+ * about a second. A strict rp_filter is only reported.
+ *
+ * Only state whose changes netlink reports is checked here; interfaces.h checks the rest.
+ * hf_forwarding_missing_addresses() finds missing addresses.
  */
 #ifndef HF_LBNODE_NETWORK_KERNEL_RECONCILE_H
 #define HF_LBNODE_NETWORK_KERNEL_RECONCILE_H
@@ -13,6 +15,7 @@
 
 struct hf_lbnode;
 
+/* Size of a buffer for a problem's description or remedy. */
 #define HF_SETUP_TEXT 240
 
 struct hf_reconcile {
@@ -30,8 +33,9 @@ struct hf_netlink_changes hf_reconcile_pop_changes(struct hf_reconcile *reconcil
 void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_changes *changes,
 		      const struct hf_lbnode *lbnode, const struct hf_interfaces *interfaces);
 
-/* Updates the local routes that node.set_up creates, from the previous lbnode's configuration to
- * `next`, which may be NULL. */
+/* With node.set_up, lbnode makes VIPs and tunnel sources local, by local routes. This function adds
+ * the routes that `next` needs, and removes those that only the previous lbnode's saved
+ * configuration needed. If `next` is NULL, it removes them all. */
 void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next);
 
 /* Writes a description of what a strict rp_filter breaks, and the command that loosens it. */

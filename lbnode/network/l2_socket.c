@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Packet sockets for ARP and IPv6 neighbour discovery on all interfaces. Passes received frames to
- * the caller's callbacks, and answers requests for the addresses that the caller resolves. */
+/* Packet sockets for ARP and IPv6 neighbour discovery on all interfaces: fd[0] for ARP, and fd[1]
+ * for IPv6. Passes received frames to the caller's callbacks, and answers the requests for which
+ * the caller's resolve() returns a MAC address. Two UDP sockets exist only to hold multicast group
+ * memberships. */
 #include "lbnode/network/l2_socket.h"
 
 #include <arpa/inet.h>
@@ -19,8 +21,9 @@
 
 static const uint16_t protocols[2] = { ETHERTYPE_ARP, ETHERTYPE_IPV6 };
 
-/* Attaches a filter that passes only ARP, neighbour discovery and the replies to lbnode's own
- * pings, so that nothing else wakes lbnode. */
+/* Attaches a classic BPF filter, so that other frames don't wake lbnode. It drops frames for other
+ * hosts, and passes only ARP, neighbour solicitations and advertisements, and the replies to
+ * lbnode's own IPv6 pings. The last two instructions accept and drop. */
 static int attach_filter(int fd)
 {
 	struct sock_filter code[] = {
@@ -72,6 +75,8 @@ static void read_frames(struct hf_l2_socket *l2, int fd)
 
 		if (length < 0)
 			return;
+		/* A looped-back frame is this host's own. It is not reported, but a request in it
+		 * is answered. */
 		if (from.sll_pkttype != PACKET_LOOPBACK)
 			l2->on_any_frame(l2->context, (uint32_t)from.sll_ifindex);
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
@@ -130,8 +135,8 @@ void hf_l2_socket_close(struct hf_l2_socket *l2)
 	l2->groups_fd = l2->dad_groups_fd = -1;
 }
 
-/* Each socket is bound to one protocol, since a socket for all protocols would get a copy of each
- * packet that the host sends. */
+/* Starts to receive frames, unless that has been done. Each socket is bound to one protocol, since
+ * a socket for all protocols would also get a copy of each packet that the host sends. */
 void hf_l2_socket_listen(struct hf_l2_socket *l2, uv_loop_t *loop)
 {
 	if (l2->is_listening || l2->fd[0] < 0)
@@ -166,6 +171,7 @@ void hf_l2_socket_send(const struct hf_l2_socket *l2, uint32_t ifindex, const ui
 		hf_debug("a frame of ARP or neighbour discovery is lost: %s", strerror(errno));
 }
 
+/* Joins or leaves the solicited-node multicast group of an IPv6 address. Does nothing for IPv4. */
 static int set_membership(int fd, uint32_t ifindex, const struct hf_address *address,
 			  bool is_wanted)
 {
@@ -180,8 +186,8 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 	return errno == EADDRINUSE ? 0 : -errno;
 }
 
-/* Two addresses may share a group. If one leaves it, the other joins again when its subscription is
- * renewed. */
+/* Two addresses may share a multicast group. Unsubscribing one of them then leaves the group for
+ * both, until the caller renews the other's subscription. */
 int hf_l2_socket_subscribe(const struct hf_l2_socket *l2, uint32_t ifindex,
 			   const struct hf_address *address, bool is_wanted)
 {
@@ -194,6 +200,8 @@ void hf_l2_socket_join_dad_group(const struct hf_l2_socket *l2, uint32_t ifindex
 	set_membership(l2->dad_groups_fd, ifindex, address, true);
 }
 
+/* Leaves all groups for duplicate address detection (DAD) at once, by replacing the socket that has
+ * joined them. */
 void hf_l2_socket_leave_dad_groups(struct hf_l2_socket *l2)
 {
 	if (l2->dad_groups_fd < 0)

@@ -17,16 +17,18 @@ struct hf_l2_socket {
 	int dad_groups_fd;
 	uv_poll_t poll[2];
 	bool is_listening;
-	/* Callbacks, set by the caller. on_neighbour() gets each parsed frame. on_batch_end() is
-	 * called after each batch of frames that the event loop has read. */
+	/* Callbacks, set by the caller. on_neighbour() gets each parsed frame: `address` is the
+	 * address that the frame is about, `mac` is its sender's, and `is_unicast` means that it
+	 * was sent to this host's MAC address. */
 	void (*on_neighbour)(void *context, enum hf_neighbour_kind kind, bool is_unicast,
 			     uint32_t ifindex, const struct hf_address *address,
 			     const uint8_t mac[6]);
-	/* Called for each frame, before on_neighbour(). */
+	/* Called for each frame, even one that can't be parsed, before on_neighbour(). */
 	void (*on_any_frame)(void *context, uint32_t ifindex);
 	/* Returns the MAC address with which to answer a request for the address, or NULL. */
 	const uint8_t *(*resolve)(void *context, uint32_t ifindex,
 				  const struct hf_address *address);
+	/* Called after each batch of frames that the event loop has read. */
 	void (*on_batch_end)(void *context);
 	void *context;
 };
@@ -52,8 +54,8 @@ int hf_l2_socket_subscribe(const struct hf_l2_socket *l2, uint32_t ifindex,
 			   const struct hf_address *address, bool is_wanted);
 
 /* Joins an address's multicast group for duplicate address detection (DAD), until
- * hf_l2_socket_leave_dad_groups(). NICs filter multicast, so a node that probes for an address
- * would otherwise miss others that probe at the same time (RFC 4862, 5.4.2). */
+ * hf_l2_socket_leave_dad_groups(). NICs filter multicast, so without the group a node that tests an
+ * address would miss other hosts that test it at the same time (RFC 4862, 5.4.2). */
 void hf_l2_socket_join_dad_group(const struct hf_l2_socket *l2, uint32_t ifindex,
 				 const struct hf_address *address);
 void hf_l2_socket_leave_dad_groups(struct hf_l2_socket *l2);

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Path MTU discovery for the tunnels to backends. Sends the pings that each backend's search
- * (core/pmtu_search.h) calls for, and passes the results to the forwarding tables. A router's ICMP
- * report about a tunnel packet only triggers a search, since anybody could forge it. */
+/*
+ * Path MTU discovery for the tunnels to backends. Each backend has a search (core/pmtu_search.h): a
+ * state machine that sends pings of decreasing sizes until one is answered. This file sends those
+ * pings, and writes the results to `forwarding->path[id].mtu`, where 0 means that the path carries
+ * the route's full MTU.
+ *
+ * A router's "too big" error about one of these pings is trusted, since the ping contains a secret.
+ * An error about a tunnel packet (a report) only starts a search, since anybody could forge it.
+ */
 #include "lbnode/network/path_probes.h"
 
 #include <errno.h>
@@ -23,8 +29,8 @@
 
 #define TICK_MS		100
 #define TICKS_PER_ROUND 10 /* each backend is visited once a second */
-/* The time between two searches of a path, in ms. It grows if there would be more than
- * SEARCHES_PER_S searches a second. */
+/* The time between two searches of a path is at least MIN_INTERVAL_MS. With many backends it is
+ * longer, so that at most SEARCHES_PER_S searches start each second. */
 #define MIN_INTERVAL_MS 8000
 #define SEARCHES_PER_S	500
 #define REPLY_VALID_MS	(MIN_INTERVAL_MS + 5000)
@@ -38,17 +44,21 @@
 
 struct hf_path_probes {
 	struct hf_path_probes_deps deps;
-	/* `reports` receives ICMP errors about tunnel packets. */
+	/* One listener receives ICMP errors about tunnel packets. The other sends the pings, and
+	 * receives their replies and errors. */
 	struct hf_icmp_listener report_listener, ping_listener;
 	struct hf_ms window_start; /* start of the current rate limit window */
 	uint32_t window_reports;   /* reports received in that window */
 	uv_timer_t timer;
+	/* Random key for the secrets in the pings. */
 	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
 	uint32_t tick_in_round;
 	uint32_t backend_count; /* backends visited in this round */
+	/* The current time between two searches of a path. */
 	uint32_t interval_ms;
 	struct hf_pmtu_search search[HF_MAX_BACKENDS];
-	uint16_t full_mtu[HF_MAX_BACKENDS]; /* each path's MTU before a limit was found */
+	/* The MTU of each backend's route, without a measured limit. */
+	uint16_t full_mtu[HF_MAX_BACKENDS];
 	struct hf_ms last_reply[HF_MAX_BACKENDS];
 };
 
@@ -58,6 +68,7 @@ struct hf_path_probes *hf_path_probes_new(void)
 
 	if (!probes)
 		return NULL;
+	/* The second argument says whether the listener also receives echo replies. */
 	if (!hf_icmp_listener_open(&probes->report_listener, false))
 		hf_warning("can't open raw ICMP sockets: %s; without them routers can't ask for "
 			   "smaller tunnel packets, so set the MTU of the routes, or grant "
@@ -78,6 +89,7 @@ void hf_path_probes_delete(struct hf_path_probes *probes)
 	free(probes);
 }
 
+/* Sends a ping to the backend with this id. `size` includes the IP header. */
 static void send_ping(const struct hf_path_probes *probes, uint16_t id, const struct hf_address *to,
 		      uint16_t size)
 {
@@ -92,6 +104,7 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 	       length);
 }
 
+/* Advances the backend's search, and sends the ping that is due, if any. */
 static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 {
 	const struct hf_backend_info *backend_info = hf_backends_get(probes->deps.backends, id);
@@ -99,11 +112,13 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 
 	if (!hf_backend_exists(backend_info))
 		return;
+	/* hf_forwarding_mtu() includes a measured limit, so read it only while there is none. */
 	if (!probes->deps.forwarding->path[id].mtu)
 		probes->full_mtu[id] =
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->backend_count++;
 	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
+	/* Ping a backend that is down continuously, which shows whether its machine is alive. */
 	if (backend_info->is_down)
 		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS,
 					     hf_now());
@@ -112,6 +127,8 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 		send_ping(probes, id, &backend_info->address, size);
 }
 
+/* Visits every TICKS_PER_ROUND-th backend. After a full round, adapts the interval to the number of
+ * backends. */
 static void on_tick(uv_timer_t *timer)
 {
 	struct hf_path_probes *probes = timer->data;
@@ -135,12 +152,15 @@ static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_pat
 	probes->last_reply[echo->backend] = hf_now();
 	if (!hf_pmtu_search_on_reply(search, echo->size, hf_now(), &limit))
 		return;
-	/* While a search still runs, keep the last search's result, which is better than this one's
-	 * first estimate. */
+	/* search->size is 0 once the search has finished. Until then `limit` is only a low first
+	 * estimate, which must not replace the result of an earlier search. `false`: no router has
+	 * reported this limit. */
 	if (!search->size || !forwarding->path[echo->backend].mtu)
 		hf_forwarding_set_path_mtu(forwarding, echo->backend, limit, false, hf_now());
 }
 
+/* Handles a reply to a ping, or a router's "too big" error about one. The MTU in such an error is
+ * applied at once, marked as coming from ICMP (the `true`). */
 static void on_ping_message(void *context, const struct hf_address *receiver, const void *message,
 			    size_t length)
 {
@@ -158,8 +178,9 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 					   hf_now());
 }
 
-/* Returns the flow's backend from its pin (flow table entry), or else its slot's home (the backend
- * of unpinned connections). Returns HF_NO_BACKEND if it is unknown. */
+/* Returns the backend to which the flow's packets go, or HF_NO_BACKEND if it is unknown. Looks for
+ * the flow's entry (pin) in the flow table first. A flow without one goes to the "home" backend of
+ * its Maglev bucket. */
 static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 				     const struct hf_packet *flow)
 {

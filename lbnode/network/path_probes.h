@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Path MTU discovery: measures the path to each backend, by pings as large as a tunnel's packets
- * may be (network/core/pmtu_search.h). The data plane does not send packets that are too large for
- * the path, and tells their clients the size that fits. Each path is measured regularly, and at
- * once when a router reports a smaller MTU (network/kernel/icmp_listener.h). */
+ * may be (network/core/pmtu_search.h). The data plane uses the result: it drops a packet that is
+ * too large for its path, and tells the client the size that fits. Each path is measured regularly,
+ * and at once when a router reports a smaller MTU (network/kernel/icmp_listener.h). */
 #ifndef HF_LBNODE_PATH_PROBES_H
 #define HF_LBNODE_PATH_PROBES_H
 
@@ -16,7 +16,8 @@ struct hf_path_probes_deps {
 	uv_loop_t *loop;
 	struct hf_forwarding *forwarding;
 	const struct hf_backends *backends;
-	const struct hf_sharing *sharing; /* to find the backend of a flow */
+	/* Gives access to the flow table, to find the backend of a flow. */
+	const struct hf_sharing *sharing;
 };
 
 /* Opens the raw sockets, which needs CAP_NET_RAW. Returns NULL if out of memory. */

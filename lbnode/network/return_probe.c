@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Sends a test packet through a backend's tunnel, which lbhost, the agent on the backend, sends
- * back. If the last one did not return, a spare probe from an unprivileged port follows, in case a
- * firewall blocks privileged ones. */
+/* Sends a return probe: a test packet through a backend's tunnel, which lbhost, the agent on the
+ * backend, sends back. Over GUE, the probe has a privileged source port, which a firewall may
+ * block. So if the previous probe did not return, a spare probe from an unprivileged port follows.
+ * A bit in its secret tells the two apart. */
 #include "lbnode/network/return_probe.h"
 
 #include "lbnode/bpf/hot/outer.h"
@@ -17,6 +18,7 @@ void hf_return_probe_send(const struct hf_resender *sender,
 	spare.secret |= HF_SPARE_PROBE;
 	spare.is_unprivileged = true;
 	hf_resender_send(sender, probe->nexthop, frame, hf_probe_frame_write(frame, probe));
+	/* The second test is true for GUE. Other tunnels have no ports. */
 	if (!*has_returned && encapsulation == hf_as_gue(encapsulation))
 		hf_resender_send(sender, probe->nexthop, frame,
 				 hf_probe_frame_write(frame, &spare));

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Tests whether each uplink (gateway towards backends) forwards. In a probe round, one backend is
- * probed over all paths of its route at once: by a ping, and by a tunnel packet that lbhost, the
- * backend's agent, sends back. A timer evaluates the rounds (core/uplinks.h), and starts new ones
- * until every uplink is in one. */
+/*
+ * Tests whether each uplink (gateway towards backends) forwards. In a probe round, one backend is
+ * probed over all ECMP paths of its route at once, each of which leads through one uplink. Each
+ * path gets a ping. If the backend runs lbhost, Holdfast's agent, the path also gets a tunnel
+ * packet that lbhost sends back. The probes are raw frames, since the kernel would choose a path by
+ * itself.
+ *
+ * In each interval, a timer evaluates the last rounds (core/uplinks.h), and starts new ones until
+ * every uplink is in one.
+ */
 #include "lbnode/network/uplink_probes.h"
 
 #include <sodium.h>
@@ -21,12 +27,15 @@ struct hf_uplink_probes {
 	struct hf_uplinks *uplinks;
 	struct hf_icmp_listener replies;
 	uv_timer_t timer;
-	/* The key and the secret change with each interval. A tunnel probe carries the secret plus
-	 * its path's index. */
+	/* `key` authenticates the pings, and `secret` the tunnel probes, which carry the secret
+	 * plus their path's index. Both change with each interval, so late replies are ignored. */
 	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
 	uint32_t secret;
 	bool is_round_table_full; /* no more probe rounds can be added in this interval */
+	/* For each backend id: its lbhost has sent packets back at some time. */
 	bool has_had_lbhost[HF_MAX_BACKENDS];
+	/* For each uplink: its last regular tunnel probe has come back, so it needs no spare one (a
+	 * second probe from another source port; see return_probe.h). */
 	bool has_probe_returned[HF_UPLINKS_MAX];
 };
 
@@ -49,7 +58,8 @@ void hf_uplink_probes_delete(struct hf_uplink_probes *probes)
 	free(probes);
 }
 
-/* Marks a path as answered. Returns the probe round that the reply belongs to, or NULL. */
+/* Marks the path with this index as answered, in the backend's probe round. Returns that round, or
+ * NULL if there is none. */
 static const struct hf_probe_round *record_reply(struct hf_uplinks *uplinks, uint16_t backend,
 						 uint32_t path, enum hf_uplink_probe kind)
 {
@@ -69,6 +79,7 @@ static const struct hf_probe_round *record_reply(struct hf_uplinks *uplinks, uin
 void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 				const struct hf_return_probe *probe)
 {
+	/* A probe with any other secret gives an index that is out of range, and is ignored. */
 	const uint32_t path = (probe->secret & ~HF_SPARE_PROBE) - probes->secret;
 	const struct hf_probe_round *round =
 		record_reply(probes->uplinks, probe->backend, path, HF_UPLINK_BY_TUNNEL);
@@ -77,7 +88,7 @@ void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 		probes->has_probe_returned[round->uplink[path]] = true;
 }
 
-/* These pings carry the path's index in their `size` field. */
+/* Records the reply to a ping. These pings carry their path's index in the field `size`. */
 static void on_ping_reply(void *context, const struct hf_address *receiver, const void *message,
 			  size_t length)
 {
@@ -89,8 +100,8 @@ static void on_ping_reply(void *context, const struct hf_address *receiver, cons
 		record_reply(probes->uplinks, echo.backend, echo.size, HF_UPLINK_BY_PING);
 }
 
-/* Returns the path's next hop. Also has the kernel resolve the gateway, which it may not have done
- * if nothing has used it yet. */
+/* Returns the path's next hop, whose ifindex is 0 if it is not resolved. Also asks the kernel to
+ * keep the gateway's MAC address resolved, since nothing else may have used that gateway yet. */
 static struct hf_nexthop resolve_path(const struct hf_forwarding *forwarding,
 				      const struct hf_route *path)
 {
@@ -156,17 +167,19 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 	if (hf_netlink_route_paths(forwarding->netlink, to, &match) == 0)
 		round = hf_uplinks_add_round(probes->uplinks, &match, to->family);
 	probes->is_round_table_full = !round;
-	/* With one path and without BGP, no action could follow from the result, so send
-	 * nothing. */
+	/* With a single path the node can't choose another uplink, and without BGP it can't
+	 * withdraw its VIPs. The result would change nothing, so send no probe. */
 	if (!round || (match.path_count < 2 && !forwarding->plan->config->bgp.local_as))
 		return;
 	round->backend = id;
+	/* A backend with lbhost should answer, whereas others may ignore pings. */
 	round->expects_answer = probes->has_had_lbhost[id];
 	for (uint32_t i = 0; i < match.path_count; i++)
 		probe_path(probes, round, &match.path[i], i);
 }
 
-/* Starts at a random backend, so that a dead one is not probed again and again. */
+/* Starts probe rounds with the backends that are down if `select_down` is set, and otherwise with
+ * the others. Begins at a random backend, so that a dead one is not chosen again and again. */
 static void probe_backends(struct hf_uplink_probes *probes, bool select_down)
 {
 	const struct hf_backends *backends = probes->forwarding->backends;
@@ -221,10 +234,13 @@ static void on_round_timer(uv_timer_t *timer)
 		log_uplinks(&before, probes->uplinks);
 		hf_forwarding_reroute(probes->forwarding);
 	}
+	/* Detours are host routes that lead the kernel's own packets around failed uplinks. */
 	hf_rerouting_update_detours(probes->forwarding);
 	randombytes_buf(probes->key, sizeof(probes->key));
 	probes->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
 	probes->is_round_table_full = false;
+	/* Choose the backends for the new rounds: first those that have just answered on all paths,
+	 * then others that are up, and last those that are down. */
 	for (uint32_t i = 0; i < before.round_count; i++)
 		if (hf_probe_round_is_clean(&before.rounds[i]))
 			probe_backend(probes, before.rounds[i].backend);
@@ -234,6 +250,7 @@ static void on_round_timer(uv_timer_t *timer)
 
 int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop)
 {
+	/* A killed lbnode may have left detours behind. */
 	hf_detours_remove();
 	hf_icmp_listener_start(&probes->replies, loop, on_ping_reply, probes);
 	uv_timer_init(loop, &probes->timer);

@@ -20,7 +20,8 @@ void hf_uplink_probes_delete(struct hf_uplink_probes *probes);
 int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop);
 void hf_uplink_probes_stop(struct hf_uplink_probes *probes);
 
-/* Handles any probe that lbhost, the agent on a backend, has sent back. */
+/* Handles a tunnel probe that lbhost, the agent on a backend, has sent back. Ignores probes that
+ * other modules have sent. */
 void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 				const struct hf_return_probe *probe);
 

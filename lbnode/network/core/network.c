@@ -84,6 +84,8 @@ void hf_network_clear(struct hf_network *network)
 	*network = (struct hf_network){ .links = NULL };
 }
 
+/* Writes the device's MAC address, and that of its bridge or bond (or its own again). Returns false
+ * if it has none. */
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2])
 {
 	const struct hf_link *link = hf_network_link(network, ifindex), *master;
@@ -131,6 +133,9 @@ static void push_tag(struct hf_nexthop *nexthop, const struct hf_link *vlan)
 	nexthop->vlan_tags++;
 }
 
+/* Returns the data plane's next hop for a route. XDP can't send through a VLAN device, so the next
+ * hop has the device below, and up to two VLAN tags. Its ifindex is 0 if the route can't be used
+ * now. */
 struct hf_nexthop hf_network_nexthop(const struct hf_network *network, const struct hf_route *route)
 {
 	const struct hf_link *link = hf_network_link(network, route->ifindex);
@@ -143,6 +148,8 @@ struct hf_nexthop hf_network_nexthop(const struct hf_network *network, const str
 
 	if (!link || !link->up || !link->ethernet || !is_resolved)
 		return unknown;
+	/* `macs` is the destination followed by the source. A local route leads to a backend on
+	 * this machine, whose frames come from the node's own veth (HF_NODE_LINK). */
 	memcpy(nexthop.macs, route->is_local ? link->mac : neighbour->mac, 6);
 	memcpy(nexthop.macs + 6, route->is_local ? (const uint8_t *)HF_NODE_LINK_MAC : link->mac,
 	       6);

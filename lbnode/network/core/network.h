@@ -34,6 +34,7 @@ struct hf_neighbour {
 	bool managed;	/* the kernel keeps the entry resolved by itself */
 };
 
+/* Whether the route reaches `to` directly, without a gateway. */
 static inline bool hf_route_is_on_link(const struct hf_route *route, const struct hf_address *to)
 {
 	return route->ifindex && !route->is_local && hf_address_equal(&route->via, to);
@@ -58,9 +59,9 @@ void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 /* Forgets everything, and frees the memory. */
 void hf_network_clear(struct hf_network *network);
 
-/* Writes the MAC addresses that frames for this host may have on the device: the device's own, and
- * that of its bridge (or its own again, if it is no bridge port). Returns false if the device has
- * no MAC address. */
+/* Writes the two destination MAC addresses that frames for this host may have on the device: the
+ * device's own, and that of its bridge or bond. Without such a master, both are the device's own.
+ * Returns false if the device has no MAC address. */
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2]);
 
 /* Returns the device below a VLAN device, even if VLANs are nested. For any other device, returns

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the ICMP and ICMPv6 pings that probe paths to backends, and parses their replies and "too
- * big" errors. A keyed hash of the backend's id authenticates each ping. */
+/* Builds the ICMP and ICMPv6 pings that probe paths to backends, and parses their replies and
+ * routers' "too big" errors about them. Each ping carries the backend's id, its own size, and a
+ * secret: a keyed hash of that id, which authenticates the replies. */
 #include "lbnode/network/core/path_echo.h"
 
 #include <arpa/inet.h>
@@ -40,11 +41,14 @@ void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE
 			     .size = size };
 
 	make_secret(key, backend, ping.secret);
-	/* The kernel fills in the checksum of ICMPv6. All later bytes are 0, and add nothing. */
+	/* The kernel fills in the checksum of ICMPv6. For ICMP, summing the struct is enough, since
+	 * the padding after it is all zeros. */
 	ping.checksum = family == 4 ? hf_checksum_of(&ping, sizeof(ping)) : 0;
 	memcpy(bytes, &ping, sizeof(ping));
 }
 
+/* Wraps a ping in Ethernet and IP headers, and returns the frame's length. This frame bypasses the
+ * kernel, so the ICMPv6 checksum is computed here. */
 size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
 			  const struct hf_address *from, const struct hf_address *to,
 			  const uint8_t bytes[HF_PATH_ECHO_BYTES])
@@ -60,6 +64,7 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 	struct ping ping;
 
 	memcpy(&ping, bytes, sizeof(ping));
+	/* Copy the addresses, and add them to the sum of the IPv6 pseudo-header. */
 	for (int i = 0; i < 4; i++) {
 		pseudo_header_sum += ip.source[i] = from->word[i];
 		pseudo_header_sum += ip.destination[i] = to->word[i];
@@ -85,6 +90,8 @@ enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_P
 	uint8_t secret[crypto_shorthash_BYTES];
 	struct ping ping;
 
+	/* Either the message is a "too big" error that quotes the ping, or else it is an echo
+	 * reply. */
 	echo->mtu = hf_path_mtu_of_ping(family, message, length, &ping, sizeof(ping));
 	if (!echo->mtu) {
 		if (length < header_length + sizeof(ping))

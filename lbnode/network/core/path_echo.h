@@ -14,7 +14,7 @@
 #include "lib/net/address.h"
 
 #define HF_PATH_ECHO_KEY_SIZE 16
-/* A ping's ICMP header and data; the rest of the packet is zeros. */
+/* Length of a ping's ICMP header and data. A larger ping is padded with zeros. */
 #define HF_PATH_ECHO_BYTES     20
 #define HF_PATH_ECHO_FRAME_MAX 100
 
@@ -25,10 +25,12 @@ enum hf_path_echo_kind {
 };
 
 struct hf_path_echo {
-	uint16_t backend, size; /* identify the ping; `size` is that of its IP packet */
+	uint16_t backend, size; /* the backend's id, and the size of the ping's IP packet */
 	uint16_t mtu;		/* the reported MTU, for HF_PATH_ECHO_TOO_BIG */
 };
 
+/* Writes the ICMP header and data of a ping to the backend with this id. `size` only identifies the
+ * ping; the caller pads the packet. */
 void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE], uint16_t backend,
 			uint16_t size, uint8_t ping[HF_PATH_ECHO_BYTES]);
 
@@ -38,8 +40,8 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 			  const struct hf_address *from, const struct hf_address *to,
 			  const uint8_t ping[HF_PATH_ECHO_BYTES]);
 
-/* Parses a message from a raw socket, aligned to 4 bytes. An ICMP message includes its IPv4
- * header. */
+/* Parses a message from a raw socket, which must be aligned to 4 bytes, into *echo. An ICMP message
+ * begins with its IPv4 header, and an ICMPv6 message with its ICMPv6 header. */
 enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
 					 const void *message, size_t length,
 					 struct hf_path_echo *echo);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Parses and validates ICMP "fragmentation needed" and ICMPv6 "packet too big" errors that quote
- * one of this node's tunnel packets or pings. */
+/* Parses and validates ICMP "fragmentation needed" and ICMPv6 "packet too big" errors (reports)
+ * that quote one of this node's tunnel packets or pings. A report about a tunnel packet has three
+ * layers: the outer ICMP packet, the quoted tunnel packet (GUE or IPIP), and the client's packet
+ * inside that. */
 #include "lbnode/network/core/path_mtu.h"
 
 #include <arpa/inet.h>
@@ -11,8 +13,9 @@
 
 #define MIN_IPV6_LINK_MTU 1280
 
-/* Locates the ICMP message, and verifies its checksum for IPv4. The kernel does that only for
- * ICMPv6. */
+/* Parses the message's outer packet, and returns whether it is valid. A raw socket delivers ICMP
+ * with its IPv4 header and an unverified checksum. It delivers ICMPv6 without an IP header, and the
+ * kernel has verified the checksum. */
 static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf_packet *outer)
 {
 	size_t length = (char *)end - (char *)start;
@@ -27,13 +30,15 @@ static bool parse_icmp_packet(uint32_t family, void *start, void *end, struct hf
 	return true;
 }
 
-/* Returns the MTU in a "too big" error, or 0 if the message is of another type or not credible: no
- * IPv6 path is below IPv6's minimum (RFC 8201 section 4). */
+/* Returns the MTU in a "too big" error, raised to the minimum that tunnels need, and rounded down
+ * to a multiple of 4. Returns 0 if the message is of another type or not credible: no IPv6 path is
+ * below IPv6's minimum (RFC 8201 section 4). */
 static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 {
 	uint32_t mtu = ntohs(icmp->mtu), min = HF_PATH_MTU_MIN_IPV4;
 
 	if (family == 6) {
+		/* In ICMPv6 the MTU has 32 bits, and `rest` is their upper half. */
 		if (icmp->type != HF_ICMP6_TOO_BIG || icmp->rest || mtu < MIN_IPV6_LINK_MTU)
 			return 0;
 		min = HF_PATH_MTU_MIN_IPV6;
@@ -43,8 +48,8 @@ static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 	return !mtu ? 0 : mtu < min ? min : mtu & ~3U;
 }
 
-/* Parses the message's outer packet into `p`. Returns the MTU that it reports, or 0 if it reports
- * none. */
+/* Parses the message's outer packet into *outer. Returns the MTU that it reports, or 0 if it
+ * reports none. */
 static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_packet *outer)
 {
 	const struct hf_icmp *icmp;
@@ -56,6 +61,7 @@ static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_p
 	return (void *)(icmp + 1) > end ? 0 : reported_mtu(family, icmp);
 }
 
+/* Whether the quoted packet can be one of a tunnel: UDP (for GUE), or IPv4 or IPv6 in IP. */
 static bool is_tunnel(enum hf_parsed parsed, const struct hf_packet *quoted)
 {
 	if (parsed == HF_PARSED_FLOW)
@@ -87,16 +93,21 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 
 		if (!gue)
 			return false;
+		/* GUE's second byte is the inner protocol, and the low 5 bits of its first byte are
+		 * the length of its options, in words. */
 		wrapper.family = gue[1] == IPPROTO_IPV6 ? 6 : 4;
 		start = gue + 4 + (gue[0] & 0x1f) * 4;
 	}
-	/* Reuse the parser of ICMP errors: pretend that an error, which extends to `end`, quotes
-	 * the client's packet. */
+	/* hf_parse_quoted() parses the packet after an ICMP header. To reuse it, pretend that such
+	 * a header precedes the client's packet, in a message that extends to `end`. */
 	start -= sizeof(struct hf_icmp);
 	wrapper.length = (uint8_t *)end - start;
 	return hf_parse_quoted(&wrapper, start, end, flow) == HF_PARSED_FLOW;
 }
 
+/* Parses a report about a tunnel packet. Returns false unless it quotes a tunnel packet that the
+ * report's receiver has sent, that is larger than the reported MTU, and whose inner flow can be
+ * read. */
 bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		      const struct hf_address *receiver, struct hf_path_mtu_report *report)
 {
@@ -124,6 +135,8 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 	return true;
 }
 
+/* Parses a report about a ping, and copies the first `ping_length` bytes of the quoted ping.
+ * Returns the reported MTU, or 0 if the message is no such report. */
 uint16_t hf_path_mtu_of_ping(uint32_t family, const void *message, size_t length, void *ping,
 			     size_t ping_length)
 {

@@ -13,7 +13,8 @@
 #include "lib/net/address.h"
 #include "lib/packet/parse.h"
 
-/* After ten minutes a larger size may be tried (RFC 1191 section 6.3, RFC 8201 section 4). */
+/* How long a path MTU is valid. After that, a larger size can be tried (RFC 1191 section 6.3, RFC
+ * 8201 section 4). */
 #define HF_PATH_MTU_MS 600000
 /* The smallest path MTUs, in bytes; a smaller reported value is raised to these. IPv6 clients must
  * be able to send 1,280 bytes (RFC 8200 section 5), to which the largest tunnel header adds 32 over
@@ -26,8 +27,9 @@ struct hf_path_mtu_report {
 	struct hf_address destination; /* the tunnel's other end */
 	uint16_t gue_port;	       /* the tunnel's UDP port; 0: IPIP */
 	uint16_t mtu; /* rounded down to a multiple of 4, to limit the number of distinct values */
-	/* The flow of the inner packet. Anyone can send such a report, and a client knows its own
-	 * flows. So a report is only a reason to measure the path (pmtu_search.h). */
+	/* The flow of the client's packet inside the tunnel. It does not prove that the report is
+	 * genuine, since a client knows its own flows and can forge a report. So a report is only a
+	 * reason to measure the path (pmtu_search.h). */
 	struct hf_packet flow;
 };
 

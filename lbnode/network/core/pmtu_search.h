@@ -30,7 +30,7 @@ struct hf_pmtu_search {
 	enum { HF_PMTU_FULL, HF_PMTU_SMALL, HF_PMTU_STEP_DOWN, HF_PMTU_REPORTED } phase;
 	uint16_t size;	      /* size of the pings that are being sent; 0: no search runs */
 	uint16_t route_mtu;   /* the route's MTU when the search began */
-	uint16_t upper_bound; /* the largest size that may get through, or that is needed */
+	uint16_t upper_bound; /* the route's MTU, or the smaller one that a router has reported */
 	uint8_t tries;	      /* number of pings sent of that size */
 	bool has_small_reply; /* a small ping has been answered */
 	struct hf_ms due_at;  /* when the next ping or search is due; 0: at once */
@@ -39,14 +39,16 @@ struct hf_pmtu_search {
 /* Returns the size of the ping to send now, or 0. `mtu` is the route's MTU, in bytes. */
 uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct hf_ms now);
 
-/* Handles the reply to a ping of this size. If it returns true, *limit is the largest size that is
- * known to get through, or 0 if that is the route's whole MTU. The limit begins at the minimum that
- * all paths must carry, and rises when the search ends. */
+/* Handles the reply to a ping of this size. Returns true if there is a new result in *limit: the
+ * largest size that is known to get through, or 0 if that is the route's whole MTU. When the search
+ * begins to step down, *limit is provisionally the minimum that all paths must carry. The final
+ * result follows when the search ends. */
 bool hf_pmtu_search_on_reply(struct hf_pmtu_search *search, uint16_t size, struct hf_ms now,
 			     uint16_t *limit);
 
-/* Handles a router's "too big" report about a ping of this size. If it returns true, `mtu` is the
- * largest size that may get through, and the search continues from there. */
+/* Handles a router's "too big" report about a ping of this size. Returns true if the report is
+ * accepted. `mtu` is then an upper bound on the path's MTU, and the search continues with that
+ * size. */
 bool hf_pmtu_search_on_too_big(struct hf_pmtu_search *search, uint16_t size, uint16_t mtu,
 			       struct hf_ms now);
 

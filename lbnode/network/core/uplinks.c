@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Tracks which uplinks (gateways towards backends) work, from the results of probe rounds. In a
- * round, one backend is probed over all paths of its route at once. A lost probe counts against an
- * uplink only if another path was answered. */
+/*
+ * Tracks which uplinks (gateways towards backends) work, from the results of probe rounds. In a
+ * round, one backend is probed over all ECMP paths of its route at once, by pings and through its
+ * tunnel. Each path leads through one uplink. A lost probe counts against an uplink only if another
+ * path was answered, so no uplink is blamed for a dead backend. The rounds are evaluated once per
+ * interval.
+ *
+ * `loss_history` has a bit for each of an uplink's last 16 answered rounds, set if its own probe
+ * was lost; the lowest bit is the latest. An entry with ifindex 0 is free.
+ */
 #include "lbnode/network/core/uplinks.h"
 
 #include <stddef.h>
@@ -55,11 +62,14 @@ struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
 	return &uplinks->rounds[uplinks->round_count++];
 }
 
+/* Returns a bitmap of the round's answered paths. Pings count only if no tunnel probe was answered,
+ * since a path may carry pings and still drop tunnel packets. */
 static uint32_t answered_paths(const struct hf_probe_round *round)
 {
 	return round->answered[HF_UPLINK_BY_TUNNEL] ?: round->answered[HF_UPLINK_BY_PING];
 }
 
+/* Whether the backend has answered on all paths. */
 bool hf_probe_round_is_clean(const struct hf_probe_round *round)
 {
 	return round->path_count && answered_paths(round) == (1U << round->path_count) - 1;
@@ -73,6 +83,7 @@ static void evaluate_round(struct hf_uplinks *uplinks, const struct hf_probe_rou
 		struct hf_uplink *uplink = &uplinks->uplink[round->uplink[i]];
 
 		uplink->was_round_answered = answered;
+		/* A reply is expected if the backend's agent, lbhost, has answered before. */
 		uplink->silent_rounds =
 			!answered && round->expects_answer ? uplink->silent_rounds + 1 : 0;
 		if (answered)
@@ -80,6 +91,8 @@ static void evaluate_round(struct hf_uplinks *uplinks, const struct hf_probe_rou
 	}
 }
 
+/* Called once per interval. An uplink fails after HF_UPLINK_FALL losses in a row, and recovers when
+ * HF_UPLINK_RISE of its last 16 probes were answered. */
 static void update_uplink(struct hf_uplink *uplink)
 {
 	uplink->idle_intervals = uplink->is_in_round ? 0 : uplink->idle_intervals + 1;
@@ -92,6 +105,8 @@ static void update_uplink(struct hf_uplink *uplink)
 		uplink->has_failed = false;
 }
 
+/* Evaluates and removes the interval's rounds. Returns whether any uplink has failed or
+ * recovered. */
 bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
 {
 	bool has_changed = false;
@@ -109,7 +124,8 @@ bool hf_uplinks_evaluate(struct hf_uplinks *uplinks)
 	return has_changed;
 }
 
-/* If all uplinks have failed, prefers one whose latest probe was answered. */
+/* Returns one of the route's paths whose uplink has not failed; `hash` chooses among several. If
+ * all have failed, returns one whose latest probe was answered, or NULL. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 					 const struct hf_fib_match *match, uint32_t family,
 					 uint32_t hash)

@@ -7,8 +7,8 @@
  * of its route at once. A lost probe counts against an uplink only if another uplink's probe was
  * answered, so no uplink is blamed for a dead backend or a firewall.
  *
- * An uplink has *failed* if it has lost several rounds in a row. It is *silent* if no path gets a
- * reply from backends whose agent, lbhost, used to answer.
+ * An uplink has *failed* if it has lost several rounds in a row. It is *silent* if its rounds get
+ * no reply on any path, although they probe backends whose agent, lbhost, used to answer.
  */
 #ifndef HF_LBNODE_UPLINKS_H
 #define HF_LBNODE_UPLINKS_H
@@ -22,7 +22,8 @@
 #define HF_UPLINK_RISE	 14 /* rounds answered out of the last 16, for it to recover */
 #define HF_UPLINK_SILENT 10 /* rounds in a row without any reply, for it to be silent */
 
-/* Probes through a tunnel prove more than pings, but only backends with lbhost answer them. */
+/* The kinds of probe. A probe through the backend's tunnel proves more than a ping, but only
+ * backends with lbhost answer it. */
 enum hf_uplink_probe { HF_UPLINK_BY_TUNNEL, HF_UPLINK_BY_PING, HF_UPLINK_PROBES };
 
 struct hf_uplink {
@@ -31,6 +32,7 @@ struct hf_uplink {
 	uint32_t family; /* address family of the backends behind it */
 	/* A bit for each recent round, set if it was lost; the lowest is the latest. */
 	uint16_t loss_history;
+	/* Consecutive rounds in which an expected reply came on no path. */
 	uint32_t silent_rounds;
 	uint32_t idle_intervals; /* intervals since the uplink was last in a round */
 	bool is_in_round, has_failed;
@@ -69,7 +71,8 @@ bool hf_probe_round_is_clean(const struct hf_probe_round *round);
  * recovered. */
 bool hf_uplinks_evaluate(struct hf_uplinks *uplinks);
 
-/* Returns a path whose uplink works, or NULL. `hash` chooses among several. */
+/* Returns one of the route's paths whose uplink has not failed; `hash` chooses among several. If
+ * all have failed, returns one whose latest probe was answered, or NULL. */
 const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 					 const struct hf_fib_match *match, uint32_t family,
 					 uint32_t hash);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Installs and removes detours by netlink. A detour is a host route, in a separate routing table
- * with its own policy rule, that leads this host's own packets around a failed uplink. */
+/* Installs and removes detours by netlink. A detour is a host route that leads this host's own
+ * packets around a failed uplink (a gateway that does not forward). Detours are in a separate
+ * routing table, with one policy rule for each address family (4 or 6). */
 #include "lbnode/network/kernel/detours.h"
 
 #include <errno.h>
@@ -30,6 +31,9 @@ static struct nlmsghdr *begin_request(char *buffer, uint16_t type, uint16_t flag
 	return request;
 }
 
+/* Adds (RTM_NEWRULE) or removes (RTM_DELRULE) the rule that leads to the detours' table. It matches
+ * packets from this host ("iif lo") to any port. lbnode's own route lookups have no port, so they
+ * still find the real routes. */
 static int change_rule(uint16_t type, uint32_t family)
 {
 	const struct fib_rule_port_range ports = { 1, UINT16_MAX - 1 };
@@ -47,6 +51,8 @@ static int change_rule(uint16_t type, uint32_t family)
 	return hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL);
 }
 
+/* Adds the path's interface, gateway and source address to the request. An IPv4 route with an IPv6
+ * gateway needs RTA_VIA. */
 static void put_path(struct nlmsghdr *request, const struct hf_route *path, uint32_t family)
 {
 	const uint32_t length = hf_address_length(family);
@@ -133,8 +139,9 @@ static int count_added(int err, uint32_t *added)
 	return err == -EEXIST ? 0 : err;
 }
 
-/* Adds the rule before its routes, since the rule shows the next lbnode that there are routes to
- * remove. */
+/* Adds the rules and routes that are missing, and counts them in *added. A family's rule is added
+ * before its routes: if lbnode is killed, the next one looks for leftover routes only where it
+ * finds the rule. */
 static int add_missing(const struct hf_detour *detours, uint32_t count, uint32_t *added)
 {
 	bool has_rule[2] = { false, false };
@@ -152,6 +159,7 @@ static int add_missing(const struct hf_detour *detours, uint32_t count, uint32_t
 	return err;
 }
 
+/* Adds the detours that other programs have removed, and returns whether there were any. */
 bool hf_detours_restore(const struct hf_detour *detours, uint32_t count)
 {
 	uint32_t added = 0;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Routes the kernel's own packets around a failed uplink. Otherwise ECMP would still hash gossip,
- * health checks and requests for connection lists onto that uplink, and the node would drop out of
- * its cluster.
+ * Routes the kernel's own packets around a failed uplink (a gateway that does not forward).
+ * Otherwise ECMP would still hash the gossip between nodes, health checks and requests to backends'
+ * agents onto that uplink, and the node would drop out of its cluster.
  *
- * A detour is a host route in a separate routing table. The table's rule matches only packets that
- * this host sends to a port, so lbnode's route lookups still find the real routes. While no uplink
- * has failed, neither the rule nor the table exists.
+ * A detour is a host route in a separate routing table. The table's policy rule matches only
+ * packets that this host sends to a TCP or UDP port. lbnode's route lookups have no port, so they
+ * still find the real routes. While no uplink has failed, neither the rule nor the table exists.
  */
 #ifndef HF_LBNODE_DETOURS_H
 #define HF_LBNODE_DETOURS_H

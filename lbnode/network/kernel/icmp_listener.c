@@ -17,7 +17,8 @@
 bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings)
 {
 	const int type = SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, on = 1;
-	/* The kernel neither fragments nor refuses large pings. */
+	/* In this mode the kernel sets "don't fragment", and sends a large ping even if it knows of
+	 * a smaller path MTU. */
 	const int pmtu_mode = IP_PMTUDISC_PROBE;
 	const int fd4 = listener->sockets[0].fd = socket(AF_INET, type, IPPROTO_ICMP);
 	const int fd6 = listener->sockets[1].fd = socket(AF_INET6, type, IPPROTO_ICMPV6);
@@ -39,6 +40,7 @@ bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings)
 		setsockopt(fd6, IPPROTO_IPV6, IPV6_MTU_DISCOVER, &pmtu_mode, sizeof(pmtu_mode));
 		setsockopt(fd6, IPPROTO_IPV6, IPV6_RECVPKTINFO, &on, sizeof(on));
 	}
+	/* A kernel without IPv6 is no error. */
 	return fd4 >= 0 && (fd6 >= 0 || errno == EAFNOSUPPORT);
 }
 

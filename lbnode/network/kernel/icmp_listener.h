@@ -24,12 +24,13 @@ struct hf_icmp_listener {
 	struct hf_icmp_socket sockets[2]; /* for IPv4 and for IPv6 */
 };
 
-/* Opens the sockets, which needs CAP_NET_RAW. Returns false, with errno set, if one can't be
- * opened. */
+/* Opens the sockets, which needs CAP_NET_RAW. With `is_for_pings`, they also receive echo replies.
+ * Returns false, with errno set, if one can't be opened; a kernel without IPv6 is no error. */
 bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings);
 void hf_icmp_listener_close(struct hf_icmp_listener *listener);
 
-/* After hf_icmp_listener_stop() the loop must run once more, to close the handles. */
+/* Start and stop calling `handler`. After hf_icmp_listener_stop() the loop must run once more, to
+ * close the handles. */
 void hf_icmp_listener_start(struct hf_icmp_listener *listener, uv_loop_t *loop,
 			    hf_icmp_handler handler, void *context);
 void hf_icmp_listener_stop(struct hf_icmp_listener *listener);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbnode's rtnetlink client, with one socket for notifications and one for queries. It mirrors the
- * kernel's links and neighbours in a struct hf_network, looks up routes, and holds addresses: adds
- * them with a limited lifetime, which must be renewed. */
+ * kernel's links and neighbours in a struct hf_network, and looks up routes. It also holds
+ * addresses, such as VIPs: it adds them with a limited lifetime, so that they disappear unless they
+ * are renewed. */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <arpa/inet.h>
@@ -21,7 +22,7 @@
 #define BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
 #define RECEIVE_BUFFER (4 << 20)
 #define HELD_MAX       512
-/* "h": the IFA_PROTO value that marks held addresses; no other program uses it. */
+/* The IFA_PROTO value that marks held addresses ("h" in ASCII). No other program uses it. */
 #define HELD_PROTO 104
 
 struct hf_netlink {
@@ -39,8 +40,8 @@ static int open_socket(struct mnl_socket **socket, unsigned int groups)
 	return 0;
 }
 
-/* The notification groups to subscribe to. Only groups up to 32 have a bit, and those of rules are
- * among them. */
+/* The notification groups to subscribe to. Some have no RTMGRP_* macro; group N is bit N - 1 of
+ * this mask, which works for groups up to 32. */
 #define GROUPS                                                                  \
 	(RTMGRP_LINK | RTMGRP_NEIGH | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | \
 	 RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE | RTMGRP_IPV4_RULE | RTMGRP_TC | \
@@ -131,6 +132,7 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 	return hf_network_set_link(network, &link);
 }
 
+/* The neighbour states in which the kernel itself would send to the entry's MAC address. */
 #define NUD_USABLE (NUD_PERMANENT | NUD_NOARP | NUD_REACHABLE | NUD_PROBE | NUD_STALE | NUD_DELAY)
 
 static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_network *network)
@@ -177,6 +179,8 @@ struct event_context {
 	int err;
 };
 
+/* Applies a notification, or an entry of a dump, to the cache, and records what kind of thing has
+ * changed. */
 static int handle_event(const struct nlmsghdr *message, void *data)
 {
 	struct event_context *ctx = data;
@@ -237,8 +241,9 @@ static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags,
 	return mnl_nlmsg_put_extra_header(request, length);
 }
 
-/* Dumps all objects of a type. `length` must not exceed the size of the type's own header, or the
- * kernel complains in its log. */
+/* Dumps all objects of a type, and calls `callback` for each. `length` is the size of the request's
+ * header. It must not exceed the size of that type's own header, or the kernel complains in its
+ * log. */
 static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family,
 		mnl_cb_t callback, void *data)
 {
@@ -256,6 +261,7 @@ int hf_netlink_dump(struct hf_netlink *nl, struct hf_network *network)
 	struct event_context ctx = { .network = network };
 	int err = -EINTR;
 
+	/* A dump fails with -EINTR if the kernel's tables change while it runs. */
 	for (int i = 0; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
 		hf_network_clear(network);
 		err = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), AF_UNSPEC, handle_event,
@@ -306,6 +312,8 @@ int hf_netlink_route_paths(struct hf_netlink *nl, const struct hf_address *desti
 	return hf_route_match(nl->queries, destination, match);
 }
 
+/* Has the kernel keep the neighbour resolved. An existing entry is replaced only if the caller has
+ * seen it (`known`), since it could be a permanent one, which would lose its MAC address. */
 int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
 				const struct hf_address *address, bool known)
 {
@@ -322,9 +330,10 @@ int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
 	return err == -EEXIST ? 0 : err;
 }
 
-/* The address is added as deprecated and without a subnet, so that the kernel never chooses it as a
- * source. Its scope is global, since a narrower one would put it in front of the host's own
- * addresses. */
+/* Adds or renews an address for `seconds`, or removes it if that is 0. The address is deprecated
+ * (its preferred lifetime is 0) and has no subnet, so that the kernel never chooses it as a source.
+ * Its scope is global, since the kernel would list an address of narrower scope before the host's
+ * own addresses. */
 int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
 			    const struct hf_address *address, uint32_t seconds)
 {
@@ -353,6 +362,8 @@ struct held_addresses {
 	uint32_t ifindex[HELD_MAX], count;
 };
 
+/* Collects the held addresses, except those on HF_HOST_LINK, the veth of a backend on this
+ * machine. */
 static int collect_held_address(const struct nlmsghdr *message, void *data)
 {
 	const struct ifaddrmsg *ifa = mnl_nlmsg_get_payload(message);
@@ -368,6 +379,8 @@ static int collect_held_address(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
+/* Renews all held addresses for `seconds`, or removes them if that is 0. Returns their number, or a
+ * negative errno. */
 int hf_netlink_hold_all(struct hf_netlink *nl, uint32_t seconds)
 {
 	struct held_addresses held = { .count = 0 };
@@ -389,6 +402,7 @@ struct interface_list {
 	uint32_t capacity, count;
 };
 
+/* Adds the interface's name to the list, once. For a VLAN device it adds the device below. */
 static void add_interface(void *context, uint32_t ifindex)
 {
 	struct interface_list *ctx = context;
@@ -412,6 +426,8 @@ static int collect_default_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
+/* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
+ * `extra`. Returns the number of names, or a negative errno. */
 int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra, uint32_t count,
 				  char (*names)[IF_NAMESIZE], uint32_t capacity)
 {

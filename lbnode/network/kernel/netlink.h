@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * lbnode's rtnetlink client. It fills a struct hf_network with links and neighbours, reports what
- * has changed, looks up routes, has the kernel keep neighbours resolved, and holds addresses (adds
- * them with a limited lifetime).
+ * has changed, looks up routes, and has the kernel keep neighbours resolved. It also *holds*
+ * addresses, such as VIPs: it adds them with a limited lifetime, so that they disappear unless they
+ * are renewed.
  *
  * Functions return 0 or a negative errno, which is logged only where the comment says so.
  *
@@ -59,9 +60,9 @@ int hf_netlink_route_paths(struct hf_netlink *netlink, const struct hf_address *
  * packets bypass the kernel's stack, which would otherwise consider the neighbour unused and forget
  * it.
  *
- * The request would remove the MAC address of a permanent entry. So if the neighbour is not `known`
- * to the caller, but the kernel has an entry, that entry is left unchanged, and a notification
- * about it will follow.
+ * Replacing a permanent entry would remove its MAC address. So an existing entry is replaced only
+ * if the caller has seen it (`known`), and knows that it is not permanent. Otherwise it is left
+ * unchanged, and a notification about it will follow.
  */
 int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
 				const struct hf_address *address, bool known);
@@ -72,8 +73,9 @@ int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
 int hf_netlink_hold_address(struct hf_netlink *netlink, uint32_t ifindex,
 			    const struct hf_address *address, uint32_t seconds);
 
-/* Renews or removes all held addresses of the machine, except those on the veth pair. Returns how
- * many there were, or a negative errno. */
+/* Renews all held addresses of the machine for `seconds`, or removes them if that is 0. Those on
+ * the node's veth pair (hf_node_link_ensure()) are left alone. Returns how many there were, or a
+ * negative errno. */
 int hf_netlink_hold_all(struct hf_netlink *netlink, uint32_t seconds);
 
 /* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
@@ -82,7 +84,8 @@ int hf_netlink_hold_all(struct hf_netlink *netlink, uint32_t seconds);
 int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *extra, uint32_t count,
 				  char (*names)[IF_NAMESIZE], uint32_t capacity);
 
-/* Creates the veth pair of lib/packet/own_backend.h if it is missing, and brings it up. */
+/* Creates the veth pair that the node needs if it is also a backend, or runs in tc
+ * (lib/packet/own_backend.h), and brings it up. Does nothing if it is up already. */
 int hf_node_link_ensure(void);
 void hf_node_link_remove(void);
 

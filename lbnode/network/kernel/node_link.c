@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Creates and removes the veth pair HF_NODE_LINK and HF_HOST_LINK (lib/packet/own_backend.h). The
- * data plane needs it if this node is also a backend, or if it runs in tc. */
+ * data plane needs the pair in two cases: to deliver packets to a backend on this machine, and, in
+ * tc mode, to have the kernel segment packets that GRO has merged. */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <linux/ethtool.h>
@@ -43,6 +44,8 @@ static int change_veth_pair(uint16_t type, uint16_t flags)
 	return hf_netlink_request(NETLINK_ROUTE, request, NULL, NULL);
 }
 
+/* Creates the pair if it is missing, and brings both ends up. hf_interface_is_up() is negative for
+ * a missing interface. */
 int hf_node_link_ensure(void)
 {
 	/* XDP needs packets as they are on a wire, so turn checksum offload off. That disables TSO,

@@ -2,13 +2,15 @@
 /* Finds this node's routers: the gateways through which the kernel would send to the Internet. */
 #include "lbnode/network/kernel/netlink.h"
 
-/* Number of destinations to look up. The kernel hashes destinations over a route's next hops, so
- * several lookups find them all, whichever rules and tables lead there. */
-#define LOOKUPS	    32
+/* Number of Internet addresses to look up. The kernel hashes destinations over a route's ECMP next
+ * hops, so this many lookups are likely to find them all, whichever policy rules and tables lead
+ * there. */
+#define LOOKUPS 32
+/* Limit on the members of a bond. */
 #define MEMBERS_MAX 16
 
-/* Whether the route's device, the device below its VLANs, or a member of that bond is one of
- * `interfaces`. */
+/* Whether one of `interfaces` carries the route's packets. That can be the route's own device, the
+ * device below it if it is a VLAN device, or a member if that device is a bond. */
 static bool is_via_interfaces(const struct hf_network *network, const struct hf_route *route,
 			      char *const *interfaces, uint32_t interface_count)
 {
@@ -36,6 +38,7 @@ static bool has_router(const struct hf_route *routers, uint32_t count, const str
 	return false;
 }
 
+/* Writes one route for each router that is behind one of `interfaces`, and returns their number. */
 uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *network,
 			 char *const *interfaces, uint32_t interface_count, uint32_t family,
 			 struct hf_route routers[HF_ROUTERS_MAX])
@@ -46,6 +49,8 @@ uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *ne
 		const struct hf_address anywhere = hf_default_route_test_address(family, i);
 		struct hf_route route;
 
+		/* The route must exist, lead through a gateway (`via` is the destination itself if
+		 * there is none), and have a routable source address. */
 		if (hf_netlink_route(netlink, &anywhere, &route) == 0 && route.ifindex &&
 		    !hf_address_equal(&route.via, &anywhere) &&
 		    hf_address_is_routable(&route.source) && !has_router(routers, count, &route) &&

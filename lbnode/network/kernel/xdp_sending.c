@@ -19,6 +19,8 @@ static bool has_native_program(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_DRV;
 }
 
+/* Whether the device, or a NIC below it, is a veth that is known to drop all that a native XDP
+ * program sends. */
 static bool is_veth_that_drops(uint32_t ifindex)
 {
 	char name[IF_NAMESIZE];
@@ -26,6 +28,7 @@ static bool is_veth_that_drops(uint32_t ifindex)
 	return if_indextoname(ifindex, name) && hf_nic_any_of(name, hf_nic_drops_xdp_tx);
 }
 
+/* `jumbo`: the frames may be larger than one buffer of the driver. */
 bool hf_xdp_can_transmit(uint32_t ifindex, bool jumbo)
 {
 	const uint64_t needed = HF_XDP_SENDS_REDIRECTS | (jumbo ? HF_XDP_SENDS_JUMBO : 0);
