@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* On a node that is also a backend, keeps the VIPs of DNS and NTP services on the interface
- * HF_HOST_LINK, because such servers bind only the addresses that interfaces have. */
+/* On a node that is also a backend, adds the VIPs of DNS and NTP services to the interface
+ * HF_HOST_LINK, because such servers bind only the addresses that interfaces have.
+ * hf_netlink_hold_address() adds an address for a limited lifetime; a lifetime of 0 removes it. */
 #include "lbnode/own_backend/interface_vips.h"
 
 #include <net/if.h>
@@ -32,6 +33,8 @@ static bool contains_vip(const struct hf_interface_vips *vips, const struct hf_a
 	return false;
 }
 
+/* Collects the VIPs with a DNS or NTP service that this machine's backend serves. Those appear in
+ * `options`, the command line of the backend's agent lbhost. */
 static void find_wanted_vips(struct hf_interface_vips *wanted, const struct hf_config *c,
 			     const char *options)
 {
@@ -53,6 +56,8 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 	if (!wanted.count && !vips->count)
 		return;
 	wanted.ifindex = if_nametoindex(HF_HOST_LINK);
+	/* A new `last_renewal` makes the second loop below renew all addresses, and not just add
+	 * the new ones. */
 	if (wanted.ifindex != vips->ifindex ||
 	    hf_now().ms - vips->last_renewal.ms >= RENEW_INTERVAL_MS)
 		wanted.last_renewal = hf_now();
@@ -67,7 +72,8 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 	*vips = wanted;
 }
 
-/* Checks the interface's name, because a node that holds a VIP by ARP also has it on its NIC. */
+/* Returns whether the VIP is on HF_HOST_LINK. The interface's name matters, because a node that
+ * announces a VIP by ARP also has that address on its NIC. */
 static bool is_on_host_link(const struct ifaddrs *ifaddrs, const struct hf_address *vip)
 {
 	for (const struct ifaddrs *i = ifaddrs; (i = hf_ifaddr_find(i, vip)); i = i->ifa_next)
@@ -76,6 +82,7 @@ static bool is_on_host_link(const struct ifaddrs *ifaddrs, const struct hf_addre
 	return false;
 }
 
+/* Adds all addresses again, and logs if any was missing. */
 void hf_interface_vips_restore(const struct hf_interface_vips *vips, struct hf_netlink *netlink)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;

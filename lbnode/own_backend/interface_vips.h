@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * On a node that is also a backend, adds the VIPs of DNS and NTP services as addresses of the
- * interface HF_HOST_LINK. Such servers, like BIND, bind each address that an interface has, but the
- * node's own backend otherwise has its VIPs only as local routes, unless the node holds them by
- * ARP. Other VIPs are not added, since scripts would mistake them for VIPs that the node holds.
+ * Makes the VIPs of DNS and NTP services visible to such servers on a node that is also a backend.
+ *
+ * That backend normally has its VIPs only as local routes. But servers like BIND bind only the
+ * addresses that an interface has. So these VIPs are also added as addresses of HF_HOST_LINK, the
+ * backend's end of a veth pair. Other VIPs are not added, because operators' scripts would conclude
+ * that this node is the one that answers ARP requests for them.
  */
 #ifndef HF_LBNODE_OWN_BACKEND_INTERFACE_VIPS_H
 #define HF_LBNODE_OWN_BACKEND_INTERFACE_VIPS_H
@@ -13,6 +15,8 @@
 
 struct hf_netlink;
 
+/* The addresses that were added to the interface. They have a limited lifetime, and are renewed
+ * periodically. */
 struct hf_interface_vips {
 	struct hf_address addresses[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t count;
@@ -20,8 +24,8 @@ struct hf_interface_vips {
 	struct hf_ms last_renewal;
 };
 
-/* Adds, renews and removes the addresses. Call it each second. `options` is the command line of the
- * node's lbhost agent, which lists its VIPs. */
+/* Adds, renews and removes the addresses. Call it each second. `options` is the command line of
+ * lbhost, the agent for the node's own backend; only VIPs that appear there as --vip are added. */
 void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink *netlink,
 			      const struct hf_config *config, const char *options);
 

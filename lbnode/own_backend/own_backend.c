@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Supervises lbhost, the backend agent, as a child process on a node that is also a backend. Builds
- * its command line from the plan, restarts it when that changes, and detaches it when it is no
- * longer needed. Also drains the node's own backend together with the node. */
+/*
+ * Supervises lbhost, the agent that every backend runs, as a child process on a load balancer node
+ * that is also a backend (its "own backend"). Also drains that backend together with the node.
+ *
+ * lbhost gets its VIPs as command-line options, so it is restarted when they change.
+ * `wanted_options` has the VIPs that the backend serves according to the plan (the current pools
+ * and their members). `active_options` also has removed VIPs whose connections still drain.
+ * lbhost's BPF programs stay attached when it exits, until `lbhost --detach` removes them;
+ * `active_options` is then "".
+ *
+ * `forwarding->own_backend_ifindex` is 0 if no pool lists this machine.
+ */
 #include "lbnode/own_backend/own_backend.h"
 
 #include <signal.h>
@@ -34,7 +43,8 @@
 #define ARGS_MAX	 1024	  /* more arguments than lbhost accepts */
 #define RESTART_DELAY_MS 3000
 #define EXIT_NOT_FOUND	 127 /* the child's exit status if lbhost is not installed */
-/* Wait after a drain for a fresh connection count; lists come every 5 s. */
+/* How long after the start of a drain the backend's connection count may still be stale. lbhost
+ * reports its connections every 5 s. */
 #define FRESH_COUNT_WAIT_MS 6000
 
 static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable *backend)
@@ -43,6 +53,7 @@ static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable
 		o->deps.forwarding, hf_backends_id(o->deps.backends, backend->member.identity));
 }
 
+/* Returns the member of the pool that is this machine, or NULL. */
 static const struct hf_usable *find_own_member(const void *own_backend,
 					       const struct hf_plan_pool *pool)
 {
@@ -69,8 +80,9 @@ static bool is_lbhost_attached(const char *instance)
 	return access(hf_bpffs_path(lbhost_instance_name(instance, name), NULL, path), F_OK) == 0;
 }
 
-/* Runs lbhost with the space-separated arguments in `command`, and returns its pid, or 0. The
- * environment is reduced, so that the child can't notify systemd in this process's name. */
+/* Runs lbhost with the space-separated arguments in `command`. Returns its pid, or 0 on failure.
+ * The child inherits only PATH and JOURNAL_STREAM, so that it can't send notifications to systemd
+ * in lbnode's name. */
 static pid_t spawn_lbhost(const char *command)
 {
 	char *argv[ARGS_MAX + 1] = { NULL }, *copy = strdup(command), *rest = copy;
@@ -84,7 +96,8 @@ static pid_t spawn_lbhost(const char *command)
 		argv[i] = strtok_r(rest, " \n", &rest);
 	pid = copy ? fork() : -1;
 	if (!pid) {
-		/* New privileges would clear the parent-death signal. */
+		/* The child must end with lbnode. But exec clears the parent-death signal if it
+		 * grants new privileges, so forbid that. */
 		prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 		prctl(PR_SET_PDEATHSIG, SIGTERM);
 		closefrom(STDERR_FILENO + 1);
@@ -96,8 +109,8 @@ static pid_t spawn_lbhost(const char *command)
 	return pid > 0 ? pid : 0;
 }
 
-/* Runs `lbhost --detach`. The child must finish even if this lbnode or its unit is stopped before
- * the child has begun, so it inherits blocked signals. */
+/* Runs `lbhost --detach`, and returns its pid, or 0. The child must finish even if lbnode or its
+ * systemd unit is stopped right now, so it starts with termination signals blocked. */
 static pid_t detach_lbhost(const char *instance)
 {
 	char name[80], command[128];
@@ -113,8 +126,9 @@ static pid_t detach_lbhost(const char *instance)
 	return child;
 }
 
-/* Writes the --allow options: the sources from which lbhost accepts tunnels. Other nodes' tunnels
- * come from the subnets of the interfaces, or from cluster.tunnel_sources. */
+/* Writes the --allow options: the source prefixes from which lbhost accepts tunnel packets. These
+ * are the cluster's tunnel sources, this node's own, and the subnet of the backend's address, where
+ * other nodes are likely to be. */
 static void write_allow_options(FILE *out, const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -162,7 +176,8 @@ static char *build_command(const struct hf_own_backend *o)
 	return command;
 }
 
-/* Replaces *text with `next`, unless that is NULL. Returns whether the text has changed. */
+/* Replaces *text with the allocated string `next`, unless that is NULL. Returns whether the
+ * contents have changed. */
 static bool replace_text(char **text, char *next)
 {
 	const bool differs = next && (!*text || strcmp(*text, next) != 0);
@@ -179,8 +194,9 @@ static void save_options(struct hf_own_backend *o, char *options)
 			      strlen(o->active_options));
 }
 
-/* Saves `options` as the active ones, unless they have no VIP. lbhost can't run without a VIP, so
- * the last one stays in `active_options` until lbhost is detached. */
+/* Saves `options` as the active ones, and takes ownership of the string. If they have no VIP, only
+ * records that all VIPs have drained: lbhost can't run without a VIP, so the last one stays in
+ * `active_options` until lbhost is detached. */
 static void save_remaining_vips(struct hf_own_backend *o, char *options)
 {
 	if (options && !options[0]) {
@@ -191,6 +207,8 @@ static void save_remaining_vips(struct hf_own_backend *o, char *options)
 	save_options(o, options);
 }
 
+/* Collects the child if it has exited. After a failure, records the problem and delays the
+ * restart. */
 static void reap_lbhost(struct hf_own_backend *o)
 {
 	int status;
@@ -200,7 +218,7 @@ static void reap_lbhost(struct hf_own_backend *o)
 	o->child = 0;
 	if (!status)
 		return;
-	/* lbhost had no chance to log the reason. */
+	/* Log a crash here, because lbhost could not log it itself. */
 	if (WIFSIGNALED(status) && WTERMSIG(status) != SIGTERM)
 		hf_warning("process lbhost ended with signal %d, and is restarted",
 			   WTERMSIG(status));
@@ -213,7 +231,8 @@ static void reap_lbhost(struct hf_own_backend *o)
 	}
 }
 
-/* Returns whether the operator has configured or started an lbhost of their own. */
+/* Returns whether the operator has configured or started a separate lbhost, so that lbnode must not
+ * run one. */
 static bool has_external_lbhost(const struct hf_own_backend *o)
 {
 	char options[HF_LBHOST_OPTIONS_SIZE] = "", name[80];
@@ -226,6 +245,8 @@ static bool has_external_lbhost(const struct hf_own_backend *o)
 				       lbhost_instance_name(o->deps.lbnode->instance, name)));
 }
 
+/* Returns whether a removed VIP may still have connections. It has none if a foreign host now
+ * answers ARP requests for it. */
 static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
 {
 	return !hf_prefix_is_host(vips) ||
@@ -233,7 +254,8 @@ static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
 }
 
 /* Returns whether VIPs that are no longer wanted may still have connections. After a reboot they
- * have none, which shows in lbhost not being attached at this lbnode's first tick. */
+ * have none. A reboot is recognized by lbhost's programs not being attached at the first tick, when
+ * `command` is still NULL. */
 static bool is_draining_vips(const struct hf_own_backend *o)
 {
 	return !o->has_drained_all_vips &&
@@ -263,11 +285,15 @@ static void supervise_lbhost(struct hf_own_backend *o)
 							may_drain, deps->l2_announcer));
 	if (replace_text(&o->command, build_command(o)) || is_external || is_unneeded)
 		terminate_child(o);
+	/* A problem is over if no child is needed, or if the restarted child has kept running for a
+	 * while. */
 	if (is_external || is_unneeded ||
 	    (o->child && hf_now().ms > o->restart_at.ms + RESTART_DELAY_MS))
 		o->problem = NULL;
 	if (o->child || hf_now().ms < o->restart_at.ms)
 		return;
+	/* No child runs now. Start lbhost, or clean up after it; but leave the programs of an
+	 * external lbhost attached. */
 	o->is_detaching = is_external || is_unneeded;
 	if (o->is_detaching) {
 		o->child = is_external || !o->active_options[0]
@@ -279,8 +305,9 @@ static void supervise_lbhost(struct hf_own_backend *o)
 	}
 }
 
-/* Drains the own backend when the node starts to drain, and undrains it while the node serves.
- * After a restart, only a hold (a named drain that the cluster stores) keeps the node drained. */
+/* Drains the own backend when the node starts to drain, and undrains it while the node serves. If
+ * the node leaves the cluster, it may never come back to undrain its backend, so that drain gets a
+ * TTL. */
 static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_pool *pool,
 				 const struct hf_usable *backend)
 {
@@ -294,9 +321,9 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 				    deps->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
 }
 
-/* Returns whether this machine has lost its backend's address, as it does while its network
- * restarts. That does not end the backend's connections, so lbhost stays for up to the drain
- * timeout. */
+/* Returns whether the backend's address has recently disappeared from this machine, as it does
+ * while the network is restarted. The backend's connections survive that, so lbhost is left alone
+ * for up to the drain timeout. Also remembers the address while it is present. */
 static bool lacks_own_address(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -318,6 +345,9 @@ static bool lacks_own_address(struct hf_own_backend *o)
 	       hf_now().ms < o->address_last_seen.ms + deps->lbnode->config->timeouts.drain_ms;
 }
 
+/* Returns whether lbhost has set up the host. It has if it answered a probe, which sets
+ * `list_port`. If the backend has no VIP that can be probed, assume so a moment after lbhost got
+ * its options. */
 static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -343,6 +373,7 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	size_t length;
 
+	/* On the first tick, load the options that the previous lbnode process used. */
 	if (!o->active_options &&
 	    !(o->active_options = hf_state_load(deps->lbnode->instance, STATE_FILE, &length)))
 		o->active_options = strdup("");
@@ -352,6 +383,8 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 			sync_drain_with_node(o, pool, find_own_member(o, pool));
 	o->was_node_draining = deps->readiness->draining;
 	reap_lbhost(o);
+	/* Stop here if out of memory, if this machine is no backend and has nothing to clean up, or
+	 * while its address is missing. */
 	if (!o->active_options ||
 	    (!deps->forwarding->own_backend_ifindex && !o->active_options[0]) ||
 	    lacks_own_address(o))
@@ -360,13 +393,16 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 		o->options_changed_at = hf_now();
 		o->has_drained_all_vips = false;
 	}
+	/* The node link is the veth pair over which the own backend hands packets back to the data
+	 * plane. */
 	if (deps->forwarding->own_backend_ifindex && hf_node_link_ensure() == 0)
 		hf_interfaces_add_node_link(deps->interfaces);
 	if (!o->wanted_options)
 		return;
 	supervise_lbhost(o);
-	/* Without lbhost's settings, the host would answer ARP requests for the VIPs on the
-	 * interface, so remove them. */
+	/* Some VIPs are also added to an interface, for DNS and NTP servers. That is safe only
+	 * while lbhost keeps the host from answering ARP requests for them. So if lbhost has
+	 * failed, remove them by passing empty options. */
 	if (o->interface_vips.count && o->problem && !is_lbhost_attached(deps->lbnode->instance))
 		hf_interface_vips_update(&o->interface_vips, deps->netlink, deps->lbnode->config,
 					 "");
@@ -380,6 +416,8 @@ static bool is_other_vip(void *released, const struct hf_prefix *vips)
 	return !hf_prefix_equal(released, vips);
 }
 
+/* Removes VIPs that have finished draining from the active options. The next tick restarts lbhost
+ * without them. */
 void hf_own_backend_release_vips(struct hf_own_backend *o, const struct hf_prefix *vips)
 {
 	if (o->active_options && o->active_options[0])
@@ -395,6 +433,7 @@ void hf_own_backend_restore_vips(const struct hf_own_backend *o)
 void hf_own_backend_stop(struct hf_own_backend *o)
 {
 	terminate_child(o);
+	/* Resume the child in case it is stopped, or waitpid() would block for ever. */
 	if (o->child && kill(o->child, SIGCONT) == 0)
 		waitpid(o->child, NULL, 0);
 	free(o->wanted_options);
@@ -417,6 +456,8 @@ static bool gets_new_flows(const struct hf_own_backend *o)
 	return false;
 }
 
+/* Returns whether the backend of a drained node may still have connections. Uses lbhost's count of
+ * them if there is one, and otherwise the node's flow table. */
 bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -434,6 +475,7 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 	return gets_new_flows(o);
 }
 
+/* Detaches lbhost, and removes the veth pair if `has_link`. Runs while no lbnode daemon does. */
 void hf_own_backend_tear_down(const char *instance, bool has_link)
 {
 	size_t length = 0;

@@ -3,9 +3,9 @@
  * This folder handles a node that is also a backend. Start here.
  *
  * If a pool lists an address of this node, the node has its own backend (lib/packet/own_backend.h).
- * lbnode then maintains the veth pair over which that backend returns packets, and drains the
- * backend together with the node. It also runs lbhost, the backend agent, as its child, unless the
- * operator has set one up.
+ * lbnode then maintains the veth pair over which that backend hands back packets of connections
+ * that it does not have, and drains the backend together with the node. It also runs lbhost, the
+ * backend agent, as its child, unless the operator has set one up.
  */
 #ifndef HF_LBNODE_OWN_BACKEND_H
 #define HF_LBNODE_OWN_BACKEND_H
@@ -34,15 +34,19 @@ struct hf_own_backend_deps {
 struct hf_own_backend {
 	struct hf_own_backend_deps deps;
 	struct hf_interface_vips interface_vips;
-	char *wanted_options; /* lbhost options for the plan's VIPs (plan/core/host_options.h) */
-	/* The wanted options plus those of draining VIPs; "": lbhost is not attached. */
+	/* lbhost's options for the VIPs that the backend serves now (plan/core/host_options.h). */
+	char *wanted_options;
+	/* `wanted_options`, plus the options of removed VIPs whose connections still drain; "":
+	 * lbhost's BPF programs are not attached. */
 	char *active_options;
 	struct hf_ms options_changed_at; /* when `wanted_options` last changed */
 	char *command;			 /* the child's command line */
 	pid_t child;			 /* the lbhost process; 0: none runs */
 	struct hf_ms restart_at;	 /* earliest time at which the child may be started again */
-	const char *problem, *remedy;	 /* static texts; NULL: lbhost works, or is not needed */
-	bool has_drained_all_vips;	 /* no VIP of `active_options` is needed any more */
+	/* What is wrong with lbhost and how to fix it, as static texts; NULL: nothing is wrong. */
+	const char *problem, *remedy;
+	bool has_drained_all_vips; /* no VIP of `active_options` is needed any more */
+	/* The node was draining at the last tick. */
 	bool was_node_draining;
 	bool is_detaching;	   /* `child` is `lbhost --detach`, which must not be interrupted */
 	struct hf_address address; /* address of this machine's backend */
@@ -51,13 +55,14 @@ struct hf_own_backend {
 
 void hf_own_backend_init(struct hf_own_backend *own, const struct hf_own_backend_deps *deps);
 
-/* Starts, restarts or detaches lbhost as the plan requires. Call it about once a second, and when
- * the node's drain begins or ends. */
+/* Starts or restarts lbhost as the current pools require, or detaches its BPF programs if it is no
+ * longer needed. Call it about once a second, and when the node's drain begins or ends. */
 void hf_own_backend_tick(struct hf_own_backend *own);
-/* Call it when VIPs have drained. The next tick removes them from this host. */
+/* Reports that these removed VIPs have no connections any more. The next tick removes them from
+ * this host. */
 void hf_own_backend_release_vips(struct hf_own_backend *own, const struct hf_prefix *vips);
-/* Adds VIPs to the interface again (interface_vips.h). Call it when the kernel has removed
- * addresses. */
+/* Adds the VIPs of DNS and NTP services to the backend's interface again (interface_vips.h). Call
+ * it when the kernel has removed addresses. */
 void hf_own_backend_restore_vips(const struct hf_own_backend *own);
 /* Terminates the lbhost process. Its BPF programs stay attached. */
 void hf_own_backend_stop(struct hf_own_backend *own);
@@ -65,8 +70,8 @@ void hf_own_backend_stop(struct hf_own_backend *own);
 /* Returns whether the backend of a drained node may still have connections. */
 bool hf_own_backend_is_busy(const struct hf_own_backend *own);
 
-/* Removes lbhost's BPF programs, and the veth pair. Used to remove a data plane while no lbnode
- * runs. */
+/* Removes lbhost's BPF programs, and the veth pair if `has_link`. Call it when the data plane is
+ * removed, while no lbnode daemon runs. */
 void hf_own_backend_tear_down(const char *instance, bool has_link);
 
 #endif
