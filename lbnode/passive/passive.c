@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Drives passive health checks. Each second it requests reports from suspect backends and a few
- * peers (other backends of the pool), and evaluates them. It then writes the resulting penalties
- * (ejections of a backend from a service) to the data plane. */
+/*
+ * Drives passive health checks, which rate backends by what happens to their real clients. lbhost,
+ * the agent on each backend, counts that in a **report** for each service.
+ *
+ * Each second, reports are requested from the **suspect** backends (is_suspect()), and for
+ * comparison from a few **peers** (other backends of the same pool). A backend that fails its
+ * clients gets a **penalty**: it is ejected from a service, and later tested with a small share of
+ * new connections (half-open). Penalties are written to a map of the data plane.
+ *
+ * A member (struct hf_usable) is a backend of a pool with its current state. Its weight is 0 if it
+ * gets no new connections. Most functions here work on the pool that hf_passive_select_pool() has
+ * selected.
+ */
 #include "lbnode/passive/passive.h"
 
 #include <errno.h>
@@ -37,10 +47,11 @@ struct hf_passive {
 	struct hf_reports *reports;
 	struct hf_ms round_started;
 	bool is_round_evaluated;
-	/* Indexed by a hash of the member; a few members share an element. */
+	/* When each member's failures were last logged, indexed by a hash of the member. Members
+	 * whose hashes collide share an element. */
 	struct hf_ms last_logged[LOGGED_MAX];
 	struct hf_penalties penalties;
-	/* The data plane's entries for this round. */
+	/* The entries for the data plane's map of penalties, collected in this round. */
 	struct hf_penalty_entry entries[HF_PENALTY_ENTRIES];
 	uint32_t entry_count;
 
@@ -49,8 +60,10 @@ struct hf_passive {
 	struct hf_answer_rate pool_counts; /* connection counts, summed over all its backends */
 	uint32_t service_count, peer_count;
 	const struct hf_config_service *services[HF_CONFIG_SERVICES_MAX];
+	/* For each of `services`, whether a client has got an answer since lbnode started. */
 	bool has_answered[HF_CONFIG_SERVICES_MAX];
-	/* One extra, since the list may include the member under evaluation. */
+	/* The peers' backend IDs. There is one extra, since the list may include the member under
+	 * evaluation. */
 	uint16_t peers[HF_PEERS_MAX + 1];
 };
 
@@ -76,9 +89,12 @@ static bool has_penalty(const struct hf_passive *passive, const struct hf_usable
 	return false;
 }
 
-/* The order of preference in which backends are selected as peers. */
+/* The order of preference in which backends are selected as peers. With PEER_SUSPECT, the backend's
+ * lbhost signals that it has failures to report. */
 enum peer_rank { PEER_HEALTHY, PEER_SUSPECT, PEER_PENALISED, PEER_RANKS };
 
+/* Adds the backends of this rank to the peers, until there are enough. A peer must get its normal
+ * share of connections, and its lbhost must offer reports (its ports are not 0). */
 static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 {
 	for (uint32_t i = 0;
@@ -106,6 +122,8 @@ static void add_service(struct hf_passive *passive, const struct hf_config_servi
 	passive->services[passive->service_count++] = service;
 }
 
+/* Gathers what the pool's members have in common: its services, its connection counts, and the
+ * peers. */
 void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_pool *pool)
 {
 	const struct hf_config *config = hf_planner_plan(passive->deps.planner)->config;
@@ -130,6 +148,8 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 		add_peers(passive, rank);
 }
 
+/* Returns what is known about a member of the selected pool. Only the time since its health verdict
+ * last changed counts. */
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const struct hf_usable *u)
 {
 	const uint16_t id = id_of_member(passive, u);
@@ -195,7 +215,9 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 	return hf_penalties_summarise(&passive->penalties, &suspect);
 }
 
-/* Whether the member needs to be evaluated at all. */
+/* Whether the member's report is needed. That is so if it is down, fails checks or has a penalty;
+ * the report then also explains why. With passive health enabled, it is also so if its lbhost
+ * signals failures, or none of its recent connections was answered. */
 static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u)
 {
@@ -219,15 +241,16 @@ static void request_from_peers(const struct hf_passive *passive, const struct hf
 		hf_reports_request(passive->reports, passive->peers[i], key);
 }
 
-/* Returns the service's key in reports. A range of addresses or ports is represented by its first
- * one. */
+/* Returns the key by which reports identify the service. A range of addresses or ports is
+ * represented by its first one. */
 static struct hf_report_key key_of_service(const struct hf_config_service *service)
 {
 	return (struct hf_report_key){ service->vips.address, service->port, IPPROTO_TCP };
 }
 
-/* Requests reports from the member and its peers. The most important services come first, since a
- * request can name only a few. */
+/* Requests reports from the member and its peers. A request can name only a few services, so the
+ * most important come first: those with a penalty, the one that health checks go to, those that
+ * seem to fail, and then the pool's other TCP services that have a single VIP and port. */
 static void request_member_reports(struct hf_passive *passive, const struct hf_usable *u)
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
@@ -242,6 +265,7 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_u
 		return;
 	hf_reports_request(passive->reports, id, NULL);
 	for (uint32_t i = 0; i < penalty_count; i++) {
+		/* Family 0: the penalty is not about a particular service. */
 		if (!penalty[i].finding.key.vip.family)
 			continue;
 		hf_reports_request(passive->reports, id, &penalty[i].finding.key);
@@ -274,6 +298,8 @@ static bool has_recent_clients(const struct hf_service_report *service)
 	return false;
 }
 
+/* Returns whether the member's report shows recent new connections, and requests the next
+ * report. */
 enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 						   const struct hf_usable *u)
 {
@@ -296,6 +322,8 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 	return arrivals;
 }
 
+/* Logs a change of a penalty's state. A new penalty comes from the state ENDED. UNDONE means that
+ * the penalty was lifted because the pool did worse without the backend. */
 static void log_penalty(const struct hf_suspect *suspect, const struct hf_penalty *penalty,
 			enum hf_penalty_state old_state)
 {
@@ -327,7 +355,8 @@ static void log_penalty(const struct hf_suspect *suspect, const struct hf_penalt
 		hf_notice("backend %s of pool %s is up again for %s", name, pool, service);
 }
 
-/* Logs failures of clients that have not led to a penalty. */
+/* Logs that a backend without a penalty is certainly failing its clients, at most once in
+ * LOG_INTERVAL_MS. */
 static void log_failure(struct hf_passive *passive, const struct hf_usable *u,
 			const struct hf_evidence *evidence)
 {
@@ -353,6 +382,8 @@ static void add_penalty_entry(struct hf_passive *passive, uint64_t key,
 			(struct hf_penalty_entry){ key, penalty->share };
 }
 
+/* Adds the data plane's entries for a penalty. A pool-wide penalty covers TCP, or all protocols if
+ * the backend's tunnel is broken. Any other penalty covers one port of one service. */
 static void add_penalty_entries(struct hf_passive *passive, const struct hf_penalty *penalty,
 				uint16_t backend)
 {
@@ -393,6 +424,7 @@ static void evaluate_member(struct hf_passive *passive, const struct hf_usable *
 		log_failure(passive, u, &suspect.evidence);
 }
 
+/* Calls visit() for each suspect member of each pool, with that pool selected. */
 static void visit_suspects(struct hf_passive *passive,
 			   void (*visit)(struct hf_passive *passive, const struct hf_usable *u))
 {

@@ -21,17 +21,23 @@ struct hf_usable;
 struct hf_passive_deps {
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
-	/* The sources of evidence: */
+	/* The sources of evidence. This one has the results of active health checks. */
 	struct hf_health *health;
+	/* Knows the state of each backend's lbhost, and connects to it. */
 	struct hf_home_updater *home_updater;
+	/* How many recent connections to each backend got an answer, as seen by this node. */
 	const struct hf_answer_rates *answer_rates;
-	const struct hf_arrival_history *arrivals; /* indexed by service ID */
+	/* Each service's recent traffic, indexed by service ID. */
+	const struct hf_arrival_history *arrivals;
+	/* Which backends are also load balancer nodes, and whether those nodes are alive. */
 	const struct hf_presences *presences;
+	/* Which backends answer pings. */
 	const struct hf_path_probes *path_probes;
 };
 
 /* Returns NULL if out of memory. */
 struct hf_passive *hf_passive_new(const struct hf_passive_deps *deps);
+/* Returns 0 or -ENOMEM. */
 int hf_passive_start(struct hf_passive *passive);
 void hf_passive_stop(struct hf_passive *passive);
 void hf_passive_delete(struct hf_passive *passive);
@@ -39,12 +45,16 @@ void hf_passive_delete(struct hf_passive *passive);
 /* Fetches and evaluates reports when that is due. Call it 20 times a second. */
 void hf_passive_tick(struct hf_passive *passive);
 
-/* hf_passive_select_pool() prepares hf_passive_evidence() for the members of a pool. The selection
- * and the evidence are valid until the next selection, or until the event loop continues. */
+/* hf_passive_evidence() returns what is known about a member (backend) of a pool. First select that
+ * pool with hf_passive_select_pool(), which gathers what its members have in common. The selection
+ * and the evidence are valid until the next selection, or until control returns to the event
+ * loop. */
 void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_pool *pool);
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_usable *member);
 
+/* Whether new connections arrive at a backend. REQUESTED: its report is still awaited. UNKNOWN: no
+ * report can be had. */
 enum hf_backend_arrivals {
 	HF_ARRIVALS_UNKNOWN,
 	HF_ARRIVALS_REQUESTED,
@@ -58,8 +68,8 @@ enum hf_backend_arrivals {
 enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 						   const struct hf_usable *member);
 
-/* Summarises the member's penalties. Needs no hf_passive_select_pool(), but may itself select this
- * pool. */
+/* Summarises the member's penalties. The caller need not select the pool, but this call may replace
+ * the current selection. */
 struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 						     const struct hf_plan_pool *pool,
 						     const struct hf_usable *member);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Fetches service reports from the lbhost agents on backends, a limited number at a time and
- * round-robin, and caches the last report of each backend. */
+/* Fetches reports from lbhost, the agent on each backend (a "host" here). A report says what became
+ * of clients' new connections. Requested hosts wait in a round-robin queue for one of FETCHES_MAX
+ * TCP connections. The last report of each host is cached. The `home_updater` knows each lbhost's
+ * port, and opens the connections. */
 #include "lbnode/passive/reports.h"
 
 #include <stdlib.h>
@@ -12,19 +14,24 @@
 
 #define FETCHES_MAX	 16
 #define FETCH_TIMEOUT_MS 4000
-#define REPORT_TTL_MS	 5000
-#define HOST_IDLE_MS	 10000
-#define RETRY_MS	 2000 /* wait after a failed fetch */
-/* Fetches that a host may not use after a failure, so that dead hosts can't block the others. */
+/* A cached report is stale after this time. */
+#define REPORT_TTL_MS 5000
+/* A host is forgotten if no report was requested from it for this long. */
+#define HOST_IDLE_MS 10000
+#define RETRY_MS     2000 /* wait after a failed fetch */
+/* The first FETCHES_RESERVED fetches are reserved for hosts whose last fetch did not fail, so that
+ * dead hosts can't block the others. */
 #define FETCHES_RESERVED (FETCHES_MAX / 2)
 
 struct reporting_host {
 	TAILQ_ENTRY(reporting_host) link; /* the queue, in round-robin order */
 	uint16_t backend;
 	bool is_requested, is_fetching;
+	/* The services that the next report is to include. */
 	uint32_t key_count;
 	struct hf_report_key keys[HF_REPORT_REQUESTED_MAX];
 	struct hf_host_report *report;
+	/* The last fetch's negative errno, or 0. */
 	int error;
 	struct hf_ms requested_at, fetched_at;
 };
@@ -33,6 +40,7 @@ struct report_fetch {
 	struct hf_host_client client;
 	struct reporting_host *host; /* NULL: this fetch is not in use */
 	struct hf_host_report *report;
+	/* Number of bytes received so far. */
 	size_t used;
 	uint8_t bytes[HF_REPORT_SIZE_MAX];
 };
@@ -45,6 +53,8 @@ struct hf_reports {
 	struct report_fetch fetch[FETCHES_MAX];
 };
 
+/* Appends received bytes. Returns 0 once the report is complete, -EAGAIN if more must follow, or
+ * another negative errno. */
 static int on_report_data(void *context, const uint8_t *bytes, size_t length)
 {
 	struct report_fetch *f = context;
@@ -127,6 +137,9 @@ void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_
 		h->keys[h->key_count++] = *key;
 }
 
+/* Sends the request for a report. It has the format of a request for lbhost's list of connections,
+ * followed by the services' keys. The `ticket` is a cookie from lbhost, which each request must
+ * carry. */
 static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
 	const struct hf_backend_host *backend_host =
@@ -159,6 +172,7 @@ static struct report_fetch *find_free_fetch(struct hf_reports *r, const struct r
 	return NULL;
 }
 
+/* Times out slow fetches, forgets idle hosts, and starts requested fetches. */
 void hf_reports_tick(struct hf_reports *r)
 {
 	const struct hf_ms now = hf_now();
@@ -168,6 +182,7 @@ void hf_reports_tick(struct hf_reports *r)
 	for (int i = 0; i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
 			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
+	/* A host whose fetch starts moves to the tail, so a count ends the loop. */
 	for (uint32_t remaining = r->queue_length; remaining; remaining--, h = next) {
 		next = TAILQ_NEXT(h, link);
 		if (h->is_fetching)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Fetches reports from lbhost, the agent on each backend, as long as they are requested, and caches
- * the last report of each backend. A report says what became of clients' new connections
- * (lib/backend/service_report.h). */
+/* Fetches reports from lbhost, the agent on each backend, and caches the last report of each
+ * backend. Each fetch must be requested. A report says, for each service, what became of clients'
+ * new connections (lib/backend/service_report.h). */
 #ifndef HF_LBNODE_REPORTS_H
 #define HF_LBNODE_REPORTS_H
 
@@ -10,14 +10,15 @@
 struct hf_reports;
 struct hf_home_updater;
 
-/* Returns NULL if out of memory. */
+/* `home_updater` knows each backend's lbhost, and opens the connections to it. Returns NULL if out
+ * of memory. */
 struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater);
 /* The event loop must run between hf_reports_stop() and hf_reports_delete(). */
 void hf_reports_stop(struct hf_reports *reports);
 void hf_reports_delete(struct hf_reports *reports);
 
-/* Requests the backend's next report. The report will include the service `key` if the request has
- * space for it. `key` may be NULL. */
+/* Requests the next report of the backend with this ID. `key` names a service that the report is to
+ * include, or is NULL. It is ignored if too many services are named already. */
 void hf_reports_request(struct hf_reports *reports, uint16_t backend,
 			const struct hf_report_key *key);
 

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides from backends' reports whether a pool is overloaded, or fails more clients than before
- * one of its backends was ejected. Peers are the other backends of that pool. */
+/*
+ * Ejecting a faulty backend (a penalty) moves its load to its **peers**, the other backends of the
+ * pool. This file decides whether the peers are overloaded, and whether the pool fails more clients
+ * than before the ejection.
+ *
+ * The evidence is a report from each backend. For each service, it has flags (`facts`), and counts
+ * of connections by result for each of the last seconds.
+ */
 #include "lbnode/passive/core/capacity.h"
 
 #include <sys/param.h>
 
-/* TLS replies that stay short for longer than this may be intended. */
+/* HF_TLS_STALLS means that the service sends less than usual after TLS handshakes. That is a sign
+ * of overload only for this many seconds; if it lasts longer, it may be intended. */
 #define TLS_STALL_MAX_S 60
-/* Standard deviations that a failure count does not exceed by chance. */
+/* An excess of failures is significant if it is more than DEVIATIONS standard deviations, and at
+ * least EXCESS_FAILURES_MIN connections. */
 #define DEVIATIONS	    4
 #define EXCESS_FAILURES_MIN 5
 
@@ -17,6 +25,7 @@ static bool is_overloaded(const struct hf_service_report *s)
 	       (s->facts & HF_TLS_STALLS && s->failing_s < TLS_STALL_MAX_S);
 }
 
+/* Whether most of the peers that report on this service are overloaded. */
 bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report_key *key)
 {
 	uint32_t known = 0, overloaded = 0;
@@ -30,6 +39,8 @@ bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report
 	return 2 * overloaded > known;
 }
 
+/* Whether most peers are overloaded. If the backend itself (`own`) is slow, one overloaded peer is
+ * enough. */
 bool hf_service_lacks_capacity(const struct hf_evidence *e, const struct hf_service_report *own)
 {
 	for (uint32_t i = 0; own->facts & HF_IS_SLOW && i < e->peer_count; i++) {
@@ -46,6 +57,9 @@ struct outcomes {
 	double total, failed;
 };
 
+/* Adds a service's connections of the last `seconds`. `s` may be NULL. A failed handshake counts
+ * only if its SYN was retransmitted, which a flood does not do. HF_RESULT_CUT is a connection that
+ * the service closed without an answer. */
 static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s, uint32_t seconds)
 {
 	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
@@ -55,6 +69,7 @@ static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s
 
 		sum->total +=
 			failed + unanswered + count[HF_RESULT_ANSWERED] + count[HF_RESULT_OPENED];
+		/* An unanswered request is no failure at a service with long polls. */
 		sum->failed += failed + (hf_service_wait_is_failure(s) ? unanswered : 0);
 	}
 }
@@ -67,6 +82,8 @@ static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
 			add_outcomes(sum, &peer->service[i], seconds);
 }
 
+/* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
+ * in use. `f` describes its fault, and `weight_share` is its fraction of the pool's weights. */
 double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 			     double weight_share)
 {
@@ -76,16 +93,19 @@ double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlie
 		add_peer_outcomes(&pool, e, e->peer[i], HF_REPORT_SECONDS);
 		add_outcomes(&service, hf_report_find(e->peer[i], &f->key), HF_REPORT_SECONDS);
 	}
+	/* The fault affects only one service, so scale by that service's part of the pool's
+	 * connections. */
 	if (service.total && pool.total)
 		weight_share *= service.total / pool.total;
-	/* Adds two failures and two passes, because a few connections that all passed don't show
-	 * that none fails (Agresti and Coull, 1998). */
+	/* The backend's failures plus those of the peers. The peers' rate gets two extra failures
+	 * and two extra passes, because a few connections that all passed don't show that none
+	 * fails (Agresti and Coull, 1998). */
 	return weight_share * (1 - f->pass_rate) +
 	       (1 - weight_share) * (pool.failed + 2) / (pool.total + 4);
 }
 
-/* Whether the peers fail significantly more than `baseline` in the last `seconds`. Most peers must
- * be affected, since a fault of just one more backend is not caused by the penalty. */
+/* Whether the peers' failure rate in the last `seconds` is significantly above `baseline`. Most
+ * peers must be affected: if just one more backend fails, the ejection is not the cause. */
 static bool fails_more_within(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
 	uint32_t peers_with_clients = 0, worse_peers = 0;
@@ -102,10 +122,13 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 		expected += peer.total * baseline;
 		excess += peer.failed - peer.total * baseline;
 	}
+	/* The last test compares squares. The binomial variance is expected * (1 - baseline). */
 	return 2 * worse_peers > peers_with_clients && excess >= EXCESS_FAILURES_MIN &&
 	       excess * excess > DEVIATIONS * DEVIATIONS * expected * (1 - baseline);
 }
 
+/* Tests windows of doubling length, up to `seconds`. Short windows detect a sharp rise quickly, and
+ * long ones a small rise. */
 bool hf_pool_fails_more(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
 	for (uint32_t window = 2; window <= HF_REPORT_SECONDS; window *= 2)

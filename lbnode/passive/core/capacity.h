@@ -7,21 +7,23 @@
 
 #include "lbnode/passive/core/outlier_detection.h"
 
-/* Whether most peers answer the service's clients much later than usual, or have full queues. */
+/* Whether most peers are overloaded at the service `key`: they answer much later than usual, or
+ * have full accept queues. */
 bool hf_peers_are_overloaded(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
-/* Whether most peers are overloaded, or the backend with the report `own` is slow and at least one
- * peer is overloaded. */
+/* Whether the pool can't afford to lose the backend whose report on a service is `own`. That is so
+ * if most peers are overloaded, or if this backend is slow and at least one peer is overloaded. */
 bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
 			       const struct hf_service_report *own);
 
-/* Estimates the fraction of the pool's new connections that fail while the backend is in use.
- * `share` is the backend's fraction of the pool's weights. */
+/* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
+ * in use. This is the baseline for hf_pool_fails_more(). `weight_share` is the backend's fraction
+ * of the pool's weights. */
 double hf_pool_failing_share(const struct hf_evidence *evidence,
 			     const struct hf_outlier_finding *finding, double weight_share);
 
-/* Whether a significantly greater fraction of connections than `baseline` fails now, in a way that
- * load can cause. Only the last `seconds` count. */
+/* Whether the peers now fail a significantly greater fraction of their connections than `baseline`.
+ * Only the last `seconds` count, and only failures that load can cause. */
 bool hf_pool_fails_more(const struct hf_evidence *evidence, double baseline, uint32_t seconds);
 
 #endif

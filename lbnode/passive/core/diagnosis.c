@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Composes the texts that explain why a backend fails its health checks or its clients. Each
- * explain_*() function appends an explanation to `out`, and may set a remedy. The facts come from
- * the report of lbhost, the agent on the backend; its "doctor" is its self-test. */
+/*
+ * Composes the texts that explain to an operator why a backend fails its health checks or its
+ * clients. Each explain_*() function appends an explanation to `out`, and may set a remedy. One
+ * that returns a bool returns whether it has found an explanation.
+ *
+ * The evidence (`e`) is mainly the report of lbhost, the agent on the backend. For each service
+ * (`s`), the report has flags (`facts`) and the results of recent connections. It also has the
+ * first fault that lbhost's self-test, the "doctor", has found. Separately, the node sends probes
+ * through the backend's tunnel, which a working lbhost returns. A **finding** (`f`) is a fault that
+ * was detected in real clients' connections.
+ */
 #include "lbnode/passive/core/diagnosis.h"
 
 #include <errno.h>
@@ -33,8 +41,9 @@ __attribute__((format(printf, 2, 3))) static void set_remedy(struct hf_diagnosis
 	va_end(arguments);
 }
 
-/* Whether the systemd unit is a service or a socket with a plain name. Starting another kind of
- * unit, such as poweroff.target, would repair no service. */
+/* Whether the systemd unit is a service or a socket with a plain name. The name comes from the
+ * backend, and goes into a suggested command. So it must not contain shell syntax, or be another
+ * kind of unit, such as poweroff.target. */
 static bool is_service_unit(const char *unit)
 {
 	const char *suffix = strrchr(unit, '.');
@@ -78,9 +87,9 @@ static bool explain_vip(struct hf_diagnosis *out, const struct hf_service_report
 	return s->facts & (HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL);
 }
 
-/* Whether the service probably runs in a container. lbhost sees only the listeners of the host's
- * own network namespace. Docker has a proxy there, although its NAT leads clients past that
- * proxy. */
+/* Whether the service probably runs in a container. lbhost sees only the listeners in the host's
+ * own network namespace, so it never sees a container's. With Docker it sees a listener of Docker's
+ * own proxy instead. */
 static bool is_likely_in_container(const struct hf_service_report *s)
 {
 	return (s->facts & (HF_NO_LISTENER | HF_HAD_LISTENER)) == HF_NO_LISTENER ||
@@ -117,7 +126,8 @@ static bool has_doctor_fault(const struct hf_host_report *report)
 }
 
 /* Explains the fault that lbhost's doctor has found, and returns false if there is none. A backend
- * is not trusted: it never chooses the remedy, and its own words appear only as a quotation. */
+ * is not trusted. So the remedy never comes from it, and free text from an older lbhost appears
+ * only as a quotation. */
 static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_report *report)
 {
 	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
@@ -140,6 +150,7 @@ static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_rep
 /* Lists the possible reasons for dropped SYNs, when no fact in the report explains them. */
 static void explain_unknown_drop(struct hf_diagnosis *out, const struct hf_service_report *s)
 {
+	/* Half-open sockets show that the SYNs were accepted. */
 	if (s->half_open) {
 		append_text(out,
 			    "its answers do not leave the host: its firewall drops them, or its "
@@ -200,6 +211,8 @@ static void explain_unanswered(struct hf_diagnosis *out, const struct hf_service
 	set_service_remedy(out, s, "systemctl restart");
 }
 
+/* Explains the failure that connections have ended with. UNCONFIRMED: the SYN-ACK was sent, but the
+ * handshake did not complete. DROPPED: the SYN got no reply. */
 static void explain_result(struct hf_diagnosis *out, const struct hf_service_report *s,
 			   enum hf_conn_result result, const struct hf_host_report *report)
 {
@@ -217,6 +230,8 @@ static void explain_result(struct hf_diagnosis *out, const struct hf_service_rep
 	}
 }
 
+/* Explains a missing lbhost on a backend that is, or was, also a load balancer node. There, the
+ * node runs lbhost. */
 static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence node)
 {
 	if (node == HF_PRESENCE_ALIVE) {
@@ -229,8 +244,9 @@ static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence no
 		   "Make it a node again, run `lbhost enable` on it, or remove it from the pool.");
 }
 
-/* Explains why tunnel probes don't return from a backend that had lbhost. Returns false if nothing
- * more is known. */
+/* Explains why tunnel probes don't return from a backend that once had a working lbhost. Uses the
+ * error, if any, with which the fetch of its report has failed (`e->error`). Returns false if the
+ * probes do return, or nothing more is known. */
 static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool *pool,
 			   const struct hf_evidence *e)
 {
@@ -243,6 +259,8 @@ static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool
 		append_text(out, "its lbhost does not run, or does not allow this node");
 		set_remedy(out, e->error == -ECONNRESET ? "lbhost --doctor"
 							: "systemctl restart lbhost");
+		/* The fetch had no answer. That points to the host if lbhost's port was reachable
+		 * before (it has sent its list of connections), or if pings fail too. */
 	} else if (e->error && (e->has_sent_conn_list || !e->answers_pings)) {
 		append_text(
 			out,
@@ -299,6 +317,7 @@ void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_f
 	explain_finding(out, f, pool, e);
 }
 
+/* Sets *key to the service that the pool's health checks test. Returns false if they test none. */
 bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struct hf_evidence *e,
 				  struct hf_report_key *key)
 {
@@ -308,6 +327,8 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 
 	*key = (struct hf_report_key){ check->vip, check->port,
 				       is_udp ? IPPROTO_UDP : IPPROTO_TCP };
+	/* A check of the backend's own address has no VIP. If its port is a service's, it stands
+	 * for the pool's first service. */
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL && e->service_count && !check->has_own_port)
 		key->vip = e->services[0]->vips.address;
 	return check->type && key->vip.family && key->port;
@@ -318,6 +339,8 @@ static bool has_prefix(const char *cause, const char *prefix)
 	return strncmp(cause, prefix, strlen(prefix)) == 0;
 }
 
+/* Explains a failed health check, whose error text is `cause`. "Silent" means that the check got no
+ * answer at all. `s->check` is what lbhost has seen of the last check through the tunnel. */
 static bool explain_check(struct hf_diagnosis *out, const char *cause,
 			  const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
@@ -345,6 +368,9 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 		return true;
 	if (!s)
 		return false;
+	/* A refusal is explained only if the report fits it. Without a listener it does, unless an
+	 * untunnelled check may have gone to another address on which the service listens. With a
+	 * listener, lbhost must have seen the tunnelled check being refused. */
 	if (strstr(cause, HF_CAUSE_REFUSED) &&
 	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->other_listen_address.family
 				       : is_tunnelled && s->check == HF_RESULT_REFUSED))
@@ -360,7 +386,8 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	return out->text[0];
 }
 
-/* Returns a hint on what to inspect, for a backend whose report explains nothing or is missing. */
+/* Returns a hint on what to inspect, or "", for a backend whose report explains nothing or is
+ * missing. `e->is_direct` means direct routing: the backend has no tunnel. */
 static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 					const struct hf_evidence *e)
 {
@@ -388,12 +415,14 @@ static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 	       "tunnel's way";
 }
 
+/* Writes `cause`, followed by an explanation or else a hint. `f` may be NULL. */
 void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
 			  const struct hf_outlier_finding *f, const struct hf_config_pool *pool,
 			  const struct hf_evidence *e)
 {
 	struct hf_diagnosis detail = { .text = "" };
-	/* As opposed to a failed check. */
+	/* The causes for failed clients all begin with this word (diagnosis.h). Other causes are
+	 * failed checks. */
 	const bool is_client_failure = has_prefix(cause, "clients");
 	const bool is_known = f ? explain_finding(&detail, f, pool, e)
 				: !is_client_failure && explain_check(&detail, cause, pool, e);

@@ -16,22 +16,23 @@
 
 struct hf_diagnosis {
 	char text[HF_DIAGNOSIS_TEXT];
-	/* A command to run on the backend, or a sentence; may be empty. */
+	/* What to do about it: a command to run on the backend, or a sentence. May be empty. */
 	char remedy[HF_HOST_FAULT_TEXT];
 };
 
-/* Explains a finding of passive health (outlier_detection.h). */
+/* Explains a finding: a fault that passive health checking has detected in a backend's real
+ * connections (outlier_detection.h). */
 void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *finding,
 			     const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 
-/* Writes the cause of a verdict or a failed check, followed by its explanation. `finding` is the
- * finding that has led to it, or NULL. */
+/* Explains why a backend is down or has failed a check. The text is `cause`, followed by the
+ * explanation. `finding` is the fault that passive health checking has detected, or NULL. */
 void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
 			  const struct hf_outlier_finding *finding,
 			  const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 
-/* Sets *key to the service that the pool's checks go to. Returns false if they don't go to a
- * service. */
+/* Sets *key to the VIP, port and protocol that the pool's health checks test, by which a report
+ * identifies that service. Returns false if the checks test no such service. */
 bool hf_diagnosis_checked_service(const struct hf_config_pool *pool,
 				  const struct hf_evidence *evidence, struct hf_report_key *key);
 

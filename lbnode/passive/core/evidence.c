@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Matches the parts of a backend's report to the pool's services, and limits the time window of
- * evidence that counts for each service. */
+/* Helpers for the evidence about a backend, which is mainly a report on what became of its clients'
+ * connections. The report has a part for each VIP, port and protocol (a key), with counts for each
+ * of the last seconds. This file matches those parts to the pool's configured services, and says
+ * how many of the seconds count for each. */
 #include "lbnode/passive/core/evidence.h"
 
 #include <netinet/in.h>
 #include <sys/param.h>
 
+/* Lets only the last `seconds` count for one service. Returns false if the array of limits is
+ * full. */
 bool hf_evidence_add_limit(struct hf_evidence *e, const struct hf_report_key *key, uint32_t seconds)
 {
 	if (e->limit_count == HF_LIMITS_MAX)
@@ -15,6 +19,8 @@ bool hf_evidence_add_limit(struct hf_evidence *e, const struct hf_report_key *ke
 	return true;
 }
 
+/* Returns how many of the last seconds count for a service: the minimum of the backend's window and
+ * the service's limits. */
 uint32_t hf_evidence_seconds(const struct hf_evidence *e, const struct hf_report_key *key)
 {
 	uint32_t seconds = MIN(e->seconds, HF_REPORT_SECONDS);
@@ -33,8 +39,9 @@ bool hf_service_matches_key(const struct hf_config_service *service,
 	       hf_prefix_contains(&service->vips, &key->vip);
 }
 
-/* A service with several ports or VIPs matches only if a connection has ever opened at the reported
- * one. Many of them have no server, and only scanners connect there. */
+/* Returns the pool's TCP service that this part of a report is about, or NULL. A service with a
+ * range of ports or VIPs matches only if a connection has ever opened at the reported port and VIP.
+ * Much of such a range has no server, and only scanners connect there. */
 const struct hf_config_service *hf_evidence_find_service(const struct hf_evidence *e,
 							 const struct hf_service_report *report)
 {
@@ -49,6 +56,8 @@ const struct hf_config_service *hf_evidence_find_service(const struct hf_evidenc
 	return NULL;
 }
 
+/* Whether the service has ever served a client, according to the report or to this node's own
+ * record (`has_answered`). */
 bool hf_evidence_is_service_used(const struct hf_evidence *e,
 				 const struct hf_service_report *report)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The evidence by which passive health rates a backend, and the time window of it that counts. It
- * consists of reports from lbhost (the agent on each backend), and of this node's own observations.
- * No I/O. */
+/* The evidence by which passive health checking decides whether a backend fails its real clients.
+ * It consists of **reports** from lbhost (the agent on each backend), and of this node's own
+ * observations. A report counts the results of new connections, for each service and each of the
+ * last seconds. No I/O. */
 #ifndef HF_LBNODE_HEALTH_EVIDENCE_H
 #define HF_LBNODE_HEALTH_EVIDENCE_H
 
@@ -12,7 +13,7 @@
 #define HF_PEERS_MAX  4
 #define HF_LIMITS_MAX HF_REPORT_REQUESTED_MAX
 
-/* What a node knows about one member of a pool. */
+/* What a node knows about one backend of a pool. */
 struct hf_evidence {
 	const struct hf_config_service *const *services; /* the pool's services */
 	uint32_t service_count;
@@ -26,21 +27,27 @@ struct hf_evidence {
 
 	bool is_direct;	 /* the backend is reached by direct routing, without a tunnel */
 	bool had_lbhost; /* the backend has had an lbhost that can send reports */
-	/* lbhost has sent a connection list, so its port was open to this node. */
+	/* lbhost has at some time sent its list of connections, so its TCP port was reachable from
+	 * this node. */
 	bool has_sent_conn_list;
-	bool returns_probes;   /* lbhost returns this node's tunnel probes */
-	bool answers_pings;    /* the backend's own address answers pings */
-	int error;	       /* why there is no report: a negative errno, or 0 */
-	enum hf_presence node; /* presence of the node on its host, which runs its lbhost */
+	/* lbhost sends back the test packets that this node sends through the tunnel. */
+	bool returns_probes;
+	bool answers_pings; /* the backend's own address answers pings */
+	int error;	    /* why there is no report: a negative errno, or 0 */
+	/* If the backend's machine is also a load balancer node: whether that node is alive. Such a
+	 * node runs the backend's lbhost. */
+	enum hf_presence node;
 
-	/* Observed in the packets of this node's clients, over all of the backend's services: */
+	/* The next three fields are observed in the packets of this node's clients, over all of the
+	 * backend's services. */
 	/* No client gets an answer, while nearly all clients of other backends do. */
 	bool answers_no_client;
 	uint64_t connections_started, connections_answered; /* counts for the last 10 s */
 	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
 	const bool *has_answered;
 
-	/* Services for which a shorter time than `seconds` counts. */
+	/* Limits for single services: for these, only the last `limit[i].seconds` count. This
+	 * excludes failures from before a service's ejection has ended. */
 	uint32_t limit_count;
 	struct {
 		struct hf_report_key key;
@@ -55,13 +62,14 @@ bool hf_evidence_add_limit(struct hf_evidence *evidence, const struct hf_report_
 /* Returns how many of the last seconds count for a service. */
 uint32_t hf_evidence_seconds(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
+/* Whether the configured service covers the VIP, port and protocol in `key`. */
 bool hf_service_matches_key(const struct hf_config_service *service,
 			    const struct hf_report_key *key);
 /* Returns the pool's TCP service that this part of a report is about, or NULL. */
 const struct hf_config_service *hf_evidence_find_service(const struct hf_evidence *evidence,
 							 const struct hf_service_report *report);
-/* Whether the reported service has ever served a client. The node may remember this when lbhost
- * does not, as after a reboot of the backend. */
+/* Whether the reported service has ever served a client, at this backend or at another. lbhost
+ * forgets that when the backend reboots, so the node's own record counts too. */
 bool hf_evidence_is_service_used(const struct hf_evidence *evidence,
 				 const struct hf_service_report *report);
 

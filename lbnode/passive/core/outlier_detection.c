@@ -1,8 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides whether a backend fails its real clients, by comparing its connection results with those
- * of its peers (other backends of the pool). The results come from the reports of lbhost, the agent
- * on each backend, in buckets of one second. A report also has "facts", such as a missing listener.
- * Each step of a connection (SYN accepted, handshake, first answer) is evaluated separately. */
+/*
+ * Decides whether a backend fails its real clients, by comparing its connections with those of its
+ * **peers** (other backends of the pool).
+ *
+ * The evidence (`e`) has a report from lbhost, the agent on each backend. For each service (`s`), a
+ * report counts new connections by result, in buckets of one second, newest first. It also has
+ * flags called **facts**, such as a missing listener. A connection must pass three **steps**, which
+ * are evaluated separately. The results that fail them are:
+ * - ACCEPT: REFUSED (reset) or DROPPED (the SYN got no reply).
+ * - HANDSHAKE: UNCONFIRMED (the client did not complete it).
+ * - ANSWER: IDLE (neither side sent data), CUT (closed without an answer), ABANDONED (the client
+ *   gave up) or WAITING (it still waits).
+ *
+ * A **finding** (`f`) describes a fault and rates its harm to clients: NONE, POSSIBLE, CERTAIN, or
+ * AVOIDABLE (certain, and peers would serve them). Only avoidable harm gets a backend ejected.
+ */
 #include "lbnode/passive/core/outlier_detection.h"
 
 #include <sys/param.h>
@@ -10,22 +22,25 @@
 #include "lbnode/passive/core/capacity.h"
 
 #define MIN_FAILURES 10 /* this many failures are not a coincidence */
-/* Enough if nothing passes here, and nearly everything passes at peers. */
+/* Fewer failures are enough if no connection at all passes at this backend. */
 #define MIN_FAILURES_IF_ALL_FAIL 5
-#define MIN_CONNECTIONS		 3 /* this many connections show more than an accident */
-/* Maximum probability that ordinary failures cluster like this. */
+#define MIN_CONNECTIONS		 3 /* fewer connections than this may be an accident */
+/* Failures count as a fault only if the probability of their being a coincidence is at most
+ * this. */
 #define MAX_P_VALUE 1e-8
 
-#define MIN_DURATION_S	 2  /* from the first to the last failure, unless a fact explains them */
+#define MIN_DURATION_S	 2  /* failures must span this time, unless a fact explains them */
 #define RECENT_S	 15 /* a connection that began earlier says nothing about the present */
 #define SERVING_WINDOW_S 5  /* only a connection this recent shows that a backend serves */
 
+/* A service is idle if it has had no clients for this long. */
 #define IDLE_S		     20
 #define NODE_COUNTS_WINDOW_S 10 /* the time that a node's own connection counts cover */
 
 #define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)
 
-/* Returns those of the service's facts that explain this result. */
+/* Returns the **blocking facts**: those of the service's facts that explain this result. A missing
+ * listener counts only if there once was one, since lbhost can't see listeners in containers. */
 static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_conn_result result)
 {
 	if (result == HF_RESULT_REFUSED)
@@ -47,9 +62,11 @@ static struct hf_step_counts count_step(const struct hf_service_report *s, enum 
 
 /* Counts of the peers' connections to the same service. */
 struct peer_counts {
-	uint64_t passed,
-		total; /* only at peers where any has passed; the others may have the same fault */
+	/* Counted only at peers where some connection has passed, since the others may have the
+	 * same fault. */
+	uint64_t passed, total;
 	uint64_t failed; /* at all peers */
+	/* Number of peers where some connection has passed. */
 	uint32_t serving_peers;
 };
 
@@ -84,9 +101,10 @@ static uint64_t expected_passes(const struct hf_step_counts *own, const struct p
 	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->total;
 }
 
-/* Whether the backend passes far fewer connections than its peers would. Many unanswered
- * connections are idle, or block by design, so a backend counts as hanging only if it answers
- * almost none. */
+/* Whether far fewer connections pass at the backend than would pass at its peers. Usually that
+ * means less than half as many. But many unanswered connections are merely idle, or are long polls.
+ * So if the failure is a missing answer (IDLE, ABANDONED or WAITING), it means less than a
+ * twentieth. */
 static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_counts *peers,
 				enum hf_conn_result failure)
 {
@@ -94,12 +112,13 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 		failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
 	const uint64_t expected = expected_passes(own, peers);
 
-	/* Closed connections need more evidence. A backend closes bots' connections at once, while
-	 * real answers take time. And a small site's bots may outnumber its visitors for a
-	 * while. */
+	/* Connections that were closed without an answer need more evidence. A healthy backend
+	 * closes bots' connections at once, while real clients' answers are still pending. And a
+	 * small site's bots may outnumber its visitors for a while. */
 	if (failure == HF_RESULT_CUT &&
 	    (own->pending >= own->failed || (own->passed && own->failed < 2 * MIN_FAILURES)))
 		return false;
+	/* Nothing passes here, and at least 90 % pass at peers. */
 	if (!own->passed && peers->passed * 10 >= peers->total * 9)
 		return expected >= MIN_FAILURES_IF_ALL_FAIL;
 	return expected >= own->passed + MIN_FAILURES && expected > own->passed * factor;
@@ -108,10 +127,13 @@ static bool is_worse_than_peers(const struct hf_step_counts *own, const struct p
 /* The failures at one step, summed over the last seconds. */
 struct failure_sum {
 	uint32_t count[HF_RESULTS], syn_retries;
+	/* The most frequent failure; HF_RESULT_NONE (0) until the first failure is added. */
 	enum hf_conn_result dominant;
 	uint32_t newest, oldest; /* ages of the newest and the oldest failure, in seconds */
 };
 
+/* Adds the failures of the second that was `ago` seconds ago. Seconds must be added newest
+ * first. */
 static void add_failures(struct failure_sum *sum, const struct hf_second_stats *second,
 			 enum hf_conn_step step, uint32_t ago)
 {
@@ -126,6 +148,9 @@ static void add_failures(struct failure_sum *sum, const struct hf_second_stats *
 	}
 }
 
+/* Whether some peer lacks the facts that block this backend, and has passed connections. If lbhost
+ * has seen no listener at that peer, its facts prove little, so it must also have no recent
+ * failures. */
 static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
 	for (uint32_t i = 0; i < e->peer_count; i++) {
@@ -159,9 +184,10 @@ static double peer_failure_rate(const struct hf_evidence *e, const struct hf_out
 	return failed / all;
 }
 
-/* Returns the fraction of connections that the backend closed unanswered before the last `seconds`,
- * if it served most of them; or else 0. Peers may be no guide here: they may not close bots'
- * connections, for example because they send an error to every client. */
+/* Returns the backend's usual rate of closing connections without an answer: the fraction before
+ * the last `seconds`. Returns 0 for other failures, or if it did not serve most connections then.
+ * The peers' rate may be too low a baseline, for example if they answer even bots with an error
+ * page. */
 static double own_earlier_close_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, uint32_t seconds)
 {
@@ -173,8 +199,9 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
 }
 
-/* Whether the backend may merely have got more than its share of the clients that always fail. The
- * failures of the last `seconds` would then be binomially distributed, at the usual rate. */
+/* Whether the failures may be a coincidence. Some clients, such as bots, fail at any backend, and
+ * this one may just have got more than its share of them. The number of failures would then be
+ * binomially distributed, at the usual rate. */
 static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 			       const struct hf_step_counts *own, uint32_t seconds)
 {
@@ -184,14 +211,17 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 
 	if (own->failed > MIN_FAILURES * MIN_FAILURES)
 		return false;
+	/* An upper bound for the probability of k or more failures in n connections: C(n, k) *
+	 * rate^k. */
 	for (uint32_t i = 1; i <= own->failed; i++)
 		p_value *= rate *
 			   (own->passed + (f->result == HF_RESULT_CUT ? own->pending : 0) + i) / i;
 	return p_value > MAX_P_VALUE;
 }
 
-/* Returns the union of the client sets of the last `seconds`; the result's other fields are 0. A
- * report of format 1 has no such sets. */
+/* A set of clients is a 64-bit mask, in which each client address hashes to one bit. Returns the
+ * unions of the sets of the last `seconds`; the result's other fields are 0. Reports of format 1,
+ * from an older lbhost, have no such sets. */
 static struct hf_second_stats merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
 {
 	struct hf_second_stats all = { .served = 0 };
@@ -214,9 +244,10 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 		       : merge_client_sets(s, HF_REPORT_SECONDS).connected;
 }
 
-/* Whether at least as many clients fail as are served. This counts client addresses, not
- * connections. Old connections show that requests are answered, but not that new connections are
- * accepted. */
+/* Whether at least as many clients fail as are served, counting addresses rather than connections.
+ * A single failing client is not enough, unless the service has no other. For the ANSWER step, a
+ * client with data on an old connection counts as served. For the earlier steps, only a new
+ * connection counts. Always true for a report without sets of clients. */
 static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 					   const struct hf_service_report *s,
 					   enum hf_conn_step step, uint32_t seconds)
@@ -238,6 +269,8 @@ static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf_service_report *s,
 				    const struct hf_outlier_finding *f, uint32_t seconds)
 {
+	/* ABANDONED or WAITING: no failure at a service that does answer, but often takes long
+	 * (long polls). */
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
 	    !hf_service_wait_is_failure(s))
 		return false;
@@ -253,10 +286,12 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 	const struct peer_counts until_now =
 		count_at_peers(e, &f->key, f->step, failures->oldest + 1);
 
-	/* A missing route is not conclusive: one client without a route says little about the
-	 * others. */
+	/* A blocking fact is proof of the fault. A missing route is the exception, since it may
+	 * affect only one client. */
 	if (f->blocking_facts & ~HF_NO_ROUTE)
 		return has_unblocked_peer(e, f);
+	/* The last comparison tests that peers have passed a connection between the oldest and the
+	 * newest failure. */
 	return is_worse_than_peers(own, &until_now, f->result) &&
 	       !may_be_coincidence(e, f, own, failures->oldest) &&
 	       count_at_peers(e, &f->key, f->step, failures->oldest).passed >
@@ -276,8 +311,9 @@ static bool has_stopped_serving(const struct hf_evidence *e, const struct hf_ser
 	return s->facts & HF_LOSES_CLIENTS && !merge_client_sets(s, SERVING_WINDOW_S).served;
 }
 
-/* Rates the harm when no connection passes, here or at peers. Floods, scans and one-way protocols
- * look the same, so more evidence is needed. */
+/* Rates the harm when no connection passes at this backend, and hardly any at its peers. Floods,
+ * scans and one-way protocols look the same, so each kind of failure needs a sign of real
+ * clients. */
 static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 					   const struct hf_service_report *s,
 					   const struct failure_sum *failures)
@@ -292,6 +328,7 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 		return harm;
 	case HF_RESULT_DROPPED:
 	case HF_RESULT_UNCONFIRMED:
+		/* Real clients retransmit their SYNs, and a flood does not. */
 		if (failures->syn_retries >= MIN_CONNECTIONS)
 			return harm;
 		return failures->dominant == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
@@ -305,8 +342,10 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	}
 }
 
-/* Whether the service is expected to answer requests. One that has never answered may not be meant
- * to. A single peer that does answer may then be the broken one, and be sending error messages. */
+/* Whether a missing answer (IDLE, ABANDONED or WAITING) counts as a fault. A service that has never
+ * answered here may be one that is not meant to. If just one peer answers, that peer may be the
+ * broken one, and be sending error messages. So at least two must answer. Always true for other
+ * failures. */
 static bool should_answer(const struct hf_service_report *s, enum hf_conn_result failure,
 			  const struct peer_counts *peers)
 {
@@ -320,8 +359,9 @@ static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_fin
 		*worst = other;
 }
 
-/* Evaluates one step of a service's connections. Goes back only as far as needed: a second or two
- * for a busy service, and longer for others. */
+/* Evaluates one step of a service's connections, and returns the worst finding. Extends the time
+ * window backwards a second at a time, and tests each window. Stops once the window shows a healthy
+ * backend: after a second or two for a busy service, and later for others. */
 static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 					       const struct hf_service_report *s,
 					       enum hf_conn_step step)
@@ -340,6 +380,8 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.dominant;
 		f.blocking_facts = find_blocking_facts(s, f.result);
+		/* Skips a window that adds no failure, has no recent one, or has only a short burst
+		 * that no fact explains. */
 		if (own.failed == old_failed || failures.newest > RECENT_S ||
 		    (!f.blocking_facts && failures.oldest - failures.newest < MIN_DURATION_S))
 			continue;
@@ -347,6 +389,8 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 			continue;
 		f.pass_rate = f.blocking_facts ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = count_at_peers(e, &s->key, step, ago + 1);
+		/* Either the peers do better, or they fail too: in the second branch, hardly more
+		 * than a tenth of their connections pass. */
 		if (is_outlier(e, &f, &own, &failures))
 			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 								    : HF_HARM_POSSIBLE;
@@ -370,8 +414,9 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
 	return false;
 }
 
-/* Whether real clients are waiting for the service. The accept queue alone does not show that,
- * since the nodes' health checks wait there too. */
+/* Whether real clients are waiting for the service: there are unread requests, or more connections
+ * were opened than answered. The accept queue alone does not show that, since the nodes' health
+ * checks wait there too. */
 static bool are_clients_waiting(const struct hf_service_report *s)
 {
 	return s->unread || count_step(s, HF_CONN_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
@@ -379,8 +424,8 @@ static bool are_clients_waiting(const struct hf_service_report *s)
 					    MIN_CONNECTIONS;
 }
 
-/* Whether this backend stalls after TLS handshakes while a peer does not. If all backends send less
- * than usual, clients may just be requesting something else. */
+/* Whether this backend sends less than usual after TLS handshakes, while some peer sends the usual
+ * amount. If all backends send less, clients may just be requesting something else. */
 static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_service_report *s)
 {
 	for (uint32_t i = 0; s->facts & HF_TLS_STALLS && i < e->peer_count; i++) {
@@ -392,9 +437,14 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 	return false;
 }
 
-/* Detects faults from the report's facts: a stuck service, a missing VIP, or stalled TLS. lbhost
- * does not observe packets for a VIP that it does not accept, so the peers or this node must show
- * that there are clients. */
+/*
+ * Detects faults that the counts of connections miss: a stuck service, a missing VIP, or stalled
+ * TLS.
+ *
+ * lbhost counts no connections to a VIP that the backend lacks. So something else must show that
+ * there are clients: connections at the peers, or unanswered connections at this node.
+ * `gets_other_vips` means that packets for missing VIPs do reach the backend.
+ */
 static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 						const struct hf_service_report *s)
 {
@@ -422,9 +472,9 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 	return finding;
 }
 
-/* Returns the worst finding for one service. Harm is never avoidable if the pool lacks capacity, or
- * if the service is stateless: its new connections can't be redirected without moving the existing
- * ones. */
+/* Returns the worst finding for one service. The harm is not rated as avoidable if the peers are
+ * overloaded. Nor is it for a stateless service: that has no flow table entries, so its new
+ * connections can't be redirected without moving the existing ones. */
 static struct hf_outlier_finding
 evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s, bool is_stateless)
 {
@@ -439,9 +489,11 @@ evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s,
 	return worst;
 }
 
+/* Evaluates all of the backend's services, and returns the worst finding. */
 struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 {
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE };
+	/* A working lbhost returns the probes that this node sends through its tunnel. */
 	const bool lacks_tunnel = e->had_lbhost && !e->returns_probes;
 	bool sees_clients = false;
 
@@ -457,8 +509,9 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 		if (hf_evidence_seconds(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
 	}
-	/* This node's own counts are used only if the report shows nothing, since they distinguish
-	 * neither services nor clients. */
+	/* This node's own connection counts distinguish neither services nor clients, so they are a
+	 * last resort. Skip them if they reach back to before the backend's last change of state.
+	 * Also skip them if the tunnel works, and the report shows clients or is still awaited. */
 	if (e->seconds < NODE_COUNTS_WINDOW_S ||
 	    (e->returns_probes && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
 		return worst;
@@ -483,8 +536,9 @@ static uint32_t count_waiting(const struct hf_service_report *s, uint32_t second
 	return count;
 }
 
-/* Whether a backend that has failed before fails again. One failure is enough if the peers have
- * hardly any. A slow answer counts as a failure only if the earlier fault was a hang. */
+/* Whether a backend that was ejected for `f` fails again. At some step, failures must outnumber
+ * passes: by one if at least 90 % pass at the peers, and by two if only most do. A slow answer
+ * counts as a failure only if the earlier fault was a hang. */
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
 			const struct hf_outlier_finding *f)
 {
@@ -504,8 +558,8 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 	return false;
 }
 
-/* Whether peers refuse connections too, so that clients fare no better there. Failures that load
- * can cause are left to capacity.h. */
+/* Whether the fault is refused connections, and the peers refuse most connections too, so that
+ * clients fare no better there. Failures that load can cause are left to capacity.h. */
 static bool peers_fail_too(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
 	const struct peer_counts peers = count_at_peers(e, &f->key, f->step, SERVING_WINDOW_S);
@@ -525,6 +579,9 @@ static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_r
 	       !hf_service_is_stuck(s);
 }
 
+/* Decides whether a backend has recovered from the fault `f`, for which it was ejected. It now gets
+ * only a few test connections (half-open), or none. `e->seconds` is the time since that phase
+ * began. HF_RECOVERY_BLOCKED means that the cause persists, so that a test is pointless. */
 enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 				       const struct hf_evidence *e)
 {
@@ -533,6 +590,8 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 
 	if (f->lacks_tunnel)
 		return e->returns_probes ? HF_RECOVERY_DONE : HF_RECOVERY_BLOCKED;
+	/* The facts that explained the fault are gone. Or there were none, and the peers are no
+	 * better. */
 	if (s && (f->blocking_facts ? !(s->facts & f->blocking_facts) : peers_fail_too(e, f)))
 		return HF_RECOVERY_DONE;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
@@ -541,15 +600,18 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 		return HF_RECOVERY_BLOCKED;
 	if (s && fails_again(e, s, f))
 		return HF_RECOVERY_STILL_FAILS;
+	/* Most test connections pass. Wait a few seconds for failures, and longer after only one
+	 * pass. MIN_CONNECTIONS serves as a number of seconds here. */
 	if (own.passed > own.failed + own.pending &&
 	    e->seconds >= (own.passed > 1 ? MIN_CONNECTIONS : NODE_COUNTS_WINDOW_S))
 		return HF_RECOVERY_DONE;
-	/* Count an idle service as recovered: without clients, the half-open state can't show
+	/* Count an idle service as recovered: without clients, no test connection can show
 	 * anything. */
 	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
 	    !count_at_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
 		return HF_RECOVERY_DONE;
-	/* Wait before using this node's own counts, which are up to 10 s old. */
+	/* The last resort is this node's own counts, if the report shows no test connection. They
+	 * are up to 10 s old, so wait before using them. */
 	if (e->seconds < SERVING_WINDOW_S || own.passed || own.pending)
 		return HF_RECOVERY_UNKNOWN;
 	if (e->connections_started >= MIN_CONNECTIONS - 1 && !e->connections_answered)

@@ -6,8 +6,8 @@
  * fare better there. No I/O.
  *
  * Each service is evaluated separately, and so is each step of a connection: accepting the SYN, the
- * handshake, and the first answer. So a SYN flood hides only failed handshakes, and only at its own
- * service.
+ * handshake, and the first answer. A SYN flood makes handshakes fail at all backends, which masks a
+ * real fault at that step. But it masks no other step or service.
  */
 #ifndef HF_LBNODE_PASSIVE_OUTLIER_DETECTION_H
 #define HF_LBNODE_PASSIVE_OUTLIER_DETECTION_H
@@ -22,17 +22,22 @@ enum hf_harm {
 	HF_HARM_AVOIDABLE, /* certain, and other backends would serve these clients */
 };
 
+/* A fault that was found at a backend, unless `harm` is HF_HARM_NONE. */
 struct hf_outlier_finding {
 	enum hf_harm harm;
-	/* The failing service; family 0: no client's packets reach any service. */
+	/* The failing service. An address family of 0 means the backend as a whole. */
 	struct hf_report_key key;
+	/* The step at which connections fail. */
 	enum hf_conn_step step;
 	enum hf_conn_result result; /* the most frequent failure */
-	/* The report's facts (enum hf_service_fact) that explain the failure. */
+	/* The flags in the report (enum hf_service_fact) that explain the failure, such as a
+	 * missing listener; 0: none. */
 	uint16_t blocking_facts;
-	bool lacks_tunnel;   /* the failure is explained by tunnel probes that did not return */
-	bool lacks_capacity; /* the failure is explained by overloaded peers */
-	double pass_rate;    /* the fraction of the backend's connections that still pass */
+	/* The backend's tunnel is broken: lbhost does not return this node's test packets. */
+	bool lacks_tunnel;
+	/* Peers are overloaded, so they could not take over the backend's clients. */
+	bool lacks_capacity;
+	double pass_rate; /* the fraction of the backend's connections that still pass */
 };
 
 /* Evaluates all of the backend's services, and returns the worst finding. */
@@ -45,8 +50,8 @@ enum hf_recovery {
 	HF_RECOVERY_DONE,
 };
 
-/* Returns whether a finding still applies to a backend that now gets few new connections, or
- * none. */
+/* Decides whether a backend has recovered from the fault in `finding`. The backend was ejected for
+ * it, and now gets few new connections, or none. */
 enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *finding,
 				       const struct hf_evidence *evidence);
 

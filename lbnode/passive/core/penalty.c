@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The state machine of penalties (drawn in penalty.h). A penalty ejects a backend that fails its
- * clients from a service, much like a circuit breaker. After a backoff it is half-open, and the
- * backend gets a small share of connections as a test. A penalty is undone if the pool does worse
- * without the backend. */
+/*
+ * The state machine of penalties (drawn in penalty.h), which work like a circuit breaker. A backend
+ * that fails its clients, as described by a **finding**, gets a **penalty** for that service. The
+ * states are:
+ * - EJECTED: the backend gets no new connections of the service.
+ * - HALF_OPEN: after a backoff, it gets a small share of them as a test.
+ * - UNDONE: the penalty was lifted because the pool did worse without the backend.
+ * - ENDED: the backend is back, with a slow start. The entry is retained for a while.
+ * The first two states are **active**.
+ *
+ * A suspect (`s`) is the pool member (backend) under evaluation, and its peers are the pool's other
+ * backends. `stamp` is the current time, in tenths of a second. All penalties are in one array,
+ * sorted by member.
+ */
 #include "lbnode/passive/core/penalty.h"
 
 #include <netinet/in.h>
@@ -12,14 +22,20 @@
 #include "lbnode/passive/core/capacity.h"
 #include "lbnode/passive/core/diagnosis.h"
 
-/* All in seconds. */
+/* How long a penalty lasts if the service may just be restarting. All these times are in
+ * seconds. */
 #define RESTART_PENALTY_S 4
 #define BACKOFF_MIN_S	  10
 #define BACKOFF_MAX_S	  60
-/* A half-open penalty without failures then ends, even if no client came. */
+/* A half-open penalty ends after this long without failures, even if no client has come to test the
+ * backend. */
 #define HALF_OPEN_MAX_S 120
-#define UNDONE_MAX_S	600
-#define QUIET_S		60
+/* An UNDONE penalty ends after this long at the latest. */
+#define UNDONE_MAX_S 600
+/* An UNDONE penalty ends after this long without failures. An ENDED one is retained for at least as
+ * long. */
+#define QUIET_S 60
+/* Overload within this time after a penalty's end is attributed to the penalty. */
 #define LATE_OVERLOAD_S 5
 
 static uint32_t seconds_since(struct hf_stamp then, struct hf_stamp now)
@@ -47,6 +63,7 @@ static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member
 	return low;
 }
 
+/* Returns how many penalties the member has, and sets *first to the first of them. */
 uint32_t hf_penalties_find(const struct hf_penalties *p, uint64_t member_key,
 			   const struct hf_penalty **first)
 {
@@ -57,6 +74,8 @@ uint32_t hf_penalties_find(const struct hf_penalties *p, uint64_t member_key,
 	return end - *first;
 }
 
+/* Limits the evidence so that old failures can't start a new penalty. For a service with an active
+ * penalty, none of it counts. Otherwise only the time since the penalty's last change counts. */
 void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member_key,
 				 struct hf_evidence *e, struct hf_stamp stamp)
 {
@@ -74,6 +93,8 @@ void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t 
 	}
 }
 
+/* The backoff is the penalty's age when it last changed state. So it doubles with each failed test,
+ * within its limits. */
 struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 {
 	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), BACKOFF_MIN_S);
@@ -90,7 +111,9 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 	return p->finding.step == HF_CONN_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
 }
 
-/* Whether the member can get a penalty. Health checks and operators' decisions take precedence. */
+/* Whether the member can get a penalty. It can't if health checks or an operator have already taken
+ * it out of service, or if it is exempt from checks. The pool's `passive` setting must be one of
+ * the two that eject backends. */
 static bool may_have_penalty(const struct hf_suspect *s)
 {
 	return s->member->weight && s->member->state != HF_USABLE_DOWN &&
@@ -99,17 +122,18 @@ static bool may_have_penalty(const struct hf_suspect *s)
 		s->pool->passive == HF_CONFIG_PASSIVE_DOWN);
 }
 
-/* Whether the backend may just be restarting, so that its first penalty should be short. No report
- * shows when a server behind NAT listens again. */
+/* Whether the service may just be restarting: it refuses connections, the report shows no reason,
+ * and this is its first penalty. Such a penalty ends quickly by itself, because for a server behind
+ * NAT, no report would show that it listens again. */
 static bool may_be_restart(const struct hf_penalty *p)
 {
 	return p->finding.result == HF_RESULT_REFUSED && !p->finding.blocking_facts &&
 	       !p->is_repeat;
 }
 
-/* Whether it is time to test the backend. That happens early if the other backends fail clients
- * too: a penalty that helps, but costs other clients, must not outlast the fault by a long
- * backoff. */
+/* Whether it is time to test the backend. Normally that is after the backoff. It is earlier if the
+ * peers also fail clients, at more than a quarter of the pool's rate before the penalty. The
+ * penalty then has a cost, and must not outlast the fault by a long backoff. */
 static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidence *e,
 			     struct hf_stamp stamp)
 {
@@ -123,8 +147,8 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 {
 	enum hf_recovery recovery;
 
-	/* Undoes the penalty at the first sign of overload, without waiting for timeouts, because
-	 * grown queues take long to shrink. */
+	/* Undoes the penalty at the first sign of overload at the peers, without waiting for
+	 * clients to time out. Once queues have grown, they take long to shrink. */
 	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
 	    hf_pool_fails_more(&e, p->baseline_failure_rate, seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
@@ -132,6 +156,7 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 	recovery = hf_outlier_reevaluate(&p->finding, &e);
 	if (recovery == HF_RECOVERY_DONE || (may_be_restart(p) && e.seconds >= RESTART_PENALTY_S))
 		return HF_PENALTY_ENDED;
+	/* The cause of the fault persists, so a test would be pointless. */
 	if (recovery == HF_RECOVERY_BLOCKED)
 		return HF_PENALTY_EJECTED;
 	if (p->state == HF_PENALTY_EJECTED)
@@ -153,6 +178,7 @@ static bool has_caused_overload(const struct hf_penalty *p, const struct hf_susp
 static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 						const struct hf_suspect *s, struct hf_stamp stamp)
 {
+	/* An operator ends a penalty by undraining the backend. */
 	if (s->undrained_at.tenths > p->started_at.tenths)
 		return HF_PENALTY_ENDED;
 	if (p->state == HF_PENALTY_ENDED)
@@ -160,12 +186,16 @@ static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 	if (hf_penalty_is_active(p))
 		return may_have_penalty(s) ? next_state_of_active(p, s->evidence, stamp)
 					   : HF_PENALTY_ENDED;
+	/* The penalty is UNDONE. */
 	if (seconds_since(p->last_failing, stamp) >= QUIET_S ||
 	    seconds_since(p->changed_at, stamp) >= UNDONE_MAX_S)
 		return HF_PENALTY_ENDED;
 	return HF_PENALTY_UNDONE;
 }
 
+/* Returns the share of its usual new connections that the backend gets, out of HF_PENALTY_PARTS.
+ * That is 0 while ejected, and 1 while half-open. After the penalty's end it rises linearly during
+ * the slow start. */
 static uint32_t compute_share(const struct hf_penalty *p, const struct hf_suspect *s,
 			      struct hf_stamp stamp)
 {
@@ -206,11 +236,13 @@ static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *
 	       hf_report_key_equal(&a->finding.key, &b->finding.key);
 }
 
-/* Whether the pool allows another penalty. It allows none while one is UNDONE. Unless it has
- * `passive: down`, half of its backends must remain. */
+/* Whether the pool allows another penalty. It allows none while one is UNDONE. Unless the pool is
+ * configured with `passive: down`, half of its backends must remain in service. */
 static bool can_pool_afford(const struct hf_penalties *penalties, const struct hf_suspect *s,
 			    const struct hf_penalty *candidate)
 {
+	/* Counts each ejected backend once, starting with the candidate. A backend's penalties are
+	 * adjacent. */
 	uint64_t last_counted = candidate->member_key;
 	uint32_t ejected = 1;
 
@@ -261,9 +293,9 @@ static bool insert_penalty(struct hf_penalties *penalties, const struct hf_penal
 	return true;
 }
 
-/* Starts a penalty if the pool allows it. A backend that fails very many services is assumed to
- * fail all, and gets a pool-wide penalty. Returns whether the member's other services still need to
- * be evaluated. */
+/* Starts a penalty if the pool allows it. The penalty is pool-wide, covering all of the pool's TCP
+ * services, if the finding names no service (family 0) or the backend has very many penalties
+ * already. Returns whether the member's other services still need to be evaluated. */
 static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspect *s,
 			  const struct hf_outlier_finding *f, struct hf_stamp stamp)
 {
@@ -285,6 +317,7 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 	return !candidate.is_pool_wide;
 }
 
+/* Updates the member's penalties, and starts new ones. */
 void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspect *s,
 			   struct hf_stamp stamp)
 {
@@ -298,12 +331,15 @@ void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspe
 	if (!may_have_penalty(s))
 		return;
 	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
+	/* Returns only the worst finding. A limit of 0 seconds then hides its service, so that the
+	 * next call finds another. AVOIDABLE means that peers would serve the failing clients. */
 	do
 		finding = hf_outlier_detect(&e);
 	while (finding.harm == HF_HARM_AVOIDABLE && start_penalty(penalties, s, &finding, stamp) &&
 	       hf_evidence_add_limit(&e, &finding.key, 0));
 }
 
+/* Removes the penalties that were not evaluated in this round, or are no longer needed. */
 void hf_penalties_end_round(struct hf_penalties *p)
 {
 	uint32_t kept = 0;
@@ -344,6 +380,8 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 	}
 	if (!sum.example)
 		return sum;
+	/* The member counts as down only if an active penalty covers each of the pool's
+	 * services. */
 	for (uint32_t i = 0; i < s->evidence.service_count; i++) {
 		const struct hf_penalty *p = first;
 

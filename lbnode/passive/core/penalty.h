@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A **penalty** ejects a backend from one service: a backend that fails its real clients gets no
- * new connections of that service (docs/setup/passive-health.md). A penalty changes no Maglev
- * table, so nodes need not agree on it. Each decides for itself, from the same reports. No I/O.
+ * new connections of that service (docs/setup/passive-health.md). It starts with a **finding**, a
+ * fault that outlier_detection.h has detected in the backend's report on its connections. A penalty
+ * changes no Maglev table, so nodes need not agree on it. Each node decides for itself, from the
+ * same reports. No I/O.
  *
  *            a finding         after a backoff           clients are served
  *     (none) --------> EJECTED ---------------> HALF_OPEN ---------------> ENDED ----> (none)
@@ -11,10 +13,11 @@
  *                       |---- its cause has gone, or an operator ends it ----|
  *                       '---- the pool does worse ------------> UNDONE ------'
  *
- * While HALF_OPEN, the backend gets a small share of new connections as a test. While a penalty is
- * UNDONE, its pool gets no new one. An ENDED penalty is retained for a while: for the slow start,
- * and so that the data plane finds the connections that it has redirected. It still becomes UNDONE
- * if the other backends turn out to be overloaded just after its end.
+ * While HALF_OPEN, the backend gets a small share of new connections as a test. UNDONE means that
+ * the penalty was lifted because the other backends can't carry the load; the pool then gets no new
+ * penalty. An ENDED penalty is retained for a while: for the slow start, and so that the data plane
+ * finds the connections that it has redirected. An ENDED penalty still becomes UNDONE if the other
+ * backends turn out to be overloaded just after its end.
  */
 #ifndef HF_LBNODE_HEALTH_PENALTY_H
 #define HF_LBNODE_HEALTH_PENALTY_H
@@ -31,26 +34,33 @@ enum hf_penalty_state {
 };
 
 struct hf_penalty {
-	uint64_t member_key, pool_key; /* both from hf_health_key() */
+	/* Hashes that identify the pool's member (backend), and the pool. */
+	uint64_t member_key, pool_key;
 	struct hf_outlier_finding finding;
 	bool is_pool_wide; /* the penalty applies to all TCP services of the pool */
 	enum hf_penalty_state state;
-	/* The backend's share of its usual new connections, out of HF_PENALTY_PARTS. */
+	/* The backend gets `share` / HF_PENALTY_PARTS of its usual new connections. */
 	uint32_t share;
+	/* When the penalty began, and when `state` last changed, by the cluster's clock. */
 	struct hf_stamp started_at, changed_at;
-	struct hf_stamp last_active;  /* when the penalty last kept connections from the backend */
-	struct hf_stamp last_failing; /* when the report last showed failures */
-	/* The fraction of the pool's connections that failed without the penalty. */
+	struct hf_stamp last_active; /* when the penalty last kept connections from the backend */
+	/* When the penalty was last active, or the backend's report last showed failures or was
+	 * missing. */
+	struct hf_stamp last_failing;
+	/* The fraction of the pool's connections that failed before the penalty. If more fail with
+	 * it, it is undone. */
 	double baseline_failure_rate;
 	/* The penalty has replaced an earlier one of the same backend. */
 	bool is_repeat;
-	/* The penalty was evaluated and retained since the last hf_penalties_end_round(). */
+	/* The penalty was evaluated in this round, and is still needed. hf_penalties_end_round()
+	 * removes the others. */
 	bool is_retained;
 };
 
 /* A pool member under evaluation, and the evidence about it. */
 struct hf_suspect {
 	const struct hf_config_pool *pool;
+	/* All `member_count` members of the pool, and the one under evaluation. */
 	const struct hf_usable *members, *member;
 	uint32_t member_count;
 	struct hf_evidence evidence;
@@ -67,6 +77,7 @@ struct hf_penalties {
 	struct hf_penalty items[HF_MAX_PENALTIES]; /* sorted by member */
 };
 
+/* Whether the penalty is EJECTED or HALF_OPEN. */
 static inline bool hf_penalty_is_active(const struct hf_penalty *penalty)
 {
 	return penalty->state <= HF_PENALTY_HALF_OPEN;
@@ -76,12 +87,13 @@ static inline bool hf_penalty_is_active(const struct hf_penalty *penalty)
 uint32_t hf_penalties_find(const struct hf_penalties *penalties, uint64_t member_key,
 			   const struct hf_penalty **first);
 
-/* Limits the evidence about each penalised service to the time since its penalty last changed. */
+/* Limits the evidence so that old failures can't start a new penalty. For a service with an active
+ * penalty, none of it counts. For an ended or undone penalty, only the time since then counts. */
 void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member_key,
 				 struct hf_evidence *evidence, struct hf_stamp stamp);
 
-/* Updates the member's penalties, and starts new ones. Call it once a second while the member is
- * suspect, or has any penalty. */
+/* Updates the member's penalties, and starts new ones. Call it once a second (a round) while the
+ * member may be failing, or has any penalty. `stamp` is the current time. */
 void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspect *suspect,
 			   struct hf_stamp stamp);
 /* Removes penalties that ended long ago, and those of members that were not evaluated in this
@@ -93,6 +105,7 @@ struct hf_penalty_summary {
 	const struct hf_penalty *example; /* one of the active penalties, or NULL */
 	uint32_t count;			  /* number of active penalties */
 	bool is_down;			  /* the penalties cover all services of the pool */
+	/* One of the penalties is UNDONE. */
 	bool was_undone;
 	uint32_t weight; /* the member's remaining weight */
 };
