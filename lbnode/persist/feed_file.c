@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads the status file that holdfast-feed writes next to each file of services or pool members
- * that it generates from Kubernetes. */
+/* holdfast-feed is the program that generates files of services, or of pool members, from
+ * Kubernetes. Next to each file it writes a status file, which this module reads. */
 #include "lbnode/persist/feed_file.h"
 
 #include <fcntl.h>
@@ -11,8 +11,8 @@
 
 #include "lib/base/cleanup.h"
 
-/* The status file is opened with O_NOFOLLOW and O_NONBLOCK: its writer has fewer privileges than
- * lbnode, and could put a symlink or a pipe there. */
+/* Returns whether the status file exists. It is opened with O_NOFOLLOW and O_NONBLOCK because
+ * holdfast-feed has fewer privileges than lbnode, and could put a symlink or a pipe there. */
 bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 {
 	HF_AUTO_CLOSE int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
@@ -23,11 +23,13 @@ bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 		fd >= 0 && fstat(fd, &info) == 0 && read(fd, text, sizeof(text) - 1) >= 0;
 
 	hf_feed_status_read(status, text);
+	/* A running holdfast-feed rewrites its status regularly. */
 	if (exists && time(NULL) - info.st_mtime > HF_FEED_STATUS_STALE_S)
 		snprintf(status->error, sizeof(status->error), "it hangs, or does not run");
 	return exists;
 }
 
+/* Whether the file begins with the line that holdfast-feed writes. */
 bool hf_feed_file_is_generated(const char *member_file)
 {
 	HF_AUTO_CLOSE int fd = open(member_file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);

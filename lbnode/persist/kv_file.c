@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Saves and loads the gossiped key-value (KV) store, so that it survives a restart of all nodes.
- * The state file INSTANCE.notices is a Board message of proto/node.proto. */
+/* Saves and loads the key-value (KV) store that the nodes share by gossip, so that it survives a
+ * restart of all nodes. In the file format, the store is a Board (proto/node.proto) and an entry is
+ * a Notice. The state file is INSTANCE.notices. */
 #include "lbnode/persist/kv_file.h"
 
 #include <stdlib.h>

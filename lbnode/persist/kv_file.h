@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Saves the gossiped key-value (KV) store under /var/lib/holdfast, so that overrides and health
- * verdicts survive a restart of all nodes. */
+/* Saves the key-value (KV) store that the nodes share by gossip, under /var/lib/holdfast. So its
+ * contents, such as operators' drains and the health of backends, survive a restart of all
+ * nodes. */
 #ifndef HF_LBNODE_PERSIST_KV_FILE_H
 #define HF_LBNODE_PERSIST_KV_FILE_H
 

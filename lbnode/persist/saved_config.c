@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Saves and loads copies of the active and the previous configuration, and of the last good
- * contents of the watched files (service files and client lists), as state files of the
- * instance. */
+/*
+ * Saves and loads copies of the active and the previous configuration, as state files of the
+ * instance.
+ *
+ * The configuration can name watched files, which lbnode reloads whenever they change: files with
+ * further services, and lists of client addresses. config->learned.texts[] has their last valid
+ * contents. These are saved, too, for the case that a file is missing or invalid later.
+ */
 #include "lbnode/persist/saved_config.h"
 
 #include <errno.h>
@@ -18,7 +23,7 @@
 #define ACTIVE_FILE   "yaml"
 #define PREVIOUS_FILE "before.yaml"
 
-/* Returns the name of the state file with the copy of a watched file. */
+/* Returns the name of the state file with the copy of the watched file at `path`. */
 static const char *name_of_copy(const char *path, char name[NAME_MAX])
 {
 	unsigned char hash[crypto_generichash_BYTES_MIN];
@@ -41,6 +46,8 @@ void hf_saved_config_update_files(const char *instance, const struct hf_config *
 				      config->learned.texts[i], config->learned.lengths[i]);
 }
 
+/* Merges the last valid text of watched file number `file` into `config`. The text comes from the
+ * `current` configuration, which may be NULL, or else from the saved copy. */
 static int load_last_good(const char *instance, const struct hf_config *config, uint32_t file,
 			  const struct hf_config *current)
 {
@@ -60,9 +67,11 @@ static int load_last_good(const char *instance, const struct hf_config *config, 
 	return err;
 }
 
+/* Merges a watched file into `config`, or else its last valid text. Only -ENOMEM is an error. */
 int hf_load_watched_file(const char *instance, const struct hf_config *config, uint32_t file,
 			 const struct hf_config *current)
 {
+	/* Without a text, this reads the file itself. */
 	int err = hf_config_merge_file(config, file, NULL, 0);
 
 	if (err && err != -ENOMEM)
@@ -80,8 +89,9 @@ int hf_load_watched_files(const char *instance, const struct hf_config *config,
 	return err;
 }
 
-/* An unchanged configuration is not written again, so the file's mtime shows when it became active.
- * The previous text is written first, so that it is not lost if this host dies in between. */
+/* Saves the active text. The old one becomes the previous text, unless it `was_unconfirmed`, which
+ * makes it unfit for a rollback. It is written first, so that a crash in between does not lose it.
+ * An unchanged text is not written again, so the file's mtime shows when it became active. */
 void hf_saved_config_update(const char *instance, const struct hf_config *config,
 			    bool was_unconfirmed)
 {
@@ -132,6 +142,7 @@ const struct hf_config *hf_saved_config_load(const char *instance)
 	return load_copy(instance, ACTIVE_FILE);
 }
 
+/* Returns NULL if the previous configuration was replaced more than `max_age` ago. */
 const struct hf_config *hf_saved_config_load_previous(const char *instance, struct hf_ms max_age)
 {
 	char path[PATH_MAX];

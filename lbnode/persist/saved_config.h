@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Saved copies of the configuration file: the active one, and the previous one. A node that
- * restarts with an empty flow table rebuilds its earlier Maglev tables from them, so that each slot
- * (Maglev bucket) knows its previous backend. `lbctl rollback --node` restores the previous copy.
+ * Saved copies of the configuration file: the active one, and the previous one. `lbctl rollback
+ * --node` restores the previous copy. After a reboot, lbnode also rebuilds its earlier Maglev
+ * tables from the copies, to find the backends of connections that began before the last change.
  *
- * The last good contents of the watched files (service files and client lists) are saved, too.
+ * The configuration can name watched files, which lbnode reloads whenever they change: files with
+ * further services, and lists of client addresses. Their last valid contents are saved, too.
  */
 #ifndef HF_LBNODE_PERSIST_SAVED_CONFIG_H
 #define HF_LBNODE_PERSIST_SAVED_CONFIG_H
@@ -15,18 +16,19 @@
 #include "lib/base/time.h"
 #include "lib/config/config.h"
 
-/* Saves the text of `config`, which has just become active. The text that was active until now
- * becomes the previous one, unless it `was_unconfirmed`. Errors are logged (state_file.h). The
- * configuration file is not read again, since somebody may be writing it. */
+/* Saves the text of `config`, which has just become active. The copy that was active until now
+ * becomes the previous one. If `was_unconfirmed`, that copy is dropped instead, since it had a
+ * change that no operator confirmed. Errors are logged. The text comes from memory, since somebody
+ * may be editing the file. */
 void hf_saved_config_update(const char *instance, const struct hf_config *config,
 			    bool was_unconfirmed);
 
 /* Saves only the contents of the configuration's watched files. */
 void hf_saved_config_update_files(const char *instance, const struct hf_config *config);
 
-/* Loads the watched files into a new configuration. If a file is missing or invalid, its last good
- * text is used: that in `current`, which may be NULL, or else the saved copy. May run in any
- * thread. Returns 0 or -ENOMEM. */
+/* Merges the watched files into `config`, which is not in use yet. For a file that is missing or
+ * invalid, its last valid text is used: the one in `current`, which may be NULL, or else the saved
+ * copy. Safe to call in any thread. Returns 0 or -ENOMEM. */
 int hf_load_watched_files(const char *instance, const struct hf_config *config,
 			  const struct hf_config *current);
 /* Like hf_load_watched_files(), for the file with this index only. */
@@ -40,14 +42,15 @@ bool hf_saved_config_exists(const char *instance);
  * with hf_config_free(). Returns NULL if there is none, or if it is no longer valid. */
 const struct hf_config *hf_saved_config_load(const char *instance);
 
-/* Loads the configuration before that one, if it was replaced less than `max_age` ago, so that the
- * backends and services that only it has would still be draining. Otherwise returns NULL. */
+/* Loads the configuration before that one, if it was replaced less than `max_age` ago; otherwise
+ * returns NULL. Pass the drain timeout: after that, what only this configuration had no longer has
+ * connections. */
 const struct hf_config *hf_saved_config_load_previous(const char *instance, struct hf_ms max_age);
 
 void hf_saved_config_previous_path(const char *instance, char path[PATH_MAX]);
 
-/* Return the active text, and the previous one, or NULL if there is none. The caller frees the
- * result. */
+/* Return the saved copy of the active text, or of the previous one; NULL if there is none. The
+ * caller frees the result. */
 uint8_t *hf_saved_config_text(const char *instance, size_t *length);
 uint8_t *hf_saved_config_previous_text(const char *instance, size_t *length);
 

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes lbnode's state files in a background thread, so that the event loop never waits for the
- * disk. Each save gets a sequence number, its mark, by which callers can find out whether it is on
- * disk. */
+/*
+ * Writes lbnode's state files in a background thread, so that the event loop never waits for the
+ * disk. A file's name is INSTANCE.SUFFIX.
+ *
+ * Saves and removals are jobs in one queue, with at most one job for each file: a newer one
+ * replaces the older. A job that fails stays queued, and is retried. Each save gets a sequence
+ * number (`seq`), by which a caller can find out whether everything up to it is on disk.
+ */
 #include "lbnode/persist/state_file.h"
 
 #include <errno.h>
@@ -32,8 +37,9 @@
 struct write_job {
 	struct write_job *next;
 	char name[NAME_MAX];
-	uint64_t seq; /* sequence number of the earliest save that this job covers */
-	int err;      /* error of the last attempt; 0: not tried yet */
+	/* Sequence number of the earliest save of this file that is not on disk yet. */
+	uint64_t seq;
+	int err; /* error of the last attempt; 0: not tried yet */
 	bool is_removal;
 	size_t length;
 	uint8_t bytes[];
@@ -41,16 +47,20 @@ struct write_job {
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
-/* Protected by `lock`: */
+/* The variables below are protected by `lock`. `writing` is the job in progress, which is not in
+ * the queue. */
 static struct write_job *queue, *writing;
+/* The latest sequence number. */
 static uint64_t save_count;
 static bool is_writer_running;
+/* Negative errno while writes are failing; otherwise 0. */
 static int last_error;
 
 static int write_to_disk(const struct write_job *job)
 {
 	const char *path = HF_FORMAT(HF_STATE_DIRECTORY "/%s", job->name);
 
+	/* A file that does not exist counts as removed, even on a read-only file system. */
 	if (job->is_removal)
 		return access(path, F_OK) == 0 && unlink(path) < 0 ? -errno : 0;
 	mkdir(HF_STATE_DIRECTORY, 0755);
@@ -93,7 +103,8 @@ static int find_failure(void)
 	return 0;
 }
 
-/* Updates last_error after an attempt, and logs when writing begins to fail or works again. */
+/* Updates last_error after an attempt, and logs when writing begins to fail or works again. A
+ * successful removal does not clear the error, since it also succeeds on a full disk. */
 static void update_error(const struct write_job *job)
 {
 	const int err = job->err ?: find_failure();
@@ -145,6 +156,7 @@ static bool write_one(struct write_job *job)
 	job->err = err;
 	update_error(job);
 	newer = find_queued(job->name);
+	/* The newer job now stands for the failed save, too. */
 	if (err && newer)
 		newer->seq = job->seq;
 	if (err && !newer)
@@ -196,6 +208,7 @@ void hf_state_flush(void)
 	time_t deadline = time(NULL) + FLUSH_TIMEOUT_S;
 
 	pthread_mutex_lock(&lock);
+	/* Don't wait for writes that are failing. */
 	while (is_writer_running && !last_error && (queue || writing) && time(NULL) < deadline)
 		wait_for_change(1);
 	pthread_mutex_unlock(&lock);
@@ -244,7 +257,8 @@ uint64_t hf_state_last_seq(void)
 	return seq;
 }
 
-/* The caller holds the lock. */
+/* Returns 0 if all saves up to `seq` are on disk, -EINPROGRESS if one is being written or has not
+ * been tried, or else the error of a failed one. The caller holds the lock. */
 static int find_write_status(uint64_t seq)
 {
 	int err = 0;
@@ -290,8 +304,8 @@ int hf_state_error(void)
 	return err;
 }
 
-/* Returns whether a write of the file is still pending. If so, *bytes is a copy of its contents, or
- * NULL. */
+/* Returns whether a job for the file is queued or in progress. If so, *bytes is a copy of the job's
+ * contents, or NULL if the job removes the file or leaves it empty. */
 static bool load_unwritten(const char *name, uint8_t **bytes, size_t *length)
 {
 	const struct write_job *job;
@@ -314,6 +328,8 @@ bool hf_state_is_on_disk(const char *instance, const char *suffix)
 	return access(HF_FORMAT(HF_STATE_DIRECTORY "/%s.%s", instance, suffix), F_OK) == 0;
 }
 
+/* Returns the latest contents, even if they are not on disk yet, followed by a 0 byte. Returns NULL
+ * if the file is missing, empty or unreadable. */
 void *hf_state_load(const char *instance, const char *suffix, size_t *length)
 {
 	char path[PATH_MAX];

@@ -5,7 +5,8 @@
  * event loop must not wait for the disk. If several versions of a file are queued, only the last is
  * written. Errors are logged, and the write is retried.
  *
- * This is the base of its folder. Each of the other modules knows the format of some state files.
+ * A file's name is INSTANCE.SUFFIX. This module treats the contents as bytes; its users know their
+ * formats.
  */
 #ifndef HF_LBNODE_PERSIST_STATE_FILE_H
 #define HF_LBNODE_PERSIST_STATE_FILE_H
@@ -16,11 +17,12 @@
 
 #define HF_STATE_DIRECTORY "/var/lib/holdfast"
 
-/* Starts the writer thread, which also writes what was saved before. Call this once per process,
- * after privileges are dropped, since the thread inherits its caller's privileges. */
+/* Starts the writer thread. Saves from before this call stay queued until then. Call this once per
+ * process, after privileges are dropped, since the thread inherits its caller's privileges. */
 void hf_state_start_writer(void);
 
-/* Waits until all queued writes are done, but for a few seconds at most. */
+/* Waits until all queued writes are done, but for a few seconds at most. Returns at once if writes
+ * are failing. */
 void hf_state_flush(void);
 
 /* Copies the bytes, and queues them to be written to the file INSTANCE.SUFFIX. Returns 0 or
@@ -30,10 +32,10 @@ int hf_state_save(const char *instance, const char *suffix, const void *bytes, s
 /* Queues the removal of the file, in order with the writes. A removal needs no free disk space. */
 void hf_state_remove(const char *instance, const char *suffix);
 
-/* Returns a mark: a sequence number that covers everything saved so far. */
+/* Each save or removal gets the next sequence number. Returns that of the latest one. */
 uint64_t hf_state_last_seq(void);
-/* Returns 0 if everything up to the mark is on disk, -EINPROGRESS if some of it has not been tried
- * yet, or else the negative errno of a failed write. */
+/* Returns 0 if all saves up to the sequence number `seq` are on disk, -EINPROGRESS if some have not
+ * been tried yet, or else the negative errno of a failed write. */
 int hf_state_write_status(uint64_t seq);
 /* Like hf_state_write_status(), but blocks for up to `seconds`, and then returns -ETIMEDOUT. Must
  * not be called from the event loop. */
@@ -46,8 +48,8 @@ int hf_state_error(void);
 /* Whether the file exists on disk, even if it is empty. */
 bool hf_state_is_on_disk(const char *instance, const char *suffix);
 
-/* Returns what was last saved under that name, even if it is not on disk yet, followed by a 0 byte.
- * The caller frees it. Returns NULL if the file is missing, empty or unreadable. */
+/* Returns what was last saved to the file, even if it is not on disk yet, followed by a 0 byte. The
+ * caller frees it. Returns NULL if the file is missing, empty or unreadable. */
 void *hf_state_load(const char *instance, const char *suffix, size_t *length);
 /* Returns the number that the file holds as text, or 0. */
 uint64_t hf_state_load_number(const char *instance, const char *suffix, int base);
