@@ -41,13 +41,16 @@ int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring 
 	if (config->cluster.insecure)
 		return 0;
 	err = read_key_ring(config->cluster.key_file, next);
+	/* The flow table's entries were hashed with the flow key, so that key can't be rotated
+	 * while lbnode runs. */
 	if (err || sodium_memcmp(&next->flow, &current->flow, sizeof(next->flow)) == 0)
 		return err;
 	hf_error("the flow key in %s has changed, which needs a restart", config->cluster.key_file);
 	return -EINVAL;
 }
 
-/* Reads a key of 16 bytes. `setting` is the configuration key that names the file, for messages. */
+/* Reads a key of 16 bytes. `setting` is the name of the setting that gave the path, for messages.
+ * Returns false after logging an error. */
 static bool read_pool_key(const struct hf_config_pool *pool, const char *setting, const char *path,
 			  uint8_t bytes[16])
 {

@@ -10,8 +10,9 @@
 /* Reads the cluster's keys. Returns 0 or a negative errno, which is logged. */
 int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys);
 
-/* Reads the cluster's keys again into `next`, since they may have been rotated. Returns -EINVAL if
- * the key of the flow hash differs from that in `current`, with which the flow table was filled. */
+/* Reads the cluster's keys again into `next`, since they may have been rotated. Returns 0 or a
+ * negative errno. The key of the flow hash must be the same as in `current`, because the flow
+ * table's entries were hashed with it; otherwise the result is -EINVAL. */
 int hf_key_file_reload(const struct hf_config *config, const struct hf_key_ring *current,
 		       struct hf_key_ring *next);
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds the pool members that are also load balancer nodes, and gives them a tunnel in place of
- * direct routing. A node would otherwise balance the bare packet a second time. */
+/*
+ * Finds the pool members (backends) that are also load balancer nodes, and gives them a tunnel in
+ * place of direct routing. Without a tunnel, such a node would mistake a forwarded packet for a
+ * client's, and balance it a second time.
+ *
+ * A member is a node if it has a node's address, or if a node has published "this member is me" in
+ * the gossiped key-value store. The hf_self_checker functions build and read those entries.
+ */
 #include "lbnode/plan/node_tunnels.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
@@ -25,6 +31,7 @@ static void load_known_nodes(struct known_nodes *nodes)
 
 	nodes->is_loaded = true;
 	getifaddrs(&nodes->own_addresses);
+	/* Index 0 is never used, and an entry without an encapsulation is empty. */
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
 			nodes->peer[nodes->peer_count++] = &cluster->peer[i];
@@ -75,7 +82,8 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
 	freeifaddrs(nodes.own_addresses);
 }
 
-/* Publishes in the KV store that this node is the member, unless the store says so already. */
+/* Publishes in the key-value store that the member is this node, unless the store says so
+ * already. */
 static void publish_own_member(struct hf_health *health, const struct hf_config_pool *pool,
 			       const struct hf_pool_member *m)
 {
@@ -88,6 +96,8 @@ static void publish_own_member(struct hf_health *health, const struct hf_config_
 	hf_health_publish(health, entry.entry, hf_now());
 }
 
+/* Returns whether the set of members that are nodes has changed. Also publishes which members are
+ * this node. */
 bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,
 			   const struct hf_cluster *cluster, bool is_in_cluster)
 {
@@ -102,6 +112,8 @@ bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_healt
 			if (m->encapsulation == HF_CONFIG_DIRECT || m->is_tunnelled_as_node)
 				has_changed |=
 					is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
+			/* Other nodes need to know this to use a tunnel, and to move a VIP to the
+			 * node that is its pool's only active backend. */
 			if (is_in_cluster &&
 			    (m->is_tunnelled_as_node || pool->config->has_one_active) &&
 			    is_this_host(&nodes, m))

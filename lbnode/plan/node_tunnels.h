@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Gives a tunnel to each backend that is also a node, even with `encapsulation: none`. That node's
- * data plane would mistake a bare packet for a client's, and balance it again. Such a node runs its
- * own lbhost agent (own_backend.h). */
+/* A backend can also be a load balancer node. Such a backend gets its packets through a tunnel,
+ * even if its pool uses direct routing (`encapsulation: none`). Without a tunnel, that node's data
+ * plane would mistake a forwarded packet for a client's, and balance it again. The node
+ * decapsulates the packets with its own instance of lbhost, the backend agent (own_backend.h). */
 #ifndef HF_LBNODE_NODE_TUNNELS_H
 #define HF_LBNODE_NODE_TUNNELS_H
 
@@ -10,13 +11,19 @@
 struct hf_cluster;
 struct hf_health;
 
-/* Switches those of the pools' new members that are nodes from direct routing to a tunnel. */
+/* Switches the pool members that are nodes from direct routing to a tunnel. Call it whenever
+ * `members` has been rebuilt. */
 void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *health,
 			    const struct hf_cluster *cluster);
 
-/* Publishes which pool members are this host, since it may gossip from another address. Other nodes
- * also need that to give a VIP to its only active backend. Returns whether the set of members that
- * are nodes has changed, so that the members must be rebuilt. */
+/*
+ * Returns whether the set of pool members that are nodes has changed, so that `members` must be
+ * rebuilt.
+ *
+ * If `is_in_cluster`, also tells the other nodes which members are this host. They can't always see
+ * that from the address, since a node may gossip from another one. They also use it to move a VIP
+ * to the node that is the VIP's only active backend.
+ */
 bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,
 			   const struct hf_cluster *cluster, bool is_in_cluster);
 

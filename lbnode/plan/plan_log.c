@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Logs the differences between two plans: backends that go up or down or are drained, and pools
- * that fail open, panic, or switch to their backups. */
+/*
+ * Logs the differences between two plans. A plan is a snapshot of all pools, in which a struct
+ * hf_usable has each backend's state and weight. Logged are backends that go up or down or are
+ * drained, and pools that fail open, panic, or switch to their backups.
+ *
+ * A **removed** backend is no longer listed by the configuration or by service discovery, but still
+ * has flows. A **fallback** is a removed backend that serves again because no listed one is usable.
+ * A **hold** is an operator's drain with a name.
+ */
 #include "lbnode/plan/plan_log.h"
 
 #include <stdlib.h>
@@ -36,12 +43,16 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
 	if (next->state == HF_USABLE_REMOVED)
 		log_removed_backend(pool, old, next);
+	/* The same state is logged again only if a backend is down for a new cause, or starts or
+	 * stops having its connections reset. */
 	if (old->state == next->state &&
 	    (next->state != HF_USABLE_DOWN ||
 	     (old->is_reset == next->is_reset && !strcmp(old->verdict.cause, next->verdict.cause))))
 		return;
 	switch (next->state) {
 	case HF_USABLE_DOWN:
+		/* A server that is down only because it lacks the pool's `role` is not faulty, so
+		 * don't warn. */
 		hf_log(next->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
 		       "backend %s of pool %s is down: %s%s", name, pool->name, next->verdict.cause,
 		       next->is_reset ? "; its connections are reset" : "");
@@ -88,6 +99,8 @@ static void log_pool_state(const struct hf_config_pool *pool, enum hf_pool_state
 		hf_notice("pool %s: only backends that are up are used again", pool->name);
 }
 
+/* Returns whether any backup backend gets new flows. The last argument of the count selects the
+ * backups (true) or the other backends (false). */
 static bool is_on_backups(const struct hf_plan_pool *pool)
 {
 	return hf_usable_count_serving(pool->backends, pool->backend_count, true);
@@ -115,8 +128,8 @@ static void log_serving_change(const struct hf_plan_pool *old, const struct hf_p
 			name);
 }
 
-/* Backends are matched by `index`, because fallbacks (dropped backends that serve again) change
- * their order in a plan. */
+/* Logs the changes of each backend. A backend's position in the array changes when it becomes a
+ * fallback, so backends are matched by their stable `index`. */
 static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
 {
 	uint32_t *position = calloc(hf_plan_total_backends(old) + 1, sizeof(*position));

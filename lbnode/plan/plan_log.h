@@ -8,8 +8,9 @@
 
 /* Logs all changes of backends and pools. Both plans must have the same members. */
 void hf_plan_log_changes(const struct hf_plan *old, const struct hf_plan *next);
-/* Logs only changes in the use of fallbacks: backends that discovery has dropped, but that serve
- * again because no listed one is usable. Both plans must have the same configuration. */
+/* Logs only changes in the use of fallbacks. These are backends that service discovery no longer
+ * lists, but that serve again because no listed backend is usable. Both plans must have the same
+ * configuration. */
 void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next);
 
 #endif

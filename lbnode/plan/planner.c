@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds a new plan (the pools' backends with their states and weights) whenever the configuration,
- * discovery or health changes, and applies it to the data plane. Changes that come close together
- * are coalesced. If applying fails, the old plan stays active. */
+/*
+ * Builds a new **plan** whenever the configuration, service discovery or health changes, and
+ * applies it to the data plane. The **members** are the backends that the configuration and
+ * discovery list for each pool, plus removed ones that still drain. A plan adds each member's
+ * current state and weight.
+ *
+ * If the members change, the health checks are reconfigured, and the plan is applied synchronously.
+ * If only states or weights change, a worker thread first computes the Maglev tables. Changes that
+ * come close together are coalesced. If applying fails, the old plan stays active.
+ */
 #include "lbnode/plan/planner.h"
 
 #include <errno.h>
@@ -30,8 +37,8 @@
 #define COALESCE_MS	20
 #define MIN_INTERVAL_MS 250
 
-/* Nodes' tables differ for a moment after each change. Only a difference that lasts this long may
- * be due to different members. */
+/* After each change, the nodes' tables differ for a moment. Only if a pool's tables differ for this
+ * long are the nodes assumed to have different members in it. */
 #define LASTING_DIFFERENCE_MS 3000
 
 #define TOO_MANY_BACKENDS \
@@ -42,7 +49,7 @@ struct hf_planner {
 	struct hf_health *health;
 	const struct hf_config *config;
 	struct hf_discovery *discovery; /* the discovery sources of `config` */
-	struct hf_pool_keys *pool_keys; /* the keys of the pools of `config` */
+	struct hf_pool_keys *pool_keys; /* the secret keys of the pools of `config` */
 	struct hf_all_members *members; /* the members from which `plan` was built */
 	struct hf_plan *plan;		/* the active plan */
 	struct hf_plan *next;		/* the plan that is being prepared; NULL: none */
@@ -85,11 +92,14 @@ static void set_active_plan(struct hf_planner *planner, struct hf_plan *plan)
 	planner->deps.on_applied(planner->deps.context, plan);
 }
 
-/* Starts health checks for these members, and applies a plan built from them. */
+/* Starts health checks for these members, and applies a plan built from them. On success the
+ * planner owns `members`. Returns 0 or a negative errno. */
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members,
 			 const struct hf_all_members *old_members)
 {
 	struct hf_plan *plan;
+	/* Removed backends stay members while they drain: those of `old_members`, and those that
+	 * only other nodes know of. */
 	int err = hf_removed_inherit(members, old_members, hf_now());
 
 	if (!err)
@@ -117,6 +127,8 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	return 0;
 }
 
+/* Builds the members from the current results of discovery, and applies them. On failure, the
+ * health checks go back to `old_members`. */
 static int apply_discovered_members(struct hf_planner *planner,
 				    const struct hf_all_members *old_members)
 {
@@ -139,8 +151,9 @@ static int apply_discovered_members(struct hf_planner *planner,
 	return err;
 }
 
-/* Applies planner->config with the members that discovery has found. If the backend ids run out,
- * the longest member list is refused, so that it does not block the other pools. */
+/* Applies planner->config with the members that discovery has found. If the backend ids run out
+ * (-ENOSPC), the longest list of discovered members is rejected, so that one pool does not block
+ * the others. */
 static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *old_members)
 {
 	int err;
@@ -178,8 +191,8 @@ static void replan(struct hf_planner *planner)
 	struct hf_plan *plan = hf_plan_new(planner->members, planner->health, hf_now());
 
 	planner->last_planned = hf_now();
-	/* A node's health vote may change without changing the cluster's verdict, and so the
-	 * plan. */
+	/* This node's own check result may have changed without changing the cluster's verdict on
+	 * the backend. The plan is then the same. */
 	if (!plan || hf_plan_equal(plan, planner->plan)) {
 		hf_plan_delete(plan);
 		return;
@@ -194,14 +207,19 @@ static void on_plan_timer(uv_timer_t *timer)
 	HF_TIMED_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
+	/* If another change is in progress, the worker calls hf_planner_schedule() when it ends. */
 	if (hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
 		return;
+	/* The members must also be rebuilt if other nodes report removed backends that this node
+	 * does not have yet. */
 	if (planner->members_changed ||
 	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
 		apply_discovery(planner, planner->members);
 	else
 		replan(planner);
 	planner->members_changed = false;
+	/* Save the gossiped key-value store, which has the health verdicts, for the next lbnode
+	 * process. */
 	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
 	hf_check_runner_reschedule(planner->deps.check_runner);
 }
@@ -225,6 +243,7 @@ static void on_members_changed(void *context)
 	hf_planner_schedule(planner);
 }
 
+/* Marks the pools in which other nodes seem to have different members. */
 static void update_differing_pools(struct hf_planner *planner)
 {
 	bool differs[HF_CONFIG_POOLS_MAX] = { false };
@@ -289,6 +308,9 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	return configure(planner, config, planner->discovery, planner->members);
 }
 
+/* Applies the first configuration after lbnode's start. Reconstructs the previous process's members
+ * from `old_config` and the saved results of discovery, so that changes made while lbnode was down
+ * are handled like a reload. */
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
 			       const struct hf_config *old_config)
 {
@@ -314,12 +336,12 @@ void hf_planner_start(struct hf_planner *planner)
 
 void hf_planner_stop(struct hf_planner *planner)
 {
-	/* Save the KV store: its latest entries may not have led to a plan yet, which would have
-	 * saved them. */
+	/* The gossiped key-value store is normally saved after each plan. Save it now, since its
+	 * latest entries may not have led to a plan yet. */
 	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);
-	/* Discovery has handles of its own, which the loop must still close. */
+	/* Delete discovery now, while the event loop still runs and can close its libuv handles. */
 	hf_discovery_delete(planner->discovery);
 	planner->discovery = NULL;
 }

@@ -4,8 +4,9 @@
  * the tables that follow from them. Start with core/plan.h. forwarding/ writes the result into the
  * BPF maps.
  *
- * The planner builds the plan from configuration, discovery and health, and applies it. The first
- * change is applied at once, and those that follow closely are applied together.
+ * The planner builds the plan from the configuration, service discovery and health checks, and
+ * applies it to the data plane. The first change is applied almost at once, and those that follow
+ * closely are applied together.
  */
 #ifndef HF_LBNODE_PLANNER_H
 #define HF_LBNODE_PLANNER_H
@@ -38,23 +39,24 @@ void hf_planner_stop(struct hf_planner *planner);
  * stays active. Returns 0 or a negative errno, which is logged. */
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config);
 
-/* Like hf_planner_configure(), for the first configuration. `old_config` is the previous lbnode's,
- * or NULL. */
+/* Like hf_planner_configure(), for the first configuration after lbnode's start. `old_config` is
+ * the configuration that the previous lbnode process used, or NULL. */
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
 			       const struct hf_config *old_config);
 
-/* Schedules a new plan. Call it when health verdicts, overrides or weights have changed. */
+/* Schedules a new plan. Call it when a backend's health, its weight, or an operator's override of
+ * its state has changed. */
 void hf_planner_schedule(void *planner);
-/* Checks which backends are nodes (node_tunnels.h), which removed backends have flows, and which
- * pools differ between nodes. Call it every second. */
+/* Checks which backends are also load balancer nodes (node_tunnels.h), which removed backends still
+ * have flows, and which pools have other members on other nodes. Call it every second. */
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context);
 
-/* Return the active plan, which is valid until the event loop continues; and the number of plans
- * applied so far. */
+/* hf_planner_plan() returns the active plan, which is valid until control returns to the event
+ * loop. hf_planner_generation() returns the number of plans applied so far. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);
 uint64_t hf_planner_generation(const struct hf_planner *planner);
 
-/* Returns the keys of a pool of the active configuration. */
+/* Returns the secret keys of a pool of the active configuration. */
 const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 					   const struct hf_config_pool *pool);
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Runs the slow parts of a change in libuv's thread pool, one change at a time: reading the
- * configuration, and computing Maglev tables ("choices": the backend for each slot). */
+/* Runs the slow parts of a reload or of a change of backends in libuv's thread pool: reading the
+ * configuration, and computing Maglev tables ("choices": the backend for each slot). Only one
+ * change is in progress at a time, between hf_plan_worker_begin() and hf_plan_worker_end(). Callers
+ * that find the worker busy become waiters, and are called back when the change ends. */
 #include "lbnode/plan/worker.h"
 
 #include <stdlib.h>
@@ -59,6 +61,8 @@ void hf_plan_worker_delete(struct hf_plan_worker *w)
 	free(w);
 }
 
+/* Returns whether a change is in progress. If so, registers the caller as a waiter, unless it is
+ * one already. */
 bool hf_plan_worker_must_wait(struct hf_plan_worker *w, void (*retry)(void *context), void *context)
 {
 	uint32_t i = 0;
@@ -86,8 +90,8 @@ void hf_plan_worker_end(struct hf_plan_worker *w)
 	hf_choices_delete(w->choices);
 	w->choices = NULL;
 	w->is_busy = false;
-	/* Copy the waiters: the first one may begin a change, for which the others then register
-	 * again. */
+	/* Iterate over a copy: the first waiter may begin a new change, and the others then
+	 * register again. */
 	memcpy(waiters, w->waiters, sizeof(waiters));
 	w->waiter_count = 0;
 	for (uint32_t i = 0; i < count; i++)
@@ -154,6 +158,8 @@ void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan
 	w->on_built = done;
 	w->context = context;
 	w->choices = count ? hf_choices_new(count) : NULL;
+	/* If no pool is outdated or memory is short, skip the thread. Missing choices are computed
+	 * when the plan is applied. */
 	if (w->choices)
 		uv_queue_work(w->lbnode->loop, &w->work, build_outdated_choices, on_choices_built);
 	else

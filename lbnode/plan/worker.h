@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Serializes changes of the configuration and of the plan, and does their slow parts in a worker
- * thread while the event loop continues. The slow parts are reading the configuration, and
- * computing the choices (the backend for each Maglev slot) of pools whose members have changed.
+ * Serializes changes of the configuration and of the plan (the pools' backends with their states
+ * and weights), and does their slow parts in a worker thread while the event loop continues. The
+ * slow parts are reading the configuration, and computing a pool's **choices**: the backend for
+ * each slot of its Maglev table.
  */
 #ifndef HF_LBNODE_PLAN_WORKER_H
 #define HF_LBNODE_PLAN_WORKER_H
@@ -20,12 +21,12 @@ struct hf_plan_worker;
 struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct hf_pools *pools);
 void hf_plan_worker_delete(struct hf_plan_worker *worker);
 
-/* Returns whether a change is in progress. If so, retry(context) is called once, when it has
- * ended. */
+/* Returns whether a change is in progress. If so, retry(context) is called once, when that change
+ * has ended. */
 bool hf_plan_worker_must_wait(struct hf_plan_worker *worker, void (*retry)(void *context),
 			      void *context);
 
-/* Between hf_plan_worker_begin() and hf_plan_worker_end(), no other change may begin. */
+/* Mark the start and the end of a change. No other change must begin in between. */
 void hf_plan_worker_begin(struct hf_plan_worker *worker);
 void hf_plan_worker_end(struct hf_plan_worker *worker);
 
@@ -36,9 +37,9 @@ void hf_plan_worker_read_config(struct hf_plan_worker *worker, const char *path,
 					     const struct hf_config_error *error),
 				void *context);
 
-/* Computes, in the thread, the choices that the plan needs and no installed table has. Then calls
- * done(), at once if none are needed. The plan is borrowed, and must live until then. A plan that
- * is applied before hf_plan_worker_end() uses these choices. */
+/* Computes, in the thread, the choices of those pools of the plan whose installed tables are
+ * outdated. Then calls done(); at once if there are none. The plan is borrowed, and must live until
+ * then. Apply the plan before hf_plan_worker_end(), which discards the choices. */
 void hf_plan_worker_build_choices(struct hf_plan_worker *worker, const struct hf_plan *plan,
 				  void (*done)(void *context), void *context);
 

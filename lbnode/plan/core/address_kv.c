@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Encodes and decodes the entry of the gossiped KV store that lists a node's own addresses, which
- * no node may then serve as a VIP. */
+/* Encodes and decodes the entry of the gossiped key-value store that lists a node's own addresses,
+ * so that no node serves one of them as a VIP. The key is one byte for the kind of entry, and the
+ * node's id. In the body, each address is its family (4 or 6) in one byte, followed by its 4 or 16
+ * bytes. */
 #include "lbnode/plan/core/address_kv.h"
 
 #include <endian.h>
 #include <string.h>
 
-/* The lifetime is long enough to repair a broken node, and short enough to reuse the address of a
- * node that has left. */
+/* In stamps, the ticks of the cluster's clock. The lifetime protects a broken node's addresses
+ * while it is being repaired, but lets the addresses of a node that has left for good be reused. */
 #define ENTRY_LIFETIME (24 * 3600 * HF_STAMPS_PER_SECOND)
 #define RENEW_AFTER    (3600 * HF_STAMPS_PER_SECOND)
 
@@ -23,6 +25,8 @@ void hf_address_kv_add(struct hf_address_kv *builder, const struct hf_address *a
 	builder->length += 1 + length;
 }
 
+/* Fills *entry. Returns whether it must be published, because the store's entry is missing, due for
+ * renewal, or different. */
 bool hf_address_kv_finish(struct hf_address_kv *builder, uint64_t node,
 			  const struct hf_kv_store *store, struct hf_stamp now,
 			  struct hf_kv_entry *entry)

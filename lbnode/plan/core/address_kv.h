@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The entry of the gossiped KV store in which a node publishes its own addresses. Nodes that load
- * services from service files use it, so that none of them serves a VIP at another node's address,
- * not even while that node is down. No I/O.
+ * The entry of the gossiped key-value (KV) store in which a node publishes its own IP addresses. A
+ * service file, which adds services to the configuration, could name a node's address as a VIP.
+ * These entries let all nodes refuse such a VIP, even while the node that has the address is down.
+ * No I/O.
  *
  * The key is 'n' and the node's id. The body is a list of addresses: each is its family, 4 or 6, in
  * one byte, and then its 4 or 16 bytes.
@@ -28,8 +29,8 @@ bool hf_address_kv_finish(struct hf_address_kv *builder, uint64_t node,
 			  const struct hf_kv_store *store, struct hf_stamp now,
 			  struct hf_kv_entry *entry);
 
-/* Reads the next address from a KV entry of any kind. Set *cursor to 0 first. Returns false if
- * there are no more. */
+/* Iterates over the addresses in an entry. Set *cursor to 0 first. Returns false if there are no
+ * more, or if the entry is not a list of addresses. */
 bool hf_address_kv_next(const struct hf_kv_entry *entry, size_t *cursor,
 			struct hf_address *address);
 

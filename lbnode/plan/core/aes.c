@@ -28,6 +28,7 @@ static __u8 gf_invert(__u8 x)
 	return power;
 }
 
+/* The S-box of section 5.1.1: the inverse, followed by an affine transformation. */
 static __u8 sbox(__u8 x)
 {
 	__u8 inverse = gf_invert(x), sum = inverse ^ 0x63;
@@ -37,12 +38,16 @@ static __u8 sbox(__u8 x)
 	return sum;
 }
 
+/* Returns the column that the byte `x` in row 0 contributes to MixColumns or its inverse, whose
+ * coefficients are a, b, c and d. Row 0 is the lowest byte. */
 static __u32 mix_column(__u8 x, __u8 a, __u8 b, __u8 c, __u8 d)
 {
 	return gf_multiply(x, a) | gf_multiply(x, b) << 8 | gf_multiply(x, c) << 16 |
 	       (__u32)gf_multiply(x, d) << 24;
 }
 
+/* `plain` is the S-box alone, for the last round. `mixed` is the S-box followed by MixColumns (a
+ * T-table), for the other rounds. */
 void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt)
 {
 	for (int x = 0; x < 256; x++) {
@@ -55,8 +60,9 @@ void hf_aes_init_tables(struct hf_aes_box *encrypt, struct hf_aes_box *decrypt)
 	}
 }
 
-/* Converts encryption round keys for decryption. lib/packet/aes.h decrypts with the round keys in
- * reverse order, all but the first and the last with InvMixColumns applied (section 5.3.5). */
+/* Converts encryption round keys into those of the equivalent inverse cipher (section 5.3.5):
+ * reverses their order, and applies InvMixColumns to all but the first and the last. A round key
+ * has four words. */
 static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 {
 	__u32 encryption_keys[HF_AES_KEY_WORDS];
@@ -74,6 +80,7 @@ static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 	}
 }
 
+/* The key expansion of section 5.2. */
 void hf_aes_expand_key(__u32 words[HF_AES_KEY_WORDS], const __u8 key[16],
 		       enum hf_aes_direction direction)
 {

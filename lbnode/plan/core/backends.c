@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Assigns 16-bit ids to the backends of the plan, and drains and frees the ids of backends that
- * have left it. An id is freed only when no pin (flow table entry) refers to it. A backend's
- * identity is a hash of its tunnel endpoint. backends.h has the state diagram. No I/O. */
+/*
+ * Assigns 16-bit ids to the backends of the plan (the pools' current members, each a struct
+ * hf_usable). **Pins**, the entries of the flow table, refer to backends by these ids. No I/O.
+ *
+ * An id goes from FREE to SERVING, and to DRAINING when its backend leaves the plan or is taken out
+ * of service. When the drain ends the id is GONE, and it becomes FREE again once a **sweep** (a
+ * pass over the whole flow table) finds no pin with it.
+ *
+ * A backend's **identity** is a hash of its address and of its pool's kind of tunnel, and is the
+ * same on all nodes. `index` is a hash table from identity to id, with linear probing.
+ * HF_NO_BACKEND is id 0, which always stays FREE.
+ */
 #include "lbnode/plan/core/backends.h"
 
 #include <errno.h>
@@ -23,7 +32,7 @@ void hf_backends_delete(struct hf_backends *backends)
 	free(backends);
 }
 
-/* Only backends that exist in this sense are in the index. */
+/* Only SERVING and DRAINING backends are in the hash table `index`. */
 bool hf_backend_exists(const struct hf_backend_info *info)
 {
 	return info->state == HF_BACKEND_SERVING || info->state == HF_BACKEND_DRAINING;
@@ -67,6 +76,8 @@ uint16_t hf_backends_find_by_short_identity(const struct hf_backends *b, uint32_
 	return b->index[at];
 }
 
+/* Gives `id` to the backend that a BPF map entry describes, such as one that the previous lbnode
+ * process left. The backend drains unless the next plan has it. */
 void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backend *entry,
 		       struct hf_ms now, struct hf_ms drain_timeout)
 {
@@ -109,9 +120,9 @@ uint16_t hf_backends_add_draining(struct hf_backends *b, const struct hf_backend
 	return id;
 }
 
-/* If a pool starts or stops using GUE, its backends get other identities. A backend then keeps its
- * id, and so its pins, unless it changes from one kind of tunnel to the other. Returns the retained
- * id, or HF_NO_BACKEND. */
+/* If a pool starts or stops using GUE, its members get new identities. Finds the backend with the
+ * member's old identity, and gives it the new one, so that it keeps its id and its pins. Returns
+ * that id, or HF_NO_BACKEND. */
 static uint16_t change_identity(struct hf_backends *b, const struct hf_config_pool *pool,
 				const struct hf_pool_member *m)
 {
@@ -119,6 +130,8 @@ static uint16_t change_identity(struct hf_backends *b, const struct hf_config_po
 		hf_backends_find_by_address(b, &m->address, pool->encapsulation, pool->gue_port);
 	struct hf_backend_info *info = &b->info[id];
 
+	/* Don't change a backend that another pool still uses (it is not DRAINING), or one whose
+	 * packets would move from one kind of tunnel to the other. */
 	if (info->state != HF_BACKEND_DRAINING ||
 	    (info->encapsulation != m->encapsulation && info->encapsulation != HF_CONFIG_DIRECT &&
 	     m->encapsulation != HF_CONFIG_DIRECT))
@@ -144,8 +157,8 @@ static uint16_t assign_id(struct hf_backends *b, const struct hf_config_pool *po
 		};
 		index_add(b, id);
 	}
-	/* If its pools disagree, the backend gets no tunnel, since it may be unable to
-	 * decapsulate. */
+	/* If the backend is already SERVING for another pool and the two disagree, direct routing
+	 * wins, since the backend may be unable to decapsulate. */
 	if (id != HF_NO_BACKEND &&
 	    (b->info[id].state != HF_BACKEND_SERVING || member->encapsulation == HF_CONFIG_DIRECT))
 		b->info[id].encapsulation = member->encapsulation;
@@ -167,8 +180,8 @@ static int mark_serving(struct hf_backends *b, const struct hf_config_pool *pool
 	return 0;
 }
 
-/* Drains a backend that an operator has taken out of service. If its drain is over, it gets no new
- * id. */
+/* Drains a backend that an operator has taken out of service. If its drain is over and it has lost
+ * its id, it gets no new one. */
 static int drain_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			 const struct hf_usable *usable, struct hf_ms now)
 {
@@ -190,7 +203,8 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	return 0;
 }
 
-/* Reserves an id for a removed backend that may serve again as a fallback, if an id is free. */
+/* Keeps an id for a removed backend that can still become a fallback, which means that it serves
+ * again if its pool has no other usable backend. Does nothing if no id is free. */
 static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			    const struct hf_pool_member *member)
 {
@@ -203,8 +217,10 @@ static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *
 	b->info[id].is_reserved = true;
 }
 
-/* The passes in which members are applied. The order ensures that a backend that serves one pool
- * does not change its identity for another pool, and does not drain, whatever its state there. */
+/* Members are applied in four passes over all pools. Serving members that already have an id come
+ * first, so that change_identity() can't take that id for another pool's member. The remaining
+ * serving members follow. Members that are out of service or removed come last, so that a backend
+ * does not drain while it serves in any pool. */
 enum pass { PASS_SERVING_WITH_ID, PASS_ALL_SERVING, PASS_OUT_OF_SERVICE, PASS_REMOVED, PASS_COUNT };
 
 static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum pass pass,
@@ -220,6 +236,7 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 		else if (pass == PASS_ALL_SERVING ||
 			 (pass == PASS_SERVING_WITH_ID && hf_backends_id(b, u->member.identity)))
 			err = mark_serving(b, pool->config, u);
+	/* The pool's removed backends follow its first `backend_count` in the same array. */
 	for (; pass == PASS_REMOVED && u < pool->backends + hf_plan_total_backends(pool); u++)
 		if (u->can_be_fallback)
 			reserve_backend(b, pool->config, &u->member);
@@ -247,6 +264,8 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 	}
 }
 
+/* Updates all ids and states from a new plan. On failure, rolls back and returns a negative
+ * errno. */
 int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct hf_ms now)
 {
 	struct hf_backends *saved = malloc(sizeof(*saved));
@@ -275,6 +294,7 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 
 	if (id != HF_NO_BACKEND)
 		return id;
+	/* Try the other kind of tunnel. Direct routing has the same identity as IPIP. */
 	encapsulation = encapsulation == HF_CONFIG_GUE ? HF_CONFIG_IPIP : HF_CONFIG_GUE;
 	return hf_backends_id(b, hf_backend_identity(address, encapsulation, gue_port));
 }
@@ -282,8 +302,8 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t member_id,
 				     const struct hf_address *address, uint16_t gue_port)
 {
-	/* The member's identity reflects its pool's encapsulation, which may differ from its
-	 * own. */
+	/* Find out from the member's identity whether its pool uses GUE. The member's
+	 * `encapsulation` does not show that, since it may differ from the pool's. */
 	const struct hf_backend_info *known = &b->info[member_id];
 	const bool is_gue =
 		known->identity != hf_backend_identity(&known->address, HF_CONFIG_IPIP, 0);
@@ -319,6 +339,9 @@ void hf_backends_set_accepts_queries(struct hf_backends *b, uint16_t id)
 	b->info[id].accepts_queries = true;
 }
 
+/* A drain ends at its timeout, or earlier if a whole sweep that began during the drain found no
+ * pins. The lack of pins proves nothing if flows can do without one: if they may lack a pin on this
+ * node, or are routed by TCP cookies. */
 static bool has_drain_ended(const struct hf_backends *b, const struct hf_backend_info *info,
 			    uint32_t pin_count, struct hf_ms sweep_start, struct hf_ms now)
 {

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Assigns ids to backends. Pins (flow table entries) refer to backends by a 16-bit id, so an id
- * keeps its meaning while a pin may hold it: over reloads and restarts, and after the backend has
- * left the plan, until its flows have ended or the drain timeout has passed. A sweep is one pass
- * over the whole flow table.
+ * Assigns 16-bit ids to the backends of the plan (the pools' current members). **Pins**, the
+ * entries of the flow table, refer to backends by these ids. So a backend keeps its id over reloads
+ * and restarts. After it has left the plan, it keeps the id until its flows have ended or the drain
+ * timeout has passed. A **sweep** is one pass over the whole flow table, which counts each
+ * backend's pins.
  *
  *                    in the plan                    not in it any more
  *     FREE ----------------------> SERVING -----------------------> DRAINING
@@ -16,7 +17,8 @@
  * A GONE backend's map entry is empty, so the data plane chooses another backend for its flows.
  *
  * A backend here is a tunnel endpoint (lbnode/discovery/core/identity.h), which may be a member of
- * several pools. Ids run from 1 to HF_MAX_BACKENDS - 1. No I/O.
+ * several pools. Its **identity** is a hash of that endpoint, and unlike the id is the same on all
+ * nodes. Ids run from 1 to HF_MAX_BACKENDS - 1. No I/O.
  */
 #ifndef HF_LBNODE_BACKENDS_H
 #define HF_LBNODE_BACKENDS_H
@@ -38,11 +40,18 @@ enum hf_backend_state {
 	HF_BACKEND_GONE,
 };
 
-/* The capabilities and state of lbhost, the agent on a backend. The fields are copied into struct
- * hf_backend, which describes them. */
+/* The capabilities and state of lbhost, the agent on a backend. The fields are copied into the
+ * backend's entry in the BPF map, struct hf_backend. */
 struct hf_lbhost_flags {
+	/* Bitmap of the services whose sockets lbhost can see. */
 	uint32_t visible_services;
+	/* Which packets lbhost sends back if the backend lacks their connection (enum
+	 * hf_returns). */
 	uint8_t return_support;
+	/* has_conn_list: lbhost sends lists of the backend's connections.
+	 * has_hidden_sockets: the backend has had sockets that lbhost can't see.
+	 * reports_health: lbhost monitors whether new connections succeed.
+	 * has_stopped: lbhost has exited. */
 	bool has_conn_list, has_hidden_sockets, reports_health, has_stopped, is_unresponsive;
 };
 
@@ -50,28 +59,30 @@ struct hf_backend_info {
 	enum hf_backend_state state;
 	uint64_t identity;
 	struct hf_ms drain_started, drain_until; /* valid while DRAINING */
-	bool is_down;				 /* SERVING, but down: no pool has slots for it */
+	bool is_down; /* SERVING, but down in all its pools, so that it gets no new flows */
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	/* DRAINING, but keeps its id: it may serve again as a fallback, and checks may need its
-	 * tunnel. */
+	/* DRAINING, but never becomes GONE: the backend serves again if its pool has no other
+	 * usable one, and health checks may need its tunnel. */
 	bool is_reserved;
-	bool accepts_queries; /* the backend's lbhost has announced that it understands queries */
+	/* A node can ask the backend's lbhost whether it has a given connection. */
+	bool accepts_queries;
 	bool has_per_pool_state; /* the backend's state differs between its pools */
 	struct hf_lbhost_flags host;
 };
 
 struct hf_backends {
-	/* Indexed by id. forwarding/ sets `has_per_pool_state` in the elements. */
+	/* Indexed by id. */
 	struct hf_backend_info info[HF_MAX_BACKENDS];
 	/* Hash table from identity to id, with open addressing. Rebuilt when a backend is gone. */
 	uint16_t index[2 * HF_MAX_BACKENDS];
 	uint16_t last_assigned;
 	uint32_t id_end; /* one more than the highest id assigned so far */
-	/* Whether flows may have no pin on this node, and whether any pool puts server IDs into TCP
-	 * cookies. In both cases a drain lasts its full time, even if this node has no pins for the
-	 * backend. */
+	/* may_lack_pins: some flows may have no pin on this node.
+	 * has_cookies: some pool routes flows by a server ID in TCP cookies, which needs no pin.
+	 * In both cases a backend without pins may still have flows, so its drain lasts the full
+	 * timeout. */
 	bool may_lack_pins, has_cookies;
 };
 
@@ -79,20 +90,20 @@ struct hf_backends {
 struct hf_backends *hf_backends_new(void);
 void hf_backends_delete(struct hf_backends *backends);
 
-/* Adopts the entry `id` of the previous lbnode's backend map. The backend drains for
- * `drain_timeout`, unless the next plan has it. */
+/* Adopts the entry `id` of the BPF map of backends that the previous lbnode process left. The
+ * backend drains for `drain_timeout`, unless the next plan has it. */
 void hf_backends_adopt(struct hf_backends *backends, uint16_t id, const struct hf_backend *entry,
 		       struct hf_ms now, struct hf_ms drain_timeout);
 
-/* Returns the id of a backend that drains on other nodes, and adds it if it is unknown here.
- * Returns HF_NO_BACKEND if no id is free. */
+/* Returns the id of a backend that other nodes report as draining. If it is unknown here, adds it
+ * as DRAINING until `until`. Returns HF_NO_BACKEND if no id is free. */
 uint16_t hf_backends_add_draining(struct hf_backends *backends, const struct hf_backend *entry,
 				  struct hf_ms now, struct hf_ms until);
 
 /*
  * Assigns an id to each backend of the plan. Backends that are not in the plan drain for the
- * configuration's drain timeout; those that an operator drains, for as long as the plan says.
- * Returns 0. On errors nothing changes: -ENOSPC if there are too few ids, or -ENOMEM.
+ * configuration's drain timeout. Those that an operator drains do so for as long as the plan says.
+ * Returns 0; or, with nothing changed, -ENOSPC if there are too few ids, or -ENOMEM.
  */
 int hf_backends_apply(struct hf_backends *backends, const struct hf_plan *plan, struct hf_ms now);
 
@@ -100,7 +111,7 @@ int hf_backends_apply(struct hf_backends *backends, const struct hf_plan *plan, 
 void hf_backends_set_may_lack_pins(struct hf_backends *backends, bool may_lack_pins);
 /* Sets the flags of the backend's lbhost. */
 void hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_lbhost_flags host);
-/* Records that the backend's lbhost understands queries. */
+/* Records that the backend's lbhost can be asked whether it has a given connection. */
 void hf_backends_set_accepts_queries(struct hf_backends *backends, uint16_t id);
 
 /* Returns the id of the backend with this identity, or HF_NO_BACKEND. */
@@ -112,13 +123,13 @@ uint16_t hf_backends_id(const struct hf_backends *backends, uint64_t identity);
 uint16_t hf_backends_find_by_address(const struct hf_backends *backends,
 				     const struct hf_address *address,
 				     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
-/* Like hf_backends_find_by_address(), but prefers the id that the address has in the pool of the
- * backend `member`. */
+/* Like hf_backends_find_by_address(), but prefers the kind of tunnel that the pool of the backend
+ * `member_id` uses. */
 uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t member_id,
 				     const struct hf_address *address, uint16_t gue_port);
 
-/* Returns the id of a backend, or HF_NO_BACKEND. `name` is the 32-bit form of its identity that
- * replicated pins carry. */
+/* Returns the id of a backend, or HF_NO_BACKEND. `short_identity` is the 32-bit form of its
+ * identity, which pins carry when they are replicated to other nodes. */
 uint16_t hf_backends_find_by_short_identity(const struct hf_backends *backends,
 					    uint32_t short_identity);
 

@@ -18,9 +18,14 @@ struct hf_choices {
 	} by_pool[];
 };
 
-/* Returns the factor by which all weights are multiplied. A half-open backend, which is being tried
- * again, gets a tenth of its weight, but weights can't go below 1. So while such a backend has a
- * small weight, the others' weights are scaled up instead. */
+/*
+ * Returns the factor by which all weights are multiplied.
+ *
+ * A half-open backend is one that is down, but gets a small share of connections as a test. It
+ * should get a tenth of its `full_weight`, but weights are integers. So if that tenth would be
+ * below 1, the other weights are multiplied by ten instead, unless one of them would exceed the
+ * maximum.
+ */
 static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 {
 	uint32_t scale = 1;
@@ -35,11 +40,15 @@ static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 	return scale;
 }
 
+/* Returns the weight to use in the Maglev table. With a scale, a half-open backend's tenth,
+ * multiplied by ten, is its full weight. */
 static uint32_t scale_weight(const struct hf_usable *u, uint32_t scale)
 {
 	return u->is_half_open && u->weight && scale > 1 ? u->full_weight : u->weight * scale;
 }
 
+/* Fills members[] with each slot's backend, as its position in the pool plus 1; 0 means none.
+ * Returns 0 or -ENOMEM. */
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 {
 	struct hf_maglev_member *candidates = calloc(pool->backend_count + 1, sizeof(*candidates));
@@ -66,6 +75,7 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 	return err;
 }
 
+/* Returns the cache key: a hash of everything that the pool's Maglev table depends on. */
 uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 {
 	uint8_t hash[crypto_generichash_BYTES_MIN];

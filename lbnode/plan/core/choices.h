@@ -16,8 +16,8 @@
  * on; 0 for none. Returns 0 or -ENOMEM. */
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool);
 
-/* Returns a hash of everything that the choices depend on. Pools with equal keys have equal
- * choices. */
+/* Returns a cache key: a hash of everything that the choices depend on. Pools with equal keys have
+ * equal choices. */
 uint64_t hf_choices_key(const struct hf_plan_pool *pool);
 
 /* A cache of choices that were computed in advance, by their key. */

@@ -1,7 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the data plane's table of the other nodes. For each shard (a part of the flow hash space)
- * it lists the candidates: the nodes to query about an unknown flow, mainly the shard's owners,
- * which store replicas of its flow table entries. cluster.h explains their order. No I/O. */
+/*
+ * Builds the data plane's table of the other nodes (its **peers**) from the gossip daemon's report
+ * of the cluster's **members**. No I/O.
+ *
+ * Flows are divided into **shards** by their hash. A shard's **owners** store replicas of its flow
+ * table entries; after a change, so do its previous owners for a while. For each shard the table
+ * lists the **candidates**: the nodes to which the data plane forwards a packet whose flow it does
+ * not know.
+ *
+ * Member i of the report is peer i + 1 of the table, so that 0 means none. A member is `ready`
+ * unless it is suspected to be dead, and `gone` if it is dead or has left.
+ */
 #include "lbnode/plan/core/cluster.h"
 
 #include <errno.h>
@@ -20,6 +29,8 @@ static int find_self(const struct hf_cluster_report *report)
 	return -ENOENT;
 }
 
+/* Adds the peer to the hash table by which the data plane recognizes other nodes' addresses.
+ * Returns false if its probe chain is full. */
 static bool index_address(struct hf_cluster *c, uint16_t peer)
 {
 	uint32_t at = hf_peer_hash(c->peer[peer].address);
@@ -57,10 +68,11 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 /* State for building one shard's list of nodes to query. */
 struct candidate_list {
 	const struct hf_cluster_report *report;
-	/* Index in the report of each old peer; NO_MEMBER: it has left. */
+	/* For each peer of the old table, its index in the report; NO_MEMBER: it has left. */
 	const uint16_t *member_by_old_peer;
 	struct hf_shard *shard;
 	uint32_t count;
+	/* This node's index in the report. */
 	uint32_t self;
 };
 
@@ -74,6 +86,8 @@ static void add_candidate(struct candidate_list *list, uint16_t member)
 	list->shard->candidate[list->count++] = member + 1;
 }
 
+/* Adds those owners that are not gone, and whose `ready` flag has this value. `owners` can be
+ * NULL. */
 static void add_owners(struct candidate_list *list, const uint16_t *owners, bool ready)
 {
 	for (uint32_t i = 0; owners && i < list->report->replicas; i++)
@@ -91,7 +105,8 @@ static bool contains_member(const uint16_t *owners, uint32_t count, uint32_t mem
 	return false;
 }
 
-/* If all owners are gone, adds those that fell silent a moment ago. */
+/* If all owners are gone, adds those that fell silent only a moment ago, since they may just be
+ * late. */
 static void add_recently_lost(struct candidate_list *list, const uint16_t *owners)
 {
 	const struct hf_cluster_report *report = list->report;
@@ -104,6 +119,7 @@ static void add_recently_lost(struct candidate_list *list, const uint16_t *owner
 			add_candidate(list, owners[i]);
 }
 
+/* Fills unused places with the old table's candidates, whose data planes may still know flows. */
 static void add_old_candidates(struct candidate_list *list, const struct hf_shard *old)
 {
 	for (uint32_t i = 0; i < HF_CANDIDATES_MAX; i++) {
@@ -123,6 +139,8 @@ static void fill_shard(struct candidate_list list, uint32_t shard_index, const s
 					: NULL;
 	bool is_owner = contains_member(current, report->replicas, list.self);
 
+	/* Ready nodes come before suspect ones. An owner tries the previous owners first, because
+	 * the other current owners probably know no more than it does. */
 	for (int ready = 1; ready >= 0; ready--) {
 		add_owners(&list, is_owner ? previous : current, ready);
 		add_owners(&list, is_owner ? current : previous, ready);
@@ -172,6 +190,8 @@ int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *repor
 	return 0;
 }
 
+/* Returns whether any candidate's gossip daemon has never had a connection to its lbnode, which
+ * shows in a configuration digest of 0. Such a node may know flows that were never replicated. */
 bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *c,
 					    const struct hf_cluster_report *report)
 {
@@ -202,6 +222,7 @@ void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_sha
 			hf_shard_set_add(owned, i / report->replicas);
 }
 
+/* Finds the shards whose first owner is another node. */
 void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
 				   struct hf_shard_set *shards)
 {
@@ -213,6 +234,8 @@ void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
 			hf_shard_set_add(shards, i / report->replicas);
 }
 
+/* Returns a hash that changes when a node joins or leaves, or the owners change (which raises the
+ * epoch). */
 uint64_t hf_cluster_digest(const struct hf_cluster_report *report)
 {
 	uint64_t digest = report->epoch;

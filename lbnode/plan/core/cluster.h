@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Builds the data plane's table of the other nodes (struct hf_cluster) from syncd's report. Flows
- * are divided into **shards** by their hash, and a shard's **owners** store replicas of its flow
- * table entries. The table says which nodes to query about an unknown flow, and from which nodes to
- * accept such packets. No I/O.
+ * Builds the data plane's table of the other nodes (struct hf_cluster) from the report of syncd,
+ * the gossip daemon. No I/O.
  *
- * A node that does not own a shard queries its owners, then its previous owners. An owner would
- * know the flow itself, so it queries the previous owners first, which may know more, and then the
- * other owners. Nodes that are suspected to be dead come last. Unused places are filled with nodes
- * from the old table: their data planes may know more than a syncd that has just started.
+ * Flows are divided into **shards** by their hash. A shard's **owners** are the nodes that store
+ * replicas of its flow table entries. When the owners change, the **previous owners** keep their
+ * replicas until they have handed them over. A node that gets a packet of a flow that it does not
+ * know **queries** other nodes by forwarding the packet to them. For each shard, the table lists
+ * whom to query, in this order:
  *
- * If all owners of a shard are gone, nodes that fell silent a moment ago are queried as well: they
- * may only have been late.
+ * 1. The owners, and then the previous owners. If this node is an owner itself, the previous owners
+ *    come first: the other owners probably know no more than this node does.
+ * 2. Those of both groups that are suspected to be dead.
+ * 3. If all owners are gone, those that fell silent only a moment ago, since they may just be late.
+ * 4. The nodes from the old table, whose data planes may know flows that a freshly started syncd
+ *    does not.
  */
 #ifndef HF_LBNODE_CLUSTER_H
 #define HF_LBNODE_CLUSTER_H
@@ -23,6 +26,7 @@
 #include "lib/cluster/record.h"
 #include "lib/net/address.h"
 
+/* A node of the cluster. */
 struct hf_cluster_member {
 	uint64_t id;
 	struct hf_address address;
@@ -31,7 +35,7 @@ struct hf_cluster_member {
 	bool is_recently_lost; /* gone a moment ago, without announcing that it leaves */
 	bool can_announce;     /* the node serves, and a router receives VIP routes from it */
 	uint32_t weight;
-	/* Digest of its configuration; 0: no lbnode has reported to its syncd yet. */
+	/* Hash of the node's configuration; 0: no lbnode has connected to the node's syncd yet. */
 	uint64_t config_digest;
 	/* Bitmap of the VIPs that it can't announce (lib/cluster/speakers.h). */
 	uint64_t missing_vips;
@@ -40,23 +44,27 @@ struct hf_cluster_member {
 /* syncd's report of the nodes and the shards' owners. An owner is an index into `member`; an index
  * beyond member_count means none. */
 struct hf_cluster_report {
+	/* This node's id. */
 	uint64_t self;
+	/* Rises when the set of owners changes. */
 	uint32_t epoch;
 	struct hf_cluster_member member[HF_MAX_PEERS];
 	uint32_t member_count;
 	uint32_t replicas; /* owners per shard, in each of the two arrays */
-	/* previous_owners is NULL once they have handed over. */
+	/* Each has `replicas` elements for each shard. previous_owners is NULL once the previous
+	 * owners have handed over their replicas. */
 	const uint16_t *owners, *previous_owners;
 };
 
-/* Fills the table, except for keys and next hops. `old` is the previous table, or all 0. Returns 0,
- * -ENOENT if this node is not among the members, or -ENOSPC if the table's address index
- * overflows. */
+/* Fills the table, except for its secret keys and the nodes' next hops. `old` is the previous
+ * table, or all 0. Returns 0, -ENOENT if this node is not among the members, or -ENOSPC if the
+ * table's address index overflows. */
 int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_report *report,
 		     const struct hf_cluster *old);
 
-/* Returns whether the table, built from `report`, queries a node whose syncd has had no lbnode
- * since it started. That node's data plane may know flows that were never replicated. */
+/* Returns whether the table, built from `report`, queries a node whose syncd has had no connection
+ * to lbnode since it started. Only lbnode exports flows for replication, so that node's data plane
+ * may know flows that no owner has. */
 bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *cluster,
 					    const struct hf_cluster_report *report);
 

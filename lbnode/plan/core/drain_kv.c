@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Encodes and decodes the entries of the gossiped KV store that describe a draining backend or
- * service. The body is a protobuf message (proto/drain.proto). */
+/*
+ * Encodes and decodes the entries of the gossiped key-value store by which nodes tell each other of
+ * draining services and backends. The body is a protobuf message (proto/drain.proto).
+ *
+ * An entry with `still_serves` is about a backend that still serves on the publishing node. Nodes
+ * whose pool lacks that backend treat it as draining. Only such entries list the pool's services.
+ */
 #include "lbnode/plan/core/drain_kv.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
@@ -14,8 +19,9 @@ static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
 			     hf_get_word_pair(s->address + 2));
 }
 
-/* The key also covers the pool's services, so nodes on which a pool has different services publish
- * separate entries. */
+/* Builds the entry's key: one byte for the kind of entry, and a hash of what drains. The hash also
+ * covers the pool's services, so nodes on which a pool has different services publish separate
+ * entries. */
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
@@ -70,7 +76,8 @@ size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_KV_BODY_MAX])
 		backend.is_down = d->is_down;
 		message.what_case = d->still_serves ? HOLDFAST__DRAIN_NOTICE__WHAT_SERVING
 						    : HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
-		/* `backend` shares a union with `serving`, so this sets both. */
+		/* `backend` and `serving` are in one union and have the same type, so this
+		 * assignment is right for both cases. */
 		message.backend = &backend;
 	}
 	for (uint32_t i = 0; i < d->services.count; i++) {
@@ -82,6 +89,7 @@ size_t hf_drain_encode(const struct hf_drain *d, uint8_t body[HF_KV_BODY_MAX])
 	return holdfast__drain_notice__pack(&message, body);
 }
 
+/* Returns false if the message has invalid values, as do the other decoding functions. */
 static bool decode_draining_service(const Holdfast__DrainingService *from, ProtobufCBinaryData vip,
 				    struct hf_service *to)
 {

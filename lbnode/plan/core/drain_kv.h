@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Entries of the gossiped KV store about backends and services that drain. These may have left the
- * configuration, so a node that joins can learn of them only from its peers. No I/O.
+ * Entries of the gossiped key-value (KV) store about backends and services that drain. Such a
+ * backend or service may have left the configuration, so a node that joins the cluster can learn of
+ * it only from the other nodes. No I/O.
  *
- * The key is HF_KV_DRAIN and a hash of what drains. The body is a DrainNotice of
- * proto/drain.proto, or empty if the drain has ended early. The entry expires when the drain ends.
+ * The key is HF_KV_DRAIN and a hash of what drains. The body is a DrainNotice of proto/drain.proto,
+ * or empty if the drain has ended early. The entry expires when the drain ends.
  */
 #ifndef HF_LBNODE_PLAN_DRAIN_KV_H
 #define HF_LBNODE_PLAN_DRAIN_KV_H
@@ -21,17 +22,23 @@ struct hf_pool_services {
 	struct hf_service all[HF_DRAIN_SERVICES_MAX];
 };
 
+/* The contents of one entry: a draining service, a draining backend, or a backend that still
+ * serves. */
 struct hf_drain {
-	uint64_t pool_hash; /* the pool's name hash, which identifies it on all nodes */
+	uint64_t pool_hash; /* hash that identifies the pool on all nodes */
 	bool is_service;
-	/* The backend serves on some nodes, and drains only on those that lack it. */
+	/* The backend still serves on the node that published the entry. Nodes whose pool lacks the
+	 * backend treat it as draining, so that its connections continue there, too. */
 	bool still_serves;
-	/* With still_serves: the backend is down; nodes that lack it don't check it. */
+	/* With still_serves: the backend fails its health checks. Nodes whose pool lacks the
+	 * backend don't check it themselves. */
 	bool is_down;
-	struct hf_service service; /* if is_service; lacks its id, pool and table size */
-	/* Unless is_service; has only address, encapsulation, port and identity. */
+	/* Valid if is_service; its id, pool and table size are not set. */
+	struct hf_service service;
+	/* Valid unless is_service. Only address, encapsulation, port and identity are set. */
 	struct hf_backend backend;
-	/* With still_serves: the services of the backend's pool. */
+	/* With still_serves: the services of the backend's pool, since other nodes may map them to
+	 * another pool. */
 	struct hf_pool_services services;
 };
 

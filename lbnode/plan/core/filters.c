@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the data plane's table for the services' allow and deny lists of clients. The table starts
- * with one cell per service id, which points to runs of cells further on. Each cell of a run is one
- * range of addresses. No I/O. */
+/*
+ * Builds the data plane's table for the services' allow and deny lists of clients. No I/O.
+ *
+ * The table is an array of cells. The first HF_MAX_SERVICES are indexed by service id, and point to
+ * **runs** of cells further on. Each cell of a run is one range of addresses, and the data plane
+ * does a binary search in the run. A service's allow rule and its deny rule have two lists each:
+ * list[0] is inline in the configuration, and list[1] comes from a file. ids[i] is the id of the
+ * configuration's i-th service.
+ */
 #include "lbnode/plan/core/filters.h"
 
 #include <string.h>
@@ -14,6 +20,7 @@ struct filter_builder {
 	union hf_filter_cell *cells;
 	uint32_t used;
 	const struct hf_config *config;
+	/* Index of each file's first cell. Services that use the same file share its cells. */
 	uint32_t file_offset[HF_CLIENT_FILES_MAX];
 };
 
@@ -29,6 +36,7 @@ static uint64_t mix_rule(uint64_t key, const struct hf_client_rule *rule)
 	return key;
 }
 
+/* Returns a hash that changes when the table does. It is 0 only if no service has a list. */
 uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids)
 {
 	uint64_t key = 0;
@@ -61,6 +69,8 @@ static uint32_t add_client_list(struct filter_builder *b, const struct hf_client
 		const uint32_t length = e->prefix.length;
 
 		cell->first = cell->last = hf_filter_key_of(e->prefix.address.word);
+		/* The range's last address is the prefix with all host bits set, in a 128-bit
+		 * number of two halves. */
 		if (length < 64)
 			cell->last.high |= UINT64_MAX >> length;
 		if (length < 128)
@@ -69,6 +79,8 @@ static uint32_t add_client_list(struct filter_builder *b, const struct hf_client
 	return b->used - list->count;
 }
 
+/* Returns the run with the list's ranges of this address family; a list has its IPv4 ranges first.
+ * An inline list is appended here, while a file's cells exist already. */
 static struct hf_filter_list build_run(struct filter_builder *b, const struct hf_client_list *list,
 				       uint32_t family)
 {
@@ -102,8 +114,8 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 	}
 }
 
-/* Packets read the flags concurrently, so they are built in a copy: a flag that stays set is never
- * cleared in between. */
+/* The data plane reads has_filter[] concurrently, so the flags are built in a copy. Clearing and
+ * then setting them in place would let packets pass unfiltered for a moment. */
 void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
 			  const uint16_t *ids)
 {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the command-line options of the lbhost agent that a node runs for its own backend: one
- * line for each VIP that this backend serves. */
+/* Builds the command-line options for lbhost, the backend agent, on a load balancer node that is
+ * also a backend. There is one line for each VIP that this backend serves, such as
+ * "--vip=192.0.2.100 --port=192.0.2.100:80=8080/tcp". */
 #include "lbnode/plan/core/host_options.h"
 
 #include <netinet/in.h>
@@ -8,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* If the backend listens on another `port` than the service, writes the option that makes lbhost
+ * translate it. That is possible only for a TCP or UDP service with one address and one port. */
 static void write_port_option(FILE *out, const struct hf_config_service *s, uint32_t port)
 {
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT];
@@ -23,6 +26,7 @@ char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_ow
 			    const void *context)
 {
 	const struct hf_config *c = plan->config;
+	/* For each pool, the member that is this machine, or NULL. */
 	const struct hf_usable *own[HF_CONFIG_POOLS_MAX];
 	bool is_written[HF_CONFIG_SERVICES_MAX] = { false };
 	char *options = NULL, text[HF_ADDRESS_TEXT];
@@ -39,6 +43,7 @@ char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_ow
 		if (is_written[i] || !own[c->services[i].pool])
 			continue;
 		fprintf(out, "--vip=%s", hf_vips_format(&c->services[i].vips, text));
+		/* Put all services of this VIP on the same line. */
 		for (const struct hf_config_service *s = &c->services[i];
 		     s < c->services + c->service_count; s++) {
 			if (!own[s->pool] || !hf_prefix_equal(&s->vips, &c->services[i].vips))
@@ -54,6 +59,7 @@ char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_ow
 	return options;
 }
 
+/* Applies `test` to the VIP at the start of the line. A line that can't be parsed passes. */
 static bool vip_passes_test(const char *line, hf_vip_predicate test, void *context)
 {
 	struct hf_prefix vips;
@@ -63,6 +69,8 @@ static bool vip_passes_test(const char *line, hf_vip_predicate test, void *conte
 	       test(context, &vips);
 }
 
+/* Returns `wanted`, plus the lines of `old_options` for removed VIPs whose connections may still
+ * drain. The caller frees the result. */
 char *hf_host_options_add_draining(const char *wanted, const char *old_options,
 				   hf_vip_predicate may_drain, void *context)
 {
@@ -71,6 +79,7 @@ char *hf_host_options_add_draining(const char *wanted, const char *old_options,
 	if (!options)
 		return NULL;
 	end = stpcpy(options, wanted);
+	/* Search `wanted` for the line's first word, "--vip=ADDRESS", with the space after it. */
 	for (const char *next; (next = strchr(old_options, '\n')); old_options = next + 1)
 		if (!memmem(wanted, strlen(wanted), old_options, strcspn(old_options, " \n") + 1) &&
 		    vip_passes_test(old_options, may_drain, context))

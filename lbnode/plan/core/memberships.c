@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Tracks each backend's state in each pool that it is or was in. The set is rebuilt from each plan.
- * Backends that a pool has lost are carried over as draining (HF_IN_POOL_DRAINING), and are
- * remembered for a while after that (HF_IN_POOL_REMOVED). No I/O. */
+/*
+ * Tracks **memberships**: each backend's state in each pool that it is or was in. all[] has them
+ * from index 1 on, in one linked list for each backend, which starts at first[backend]. No I/O.
+ *
+ * The set is rebuilt from each **plan**, the snapshot of the pools' current backends (struct
+ * hf_usable). Backends that a pool has lost are carried over as draining (HF_IN_POOL_DRAINING), and
+ * are remembered for a while after that (HF_IN_POOL_REMOVED). They are carried over into the pool's
+ * **successors**: the pools that now have its services, which normally is just the pool itself.
+ */
 #include "lbnode/plan/core/memberships.h"
 
 #include <errno.h>
@@ -55,6 +61,8 @@ int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *mem
 	return 0;
 }
 
+/* Starts or extends the drain of a backend that another node still uses, but that this node's plan
+ * lacks. Returns whether anything besides the drain's end has changed. */
 bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membership *drain)
 {
 	struct hf_membership *member =
@@ -66,8 +74,9 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
 	if (!member)
 		return !hf_memberships_add(m, drain);
-	/* If two KV entries disagree, the first one wins. Otherwise each pass over the store would
-	 * count as a change. */
+	/* The same `until` means that another node's report has already extended this drain in this
+	 * round. The first report wins; otherwise two reports that disagree would count as a change
+	 * in every round. */
 	if (!is_new && member->until.ms == drain->until.ms)
 		return false;
 	has_changed = is_new || member->is_down_elsewhere != drain->is_down_elsewhere;
@@ -79,6 +88,8 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	return has_changed;
 }
 
+/* Clears `is_down_elsewhere` for the backends that no node reports any more, whose drains were
+ * therefore not extended to `until`. Returns how many it has cleared. */
 uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_ms until)
 {
 	uint32_t count = 0;
@@ -98,6 +109,8 @@ uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_m
 	return count;
 }
 
+/* Derives a membership's state from the backend's state in the plan. `is_reset` means that the
+ * backend's connections are being reset, so it gets no drain. */
 static struct hf_membership membership_of(const struct hf_usable *usable, struct hf_ms now)
 {
 	struct hf_membership m = { .member_state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
@@ -129,7 +142,7 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 
 		membership.pool = pool_id;
 		membership.backend = hf_backends_id(backends, u->member.identity);
-		/* A backend without an id has finished draining. */
+		/* Skip a backend that has no id any more, because it has finished draining. */
 		if (membership.backend != HF_NO_BACKEND)
 			err = hf_memberships_add(m, &membership);
 	}
@@ -145,6 +158,7 @@ static int carry_over_membership(struct hf_memberships *m, const struct hf_membe
 
 	copy.pool = successor;
 	copy.is_in_plan = false;
+	/* A Kubernetes worker that has left the pool no longer answers UDP for its services. */
 	copy.has_no_server |= is_kubernetes_worker;
 	if (hf_membership_is_in_use(&copy)) {
 		copy.member_state = HF_IN_POOL_DRAINING;
@@ -163,8 +177,9 @@ static bool is_remembered(const struct hf_membership *member, const struct hf_ba
 		now.ms < member->until.ms + RETENTION_MS);
 }
 
-/* A machine in a pool. A pool has each address once, but may still drain it under a previous
- * tunnel. */
+/* A machine in a pool. A backend id stands for an address and a kind of tunnel. So after a pool has
+ * changed its tunnel, one machine has two ids there: the current one, and an old one that
+ * drains. */
 struct server {
 	uint32_t pool;
 	struct hf_address address;
@@ -175,7 +190,8 @@ static int compare_servers(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct server));
 }
 
-/* Lists the servers whose flows must end at once, sorted. Returns their number. */
+/* Lists the machines whose flows must end at once, because they are reset or disabled. Sorts the
+ * list, and returns its length. */
 static uint32_t list_terminated_servers(struct server *servers, const struct hf_plan *plan,
 					const uint16_t *pool_ids)
 {
@@ -193,9 +209,9 @@ static uint32_t list_terminated_servers(struct server *servers, const struct hf_
 	return count;
 }
 
-/* Ends the drains of old tunnels to servers that are reset or disabled. The data plane's search for
- * a connection also tries draining backends, so it would still find such a server's connections
- * through any tunnel that led there recently. */
+/* Ends the drains of the old backend ids of machines that are reset or disabled. When the data
+ * plane looks for the backend that has an unknown connection, it also tries draining backends. So
+ * it would otherwise still reach such a machine through its old tunnel. */
 static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 			   const uint16_t *pool_ids, const struct hf_backends *backends,
 			   struct hf_ms now)
@@ -225,7 +241,8 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 	return 0;
 }
 
-/* Lets UDP flows leave the pool's removed backends whose servers have stopped. */
+/* Marks the pool's removed backends whose server process has stopped, so that their UDP flows move
+ * away. Removed backends follow the first `backend_count` in the plan. */
 static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *pool,
 			 uint16_t pool_id, const struct hf_backends *backends)
 {
@@ -257,6 +274,8 @@ static void mark_new_members(struct hf_memberships *m, const struct hf_membershi
 	}
 }
 
+/* Rebuilds the memberships from a plan, whose pools have the ids pool_ids[]. successors[] is sorted
+ * by pool. Returns 0, or -ENOMEM with nothing changed. */
 int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
 			 const struct hf_pool_successor *successors, uint32_t successor_count,
@@ -273,6 +292,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		first_successor[i] = successor_count;
 	for (uint32_t j = successor_count; j-- > 0;)
 		first_successor[successors[j].pool] = j;
+	/* Carry each old membership over into all successors of its pool. */
 	for (uint32_t i = 1; i <= m->count && !err; i++)
 		if (is_remembered(&m->all[i], backends, now))
 			for (uint32_t j = first_successor[m->all[i].pool];
@@ -312,6 +332,8 @@ void hf_memberships_remove_backend(struct hf_memberships *m, uint16_t backend)
 	m->first[backend] = 0;
 }
 
+/* Returns whether the backend's state in any of its pools differs from `best`, the best of these
+ * states. */
 bool hf_memberships_differ(const struct hf_memberships *m, uint16_t backend,
 			   enum hf_pool_member_state best)
 {

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The pools that each backend is or was in, and its state in each. Members of two pools may have
- * the same tunnel endpoint, and so the same backend id. A backend's state in one pool does not
- * affect the other: if it is down, drained or removed in one, it keeps serving the other.
+ * A **membership** is the state of one backend in one pool that it is or was in. No I/O.
  *
- * A flow knows only its service, and so the pool that the service has now. If a service gets
- * another pool, the backends of its old pool are therefore added to the new pool as draining
- * (struct hf_pool_successor). So a pool may drain one of its own servers under another tunnel. That
- * drain ends if the server's connections are reset, or it is disabled.
+ * A backend id stands for a tunnel endpoint, which several pools can share. The states are
+ * independent: a backend that is down, drained or removed in one pool keeps serving the others. The
+ * memberships are rebuilt from each **plan**, the snapshot of the pools' current backends. A
+ * backend that a pool has lost is DRAINING there, and then REMOVED.
  *
- * No I/O.
+ * The data plane finds a flow's pool through its service. So if a service moves to another pool,
+ * the **successor**, the old pool's backends are added to the successor as draining, and their
+ * flows continue.
  */
 #ifndef HF_LBNODE_MEMBERSHIPS_H
 #define HF_LBNODE_MEMBERSHIPS_H
@@ -24,16 +24,20 @@
 struct hf_membership {
 	uint16_t pool, backend; /* ids of the pool and of the backend */
 	enum hf_pool_member_state member_state;
-	/* When the drain ends; valid for HF_IN_POOL_DRAINING and HF_IN_POOL_REMOVED. */
+	/* When the drain ends (HF_IN_POOL_DRAINING), or when it ended (HF_IN_POOL_REMOVED). */
 	struct hf_ms until;
 	uint32_t next; /* index of the backend's next membership; 0: it has no more */
-	/* For a draining backend: nothing answers datagrams there. Its server has stopped, or it is
-	 * a Kubernetes worker that has left the pool. */
+	/* For a draining backend: no program answers UDP there, so UDP flows should move away.
+	 * Either its server process has stopped, or it is a Kubernetes worker that has left the
+	 * pool. */
 	bool has_no_server;
-	/* For a draining backend: a node that still uses it finds it down. */
+	/* For a backend that drains here, but is still in the pool on another node: that node finds
+	 * it down. */
 	bool is_down_elsewhere;
+	/* The current plan lists the backend in this pool. */
 	bool is_in_plan;
-	/* When it was added; 0: other nodes know it by now (forwarding/new_backends.c). */
+	/* When the membership was added; 0: it is old enough for other nodes to know it
+	 * (forwarding/new_backends.c). */
 	struct hf_ms new_since;
 };
 
@@ -51,8 +55,8 @@ static inline bool hf_membership_is_forgotten(const struct hf_membership *member
 	return member->member_state == HF_IN_POOL_REMOVED && !member->is_in_plan;
 }
 
-/* Returns the state to write into the data plane. At a backend that is down, only TCP connections
- * stay. */
+/* Returns the state to write into the data plane. A draining backend that no longer answers is
+ * written as HF_IN_POOL_DOWN, so that its UDP flows move away and only its TCP connections stay. */
 static inline enum hf_pool_member_state
 hf_membership_dataplane_state(const struct hf_membership *member)
 {
@@ -62,7 +66,8 @@ hf_membership_dataplane_state(const struct hf_membership *member)
 	return member->member_state;
 }
 
-/* All memberships, linked by backend. Zero-initialize it; the owner frees `all`. */
+/* All memberships, in one linked list for each backend. Zero-initialize it; the caller frees
+ * `all`. */
 struct hf_memberships {
 	struct hf_membership *all; /* index 0 is unused */
 	uint32_t count, capacity;
@@ -71,7 +76,8 @@ struct hf_memberships {
 	uint32_t first[HF_MAX_BACKENDS]; /* by backend id: index of its first membership; 0: none */
 };
 
-/* The flows of `pool` now belong to `successor`, which may be the same pool. */
+/* Says that flows of the pool with the id `pool` now belong to the pool `successor`. A pool that
+ * keeps its services is its own successor. */
 struct hf_pool_successor {
 	uint16_t pool, successor;
 };
@@ -87,17 +93,18 @@ int hf_memberships_apply(struct hf_memberships *memberships, const struct hf_pla
 			 const struct hf_pool_successor *successors, uint32_t successor_count,
 			 struct hf_ms now);
 
-/* Adds a membership unless it exists, such as one that a previous lbnode had. The next plan is
- * compared with it. Returns 0 or -ENOMEM. */
+/* Adds a membership unless it exists. This also restores the memberships of a previous lbnode
+ * process, so that backends that the next plan lacks will drain. Returns 0 or -ENOMEM. */
 int hf_memberships_add(struct hf_memberships *memberships, const struct hf_membership *membership);
 
-/* Starts or extends the drain of a backend that the plan lacks. Returns whether anything besides
- * the drain's end has changed. */
+/* Starts or extends the drain of a backend that other nodes still use, but that this node's plan
+ * lacks. Returns whether anything besides the drain's end has changed. */
 bool hf_memberships_extend_drain(struct hf_memberships *memberships,
 				 const struct hf_membership *drain);
 
-/* Clears `is_down_elsewhere`, except for drains that were just extended to `until`: no node checks
- * the other backends any more. Returns how many it has cleared. */
+/* Clears stale `is_down_elsewhere` flags. Call it after extending, to `until`, the drains of all
+ * backends that other nodes still report. The remaining backends are no longer checked by any node.
+ * Returns how many flags it has cleared. */
 uint32_t hf_memberships_expire_remote_down(struct hf_memberships *memberships, struct hf_ms until);
 
 /* Ends the drains whose time is up. Returns whether there were any. */
@@ -122,7 +129,8 @@ static inline bool hf_memberships_has_several(const struct hf_memberships *m, ui
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *memberships,
 						uint16_t pool, uint16_t backend);
 
-/* Returns whether the backend's state in any of its pools differs from `best`. */
+/* Returns whether the backend's state in any of its pools differs from `best`, the best of these
+ * states. */
 bool hf_memberships_differ(const struct hf_memberships *memberships, uint16_t backend,
 			   enum hf_pool_member_state best);
 

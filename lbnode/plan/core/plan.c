@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds a plan: a snapshot of all pools' backends with their current states and weights. Also
- * computes its digests, the hashes by which nodes compare their tables. No I/O. */
+/* Builds a plan: a snapshot of all pools' backends (their "members"), each a struct hf_usable with
+ * its current state and weight. Also computes the plan's digests, the hashes by which nodes compare
+ * their tables. No I/O. */
 #include "lbnode/plan/core/plan.h"
 
 #include <netinet/in.h>
@@ -8,6 +9,8 @@
 
 #include "lib/config/digest.h"
 
+/* Computes the states and weights of pool `i`. Without `health`, all members serve with their
+ * configured weights. Returns false if out of memory. */
 static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *members, uint32_t i,
 			   struct hf_health *health, struct hf_ms now)
 {
@@ -24,6 +27,7 @@ static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *me
 	pool->state =
 		health ? hf_health_compute_weights(health, members, i, pool->backends, now)
 		       : hf_usable_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);
+	/* Removed backends, which only keep their flows, come last in the array. */
 	pool->backend_count = hf_usable_count_in_pool(pool->backends, total);
 	pool->removed_count = total - pool->backend_count;
 	return true;
@@ -55,8 +59,9 @@ static bool is_wildcard(const struct hf_config_service *s)
 	       (s->protocol != IPPROTO_TCP && s->protocol != IPPROTO_UDP);
 }
 
-/* Computes each pool's digest. The flows of a wildcard service depend on all other services, so
- * these count for its pool, too. */
+/* Computes each pool's digest from its backends and its services. Which flows a wildcard service
+ * gets depends on all other services, so its pool's digest covers those, too. Hashes are added up,
+ * so that the order of the services does not matter. */
 static void compute_pool_digests(struct hf_plan *plan)
 {
 	const struct hf_config *config = plan->config;
@@ -124,6 +129,7 @@ void hf_plan_delete(struct hf_plan *plan)
 	free(plan);
 }
 
+/* Counts the removed backends that serve again because the pool has no other usable one. */
 uint32_t hf_plan_count_fallbacks(const struct hf_plan_pool *pool)
 {
 	uint32_t count = 0;
@@ -133,6 +139,7 @@ uint32_t hf_plan_count_fallbacks(const struct hf_plan_pool *pool)
 	return count;
 }
 
+/* Returns whether two plans of the same members have the same states and weights. */
 bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b)
 {
 	if (a->digest != b->digest)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The plan: the members of all pools, with the states and weights that follow from health verdicts,
- * operators' overrides and the clock. The data plane's tables are built from a plan, never from the
- * configuration alone. No I/O.
+ * The plan: a snapshot of the backends of all pools. Their states and weights follow from the
+ * cluster's health checks, from operators' overrides such as drains, and from the time, as in a
+ * slow start. The data plane's tables are built from a plan, never from the configuration alone. No
+ * I/O.
  */
 #ifndef HF_LBNODE_PLAN_H
 #define HF_LBNODE_PLAN_H
@@ -13,10 +14,15 @@
 struct hf_plan_pool {
 	const struct hf_config_pool *config;
 	enum hf_pool_state state;
+	/* Each backend with its state and weight: `backend_count` current ones, and then
+	 * `removed_count` removed ones. */
 	struct hf_usable *backends;
-	uint32_t backend_count; /* number of listed backends, and of fallbacks in use */
-	/* Number of removed backends after those, which only keep their flows. */
+	/* Backends that the configuration or service discovery lists, plus fallbacks (see
+	 * below). */
+	uint32_t backend_count;
+	/* Backends that are no longer listed, and only keep the flows that they have. */
 	uint32_t removed_count;
+	/* The state of the pool's service discovery. */
 	struct hf_source_state source;
 	uint64_t digest; /* hash of this pool and its services, for comparing nodes */
 };
@@ -30,13 +36,15 @@ struct hf_plan {
 	const struct hf_config *config;
 	struct hf_plan_pool *pools; /* one for each pool of the configuration, in its order */
 	uint64_t digest; /* a hash that is the same on all nodes whose tables are equal */
+	/* A hash of all services. */
 	uint64_t services_digest;
 };
 
 /*
- * Builds a plan from the members as they are at `now`. If `health` is NULL, all members serve with
- * their configured weights. The members' configuration must outlive the plan; the members need not.
- * The caller frees the plan with hf_plan_delete(). Returns NULL if out of memory.
+ * Builds a plan from `members`, the listed and removed backends of all pools, with their states at
+ * `now`. If `health` is NULL, all members serve with their configured weights. members->config must
+ * outlive the plan; `members` itself need not. The caller frees the plan with hf_plan_delete().
+ * Returns NULL if out of memory.
  */
 struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
 			    struct hf_ms now);
@@ -45,8 +53,8 @@ struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_heal
 				  struct hf_ms now);
 void hf_plan_delete(struct hf_plan *plan);
 
-/* Returns the number of fallbacks: removed backends that serve again
- * (lbnode/health/core/fallback.h). */
+/* Returns the number of fallbacks: removed backends that serve again because no listed one is
+ * usable (lbnode/health/core/fallback.h). */
 uint32_t hf_plan_count_fallbacks(const struct hf_plan_pool *pool);
 
 /* Returns whether two plans of the same members have the same states and weights. */

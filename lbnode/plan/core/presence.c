@@ -13,8 +13,9 @@ static enum hf_presence find_presence(const struct hf_presences *all, uint64_t i
 	return HF_PRESENCE_UNKNOWN;
 }
 
-/* syncd distinguishes a dead node from one that has left only for a short time, so a node that was
- * dead stays dead. */
+/* `gone` means dead or left; `ready` means not suspected to be dead. syncd marks a dead node as
+ * `is_recently_lost` only for a short time, after which it looks like a node that has left. So a
+ * node that was dead stays dead. */
 static enum hf_presence derive_presence(const struct hf_cluster_member *m,
 					enum hf_presence old_presence)
 {
@@ -36,6 +37,7 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_repor
 
 		if (m->id == report->self)
 			continue;
+		/* A node's first appearance is not a change, unless the node has just died. */
 		all->node[all->count++] = (struct hf_node_presence){
 			.id = m->id,
 			.address = m->address,
@@ -46,7 +48,8 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_repor
 	}
 }
 
-/* The first match wins, because syncd lists live nodes first. */
+/* Returns the presence of the node with this address. If a live node has replaced another one at
+ * the address, the first match is the live one, because syncd lists live nodes first. */
 enum hf_presence hf_presences_find(const struct hf_presences *all, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < all->count; i++)
@@ -55,6 +58,7 @@ enum hf_presence hf_presences_find(const struct hf_presences *all, const struct 
 	return HF_PRESENCE_UNKNOWN;
 }
 
+/* Returns whether there are other nodes, and each of them is suspect, dead or has left. */
 bool hf_presences_are_all_missing(const struct hf_presences *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tracks the presence of each other node (alive, suspect, dead or left) from syncd's reports. No
- * I/O. */
+/* Tracks the presence of each other node (alive, suspect, dead or left) from the reports of syncd,
+ * the gossip daemon. No I/O. */
 #ifndef HF_LBNODE_PRESENCE_H
 #define HF_LBNODE_PRESENCE_H
 

@@ -17,10 +17,15 @@ struct hf_quic_format hf_quic_format(uint8_t server_id_length, uint8_t nonce_len
 	memset(f.server_id, 0xff, server_id_length);
 	if (!key)
 		return f;
+	/* Server ID and nonce of exactly 16 bytes are one AES block. Other lengths use a Feistel
+	 * network of four passes, of which three suffice if the server ID lies within the left
+	 * half. */
 	f.passes = length == 16 ? 1 : server_id_length <= length / 2 ? 3 : 4;
+	/* A Feistel network uses AES encryption even to decrypt. */
 	hf_aes_expand_key(f.key, key, f.passes == 1 ? HF_AES_DECRYPT : HF_AES_ENCRYPT);
 	memset(left, 0xff, half);
 	memset(right, 0xff, half);
+	/* With an odd length, the two halves share the middle byte. */
 	if (length % 2) {
 		left[half - 1] = 0xf0;
 		right[0] = 0x0f;
@@ -33,6 +38,7 @@ void hf_quic_lb_decode(const struct hf_quic_format *format, struct hf_quic_id *i
 	static struct hf_aes_box encrypt, decrypt;
 	const struct hf_quic_reader reader = { &encrypt, &decrypt };
 
+	/* Fill the tables on first use; this element is not 0 afterwards. */
 	if (!encrypt.mixed[0])
 		hf_aes_init_tables(&encrypt, &decrypt);
 	hf_quic_read_server_id(&reader, format, id);

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the table that maps server IDs, which QUIC connection IDs and TCP cookies carry, to
- * backend ids, and computes the changes between two such tables. No I/O. */
+/*
+ * Builds the table that maps server IDs to backend ids, and computes the changes between two such
+ * tables. A server ID is a number in a QUIC connection ID or a TCP cookie, by which a packet names
+ * its own backend. No I/O.
+ *
+ * A table is a sorted array. Its key has the pool, the server ID, and a `length`: that of server ID
+ * and nonce for QUIC, and 0 for a cookie.
+ */
 #include "lbnode/plan/core/server_ids.h"
 
 #include <errno.h>
@@ -19,6 +25,7 @@ struct hf_quic_formats hf_quic_formats(const struct hf_config_pool *pool,
 	for (uint32_t i = 0; i < pool->quic_count; i++) {
 		const struct hf_config_quic *q = &pool->quic[i];
 
+		/* The config rotation bits at the start of a connection ID select its format. */
 		formats.format[q->rotation] = hf_quic_format(q->server_id_length, q->nonce_length,
 							     q->key_file ? keys->quic[i] : NULL);
 	}
@@ -70,8 +77,9 @@ static bool is_in_plan(const struct hf_plan *plan, const uint16_t *pool_ids, uin
 	return false;
 }
 
-/* Retains the cookie IDs of backends that have left their pool. Their flows continue, and may
- * arrive from other nodes. */
+/* Copies from `current` the cookie IDs of draining backends, unless the new table has given the ID
+ * to another backend. These backends have left their pool, but their flows continue, and can arrive
+ * at a node that knows them only by the cookie. */
 static void retain_draining_ids(struct hf_server_ids *ids, const struct hf_plan *plan,
 				const uint16_t *pool_ids, const struct hf_backends *backends,
 				const struct hf_server_ids *current)
@@ -118,6 +126,7 @@ int hf_server_ids_build(struct hf_server_ids *ids, const struct hf_plan *plan,
 			add_server_ids(ids, &plan->config->pools[i], pool_ids[i], m,
 				       hf_backends_id(backends, m->identity));
 		}
+	/* The first sort lets retain_draining_ids() search the table. */
 	sort_unique(ids);
 	retain_draining_ids(ids, plan, pool_ids, backends, current);
 	sort_unique(ids);
@@ -130,6 +139,8 @@ const struct hf_server_id_entry *hf_server_ids_find(const struct hf_server_ids *
 	return bsearch(id, ids->entry, ids->count, sizeof(*ids->entry), compare_ids);
 }
 
+/* Walks both sorted tables in step, and calls set() for each entry that was added or changed, or
+ * with a NULL backend for each that was removed. Errors of removals are ignored. */
 int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct hf_server_ids *next,
 			     int (*set)(void *context, const struct hf_server_id *id,
 					const __u32 *backend),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Builds, from a plan, the data plane's maps from server IDs to backends. A server ID comes in a
- * QUIC connection ID (bpf/search/quic_server_id.h) or in a TCP cookie (bpf/search/cookie.h). No
- * I/O. */
+/* Builds the data plane's map from server IDs to backends, for the plan (the pools' current
+ * backends). A server ID is a number by which a packet names its own backend. It comes in a QUIC
+ * connection ID (bpf/search/quic_server_id.h) or in a TCP cookie (bpf/search/cookie.h). No I/O. */
 #ifndef HF_LBNODE_SERVER_IDS_H
 #define HF_LBNODE_SERVER_IDS_H
 
@@ -18,6 +18,8 @@ struct hf_pool_keys {
 	struct hf_certificate certificate;
 };
 
+/* These two return how the data plane extracts the pool's server IDs from QUIC connection IDs, and
+ * from cookies. */
 struct hf_quic_formats hf_quic_formats(const struct hf_config_pool *pool,
 				       const struct hf_pool_keys *keys);
 
@@ -34,9 +36,9 @@ struct hf_server_ids {
 };
 
 /* Lists the server IDs of all backends of the plan. pool_ids[i] is the id of the i-th pool. If
- * discovered backends share a server ID, one of them gets it. Backends that have left the plan and
- * still drain keep the cookie IDs that they have in `current`. Returns 0 or -ENOMEM; the caller
- * frees ids->entry. */
+ * service discovery gives two backends the same server ID, only one of them gets it. `current` is
+ * the previous result; backends that have left the plan and still drain keep their cookie IDs from
+ * it. Returns 0 or -ENOMEM; the caller frees ids->entry. */
 int hf_server_ids_build(struct hf_server_ids *ids, const struct hf_plan *plan,
 			const uint16_t *pool_ids, const struct hf_backends *backends,
 			const struct hf_server_ids *current);
@@ -46,7 +48,8 @@ const struct hf_server_id_entry *hf_server_ids_find(const struct hf_server_ids *
 						    const struct hf_server_id *id);
 
 /* Calls set() for each change that turns the map's entries from `current` into `next`. `backend` is
- * NULL for an entry that is to be removed. */
+ * NULL for an entry that is to be removed. Returns 0, or the first error from adding or changing an
+ * entry. */
 int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct hf_server_ids *next,
 			     int (*set)(void *context, const struct hf_server_id *id,
 					const __u32 *backend),

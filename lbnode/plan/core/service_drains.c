@@ -10,6 +10,8 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/tables.h"
 
+/* Returns whether one service of the table, which is not draining, matches all addresses and ports
+ * of `s`. Then `s` needs no drain. `vip_bits` is the prefix length of a service's VIPs. */
 bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *s)
 {
 	const struct hf_service *next =
@@ -31,11 +33,14 @@ int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_serv
 	added += drains->count++;
 	*added = (struct hf_draining_service){ *service, until };
 	added->service.is_draining = 1;
-	/* Another service may now have the removed service's id, so its traffic is not counted. */
+	/* The id selects a service's traffic counters, and may now belong to another service. So
+	 * give the draining service an id that has no counters. */
 	added->service.id = HF_MAX_SERVICES;
 	return 0;
 }
 
+/* Keeps the drains that have not ended, starts drains for the services that `old_table` has and
+ * `next` lacks, and adds all draining services to the table `next`. */
 int hf_service_drains_update(struct hf_service_drains *drains,
 			     const struct hf_service_table *old_table,
 			     struct hf_service_table *next, struct hf_ms now,
@@ -55,6 +60,7 @@ int hf_service_drains_update(struct hf_service_drains *drains,
 	for (uint32_t i = 0; old_table && i < HF_SERVICE_CELLS && !err; i++) {
 		const struct hf_service *s = &old_table->cell[i];
 
+		/* A cell with protocol 0 is empty, or only marks an address as a VIP. */
 		if (s->protocol && !s->is_draining && !hf_service_is_covered(next, s) &&
 		    drain_timeout.ms)
 			err = hf_service_drains_add(&remaining, s, end);

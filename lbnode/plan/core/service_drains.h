@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tracks services that were removed from the configuration. They drain like removed backends: for
- * the drain timeout, their flows continue with the tables that the services last had, and new flows
- * are refused. No I/O.
+ * Tracks services that were removed from the configuration. Such a service drains until the drain
+ * timeout: its existing flows continue with the Maglev table that it last had, and new flows are
+ * refused. No I/O.
  */
 #ifndef HF_LBNODE_PLAN_SERVICE_DRAINS_H
 #define HF_LBNODE_PLAN_SERVICE_DRAINS_H
@@ -23,9 +23,9 @@ struct hf_service_drains {
 	uint32_t count;
 };
 
-/* Adds the services that are in `old_table`, which may be NULL, and not in `next`. They drain for
- * `drain_timeout`, which also shortens longer drains. Then writes all services that still drain
- * into `next`. Returns 0, or -ENOMEM with nothing changed. */
+/* Starts drains for the services that are in the old service table `old_table` (or NULL), but not
+ * in the new one, `next`. They last for `drain_timeout`, and existing drains are shortened to that.
+ * Then adds all services that still drain to `next`. Returns 0, or -ENOMEM with nothing changed. */
 int hf_service_drains_update(struct hf_service_drains *drains,
 			     const struct hf_service_table *old_table,
 			     struct hf_service_table *next, struct hf_ms now,
@@ -38,7 +38,8 @@ void hf_service_drains_end(struct hf_service_drains *drains, const struct hf_pre
 			   struct hf_ms now);
 void hf_service_drains_free(struct hf_service_drains *drains);
 
-/* Returns whether one service of the table receives everything that `service` received. */
+/* Returns whether one service of the table, which is not draining, matches all addresses and ports
+ * of `service`. */
 bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *service);
 /* Returns whether a service with the same addresses, protocol and ports drains. */
 bool hf_service_drains_has(const struct hf_service_drains *drains,

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the data plane's read-only tables from a plan: the hash table of services, the pools'
- * Maglev tables, and the backends' entries. The data plane finds a service by a series of lookups:
- * one for single addresses, and further ones for each prefix length and for draining services. No
- * I/O. */
+/*
+ * Builds the data plane's read-only tables from a plan (the pools' current backends and weights):
+ * the hash table of services, the pools' Maglev tables, and the backends' entries. No I/O.
+ *
+ * The service table uses open addressing, with probe chains of a limited length. The data plane
+ * finds a service by a series of hash lookups, each with the address masked differently: one for
+ * single addresses, and further ones for each prefix length (`vip_bits`) and for draining services.
+ * Each cell stores the number of the lookup that finds it; 0 means that the cell is empty.
+ */
 #include "lbnode/plan/core/tables.h"
 
 #include <arpa/inet.h>
@@ -16,6 +21,7 @@
 #include "lib/packet/flow_hash.h"
 #include "lib/packet/tunnel.h"
 
+/* How many hash seeds are tried, until all services fit into their probe chains. */
 #define MAX_SEEDS 1000
 
 /* Returns false if the table has no free cell for the service, or no lookup would find it. If a
@@ -33,8 +39,8 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 	return true;
 }
 
-/* Adds the lookup that finds the service, if the table lacks it. Returns false if there are too
- * many lookups. */
+/* Adds the lookup for the service's prefix length and drain state to the table's list of lookups,
+ * if it is missing. Returns false if the list is full. */
 static bool add_lookup(struct hf_service_table *table, const struct hf_service *service)
 {
 	struct hf_lookup_pass lookup = { .family = service->family,
@@ -51,11 +57,15 @@ static bool add_lookup(struct hf_service_table *table, const struct hf_service *
 	for (uint32_t word = 0; word < 4; word++)
 		lookup.mask[word] = hf_prefix_mask(lookup.vip_bits, word);
 	table->passes[i] = lookup;
+	/* Tell the data plane, at this lookup and all earlier ones, that a service that is not
+	 * draining can still be found. */
 	for (uint32_t j = 0; j <= i && !lookup.is_draining; j++)
 		table->passes[j].has_prefixes_from_here = true;
 	return true;
 }
 
+/* Sets the address's bit in a hashed bitmap, by which the data plane quickly rules out packets that
+ * are not for a VIP. */
 static void set_vip_bit(struct hf_service_table *table, struct hf_service_query address)
 {
 	const uint32_t at = hf_service_hash(table->seed, &address, 0);
@@ -63,7 +73,9 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_service_query 
 	table->has_vip[at / 64] |= 1ULL << at % 64;
 }
 
-/* Adds a cell without protocol and ports, which says that the service's addresses are VIPs. */
+/* Adds a marker cell, without protocol and ports, which says that the service's addresses are VIPs.
+ * The data plane needs it for packets without ports, such as fragments. Returns false if the cell
+ * does not fit. */
 static bool add_vip_marker(struct hf_service_table *table, const struct hf_service *service)
 {
 	const struct hf_service_query key = { hf_get_word_pair(service->address),
@@ -72,6 +84,8 @@ static bool add_vip_marker(struct hf_service_table *table, const struct hf_servi
 
 	marker.ports = marker.protocol = marker.is_draining = 0;
 	set_vip_bit(table, key);
+	/* For a prefix, also set the bit of the enclosing prefix of the shortest supported length.
+	 * One test in the data plane then covers all lengths. */
 	if (service->vip_bits < 8 * hf_address_length(service->family))
 		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
 	return add_lookup(table, &marker) && add_service(table, &marker);
@@ -101,8 +115,8 @@ static struct hf_service build_service_cell(const struct hf_config *config,
 	return cell;
 }
 
-/* Adds the service's cells. A service of all protocols has a cell for TCP, one for UDP, and one for
- * the others. */
+/* Adds the service's cells. A service for all protocols, whose protocol is HF_OTHER_PROTOCOLS, gets
+ * a cell for TCP, one for UDP, and one for the rest. Returns false if a cell does not fit. */
 static bool add_protocols(struct hf_service_table *table, struct hf_service cell, bool has_quic)
 {
 	static const uint8_t all[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
@@ -120,8 +134,9 @@ static bool add_protocols(struct hf_service_table *table, struct hf_service cell
 	return true;
 }
 
-/* Sorts the more specific services first, as lookups must find them: longer prefixes, and then,
- * within a probe chain, services with fewer ports, and those of a single protocol. */
+/* Sorts the more specific services first: longer prefixes, then fewer ports, then a single protocol
+ * before all protocols. Services are inserted in this order, because a lookup returns the first
+ * match. */
 static int compare_specificity(const void *left, const void *right)
 {
 	const struct hf_config_service *l = *(const struct hf_config_service *const *)left;
@@ -161,6 +176,7 @@ static struct hf_source_prefix build_source_match(const struct hf_prefix *prefix
 	return match;
 }
 
+/* Returns the id that the service already has, or HF_MAX_SERVICES if it has none. */
 static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config_service *s)
 {
 	uint16_t i;
@@ -171,6 +187,8 @@ static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config
 	return i;
 }
 
+/* Sets assigned[i] to the id of the i-th service, which selects its traffic counters. A service
+ * keeps its id over reloads; is_new[i] says that it had none. */
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
 			   uint16_t *assigned, bool *is_new)
 {
@@ -215,6 +233,8 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 	return done ? 0 : -ENOSPC;
 }
 
+/* Fills slots[] with backend ids. `members` is the Maglev table with positions in the pool, counted
+ * from 1; if NULL, it is computed in place in slots[]. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 			const struct hf_backends *backends, const uint16_t *members)
 {
@@ -233,6 +253,9 @@ int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 	return err;
 }
 
+/* Fills the data plane's slots from `choices`, the backend that gets each slot's new flows. A slot
+ * keeps what it knows about existing connections: its `previous` backend, and its `home`, the
+ * backend of its connections that have no flow table entry. */
 void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *old_slots,
 		   uint32_t size)
 {
@@ -260,6 +283,8 @@ static uint8_t encapsulation_of(const struct hf_backend_info *info)
 	return info->address.family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
 }
 
+/* Returns the bits of the tunnel's source address that the data plane fills from the flow hash: the
+ * prefix's host bits, at most the last 32. */
 static uint32_t entropy_mask(const struct hf_prefix *source)
 {
 	uint32_t free_bits = hf_address_length(source->address.family) * 8 - source->length;
@@ -269,8 +294,9 @@ static uint32_t entropy_mask(const struct hf_prefix *source)
 	return htonl((1U << free_bits) - 1);
 }
 
-/* Returns the checksum sum of the words that all outer IPv4 headers to the address have in common.
- * After a downgrade, the older lbnode needs it for the nodes in the cluster's table. */
+/* Returns the sum, for the header checksum, of the words that all outer IPv4 headers to this
+ * address have in common. Only older releases read it: after a downgrade, the older lbnode takes
+ * over the entries of the other nodes as they are. */
 static uint32_t partial_ip_checksum(uint32_t address)
 {
 	return htons(HF_TUNNEL_VERSION << 8) + htons(HF_IPV4_DF) + htons(HF_TUNNEL_TTL << 8) +
@@ -310,6 +336,8 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
 	return entry;
 }
 
+/* The configuration parser has its own constants for the size of the flow table, whose entries are
+ * called pins. They must agree with the data plane's. */
 _Static_assert((uint64_t)HF_BUCKET_PINS *HF_BUCKETS_MIN == HF_CONFIG_PINS_MIN &&
 		       HF_BUCKET_PINS * HF_PAGE_BUCKETS == HF_CONFIG_PINS_PER_PAGE &&
 		       sizeof(__u64) + sizeof(struct hf_export_state) == HF_CONFIG_PIN_BYTES &&

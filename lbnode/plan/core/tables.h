@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Builds the data plane's read-only tables from a plan: the service table, the pools' Maglev
- * tables, and the backends' entries. No I/O. */
+/* Builds the data plane's read-only tables from a plan (the pools' current backends and weights):
+ * the service table, the pools' Maglev tables, and the backends' entries. No I/O. */
 #ifndef HF_LBNODE_TABLES_H
 #define HF_LBNODE_TABLES_H
 
@@ -34,30 +34,33 @@ void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *c
 int hf_service_table_build(struct hf_service_table *table, const struct hf_config *config,
 			   const uint16_t *service_ids, const uint16_t *pool_ids);
 
-/* Adds a service that has left the configuration, and its VIP. Returns false if the table has no
- * free cell for it. */
+/* Adds a draining service, which has left the configuration, and marks its address as a VIP.
+ * Returns false if the table has no free cell for it. */
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service);
 
-/* Fills slots[0..table_size-1] with the ids of the pool's backends. `members` has precomputed
- * Maglev results (choices.h); if NULL, they are computed here. Returns 0 or -ENOMEM. */
+/* Fills slots[0..table_size-1] with the backend id for each slot of the pool's Maglev table.
+ * `members` is the precomputed result of hf_choose_members(); if NULL, it is computed here. Returns
+ * 0 or -ENOMEM. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 			const struct hf_backends *backends, const uint16_t *members);
 
 /*
- * Fills slots[0..size-1] from `choices`, the backend id for each slot. `old_slots` is the previous
- * table, if it had the same size, or NULL. Where the backend has changed, the old one becomes the
- * slot's `previous`.
+ * Fills the data plane's slots[0..size-1] from `choices`, the backend id for each slot. `old_slots`
+ * is the previous table, if it had the same size, or NULL; the other fields are copied from it.
+ * Where the backend has changed, the old one becomes the slot's `previous`.
  */
 void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct hf_slot *old_slots,
 		   uint32_t size);
 
 /*
- * Returns the data plane's entry for a backend. Its tunnel comes from `source`, and leaves by next
- * hop `nexthop`. Flows are spread over the source's bits beyond its prefix, the last 32 at most.
+ * Returns the data plane's entry for a backend. `nexthop` is the index of the next hop that leads
+ * to it. The tunnel's outer source address is in the prefix `source`, with up to 32 host bits taken
+ * from the flow hash.
  */
 struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
 				   const struct hf_prefix *source, uint32_t nexthop);
-/* Updates the entry's fields that may change without a new plan. */
+/* Updates the entry's fields that can change without a new plan, mainly the capabilities of the
+ * backend's agent. */
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info);
 
 /* Returns the number of buckets of a flow table for `flows` flows. */
