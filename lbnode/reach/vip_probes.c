@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The I/O for detecting blackholed VIPs (core/blackhole_detection.h). Sends probes (test packets
- * addressed to a VIP) to this node's routers, and receives those that come back. Control probes are
- * addressed to the node itself, and show whether a router passes probes at all. */
+/* The I/O for detecting blackholed VIPs (core/blackhole_detection.h). Once a second, it sends
+ * **probes** (test packets) to this node's routers. It also receives the probes of any node that
+ * routers deliver here. There are three kinds:
+ * - Routine probes are addressed to a service's VIP. Their payload has the service's index, and in
+ *   `session` a digest of all services.
+ * - Control probes are addressed to the node itself, and show whether a router passes probes at
+ *   all. Their `session` is the address family.
+ * - Manual probes are requested by `lbctl probe`, and are only stored for it. */
 #include "lbnode/reach/vip_probes.h"
 
 #include <sodium.h>
@@ -17,10 +22,11 @@
 #include "lib/base/text.h"
 #include "lib/packet/flow_hash.h"
 
-#define CONTROL_PORT	 9    /* the discard port */
-#define DEFAULT_PORT	 443  /* probed for a service that covers all ports */
-#define CONTROL_VALID_MS 2500 /* long enough for one control probe to get lost */
-/* Minimum time between two lookups, since routes may keep changing. */
+#define CONTROL_PORT 9	 /* the discard port */
+#define DEFAULT_PORT 443 /* probed for a service that covers all ports */
+/* How long a control probe's arrival counts; long enough that the next one may get lost. */
+#define CONTROL_VALID_MS 2500
+/* Minimum time between two lookups of the routers, since routes may keep changing. */
 #define ROUTER_LOOKUP_MS 5000
 
 static const struct hf_config *config_in_force(const struct hf_vip_probes *v)
@@ -48,8 +54,9 @@ static void update_routers(struct hf_vip_probes *v, uint32_t family)
 	hf_blackhole_reset_routers(&v->detector);
 }
 
-/* Returns the probes' source address. It is a tunnel source address if there is one, since routers
- * are known to accept those. */
+/* Returns the probes' source address. That is an address from the node's source prefix for tunnels
+ * if it has one, since routers are known to accept those. Of a prefix with several addresses, the
+ * second is used. */
 static struct hf_address select_source(const struct hf_config_node *node,
 				       const struct hf_route *route)
 {
@@ -60,6 +67,8 @@ static struct hf_address select_source(const struct hf_config_node *node,
 				   : route->source;
 }
 
+/* Sends a probe to the router with the index payload->router. Returns false if that router's MAC
+ * address is unknown (`router.ifindex` is 0). A control probe then has the kernel resolve it. */
 bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_destination *destination,
 			const struct hf_vip_probe *payload)
 {
@@ -129,14 +138,16 @@ static void send_service_probes(void *context, const struct hf_config_service *s
 				uint16_t index, uint32_t count)
 {
 	struct hf_vip_probes *v = context;
+	/* A range of VIPs is probed at its second address, and a range of ports at its first
+	 * port. */
 	const struct hf_probe_destination destination = {
 		hf_prefix_address(&service->vips, !hf_prefix_is_host(&service->vips)),
 		service->port ? service->port : DEFAULT_PORT, select_protocol(service)
 	};
 	const uint32_t router_count = hf_vip_probes_routers(v, destination.address.family)->count;
 
-	/* One probe is enough with ARP only. Several are needed where routers spread them over the
-	 * nodes. */
+	/* If VIPs are announced only by ARP, one node gets all of a VIP's packets, so one probe is
+	 * enough. Otherwise routers spread probes over the nodes, and several are needed. */
 	if (hf_config_has_only_arp(config_in_force(v)))
 		count = 1;
 	for (uint32_t i = 0; destination.protocol && i < count * router_count; i++)
@@ -158,6 +169,7 @@ static void on_probe_received(void *context, const struct hf_vip_probe *probe)
 		return;
 	}
 	if (probe->kind == HF_VIP_PROBE_ROUTINE) {
+		/* The service's index means nothing if the sender has other services. */
 		if (probe->session != v->detector.digest || probe->service >= v->detector.count)
 			return;
 		family = v->detector.watched[probe->service].service.vips.address.family;
@@ -170,6 +182,8 @@ static void on_probe_received(void *context, const struct hf_vip_probe *probe)
 		v->routers[family == 6].last_delivered[probe->router][probe->is_udp] = hf_now();
 }
 
+/* Whether the router has recently brought one of this node's own probes of this protocol back to
+ * it. */
 bool hf_vip_probes_router_delivers(const struct hf_probed_routers *routers, uint32_t router,
 				   uint8_t protocol)
 {
@@ -199,6 +213,9 @@ static const char *inconclusive_reason(void *context, const struct hf_config_ser
 	return NULL;
 }
 
+/* Each router normally brings a certain share of this node's probes for a service back to it
+ * (`own_share`). Returns the router that is furthest behind that share, or NULL. Sets *missed to
+ * the number of expected probes that have not come. */
 const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 						  const struct hf_watched_service *w,
 						  uint32_t *missed)
@@ -234,6 +251,8 @@ static void publish_entry(void *context, const struct hf_kv_entry *entry)
 	hf_sync_client_publish(v->deps.sync, entry);
 }
 
+/* Logs the start (`is_lost`) or the end of the outages of `count` services, of which `w` is the
+ * first. */
 static void log_outage(void *context, const struct hf_watched_service *w, uint32_t count,
 		       bool is_lost)
 {
@@ -270,6 +289,8 @@ void hf_vip_probes_tick(struct hf_vip_probes *v)
 	if (now.ms - v->last_round.ms < HF_BLACKHOLE_ROUND_MS)
 		return;
 	v->last_round = now;
+	/* Reconfigures the detector if the services may have changed. The hash of a constant packet
+	 * salts their digest, so that only nodes with the same key have the same digest. */
 	if ((generation != v->plan_generation || !v->detector.watched) &&
 	    hf_blackhole_configure(&v->detector, config_in_force(v),
 				   hf_flow_hash(&(struct hf_packet){ .family = 4 }, v->key)) == 0)

@@ -27,6 +27,7 @@ struct hf_vip_probes_deps {
 	struct hf_sync_client *sync;
 };
 
+/* This node's routers of one address family. */
 struct hf_probed_routers {
 	struct hf_route route[HF_ROUTERS_MAX];
 	/* When each router last delivered one of this node's probes back to it, for TCP and for
@@ -35,7 +36,8 @@ struct hf_probed_routers {
 	uint32_t count;
 };
 
-/* A ring of the last probes from `lbctl probe` that have reached this node. */
+/* A ring of the last probes from `lbctl probe` that have reached this node. `next`, modulo the
+ * size, is where the next one goes. */
 #define HF_MANUAL_PROBES_MAX 2048
 struct hf_manual_probes {
 	struct hf_vip_probe probe[HF_MANUAL_PROBES_MAX];
@@ -47,12 +49,13 @@ struct hf_vip_probes {
 	struct hf_blackhole_detector detector;
 	struct hf_probed_routers routers[2]; /* for IPv4 and IPv6 */
 	struct hf_manual_probes manual;
-	struct hf_sip_key key; /* the key of the flow hash, as the data plane has it */
+	/* The key of the flow hash, by which the data plane authenticates probes. */
+	struct hf_sip_key key;
 	/* A random ID by which this node recognises its own probes. */
 	uint32_t sender;
-	/* The planner's count of plans when `detector` was last configured. */
-	uint64_t plan_generation;
+	uint64_t plan_generation; /* hf_planner_generation() when `detector` was last configured */
 	bool are_routers_current; /* no route has changed since the routers were looked up */
+	/* Some live node can announce VIPs by BGP. */
 	bool has_announcer;
 	struct hf_ms last_round, last_router_lookup;
 };
@@ -65,7 +68,7 @@ void hf_vip_probes_free(struct hf_vip_probes *probes);
 void hf_vip_probes_tick(struct hf_vip_probes *probes);
 /* Call it when routes may have changed. */
 void hf_vip_probes_on_route_change(struct hf_vip_probes *probes);
-/* Call it when syncd has reported the cluster's nodes. */
+/* Updates the set of nodes. Call it when syncd, the cluster daemon, has reported its members. */
 void hf_vip_probes_set_cluster(struct hf_vip_probes *probes,
 			       const struct hf_cluster_report *cluster);
 
@@ -78,14 +81,16 @@ void hf_vip_probes_send_controls(struct hf_vip_probes *probes, uint32_t family, 
 bool hf_vip_probes_router_delivers(const struct hf_probed_routers *routers, uint32_t router,
 				   uint8_t protocol);
 
-/* Returns the router that is furthest behind its usual rate of returning the service's probes to
- * this node, and sets *missed to the shortfall. Returns NULL if no router's usual rate is known. */
+/* Routers spread probes over the nodes, so each router normally brings a certain share of this
+ * node's probes back to it. Returns the router that is furthest behind that share for the service,
+ * and sets *missed to the number of expected probes that have not come. Returns NULL if no router's
+ * share is known. */
 const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *probes,
 						  const struct hf_watched_service *watched,
 						  uint32_t *missed);
 
-/* Sends a probe to the router that the payload names. Returns false if that router's MAC address is
- * unknown. */
+/* Sends a probe to the router with the index payload->router. Returns false if that router's MAC
+ * address is unknown. */
 bool hf_vip_probes_send(struct hf_vip_probes *probes,
 			const struct hf_probe_destination *destination,
 			const struct hf_vip_probe *payload);

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Decides whether routers still deliver each service's packets to the cluster. Once a second (a
- * round), each node sends probes (test packets addressed to the services) through its routers, and
- * publishes a bitmap of the probes that it has received. A service whose probes reach no node for
- * several rounds is lost. */
+/*
+ * Decides whether routers still deliver each service's packets to the cluster. Once a second (a
+ * **round**), each node sends **probes** (test packets addressed to the services) through its
+ * routers. Any node may receive them. So each node also **reports** to the others (its peers), in
+ * the cluster's KV store, with a bitmap of the services whose probes have reached it. Bitmaps are
+ * comparable only if the nodes have the same services, which a digest ensures.
+ *
+ * A service whose probes reach no node for several rounds is **lost**, which is an outage. If its
+ * clients' packets still arrive, it is **filtered** instead: routers drop only the probes.
+ */
 #include "lbnode/reach/core/blackhole_detection.h"
 
 #include <errno.h>
@@ -12,18 +18,22 @@
 
 #include "lib/base/mix.h"
 
+/* A KV entry's key: its kind (1 byte), the node's ID (8), and the digest of the services (4). */
 #define KEY_BYTES 13
 #define ENTRY_TTL (30 * HF_STAMPS_PER_SECOND)
-/* A node that has not published for longer may be receiving probes unreported. */
+/* If a node has not reported for this long, a missing probe proves nothing, since that node may
+ * have received it. */
 #define REPORT_TIMEOUT_MS 3500
-/* Missed rounds; after just one, another node's report may merely be late. */
+/* A service is suspect after this many rounds without a probe. After just one, another node's
+ * report may merely be late. */
 #define SUSPECT_ROUNDS 2
-/* Probes to each router for a suspect service. It gets more, since routers may send some to a node
- * that has just died. */
+/* The number of probes to each router for a suspect service. It is higher than normal, since
+ * routers may send some of them to a node that has just died. */
 #define PROBES_IF_SUSPECT 8
 #define PROBES_NORMAL	  2 /* for other services; enough for a node to get one in most rounds */
-/* The maximum and minimum number of hits from which a node's share of a service's probes is
- * estimated. */
+/* Routers spread probes over the nodes. A **hit** is a round in which a probe for a service reaches
+ * this node. The node's share of hits is estimated once it has SHARE_HITS_MIN of them. Beyond
+ * SHARE_HITS_MAX, the counts are halved, so that old rounds fade. */
 #define SHARE_HITS_MAX 64
 #define SHARE_HITS_MIN 5
 
@@ -104,6 +114,7 @@ int hf_blackhole_configure(struct hf_blackhole_detector *d, const struct hf_conf
 	d->digest = digest_services(watched, d->count, salt);
 	if (d->digest == old_digest)
 		return 0;
+	/* The services have new indexes, so all bitmaps and reports so far are invalid. */
 	clear_bits(d);
 	for (uint32_t i = 0; i < d->peer_count; i++)
 		d->peer[i].last_report.ms = 0;
@@ -178,6 +189,7 @@ void hf_blackhole_handle_entry(struct hf_blackhole_detector *d, const struct hf_
 		return;
 	write_entry_key(key, kind, entry->author, d->digest);
 	peer = find_peer(d, entry->author);
+	/* Ignores unknown nodes, and nodes with another digest. */
 	if (!peer || memcmp(key, entry->key, KEY_BYTES) != 0)
 		return;
 	peer->last_report = now;
@@ -191,6 +203,7 @@ static void publish_bitmap(const struct hf_blackhole_detector *d,
 			   const uint8_t *bits, struct hf_stamp stamp)
 {
 	uint8_t key[KEY_BYTES];
+	/* The version is the time in milliseconds, so each round's entry replaces the last. */
 	const struct hf_kv_entry entry = {
 		.key = key,
 		.key_length = KEY_BYTES,
@@ -228,6 +241,7 @@ static bool have_all_nodes_reported(const struct hf_blackhole_detector *d, struc
 		if (!d->peer[i].last_report.ms ||
 		    now.ms - d->peer[i].last_report.ms > REPORT_TIMEOUT_MS)
 			return false;
+	/* This node's own ID is 0 until the cluster's nodes are known. */
 	return d->self_id;
 }
 
@@ -238,7 +252,8 @@ static void set_reach(struct hf_watched_service *w, enum hf_reach reach, const c
 	w->missed_rounds = 0;
 }
 
-/* Counts a round in which no node got a probe for the service. */
+/* Counts a round in which no node got a probe for the service. From the time that the service is
+ * suspect, it counts as filtered if clients' packets arrive, here or at another node. */
 static void count_miss(struct hf_watched_service *w, const struct hf_blackhole_callbacks *callbacks,
 		       bool is_filtered_elsewhere, struct hf_ms now)
 {
@@ -274,6 +289,7 @@ bool hf_probe_share_is_known(const struct hf_probe_share *share)
 	return share->hits >= SHARE_HITS_MIN;
 }
 
+/* Returns how many hits were expected since the last one, or 0 if the share is not known. */
 uint32_t hf_probe_share_missed(const struct hf_probe_share *share)
 {
 	return hf_probe_share_is_known(share)
@@ -299,7 +315,8 @@ static bool has_port_or_vip_range(const struct hf_config_service *service)
 
 /* What is known about a group of services: those of a VIP, or of an address family. */
 struct service_group {
-	/* Each is true if it applies to any service of the group. */
+	/* Each is true if it applies to any service of the group. `arrives`: probes currently
+	 * arrive. */
 	bool has_ever_arrived, arrives, is_filtered;
 };
 
@@ -310,13 +327,18 @@ static void add_to_group(struct service_group *group, const struct hf_watched_se
 	group->is_filtered |= w->is_filtered;
 }
 
-/* Whether a router's filter for other services of the group may cover this one too. A filter can be
- * detected only at services that have clients. */
+/* Whether the service's probes may be filtered because those of another service in the group are. A
+ * filter can be detected only at services that have clients, so for an idle service it must be
+ * inferred. It is ruled out if this service's probes used to arrive, and some in the group still
+ * do. */
 static bool may_share_filter(const struct hf_watched_service *w, const struct service_group *group)
 {
 	return group->is_filtered && !(group->arrives && w->has_ever_arrived);
 }
 
+/* Updates the state of a service for which no probe has arrived in this round. `inconclusive` is
+ * the reason why that proves nothing, or NULL. set_reach() resets `missed_rounds`, so filtered and
+ * inconclusive rounds restart the count. */
 static void evaluate_service(struct hf_watched_service *w, const char *inconclusive,
 			     const struct service_group *vip, const struct service_group *family)
 {
@@ -332,6 +354,9 @@ static void evaluate_service(struct hf_watched_service *w, const char *inconclus
 		return;
 	}
 	w->unknown_reason = "";
+	/* It is no outage if the probed port may be closed on purpose: no probe has ever arrived,
+	 * and either other ports of the VIP are open, or the probe tests just one point of a
+	 * range. */
 	w->reach = !w->has_ever_arrived &&
 				   (vip->has_ever_arrived || has_port_or_vip_range(&w->service))
 			   ? HF_REACH_NEVER
@@ -370,8 +395,8 @@ static uint32_t evaluate_vip(struct hf_blackhole_detector *d,
 	return end;
 }
 
-/* Reports the outages that have begun (`is_lost`) or ended. An outage lasts until a packet arrives,
- * even if probes are inconclusive for a while. */
+/* Reports the outages that have begun (if `is_lost`) or ended (if not). An outage ends only when a
+ * probe or a client's packet arrives, and not when probes become inconclusive. */
 static void report_outages(struct hf_blackhole_detector *d,
 			   const struct hf_blackhole_callbacks *callbacks, bool is_lost)
 {
@@ -390,8 +415,9 @@ static void report_outages(struct hf_blackhole_detector *d,
 		callbacks->report_outage(callbacks->context, first, count, is_lost);
 }
 
-/* Sends probes for the services whose probes are missing (`are_missed`), or for the others.
- * Continues where the last round had to stop, so that all services are probed eventually. */
+/* Sends probes for one class of services: with `are_missed`, those whose last probes are missing,
+ * and otherwise the rest. The number per round is limited, so it continues where the last round
+ * stopped. */
 static void probe_services(struct hf_blackhole_detector *d,
 			   const struct hf_blackhole_callbacks *callbacks, bool are_missed)
 {
@@ -415,6 +441,7 @@ static void probe_services(struct hf_blackhole_detector *d,
 	}
 }
 
+/* Evaluates the last round, publishes this node's report, and sends the next probes. */
 void hf_blackhole_run_round(struct hf_blackhole_detector *d,
 			    const struct hf_blackhole_callbacks *callbacks, struct hf_stamp stamp,
 			    struct hf_ms now)
@@ -426,15 +453,17 @@ void hf_blackhole_run_round(struct hf_blackhole_detector *d,
 		add_to_group(&families[w->service.vips.address.family == 6], w);
 	for (uint32_t i = 0; i < d->count;)
 		i = evaluate_vip(d, callbacks, i, families, now);
+	/* First the outages that have begun, and then those that have ended. */
 	report_outages(d, callbacks, true);
 	report_outages(d, callbacks, false);
 	if (d->self_id)
 		publish_round(d, callbacks, stamp);
 	clear_bits(d);
-	/* Send no probes unless all nodes report: a node of an older release would forward them to
-	 * backends. */
+	/* Send no probes unless all nodes report. A node that does not report may run an older
+	 * release, which would forward probes to backends. */
 	if (!d->do_all_nodes_report)
 		return;
+	/* First the services whose probes are missing, and then the others. */
 	probe_services(d, callbacks, true);
 	probe_services(d, callbacks, false);
 }

@@ -26,25 +26,29 @@
 
 #define HF_BLACKHOLE_ROUND_MS	 1000
 #define HF_BLACKHOLE_LOST_ROUNDS 6 /* rounds without a probe until a service is lost */
-/* The limit if no probe has ever arrived; routers may still be learning the route. */
+/* Replaces HF_BLACKHOLE_LOST_ROUNDS for a service whose probes have never arrived. It is higher,
+ * since routers may still be learning the route. */
 #define HF_BLACKHOLE_NEW_ROUNDS 15
-/* Services probed in a round, plus up to as many whose probes are missing. */
+/* The maximum number of services that are probed in a round. It applies separately to those whose
+ * probes are missing, and to the others. */
 #define HF_BLACKHOLE_SERVICES_PER_ROUND 64
 
+/* Whether a service's probes reach the cluster. */
 enum hf_reach {
 	HF_REACH_UNKNOWN,
 	HF_REACH_ARRIVES,
 	HF_REACH_LOST,
-	/* No probe has ever arrived, which may be intended: other ports of the VIP are open, or the
-	 * probe is for just one of the service's ports or addresses. */
+	/* No probe has ever arrived, but that may be intended, so it is no outage. Either probes
+	 * for other ports of the VIP have arrived, or the service has a range of ports or
+	 * addresses, of which only one is probed. */
 	HF_REACH_NEVER,
 };
 
 const char *hf_reach_name(enum hf_reach reach);
 
-/* How often one kind of probe for a service reaches this node. Only rounds in which some node got
- * some probe for the service count. `rounds` is the number of recent ones up to the last hit, and
- * `hits` is how many of those brought a probe here. */
+/* Routers spread a service's probes over the nodes. This struct estimates the share of rounds in
+ * which one reaches this node (a **hit**): `hits` out of `rounds`, counted up to the last hit.
+ * Rounds in which no node got a probe for the service are left out. */
 struct hf_probe_share {
 	uint32_t rounds, hits, rounds_since_hit;
 	bool is_hit; /* a probe has arrived in this round */
@@ -60,13 +64,16 @@ struct hf_watched_service {
 	enum hf_reach reach;
 	const char *unknown_reason; /* "" unless `reach` is HF_REACH_UNKNOWN */
 	struct hf_ms lost_at;	    /* when the first of the missed probes was sent */
+	/* Routers deliver clients' packets, but drop the probes. */
 	bool is_filtered;
 	uint64_t arrived_count;	     /* number of probes that have reached this node */
-	struct hf_probe_share share; /* for the probes of all nodes */
-	/* For this node's own probes, through each router. */
+	struct hf_probe_share share; /* how often a probe from any node reaches this node */
+	/* For each router, how often this node's own probes come back through it. */
 	struct hf_probe_share own_share[HF_ROUTERS_MAX];
 
-	/* The remaining fields are private to blackhole_detection.c. */
+	/* The remaining fields are private to blackhole_detection.c. `was_probed`: probes were sent
+	 * in the last round. `is_in_outage`: the start of an outage was reported, and its end not
+	 * yet. */
 	bool has_ever_arrived, was_probed, is_in_outage;
 	uint8_t missed_rounds;	   /* consecutive rounds in which no node got a probe */
 	uint64_t packets_baseline; /* count of clients' packets when probes began to go missing */
@@ -83,7 +90,7 @@ struct hf_blackhole_callbacks {
 			    uint32_t count);
 	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	/* Reports that the outages of `count` services have begun (`is_lost`) or ended in this
-	 * round. */
+	 * round. `first` is the first of these services. */
 	void (*report_outage)(void *context, const struct hf_watched_service *first, uint32_t count,
 			      bool is_lost);
 	void *context;
@@ -95,7 +102,9 @@ struct hf_blackhole_detector {
 	uint32_t count;
 	uint32_t digest; /* digest of the services */
 
-	/* The remaining fields are private to blackhole_detection.c. */
+	/* The remaining fields are private to blackhole_detection.c. `self_id` is this node's ID,
+	 * or 0 while unknown. `peer` has the other live nodes, and when each has last published an
+	 * entry. */
 	uint64_t self_id;
 	struct hf_blackhole_peer {
 		uint64_t id;
@@ -103,17 +112,19 @@ struct hf_blackhole_detector {
 	} peer[HF_MAX_PEERS];
 	uint32_t peer_count;
 	bool do_all_nodes_report; /* all nodes have published recent entries, as of this round */
-	/* Bitmaps by service, since the last round: a probe has reached this node; a probe has
-	 * reached any node; another node finds its probes filtered. */
+	/* Bitmaps with a bit for each service, cleared after each round. In order: a probe has
+	 * reached this node; a probe has reached any node; another node has found that routers
+	 * filter the probes. */
 	uint8_t arrived_here[HF_KV_BODY_MAX], arrived_anywhere[HF_KV_BODY_MAX],
 		filtered_elsewhere[HF_KV_BODY_MAX];
-	/* round-robin positions: among the services whose probes arrive, and among the others. */
+	/* Where the round-robin probing of `watched` continues: [0] for services whose probes
+	 * arrive, and [1] for those whose probes are missing. */
 	uint32_t probe_cursor[2];
 };
 
-/* Sets the services to watch; those that remain keep their state. `salt` must be the same on nodes
- * that recognise each other's probes. Returns 0, or -ENOMEM, which leaves the old services in
- * place. */
+/* Sets the services to watch; those that remain keep their state. `salt` goes into the digest of
+ * the services, so nodes cooperate only if they have the same salt. Returns 0, or -ENOMEM, which
+ * leaves the old services in place. */
 int hf_blackhole_configure(struct hf_blackhole_detector *detector, const struct hf_config *config,
 			   uint64_t salt);
 void hf_blackhole_free(struct hf_blackhole_detector *detector);

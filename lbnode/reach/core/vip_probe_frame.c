@@ -9,19 +9,24 @@
 #include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/flow_hash.h"
 
+/* The maximum size of the TCP or UDP header plus the payload, in 32-bit words. */
 #define SEGMENT_WORDS ((sizeof(struct tcphdr) + sizeof(struct hf_vip_probe)) / 4)
 
-/* Writes the TCP or UDP header and the payload. Returns their length. */
+/* Writes the TCP or UDP header and the payload, as 32-bit words. Returns their length in bytes. */
 static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packet *flow,
 			      const struct hf_vip_probe *payload)
 {
 	const bool is_tcp = flow->protocol == IPPROTO_TCP;
 	const uint16_t header_length = is_tcp ? sizeof(struct tcphdr) : sizeof(struct udphdr);
 	const uint16_t length = header_length + sizeof(*payload);
+	/* The checksum starts with the pseudo-header's protocol and length. Its addresses are added
+	 * below. */
 	uint64_t sum = htons(flow->protocol + length);
 	uint16_t checksum;
 
 	memset(out, 0, header_length);
+	/* Word 0 has both ports. TCP's word 3 has the data offset and the flags, and UDP's word 1
+	 * starts with the length. */
 	out[0] = flow->ports;
 	if (is_tcp)
 		out[3] = htonl(header_length / 4 << 28 | HF_TCP_RST << 16);
@@ -32,6 +37,8 @@ static uint16_t write_segment(uint32_t out[SEGMENT_WORDS], const struct hf_packe
 		sum += (uint64_t)flow->source[i] + flow->destination[i];
 	for (int i = 0; i < length / 4; i++)
 		sum += out[i];
+	/* The checksum goes into the first half of TCP's word 4, or the second half of UDP's word
+	 * 1. This assumes a little-endian host. */
 	checksum = hf_checksum_fold(sum);
 	if (is_tcp)
 		out[4] = checksum;
@@ -65,6 +72,7 @@ size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 		ip.source[i] = flow.source[i] = p->source.word[i];
 		ip.destination[i] = flow.destination[i] = p->destination.address.word[i];
 	}
+	/* Only nodes have the key, so others can't compute this tag. */
 	payload.tag = (uint32_t)hf_flow_hash(&flow, key);
 	payload.is_udp = flow.protocol == IPPROTO_UDP;
 	length = write_segment(packet + header_length / 4, &flow, &payload);

@@ -23,13 +23,14 @@ struct hf_probe_destination {
 struct hf_vip_probe_packet {
 	struct hf_address source;
 	struct hf_probe_destination destination;
-	uint32_t entropy; /* selects the source port */
+	/* A random number, which selects the source port and the IPv6 flow label. */
+	uint32_t entropy;
 	/* `tag` and `is_udp` are filled in when the frame is written. */
 	struct hf_vip_probe payload;
 };
 
-/* Writes the frame, and returns its length. `key` is the key of the flow hash, from which the
- * probe's tag is computed. */
+/* Writes the frame, and returns its length. The payload's tag is a hash of the packet's addresses
+ * and ports, keyed with `key`. Nodes recognise a probe by that tag. */
 size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 				const struct hf_nexthop *router,
 				const struct hf_vip_probe_packet *packet, struct hf_sip_key key);
