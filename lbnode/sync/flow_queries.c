@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Batches queries about unknown flows for syncd, and matches replies to batches by a ticket (a
- * request id). */
+/* Batches queries about unknown flows for syncd, the daemon that asks other nodes for a flow's
+ * backend. Matches replies to batches by a ticket (a request id). A batch with the ticket 0 is
+ * free. */
 #include "lbnode/sync/flow_queries.h"
 
 #include <stddef.h>
@@ -15,6 +16,8 @@ bool hf_flow_queries_add(struct hf_flow_queries *queries, const struct hf_flow_q
 	return true;
 }
 
+/* Returns the sent batch with this ticket or, for the ticket 0, a free one. Frees the batches that
+ * it finds timed out. */
 static struct hf_query_batch *find_sent(struct hf_flow_queries *queries, uint32_t ticket,
 					struct hf_ms now)
 {
@@ -28,12 +31,15 @@ static struct hf_query_batch *find_sent(struct hf_flow_queries *queries, uint32_
 	return NULL;
 }
 
+/* Moves the pending batch to `sent`, and returns it. If no batch there is free, drops the queries
+ * and returns NULL. */
 struct hf_query_batch *hf_flow_queries_seal(struct hf_flow_queries *queries, struct hf_ms now)
 {
 	struct hf_query_batch *batch = queries->pending.count ? find_sent(queries, 0, now) : NULL;
 
 	if (batch) {
 		*batch = queries->pending;
+		/* Skip 0 when the counter wraps around. */
 		batch->ticket =
 			++queries->last_ticket ? queries->last_ticket : ++queries->last_ticket;
 		batch->sent_at = now;

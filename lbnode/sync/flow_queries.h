@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Collects queries about unknown flows into batches for syncd. Each batch that was sent is stored
- * under a ticket (a request id) until syncd has replied. No I/O.
+ * Collects queries about unknown flows into batches for syncd, the daemon that asks other nodes for
+ * a flow's backend. Each batch that was sent is stored under a ticket (a request id) until syncd
+ * has replied. No I/O.
  */
 #ifndef HF_LBNODE_SYNC_FLOW_QUERIES_H
 #define HF_LBNODE_SYNC_FLOW_QUERIES_H
@@ -34,9 +35,9 @@ struct hf_flow_queries {
  * hf_flow_queries_seal() first. */
 bool hf_flow_queries_add(struct hf_flow_queries *queries, const struct hf_flow_query *query);
 
-/* Returns the pending batch with a new ticket, for sending, and starts an empty one. Returns NULL
- * if there is nothing to send, or if too many batches await a reply. In that case the queries are
- * dropped, and the flows' next packets cause new ones. */
+/* Moves the pending batch to `sent`, gives it a ticket, and returns it for sending. Returns NULL if
+ * it is empty, or if too many batches await a reply. In the second case its queries are dropped,
+ * and the flows' next packets cause new ones. */
 struct hf_query_batch *hf_flow_queries_seal(struct hf_flow_queries *queries, struct hf_ms now);
 
 /* Returns the batch with that ticket, valid until hf_query_batch_release(), or NULL if it has timed

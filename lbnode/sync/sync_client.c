@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbnode's connection to syncd, the daemon that communicates with other nodes. Sends this node's
- * state, records (copies of flow table entries), flow queries and key-value entries, and dispatches
- * syncd's messages. A flow's owners are the nodes that store its record. */
+/*
+ * lbnode's connection to syncd, the daemon that communicates with other nodes (proto/node.proto).
+ * Sends this node's state, records, flow queries and key-value (KV) entries, and dispatches syncd's
+ * messages.
+ *
+ * A record is a copy of a flow table entry. Flows are divided into shards by their hash, and a
+ * shard's owners are the nodes that store its records. A digest is a hash by which nodes compare
+ * their configuration, their Maglev tables, or their homes: the backends of each Maglev slot's
+ * existing connections.
+ *
+ * If the socket is full, a `_due` flag makes hf_sync_client_flush() send the message later. The
+ * protocol calls a KV entry a Notice, sent in a Post and received in a Board. Ask and Told are a
+ * query and its reply, and Keep carries records.
+ */
 #include "lbnode/sync/sync_client.h"
 
 #include <errno.h>
@@ -25,6 +36,8 @@
 				.field = (body) }                                                \
 				 .base) == 0)
 
+/* Sends this node's state: as a hello, which starts a session, if `is_first`, and otherwise as an
+ * update. */
 static bool send_hello(struct hf_sync_client *c, bool is_first)
 {
 	Holdfast__NodeHello hello = HOLDFAST__NODE_HELLO__INIT;
@@ -36,7 +49,10 @@ static bool send_hello(struct hf_sync_client *c, bool is_first)
 	hello.serving = !c->draining;
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->missing_vips;
+	/* Never 0, which would mean a release without homes. */
 	hello.homes = c->homes_digest ? c->homes_digest : 1;
+	/* Features of this release: it exports the ends of connections, and compares tables pool by
+	 * pool. */
 	hello.shares_ends = true;
 	hello.compares_pools = true;
 	return is_first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
@@ -55,6 +71,9 @@ static void flush_records(struct hf_sync_client *c)
 		c->record_count = 0;
 }
 
+/* Queues a record, and returns false if there is no capacity. Each record uses up one unit of the
+ * credit that syncd grants. Exceptions, whose backend differs from the Maglev table's, are urgent,
+ * and go even without credit. */
 bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *record,
 			   struct hf_age age)
 {
@@ -119,6 +138,7 @@ void hf_sync_client_publish(struct hf_sync_client *c, const struct hf_kv_entry *
 	c->kv_due = !send_kv_entries(c, &list, 1);
 }
 
+/* Sends the whole local KV store, in batches. */
 static void publish_all(struct hf_sync_client *c)
 {
 	Holdfast__Notice messages[HF_CLIENT_KV_BATCH], *list[HF_CLIENT_KV_BATCH];
@@ -138,9 +158,11 @@ static void publish_all(struct hf_sync_client *c)
 	c->kv_due = !sent || !send_kv_entries(c, list, count);
 }
 
+/* Sends everything that is queued or due. Returns false if some records must wait for the next
+ * call. */
 bool hf_sync_client_flush(struct hf_sync_client *c)
 {
-	/* syncd answers a hello with all that it has, and with new credit. */
+	/* syncd answers a hello with all its records and KV entries, and with new credit. */
 	if (c->hello_due && c->status.connected && send_hello(c, true)) {
 		c->hello_due = false;
 		c->credit = 0;
@@ -154,6 +176,7 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	return !c->record_count;
 }
 
+/* Requests all records again, if any has named a backend that was unknown here ("strange"). */
 void hf_sync_client_fetch_again(struct hf_sync_client *c)
 {
 	c->hello_due = c->sharing->counters[HF_SHARING_RECORDS_STRANGE];
@@ -217,7 +240,8 @@ static void handle_kv_entries(struct hf_sync_client *c, const Holdfast__Board *m
 static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
 {
 	static struct hf_record records[HF_PACKET_MAX / HF_PACKED_RECORD];
-	/* Any base time will do, since only ages matter. */
+	/* The message has the records' ages, and only those are needed. So any base time will do
+	 * for unpacking. */
 	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX);
 	int count = hf_records_unpack_at(message->packed.data, message->packed.len, now, records,
 					 sizeof(records) / sizeof(records[0]));
@@ -256,6 +280,7 @@ static void handle_query_reply(struct hf_sync_client *c, const Holdfast__Told *r
 	hf_query_batch_release(batch);
 }
 
+/* syncd requests the records of some shards again, because their owners may lack them. */
 static void handle_export_again(struct hf_sync_client *c, const Holdfast__ExportAgain *again)
 {
 	struct hf_shard_set shards;
@@ -265,8 +290,8 @@ static void handle_export_again(struct hf_sync_client *c, const Holdfast__Export
 	memcpy(&shards, again->shards.data, sizeof(shards));
 	hf_sharing_reexport(c->sharing, &shards);
 	hf_sharing_nodes_changed(c->sharing, hf_now());
-	/* Export the pins that differ from the Maglev table first, before the sweeper reaches
-	 * them. */
+	/* Start a scan for entries that differ from the Maglev table, so that they are exported
+	 * first. */
 	hf_sharing_tables_changed(c->sharing);
 }
 
@@ -321,11 +346,14 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 	for (const struct hf_cluster_member *m = update->member;
 	     m < update->member + update->member_count; m++) {
 		status->has_lost_node |= m->gone;
+		/* `config` is 0 until the node's lbnode has reported its configuration's digest. */
 		if (m->id != update->self && !m->gone && m->config_digest)
 			status->live_peers[status->live_peer_count++] = m->id;
 	}
 }
 
+/* Handles syncd's report on the cluster: its members, the owners of each shard, and which digests
+ * and features all nodes have in common. */
 static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
 	struct hf_cluster_report update;

@@ -6,7 +6,9 @@
  * unknown flows.
  *
  * A record is a copy of a flow table entry, and a flow's owners are the nodes that store its
- * record.
+ * record. syncd also replicates a key-value (KV) store between nodes. A digest is a hash by which
+ * nodes compare their state. A slot is an entry of a Maglev table, and its home is the backend of
+ * its existing connections.
  */
 #ifndef HF_LBNODE_SYNC_CLIENT_H
 #define HF_LBNODE_SYNC_CLIENT_H
@@ -23,8 +25,9 @@
 #define HF_CLIENT_BATCH	   1024 /* records per packet */
 #define HF_CLIENT_KV_BATCH 64	/* KV entries per packet */
 
-/* Callbacks for what syncd reports, besides records. health/core/health.h describes the first
- * three. */
+/* Callbacks for what syncd reports, besides records. The first three report the state of the
+ * connection, the nodes that run health checks, and other nodes' KV entries. `clock` is the
+ * cluster's time. */
 struct hf_sync_client_calls {
 	void (*connected)(void *context, bool connected);
 	void (*nodes)(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
@@ -36,26 +39,30 @@ struct hf_sync_client_calls {
 	const struct hf_kv_store *kv_store;
 	/* Reports the other nodes, and which flows each node owns. */
 	void (*cluster)(void *context, const struct hf_cluster_report *update);
-	/* Reports that no owner knows the flow. Unless `all` have replied, that is true only of the
-	 * replies so far. */
+	/* Reports that no owner has replied with a record of the flow. If `all` is false, an owner
+	 * that has not replied may still have one. */
 	void (*unknown)(void *context, const struct hf_flow_query *query, bool all);
 	void *context;
 };
 
 struct hf_sync_status {
 	bool connected;
-	bool is_owner;	       /* this node owns records, or has not handed them over yet */
+	bool is_owner;	       /* this node stores records, or has yet to hand them to new owners */
 	bool has_other_owners; /* other nodes own records */
 	bool ready;	       /* syncd has fetched what other nodes know at least once */
 	bool gave_up;	       /* the last hand-over of records took too long, and was abandoned */
-	/* The digests that all nodes have in common; 0: they differ, or may differ. */
+	/* The digests of the tables and of the homes, if all nodes have the same; 0: they differ,
+	 * or may differ. */
 	uint64_t common_tables, common_homes;
-	/* Ids of the other nodes that are alive, and have had an lbnode. */
+	/* Ids of the other nodes that are alive, and whose lbnode has reported to its syncd at
+	 * least once. */
 	uint64_t live_peers[HF_MAX_PEERS];
 	uint32_t live_peer_count;
-	bool has_lost_node; /* a member is dead, or has left */
-	/* All nodes support settled slots, whose connections need no flow table entry. */
+	bool has_lost_node; /* a node is dead, or has left */
+	/* All nodes run a release with homes, in which most connections need no flow table
+	 * entry. */
 	bool all_settle;
+	/* All nodes can compare their tables pool by pool, and not only as a whole. */
 	bool all_compare_pools;
 };
 
@@ -63,6 +70,7 @@ struct hf_sync_status {
  * `status`; the rest is private to sync_client.c. */
 struct hf_sync_client {
 	struct hf_client *client;
+	/* Writes the records that arrive into the flow table. */
 	struct hf_sharing *sharing;
 	struct hf_sync_client_calls calls;
 	struct hf_sync_status status;
@@ -72,6 +80,7 @@ struct hf_sync_client {
 	bool has_logged_mismatch; /* the error that syncd uses another protocol has been logged */
 	bool state_due; /* this node's state must be sent again, since the socket was full */
 	bool kv_due;	/* all KV entries must be sent again */
+	/* A hello must be sent again, to which syncd replies with all records. */
 	bool hello_due;
 	uint32_t credit; /* number of records that syncd can still accept */
 	struct hf_aged_record records[HF_CLIENT_BATCH];
@@ -85,19 +94,21 @@ void hf_sync_client_start(struct hf_sync_client *client, uv_loop_t *loop, const 
 			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls);
 void hf_sync_client_stop(struct hf_sync_client *client);
 
-/* These set what other nodes learn about this one: the digests of its configuration and tables;
- * whether it drains, since it then owns no records; whether it can announce VIPs to a router, and
- * which VIPs it lacks (lib/cluster/speakers.h). */
+/* The next three functions set what other nodes learn about this one. This one sets the digests of
+ * its configuration and tables. */
 void hf_sync_client_set_digests(struct hf_sync_client *client, uint64_t config, uint64_t tables);
+/* A draining node owns no records. */
 void hf_sync_client_set_draining(struct hf_sync_client *client, bool draining);
+/* Sets whether this node can announce VIPs to a router. `missing_vips` is a bitmap of those that it
+ * can't announce (lib/cluster/speakers.h). */
 void hf_sync_client_set_can_announce(struct hf_sync_client *client, bool can_announce,
 				     uint64_t missing_vips);
 
-/* Sends other nodes the digest of this node's homes, the backends of each Maglev slot's existing
- * connections (homes/core/homes.h). */
+/* Sends other nodes the digest of this node's homes (homes/core/homes.h). */
 void hf_sync_client_set_homes(struct hf_sync_client *client, uint64_t homes);
 
-/* Requests all records from syncd again, if any has referred to an unknown backend. */
+/* Call this when this node has learned new backends. If any record has referred to an unknown
+ * backend, requests all records from syncd again. */
 void hf_sync_client_fetch_again(struct hf_sync_client *client);
 
 /* Publishes a KV entry to all nodes. While syncd is away the entry is not sent; it goes out later
