@@ -14,7 +14,8 @@
 
 /* May outlive its use by the driver: it is freed when libuv has closed the pipe. */
 struct hf_bird_connection {
-	struct hf_bgp *bgp; /* NULL: the driver has dropped it */
+	/* NULL: the driver has closed this connection, so its callbacks do nothing. */
+	struct hf_bgp *bgp;
 	uv_pipe_t pipe;
 	uv_connect_t connecting;
 };
@@ -64,7 +65,7 @@ static void on_bird_connected(uv_connect_t *request, int status)
 	if (!b)
 		return;
 	if (status == UV_EAGAIN) {
-		/* BIRD accepts no connections: it hangs. */
+		/* BIRD's listen backlog is full, so BIRD is hung. */
 		on_connection_lost(b, HF_BIRD_ERROR_TIMEOUT, "");
 		return;
 	}
@@ -110,14 +111,15 @@ static int write_include(void *context, const char *text)
 	return hf_file_write(((struct hf_bgp *)context)->config->bgp.include, text, false);
 }
 
-/* BIRD opens all files that its configuration includes. */
+/* Returns whether the include file was opened since watch_include(). BIRD opens it if bird.conf
+ * includes it. */
 static bool was_include_read(void *context)
 {
 	struct hf_bgp *b = context;
-	/* Events of a watched file have no name, so all have one size. */
+	/* Events for a watched file carry no file name, so they have a fixed size. */
 	struct inotify_event events[16];
-	/* If it can't be watched, the driver finds out after `configure` whether our protocols are
-	 * there. */
+	/* Without inotify, assume that the file was opened. The driver still verifies after
+	 * `configure` that our protocols exist. */
 	bool was_opened = b->inotify_fd < 0;
 	ssize_t got;
 

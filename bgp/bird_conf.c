@@ -14,10 +14,12 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define PASSWORD_MAX  80    /* bytes that Linux takes for TCP-MD5 */
-#define KERNEL_METRIC 65535 /* above those of DHCP clients and network managers */
+#define PASSWORD_MAX  80    /* maximum length of a TCP-MD5 key in Linux */
+#define KERNEL_METRIC 65535 /* higher than the route metrics of DHCP clients and network managers \
+			     */
 
-/* Names that suggest themselves for a session, but are BIRD's keywords, or are in use. */
+/* Names that an operator might give a session, but that are BIRD's keywords or name other protocols
+ * in the generated file. */
 #define RESERVED_NAMES                                                                           \
 	" router gateway neighbor peer provider customer primary secondary internal external "   \
 	"default local remote direct multihop first last next other link public private global " \
@@ -25,7 +27,7 @@
 
 struct peer {
 	struct hf_config_session session;
-	const char *interface; /* "": any */
+	const char *interface; /* the interface of a link-local neighbour; "": any */
 };
 
 struct bird_conf {
@@ -51,8 +53,8 @@ static bool is_on_link(const struct hf_address *router, struct hf_address *own)
 	return hf_subnet_find(&host, interface, own) == 0;
 }
 
-/* Left alone, BIRD would use the lowest address of all, which may be a VIP. It also needs an IPv4
- * address. */
+/* Chooses BIRD's router ID. By default BIRD would use the host's lowest IPv4 address, which may be
+ * a VIP that all nodes share, and an IPv6-only host has none. */
 static struct hf_address choose_router_id(const struct bird_conf *c)
 {
 	struct hf_address id;
@@ -97,8 +99,9 @@ static void print_bfd(FILE *out)
 		"}\n\n");
 }
 
-/* Whether backends are reached by a default route of BIRD's that has precedence, as it has with the
- * bird.conf of earlier releases. If it lost that, tunnels might move to the management network. */
+/* Returns whether a backend is now reached by a default route from BIRD whose metric is below
+ * KERNEL_METRIC, as with the bird.conf of older releases. Raising that metric could move tunnel
+ * traffic to the management network. */
 static bool relies_on_precedence(const struct hf_config *config, uint32_t family)
 {
 	for (uint32_t i = 0; i < config->pool_count; i++) {
@@ -136,7 +139,8 @@ static void print_kernel(FILE *out, const struct bird_conf *c, uint32_t family)
 	fprintf(out, "        accept;\n    }; };\n}\n\n");
 }
 
-/* The addresses that tunnels and gossip come from: the network must route them to this node. */
+/* Prints static routes for the node's source addresses of tunnels and gossip, so that BIRD
+ * announces these addresses, too. */
 static void print_own_routes(FILE *out, const struct bird_conf *c)
 {
 	const struct hf_config *config = c->config;
@@ -188,7 +192,8 @@ static void print_template(FILE *out, const struct hf_config *config)
 		config->bgp.local_as);
 }
 
-/* Virtual next hops are part of the routes, so BIRD must send all of them, and unchanged. */
+/* Returns BIRD's next hop options for a channel. With virtual next hops, a VIP has one route per
+ * next hop, so BIRD must send all paths and keep their next hops. */
 static const char *next_hop_options(const struct hf_config *config, uint32_t family)
 {
 	const struct hf_config_steady *s = &config->bgp.steady;
@@ -225,8 +230,9 @@ static struct hf_address find_source(const struct bird_conf *c, const struct hf_
 	return route.source.family ? route.source : c->own[to->family == 6];
 }
 
-/* BIRD takes iBGP to be multihop. BFD then needs a source address and uses another port, and next
- * hops on the link are not resolved. */
+/* Prints a session's options `interface`, `multihop`, `direct` and `source address`. BIRD treats
+ * iBGP as multihop by default: BFD then needs a source address and uses another port, and on-link
+ * next hops are not resolved. So an on-link iBGP session gets `direct`. */
 static void print_path_options(FILE *out, const struct bird_conf *c, const struct peer *peer)
 {
 	const struct hf_config_session *s = &peer->session;
@@ -353,7 +359,7 @@ static int print_all(FILE *out, const struct bird_conf *c)
 	int err = 0;
 
 	print_head(out, c);
-	/* Otherwise BFD's ports are left to other programs. */
+	/* Omits BFD if it is not needed, so that its UDP ports stay free for other programs. */
 	if (!c->announce_only || c->needs_bfd)
 		print_bfd(out);
 	if (!c->announce_only) {

@@ -45,7 +45,8 @@ static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 		hf_error("out of memory: announcements stay as they are for now");
 		return;
 	}
-	/* The carrier stays as it was taken over until it is known what BIRD has in force. */
+	/* After a restart with VIPs to announce, leave the device's carrier alone until we know
+	 * which routes BIRD has loaded. */
 	if (!count || b->driver.apply.in_force) {
 		b->carrier =
 			hf_carrier_is_allowed(&b->announcer, &b->driver.poll.exports, b->carrier);
@@ -137,7 +138,8 @@ void hf_bgp_tick(struct hf_bgp *b)
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
 }
 
-/* The previous lbbgp's VIPs are still announced, since its device is still there. */
+/* Adopts the VIPs in the previous lbbgp's include file. BIRD still announces them, because the TUN
+ * device that their routes lead to has survived the restart. */
 static void take_over(struct hf_bgp *b)
 {
 	char *text = hf_file_read(b->config->bgp.include);

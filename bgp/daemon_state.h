@@ -35,10 +35,11 @@ struct hf_bgp {
 	struct hf_session_links links;
 	struct hf_bird_connection *bird; /* NULL: not connected */
 	struct hf_server *server;
-	struct hf_lease_vip *pending_vips; /* the VIPs of a lease that is not complete yet */
+	/* VIPs received so far of a lease that spans several messages. */
+	struct hf_lease_vip *pending_vips;
 	uint32_t pending_vip_count;
-	char lbnode_version[64];	/* the program and version that sent the last lease */
-	char not_ready_reason[128];	/* why the node is not ready, as the last lease says */
+	char lbnode_version[64];    /* program and version of the lbnode that sent the last lease */
+	char not_ready_reason[128]; /* why the node is not ready, as the last lease says */
 	char reload_error[HF_LOG_TEXT]; /* why the last reload was refused; "": it was not */
 	struct hf_problems problems;
 	struct hf_ms next_tick;	  /* when the next tick is due; HF_NEVER before the first */
@@ -65,10 +66,10 @@ void hf_bgp_tick(struct hf_bgp *bgp);
  * old one stays in force. Returns the error text, which is also logged, or "". */
 const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_dry_run);
 
-/* bird.c. The context is a struct hf_bgp. */
+/* The driver's I/O callbacks, defined in bird.c. Their context is a struct hf_bgp. */
 extern const struct hf_driver_output hf_bgp_driver_output;
 
-/* route_watch.c. Watches the kernel's routes until the loop ends. */
+/* Passes the kernel's route changes to the driver, until the event loop ends (route_watch.c). */
 void hf_bgp_watch_routes(struct hf_bgp *bgp);
 
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */

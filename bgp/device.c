@@ -81,7 +81,8 @@ int hf_device_from_fd_store(const char *name)
 		free(names[i]);
 	}
 	free(names);
-	/* systemd keeps one descriptor: a useless one must make room for the next. */
+	/* systemd stores only one descriptor for us, so remove a stale one before the new one is
+	 * stored. */
 	if (found < 0)
 		sd_notify(0, "FDSTOREREMOVE=1\nFDNAME=" FD_STORE_NAME);
 	return found;
@@ -92,7 +93,8 @@ void hf_device_to_fd_store(int fd)
 	sd_pid_notify_with_fds(0, 0, "FDSTORE=1\nFDNAME=" FD_STORE_NAME, &fd, 1);
 }
 
-/* Returns the descriptor, or a negative errno. */
+/* Asks the running lbbgp, on the socket `fd`, for its TUN device. Returns the device's descriptor,
+ * or a negative errno. */
 static int request_device(int fd)
 {
 	Holdfast__ToBgp request = HOLDFAST__TO_BGP__INIT;
@@ -124,7 +126,8 @@ int hf_device_request_hand_over(const char *instance, int *device)
 		return 0;
 	if (!err) {
 		err = *device = request_device(fd);
-		/* The connection ends when the previous lbbgp has given up its lock, too. */
+		/* Waits for the previous lbbgp to close the connection, which it does after
+		 * releasing its lock file. */
 		if (err >= 0 && hf_seqpacket_receive(fd, lbbgp->reply_type, &more, NULL) == -EAGAIN)
 			hf_warning("the former lbbgp has not ended yet");
 		close(fd);

@@ -17,10 +17,11 @@
 #include "lib/base/text_file.h"
 
 #define FILE_MAX (8 << 20) /* the largest include file has a tenth of this size */
-#define NODE	 "node"	   /* in the place of an address: all VIPs */
-/* Releases up to 0.4.0 skip these lines: the first says that the others are kept. */
+#define NODE	 "node"	   /* a line of the drains file that means: all VIPs are drained */
+/* Keywords in the drains file. A DECISIONS line shows that the file's writer records cluster-wide
+ * drain decisions, each in a DECISION line. Releases up to 0.4.0 skip both. */
 #define DECISIONS "decisions"
-#define DECISION  "decision " /* VERSION 0|1 PREFIX */
+#define DECISION  "decision " /* followed by: version, 1 if drained or else 0, VIP */
 
 #define DRAINS_PATH(instance) HF_FORMAT(HF_BGP_STATE_DIRECTORY "/%s.drained", instance)
 #define LEASE_PATH(instance)  HF_FORMAT(HF_BGP_DIRECTORY "/%s.lease", instance)

@@ -21,13 +21,12 @@ int hf_file_write(const char *path, const char *text, bool durable);
 
 /* Drains the VIPs that the previous lbbgp had saved as drained. */
 void hf_drains_load(const char *instance, struct hf_announcer *announcer, struct hf_ms now);
-/* Saves which VIPs are drained, and the decisions that were acted on, one per line. Older versions
- * skip lines that they don't know. Returns 0 or a negative errno, logged. */
+/* Saves which VIPs are drained, and the last cluster-wide drain decision applied to each VIP. Older
+ * releases skip lines that they don't know. Returns 0 or a negative errno, logged. */
 int hf_drains_save(const char *instance, const struct hf_announcer *announcer);
 
-/* Returns the end of the last lease, as a previous lbbgp has saved it, or HF_NEVER if there is
- * none. lbbgp needs it after a restart, because it must not grant lbnode another full
- * `lease_time`. */
+/* Returns when lbnode's last lease expires, as saved by the previous lbbgp, or HF_NEVER if nothing
+ * was saved. This keeps a restart of lbbgp from extending the lease. */
 struct hf_ms hf_lease_end_load(const char *instance);
 /* Saves the end of the lease. */
 void hf_lease_end_save(const char *instance, struct hf_ms until);

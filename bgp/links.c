@@ -10,7 +10,8 @@
 #include "lib/kernel/subnet.h"
 
 #define LOWER_PREFIX "lower_"
-#define CACHE_TIME   HF_MS(900) /* leases may come much more often than each second */
+/* Links are looked up for each lease from lbnode, which may be frequent. */
+#define CACHE_TIME HF_MS(900)
 
 static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
 {
@@ -82,6 +83,7 @@ bool hf_link_is_unattached(const struct hf_session_link *link, char *const *inte
 		for (size_t k = 0; k < count; k++)
 			if (strcmp(link->name[i], interfaces[k]) == 0)
 				return false;
-	/* A full list may be incomplete. */
+	/* The answer is unknown if the link has no interfaces, or if its array is full and so may
+	 * be truncated. */
 	return link->count && link->count < HF_LINK_INTERFACES;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds the link of each BGP session. Packets from its router arrive there, and so do those from
- * clients. */
+/* Finds the network interfaces through which each BGP session's router is attached. Client traffic
+ * from that router arrives on the same interfaces. */
 #ifndef HF_BGP_LINKS_H
 #define HF_BGP_LINKS_H
 
@@ -27,8 +27,8 @@ struct hf_session_links {
 void hf_links_update(struct hf_session_links *links, const struct hf_sessions *sessions,
 		     struct hf_ms now);
 
-/* Returns true if the link is known to include none of `interfaces`, those that have the data
- * plane. */
+/* Returns true if it is certain that the data plane is attached to none of the link's interfaces.
+ * `interfaces` lists where it is attached. */
 bool hf_link_is_unattached(const struct hf_session_link *link, char *const *interfaces,
 			   size_t count);
 

@@ -13,7 +13,7 @@ struct settings {
 	struct hf_bgp_settings daemon;
 	struct hf_neighbour_spec neighbours[HF_CONFIG_PEERS_MAX];
 	uint32_t neighbour_count;
-	const char *vip; /* to drain; NULL: all */
+	const char *vip; /* the VIP of --drain or --undrain; NULL: all VIPs */
 	bool is_json, announce_only;
 };
 

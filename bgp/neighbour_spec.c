@@ -32,7 +32,8 @@ bool hf_neighbour_spec_parse(const char *text, uint32_t number, struct hf_neighb
 		snprintf(n->name, sizeof(n->name), "%.*s", (int)(equals - text), text);
 		text = equals + 1;
 	}
-	/* BIRD must accept the name. Names of fewer than three characters may be its keywords. */
+	/* The name must be a valid identifier in BIRD. Names below three characters are refused,
+	 * because many are BIRD's keywords. */
 	if (strlen(n->name) < 3 || isdigit((unsigned char)n->name[0]) ||
 	    strspn(n->name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") !=
 		    strlen(n->name))

@@ -10,11 +10,11 @@
 #include "lib/base/log.h"
 #include "lib/kernel/subnet.h"
 
-/* The size of the block from which nodes' loopback addresses are usually taken. */
+/* Prefix lengths of the block in which the loopback addresses of a cluster's nodes usually lie. */
 #define BLOCK4 24
 #define BLOCK6 48
 
-/* Why an address is this node's own; the later, the better. */
+/* Evidence that a loopback address is unique to this node, from weakest to strongest. */
 enum evidence { NO_EVIDENCE, NEAR_SEED, IN_NODE_ADDRESSES, IS_SEED };
 
 struct seeds {

@@ -126,7 +126,8 @@ static const char *explain_down(const struct hf_session *s)
 	return s->is_disabled && !s->error[0] ? "someone has disabled it in BIRD" : s->error;
 }
 
-/* At a prefix limit, a session comes up for moments. */
+/* A session that exceeds the router's prefix limit keeps coming up briefly, so it counts as down
+ * even while it is established. */
 static bool is_down(const struct hf_session *s)
 {
 	return s->is_expected && !s->dynamic && (!s->established || s->history.hit_prefix_limit);
@@ -254,7 +255,7 @@ static bool is_withdrawn_by_fault(const struct hf_vip *vip)
 	       vip->reason < HF_VIP_REASON_NODE_DRAINED;
 }
 
-/* One problem for each reason. */
+/* Adds one problem for each kind of fault that has withdrawn VIPs. */
 static void add_withdrawn_vips(struct hf_problems *p, const struct hf_announcer *a)
 {
 	const struct hf_vip *first[HF_VIP_REASON_NODE_DRAINED] = { NULL };

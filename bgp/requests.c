@@ -104,7 +104,8 @@ static bool parse_lease_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 	return !err;
 }
 
-/* Names the links of sessions that lack the data plane, so that lbnode can add them. */
+/* Lists in `answer` the interfaces that have a BGP session but no data plane attached, so that
+ * lbnode can attach it there. */
 static void find_unattached_links(struct hf_bgp *b, const Holdfast__Lease *lease,
 				  Holdfast__LeaseTaken *answer)
 {
@@ -190,7 +191,7 @@ static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *request
 	return "";
 }
 
-/* The parts of an answer, which are too large for a stack. */
+/* Static storage for the parts of a status reply, which are too large for the stack. */
 static struct {
 	Holdfast__VipState vips[VIPS_PER_PAGE], *vip_list[VIPS_PER_PAGE];
 	char addresses[VIPS_PER_PAGE][HF_ADDRESS_TEXT];
@@ -406,7 +407,8 @@ static bool reply_state(const struct hf_bgp *b, uint32_t from, struct hf_connect
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
-/* Gives the successor the device's descriptor, and then the lock. */
+/* Sends the TUN device's descriptor to the new lbbgp, releases the lock file, and stops the event
+ * loop. */
 static bool handle_hand_over(struct hf_bgp *b, struct hf_connection *to)
 {
 	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;

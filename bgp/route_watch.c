@@ -10,7 +10,8 @@
 #include "lib/kernel/networkd.h"
 #include "lib/kernel/repairs.h"
 
-#define MAX_BATCH 1000 /* reports, so that a full table does not hold up the loop */
+/* Netlink reads per callback, so that a full routing table can't stall the loop. */
+#define MAX_BATCH 1000
 
 static void handle_route_message(struct hf_kernel_routes *routes, const struct nlmsghdr *message)
 {
@@ -35,12 +36,14 @@ static int handle_netlink_message(const struct nlmsghdr *message, void *routes)
 
 	if (message->nlmsg_type == RTM_NEWROUTE || message->nlmsg_type == RTM_DELROUTE)
 		handle_route_message(routes, message);
-	else if (address->ifa_flags & IFA_F_PERMANENT) /* unlike those that lbnode keeps renewing */
+	/* Ignores addresses with a lifetime, which lbnode keeps renewing. */
+	else if (address->ifa_flags & IFA_F_PERMANENT)
 		hf_kernel_routes_address_changed(routes, message->nlmsg_type == RTM_NEWADDR);
 	return MNL_CB_OK;
 }
 
-/* Messages that the kernel had to drop do not matter: seeing the first removal is enough. */
+/* Reads route and address changes. An overrun of the netlink socket is harmless, because one
+ * reported removal is enough to have BIRD export all routes again. */
 static void on_netlink_readable(uv_poll_t *poll, int status, int events)
 {
 	HF_TIMED_STEP("following the kernel's routes");

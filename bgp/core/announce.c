@@ -166,7 +166,8 @@ int hf_announcer_set_decision(struct hf_announcer *a, const struct hf_prefix *pr
 	return 0;
 }
 
-/* Decisions on the two sides of a partition may have the same version. */
+/* Returns whether the lease has a drain decision for the VIP that is not applied yet. Contents are
+ * compared too, because both sides of a network partition may have used the same version. */
 static bool is_new_decision(const struct hf_vip *vip)
 {
 	const struct hf_vip_decision *known = &vip->decision, *leased = &vip->facts.decision;
@@ -191,7 +192,8 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 	return has_changed;
 }
 
-/* Returns why the VIP can't be served. Before the first lease every adopted VIP can be served. */
+/* Returns the fault that keeps this node from serving the VIP, or HF_VIP_REASON_NONE. Until
+ * lbnode's first lease, VIPs adopted from the previous lbbgp count as servable. */
 static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct hf_vip *vip,
 				     struct hf_ms now)
 {
@@ -209,8 +211,8 @@ static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct 
 		return hf_vip_is_advertised(vip) && now.ms < vip->empty_since.ms + HF_EMPTY_GRACE.ms
 			       ? HF_VIP_REASON_NONE
 			       : HF_VIP_REASON_NO_BACKENDS;
-	/* Checks that fail everywhere are more likely to be wrong than all backends are to be dead,
-	 * and the data plane spreads flows over all of them then. */
+	/* Fail open: if all backends fail their checks, the checks are probably wrong. The data
+	 * plane then uses all backends, so the VIP stays announced. */
 	if (!f->usable && a->rules.on_all_down != HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
 		return f->routable ? HF_VIP_REASON_NONE : HF_VIP_REASON_UNREACHABLE;
 	if (f->usable < f->needed)
@@ -236,7 +238,8 @@ static enum hf_vip_reason find_drain_reason(const struct hf_announcer *a, const 
 								: HF_VIP_REASON_NONE;
 }
 
-/* An operator who drains VIPs, or forces the node's drain, wants them gone in any case. */
+/* Returns whether a VIP must stay announced despite the `drain` reason, because no other node would
+ * take its traffic. Never for a drain of VIPs by an operator, or a forced drain of the node. */
 static bool is_last_resort(const struct hf_announcer *a, const struct hf_vip *vip,
 			   enum hf_vip_reason drain)
 {
@@ -258,7 +261,7 @@ static void add_penalty(struct hf_vip *vip, struct hf_ms now)
 	vip->penalty_at = now;
 }
 
-/* Returns until when a VIP is held although it can be served. */
+/* Returns when the hold-down or flap damping of a VIP ends, and sets its `reason` and `damped`. */
 static struct hf_ms hold_until(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
 	uint32_t penalty = decayed_penalty(vip, now);
@@ -336,7 +339,7 @@ static void step_draining(const struct hf_announcer *a, struct hf_vip *vip,
 		vip->until.ms = now.ms + a->rules.drain_time_ms;
 		vip->has_changed = true;
 	}
-	/* An adopted VIP stays marked until the first lease has come. */
+	/* A VIP that was adopted as DRAINING stays so until lbnode's first lease arrives. */
 	if (!drain && a->has_lease)
 		set_state(vip, HF_VIP_ANNOUNCED, now);
 	else if (drain && drain != HF_VIP_REASON_NO_LEASE && !vip->is_last_resort &&

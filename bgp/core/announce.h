@@ -49,30 +49,32 @@
 
 #define HF_VIPS_MAX 4096 /* equal to the limit on services */
 
-/* Each withdrawal for unreachable backends adds a penalty, which halves with time. Above SUPPRESS
- * the VIP is held until the penalty is below REUSE. That takes 66 s at most, since a held VIP gets
- * no penalties. */
+/* Route flap damping. Each withdrawal for unreachable backends adds PENALTY to the VIP's penalty,
+ * which decays with HALF_LIFE. Above SUPPRESS, the VIP is not announced until its penalty is below
+ * REUSE, which takes at most 66 s. */
 #define HF_DAMP_PENALTY	  1000
 #define HF_DAMP_SUPPRESS  2500
 #define HF_DAMP_REUSE	  750
 #define HF_DAMP_HALF_LIFE HF_MS(30000)
 
-/* A node that was cut off needs a moment to receive the others' gossip again. So for this long, a
- * VIP that was announced early is held again if another node turns out to announce it. After that,
- * its penalty is cleared. Other nodes rely on the VIP only after twice this time, because nodes
- * that were damped together all return at once. */
+/* A damped VIP is announced early if no other node seems to announce it, but this node may just
+ * have missed their gossip. So during this grace period, the VIP is suppressed again if another
+ * node turns out to announce it. Afterwards its penalty is cleared. Other nodes rely on this
+ * announcement only after twice the period, because nodes that were damped together all return at
+ * once. */
 #define HF_EARLY_GRACE HF_MS(5000)
 
-/* For this long, a VIP without a lease is still announced, as a last resort. */
+/* How long VIPs stay announced, marked as draining, after lbnode's lease has expired. */
 #define HF_NO_LEASE_GRACE HF_MS(60000)
 
-/* For this long, a VIP whose pool has no backend is still announced. After a reload with another
- * source of members, the pool may not have found them yet, and draining flows must not break. */
+/* How long a VIP stays announced while its pool has no backends. A reload may have changed the
+ * pool's discovery source, which needs time to find the backends, and existing flows must not break
+ * meanwhile. */
 #define HF_EMPTY_GRACE HF_MS(10000)
 
-/* For this long, a VIP that has moved to other nodes stays announced here before it is drained.
- * They learn of it within a second or two. The rest is there so that a member that is gone for a
- * moment does not move VIPs. */
+/* How long this node keeps announcing a VIP that has been reassigned to other nodes, before
+ * draining it. The other nodes need a second or two; the rest of the time keeps a node's brief
+ * absence from moving VIPs. */
 #define HF_MOVE_GRACE HF_MS(10000)
 
 /* Why a VIP is not announced, or is announced as draining. */
@@ -84,11 +86,11 @@ enum hf_vip_reason {
 	HF_VIP_REASON_NO_BACKENDS,  /* a pool has no backends, or operators disabled them all */
 	HF_VIP_REASON_FEW_BACKENDS, /* a pool has too few usable backends, as all nodes agree */
 	HF_VIP_REASON_UNREACHABLE,  /* this node reaches too few backends */
-	HF_VIP_REASON_CUT_OFF,	    /* no uplink passes its probes */
+	HF_VIP_REASON_CUT_OFF,	    /* all uplinks toward the backends fail their probes */
 	HF_VIP_REASON_NODE_DRAINED,
 	HF_VIP_REASON_VIP_DRAINED,
 	HF_VIP_REASON_ELSEWHERE, /* enough other nodes are chosen to announce the VIP */
-	/* A session announces VIPs on a link without the data plane. */
+	/* A BGP session attracts traffic to an interface that has no data plane attached. */
 	HF_VIP_REASON_UNATTACHED_LINK,
 	HF_VIP_REASON_HOLD_DOWN,
 	HF_VIP_REASON_DAMPED,
@@ -103,7 +105,7 @@ struct hf_vip_decision {
 /* What lbnode reports about a VIP in a lease. If the VIP has several services, the counts are those
  * of the service that lacks the most backends. */
 struct hf_lease_vip {
-	struct hf_prefix prefix; /* a single address, or several at once */
+	struct hf_prefix prefix; /* the VIP: a single address or a prefix */
 	uint32_t usable;    /* backends that are up, by the cluster's verdicts, and may serve */
 	uint32_t reachable; /* usable backends that this node can forward to */
 	uint32_t needed;
@@ -112,7 +114,7 @@ struct hf_lease_vip {
 	uint32_t nodes;	   /* number of nodes that should announce the VIP; 0: all */
 	bool is_removed;   /* the VIP has no service any more, but still has flows */
 	bool elsewhere;	   /* other nodes are chosen to announce the VIP, and this one is not */
-	bool is_cut_off;   /* no uplink to the VIP's backends passes its probes */
+	bool is_cut_off;   /* all uplinks toward the VIP's backends fail their probes */
 	struct hf_vip_decision decision;
 	char service[24];
 };
@@ -127,7 +129,7 @@ struct hf_vip {
 	struct hf_ms moved_since; /* since when `elsewhere` has been set; HF_NEVER: it is not */
 	bool is_in_lease;	  /* the last lease lists the VIP */
 	bool drained;		  /* an operator has drained this VIP */
-	struct hf_vip_decision decision; /* the last decision that was applied */
+	struct hf_vip_decision decision; /* the last cluster-wide drain decision that was applied */
 	bool has_changed; /* the state has changed since the caller cleared this flag */
 	bool damped;	  /* the VIP is held until its penalty is low enough */
 	/* No router accepts routes of the VIP's family from this node (sent.h). */
@@ -137,10 +139,12 @@ struct hf_vip {
 	bool was_accepted;     /* a router kept its session up after receiving this VIP (sent.h) */
 	bool may_be_uncovered; /* no other node is known to announce the VIP (cover.h) */
 	bool is_uncovered;     /* it is certain that no other node announces the VIP (cover.h) */
-	/* The VIP became ANNOUNCED before its hold ended, less than 2 * HF_EARLY_GRACE ago. */
+	/* The VIP was announced before its hold-down ended, because no other node is known to
+	 * announce it. Cleared after 2 * HF_EARLY_GRACE at the latest. */
 	bool is_early;
 	bool is_last_resort; /* the VIP stays DRAINING because no other node takes over */
-	/* Why the VIP was withdrawn; after a fault it is held before it returns. */
+	/* The fault that last withdrew the VIP. If set, a hold-down precedes the next
+	 * announcement. */
 	enum hf_vip_reason fault;
 	uint32_t penalty;
 	struct hf_ms penalty_at;
@@ -156,20 +160,24 @@ struct hf_announcer {
 	bool draining;	     /* lbnode is draining, according to the last lease */
 	bool drained;	     /* an operator has drained all VIPs of this node */
 	bool is_disabled[2]; /* an operator has disabled our protocol of IPv4, or IPv6, in BIRD */
-	bool is_shedding;    /* removed VIPs are left out of leases (sent.h) */
+	/* VIPs of removed services are being dropped, to get below a router's prefix limit
+	 * (sent.h). */
+	bool is_shedding;
 	/* The caller sets the following fields. */
-	/* The stored drains are those of a release that ignores decisions, and may be newer. */
+	/* The drains file was written by an older release, which does not record cluster-wide drain
+	 * decisions. Its drains may be newer than those decisions, so they take precedence once. */
 	bool has_older_drains;
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_unattached_link;
 };
 
-/* Initializes the announcer. Adopted VIPs stay as they are until the first lease comes, but for
- * lease_time at most. */
+/* Initializes the announcer. VIPs adopted from a previous lbbgp keep their state until lbnode's
+ * first lease arrives, or lease_time has passed. */
 void hf_announcer_init(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 		       struct hf_ms now);
 void hf_announcer_free(struct hf_announcer *announcer);
-/* If the current lease lasts longer than the new rules allow, it is shortened. */
+/* Applies a reloaded configuration. Shortens the current lease if it would outlast the new
+ * lease_time. */
 void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 			    struct hf_ms now);
 
@@ -188,12 +196,13 @@ int hf_announcer_renew_lease(struct hf_announcer *announcer, bool ready, bool dr
 int hf_announcer_drain(struct hf_announcer *announcer, const struct hf_prefix *vip, bool drained,
 		       struct hf_ms now);
 
-/* Records that the VIP's drain, or lack of one, results from this decision. Returns 0, -ENOMEM or
- * -ENOSPC. */
+/* Records `decision` as the last cluster-wide drain decision applied to the VIP, so that it is not
+ * applied again. Returns 0, -ENOMEM or -ENOSPC. */
 int hf_announcer_set_decision(struct hf_announcer *announcer, const struct hf_prefix *vip,
 			      struct hf_vip_decision decision, struct hf_ms now);
 
-/* Acts on the decisions of the last lease. Returns whether there is anything new to store. */
+/* Drains or undrains VIPs according to new cluster-wide decisions in lbnode's last lease. Returns
+ * true if the drains must be saved. */
 bool hf_announcer_apply_decisions(struct hf_announcer *announcer);
 
 /* Makes all state changes of VIPs that are due. Returns when to call it again. */

@@ -13,13 +13,16 @@
 #define CONFIGURE_TIMEOUT HF_MS(10000) /* for BIRD to read all of its configuration */
 #define VERIFY_TIMEOUT	  HF_MS(2000)
 #define REPEAT_INTERVAL	  HF_MS(50)   /* between two queries during a reconfiguration */
-#define RETRY_INTERVAL	  HF_MS(1000) /* between two tries */
-#define QUEUED_TIMEOUT	  HF_MS(2000) /* for somebody else's reconfiguration */
-#define STOP_TIMEOUT	  HF_MS(500)  /* for protocols to stop */
+#define RETRY_INTERVAL	  HF_MS(1000) /* between two attempts to load the include file */
+/* How long another reconfiguration may delay ours before that is an error. */
+#define QUEUED_TIMEOUT HF_MS(2000)
+#define STOP_TIMEOUT   HF_MS(500) /* how long to wait for BIRD's protocols to finish stopping */
 
-/* An unconfirmed configuration that has cut the node off has also withdrawn its VIPs, and bird.conf
- * may still have the mistake. So afterwards, VIPs get time to return: then no `configure` is
- * needed. If all are gone, there is no hurry, because the device has withdrawn them. */
+/* How long our `configure` waits after someone else's `configure timeout` was last seen
+ * unconfirmed. That change may have cut the node off and withdrawn its VIPs. BIRD rolls it back,
+ * but bird.conf may still have the mistake, which our `configure` would load again. The delay lets
+ * the VIPs return, so that no `configure` is needed. With no VIPs to announce we can wait longer,
+ * because the device's lost carrier has already withdrawn them. */
 #define UNCONFIRMED_DELAY	  HF_MS(5000)
 #define UNCONFIRMED_DELAY_NO_VIPS HF_MS(90000)
 
@@ -73,7 +76,8 @@ static void retry_later(struct hf_apply *a, enum hf_bird_error error, const char
 			struct hf_ms now)
 {
 	set_apply_step(a, HF_APPLY_IDLE);
-	/* The error is reported until BIRD accepts a text, even if that is the previous text. */
+	/* After an error, load the file again even if its text is unchanged: only a successful load
+	 * clears the error. */
 	a->is_in_doubt |= error != HF_BIRD_ERROR_NONE;
 	a->has_configured = false;
 	schedule(a, HF_MS(now.ms + RETRY_INTERVAL.ms));
@@ -95,7 +99,7 @@ static void send_step_command(struct hf_apply *a, enum hf_apply_step step, struc
 		[HF_APPLY_CONFIRM] = "configure confirm\n",
 		[HF_APPLY_UNDO] = "configure undo\n",
 	};
-	/* For both BIRD reads all of its configuration. */
+	/* These two commands are slow, because BIRD parses its whole configuration for them. */
 	bool is_slow = step == HF_APPLY_CHECK || step == HF_APPLY_CONFIGURE;
 
 	if (step == HF_APPLY_CHECK)
@@ -118,7 +122,8 @@ static void repeat_soon(struct hf_apply *a, struct hf_ms now)
 	a->due_at.ms = now.ms + REPEAT_INTERVAL.ms;
 }
 
-/* Restores the protocols that are due, and then goes to the step `next`. IDLE follows an UNDO. */
+/* Disables or enables the next protocol whose state our `configure` has reset. When none is left,
+ * goes to the step `next`, which is IDLE if our configuration was undone. */
 static void restore_protocols(struct hf_apply *a, enum hf_apply_step next, struct hf_ms now)
 {
 	const struct hf_saved_protocol *p = hf_protocols_next_due(&a->protocols);
@@ -158,7 +163,8 @@ void hf_apply_start(struct hf_apply *a, struct hf_ms now)
 		return;
 	}
 	a->cli->is_unconfirmed = false;
-	/* After an interruption, the unconfirmed configuration is our own. */
+	/* If an earlier attempt was interrupted after its `configure`, the unconfirmed
+	 * configuration is ours, so skip the query for one. */
 	send_step_command(a, a->has_configured ? HF_APPLY_CHECK : HF_APPLY_QUERY, now);
 }
 
@@ -200,8 +206,8 @@ static void on_refusal(struct hf_apply *a, struct hf_ms now)
 
 	a->cli->counters.refused++;
 	a->queued_at.ms = HF_NEVER;
-	/* If the fault is in our own text, restore the previous one, so that others can configure
-	 * BIRD. */
+	/* If the error is in our include file, write the previous text back, so that operators can
+	 * still reconfigure BIRD. */
 	if (a->in_force && strncmp(t->detail, a->include, strlen(a->include)) == 0) {
 		t->output->write(t->context, a->in_force);
 		free(a->applying);
@@ -218,8 +224,8 @@ static void on_check_reply(struct hf_apply *a, struct hf_ms now)
 		on_refusal(a, now);
 		return;
 	}
-	/* An unfinished edit of BIRD's configuration, without the include, would withdraw
-	 * everything. */
+	/* If `configure check` did not open our file, bird.conf no longer includes it, and loading
+	 * bird.conf would withdraw all VIPs. */
 	if (!a->cli->output->was_read(a->cli->context)) {
 		retry_later(a, HF_BIRD_ERROR_NOT_INCLUDED, "", now);
 		return;

@@ -57,30 +57,33 @@ struct hf_apply {
 	bool is_due;		 /* a text must be put in force */
 	/* Earliest time to put the text in force; in WAIT: when to repeat the command. */
 	struct hf_ms due_at;
-	struct hf_ms queued_at;	   /* since when another reconfiguration delays ours; or HF_NEVER */
+	/* Since when BIRD has queued our `configure` behind another one; HF_NEVER: it has not. */
+	struct hf_ms queued_at;
 	struct hf_ms verify_until; /* deadline for our protocols to appear */
-	struct hf_ms stop_until;   /* deadline for stopping protocols to stop */
-	/* When somebody's unconfirmed configuration was last seen; or HF_NEVER. */
+	struct hf_ms stop_until;   /* deadline for BIRD's protocols to leave the state "stopping" */
+	/* When BIRD last reported someone else's `configure timeout` as unconfirmed; or
+	 * HF_NEVER. */
 	struct hf_ms unconfirmed_at;
-	bool is_in_doubt; /* BIRD may not have `in_force` any more */
-	/* Our `configure` is not confirmed yet, so `protocols` must be restored. */
+	bool is_in_doubt; /* BIRD may have loaded another text than `in_force` */
+	/* We have sent a `configure` that is not confirmed yet. It has reset which protocols are
+	 * disabled, so the states saved in `protocols` must be restored. */
 	bool has_configured;
 	struct hf_protocols protocols;
 	struct hf_bird_times bird_times; /* when BIRD loaded the current text */
 	struct hf_sessions listed;
 };
 
-/* Sets the text that must be in force, and copies it. Returns 0 or -ENOMEM. */
+/* Sets the include file's text that BIRD must load, and copies it. Returns 0 or -ENOMEM. */
 int hf_apply_set_wanted(struct hf_apply *apply, const char *text, struct hf_ms now);
 
-/* Schedules the wanted text to be put in force again, at `at` or later. */
+/* Makes BIRD load the wanted text again, at `at` or later, even if it seems to be loaded. */
 void hf_apply_reschedule(struct hf_apply *apply, struct hf_ms at);
 
 /* Returns whether the include file still contains the text that was written last. */
 bool hf_apply_is_file_intact(const struct hf_apply *apply);
 
-/* Starts to put the text in force. This state machine and the CLI must both be idle. If the file
- * can't be written, the machine stays idle. */
+/* Writes the include file and starts making BIRD load it. This state machine and the CLI must both
+ * be idle. If the file can't be written, the machine stays idle. */
 void hf_apply_start(struct hf_apply *apply, struct hf_ms now);
 
 /* Parses one line of BIRD's reply to the current step's command. */
@@ -90,8 +93,8 @@ void hf_apply_parse_line(struct hf_apply *apply, const struct hf_reply_line *lin
  * just come into force. */
 bool hf_apply_advance(struct hf_apply *apply, struct hf_ms now);
 
-/* Resets the machine after the connection has ended. BIRD may come back without our text, so the
- * text is due again. */
+/* Resets the state machine after the connection to BIRD has ended. BIRD may have restarted, so the
+ * include file is loaded again. */
 void hf_apply_reset(struct hf_apply *apply, struct hf_ms now);
 
 #endif

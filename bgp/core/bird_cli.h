@@ -44,15 +44,15 @@ struct hf_driver_output {
 	bool (*was_read)(void *context);
 	/* Returns whether the include file contains exactly this text. */
 	bool (*has_text)(void *context, const char *text);
-	/* The state of the driver has changed, or may have. */
+	/* Called when the driver's state may have changed, so that the daemon can log problems. */
 	void (*report)(void *context);
 };
 
 struct hf_driver_counters {
-	uint64_t configured;   /* texts put in force */
-	uint64_t refused;      /* attempts that BIRD refused */
-	uint64_t undone;       /* attempts that were undone */
-	uint64_t restored;     /* times that others had changed the include */
+	uint64_t configured;   /* times that BIRD loaded a new text of the include file */
+	uint64_t refused;      /* times that BIRD refused to load its configuration */
+	uint64_t undone;       /* times that we sent `configure undo` */
+	uint64_t restored;     /* times that we rewrote the include file after someone changed it */
 	uint64_t reconfigured; /* times that others configured BIRD */
 	uint64_t timeouts;     /* commands without an answer */
 	uint64_t connections;
@@ -74,8 +74,8 @@ struct hf_bird_cli {
 	struct hf_driver_counters counters;
 };
 
-/* Sends a command, which ends with a newline. BIRD gets `max_wait` to reply, but at least two
- * seconds. After two seconds its silence is reported as an error. */
+/* Sends a command, which must end with a newline. If BIRD has not replied after two seconds, an
+ * error is reported, but the client keeps waiting until `max_wait` has passed. */
 void hf_bird_cli_send(struct hf_bird_cli *cli, const char *command, struct hf_ms max_wait,
 		      struct hf_ms now);
 
@@ -85,8 +85,8 @@ void hf_bird_cli_connected(struct hf_bird_cli *cli, struct hf_ms now);
  * not BIRD 2.0 or newer, or if the line does not answer a command. */
 bool hf_bird_cli_parse_line(struct hf_bird_cli *cli, const struct hf_reply_line *line);
 
-/* To be called after the deadline. Connects again, or keeps waiting. Returns false if BIRD has not
- * answered in time. */
+/* Call this when `deadline` has passed. Reconnects if the connection is closed, or keeps waiting
+ * for a slow command. Returns false if BIRD has timed out. */
 bool hf_bird_cli_on_deadline(struct hf_bird_cli *cli, struct hf_ms now);
 
 /* Ends the connection, if there is one. */

@@ -8,10 +8,12 @@
 #include "lib/base/log.h"
 
 #define POLL_INTERVAL HF_MS(1000)
-/* Between a new text and the next poll, so that BIRD can update its peers first. */
+/* Delay from loading a new include file to the next poll, so that BIRD can update its peers
+ * first. */
 #define FIRST_POLL_DELAY HF_MS(300)
-#define EXPORT_TIME	 HF_MS(900) /* after this time, exports must be complete */
-#define TIME_JITTER	 2	    /* ms by which BIRD's times may differ between polls */
+/* BIRD must have exported all routes this long after loading them. */
+#define EXPORT_TIME HF_MS(900)
+#define TIME_JITTER 2 /* ms by which BIRD's times may differ between polls */
 
 static void set_poll_step(struct hf_bird_poll *l, enum hf_poll_step step)
 {
@@ -38,7 +40,7 @@ void hf_poll_expect(struct hf_bird_poll *l, const char *in_force, int64_t config
 	for (uint32_t i = 0; i < l->sessions.count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
 			l->sessions.session[i].channel[f].has_counts = false;
-	/* If there is no memory, no VIP is expected, and none is missed. */
+	/* On -ENOMEM the list of expected VIPs is empty, so none is reported as missing. */
 	hf_exports_expect(&l->exports, in_force);
 }
 
@@ -116,7 +118,8 @@ static void detect_reconfiguration(struct hf_bird_poll *l)
 	l->cli->is_unconfirmed = false;
 }
 
-/* BIRD 3.1 shows an empty export table for a session that has sent routes. */
+/* Uses the export table only with BIRD 2, because BIRD 3.1 shows it as empty even for a session
+ * that has sent routes. */
 static enum hf_export_query choose_first_query(const struct hf_bird_poll *l)
 {
 	return is_bird2(l) ? HF_QUERY_TABLE : HF_QUERY_EXPORTED;
@@ -152,8 +155,8 @@ bool hf_poll_end_reply(struct hf_bird_poll *l)
 	return true;
 }
 
-/* Whether there are sessions whose exports are known, and all of them have all VIPs and nothing
- * else. */
+/* Returns true if the exports of at least one session are known, and each such session exports
+ * exactly the expected VIPs. */
 static bool are_exports_correct(const struct hf_bird_poll *l)
 {
 	bool any = false;
@@ -175,7 +178,8 @@ static bool are_exports_correct(const struct hf_bird_poll *l)
 	return any;
 }
 
-/* Without a reply, as during a router's graceful restart, nothing shows that a VIP is missing. */
+/* Counts all VIPs as sent on sessions whose exports are unknown, as during a router's graceful
+ * restart. */
 static void add_unanswered_sessions(struct hf_bird_poll *l)
 {
 	for (uint32_t i = 0; i < l->next_sessions.count; i++) {
@@ -204,8 +208,8 @@ static void finish_poll(struct hf_bird_poll *l, struct hf_ms now)
 	l->is_fresh = l->in_force_at.ms != HF_NEVER && now.ms < l->in_force_at.ms + EXPORT_TIME.ms;
 }
 
-/* Finds the next session, from this one on, that can have routes. Returns false if there is none.
- */
+/* Advances `session` and `family` to the next channel that is up in an established session. Returns
+ * false if there is none. */
 static bool find_session(struct hf_bird_poll *l)
 {
 	for (; l->session < l->next_sessions.count; l->session++, l->family = HF_IPV4) {
@@ -235,7 +239,8 @@ static void query_exports(struct hf_bird_poll *l, struct hf_ms now)
 	hf_bird_cli_send(l->cli, command, HF_MS(0), now);
 }
 
-/* Returns false if no protocol needs it. */
+/* Sends `reload out` for the next kernel protocol that has lost routes. Returns false if there is
+ * none. */
 static bool send_reload(struct hf_bird_poll *l, struct hf_ms now)
 {
 	const char *name = hf_kernel_routes_next_reload(&l->kernel, now);

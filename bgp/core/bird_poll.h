@@ -54,15 +54,16 @@ struct hf_bird_poll {
 	char router_id[16];
 	int64_t seen_config_time; /* times.configured at the last poll */
 	int64_t own_config_time;  /* times.configured when BIRD loaded our text */
-	struct hf_ms in_force_at; /* HF_NEVER: no text of ours is in force */
+	struct hf_ms in_force_at; /* when BIRD loaded our include file; HF_NEVER: it has not yet */
 	bool is_reconfigured;	  /* somebody else has configured BIRD since we did */
 	bool is_undone;		  /* somebody else has undone our configuration */
-	bool needs_apply;	  /* our text must be put in force again */
+	bool needs_apply;	  /* BIRD must load our include file again */
 	bool is_fresh;		  /* BIRD may still be sending our new routes to its peers */
 	bool is_known;		  /* `sessions` is valid: it is from the last complete poll */
-	bool is_outdated; /* a text of ours has come into force since the last complete poll */
+	bool is_outdated; /* BIRD has loaded a new include file since the last complete poll */
 	struct hf_sessions sessions, next_sessions;
-	/* From the last complete poll, and from the one in progress. */
+	/* Routes of other protocols that BIRD exports: from the last complete poll, and from the
+	 * poll in progress. */
 	struct hf_other_routes others, next_others;
 	struct hf_kernel_routes kernel;
 	struct hf_exports exports;   /* the VIPs that should be exported */
@@ -71,8 +72,8 @@ struct hf_bird_poll {
 	enum hf_export_query query;  /* EXPORTS: the form of the query */
 };
 
-/* Sets the text whose VIPs are expected from now on. It has just come into force, `configured` ms
- * after BIRD's start (reply.h). */
+/* Tells the poller that BIRD has just loaded the include text `in_force`, so that it expects those
+ * VIPs to be exported. `configured` is the time of loading, in ms after BIRD's start. */
 void hf_poll_expect(struct hf_bird_poll *poll, const char *in_force, int64_t configured,
 		    struct hf_ms now);
 

@@ -6,8 +6,9 @@ static uint64_t bit_of(const struct hf_vip *vip)
 	return hf_vip_hash_bit(hf_vip_hash(&vip->facts.prefix));
 }
 
-/* With vip_nodes, a filtered VIP would move away for good: only its announcement shows that the
- * filter was mended. */
+/* Returns whether this node can't attract or serve the VIP's traffic. An export filter does not
+ * count with bgp.vip_nodes: the VIP would be reassigned to other nodes, and this node would never
+ * see that the filter was fixed. */
 static bool cannot_serve(const struct hf_announcer *a, const struct hf_vip *vip)
 {
 	return vip->drained || vip->reason == HF_VIP_REASON_UNREACHABLE || vip->has_no_router ||
@@ -39,7 +40,9 @@ uint64_t hf_cover_lacking_vips(const struct hf_announcer *a)
 void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
 {
 	const struct hf_speaker *self = hf_speakers_self(speakers);
-	/* A VIP that all nodes lack must not hold up the drain of those that share its bit. */
+	/* Several VIPs share each bit of `missing_vips`. If this node can't serve one of them,
+	 * other nodes may have set the bit for the same VIP, so the bit proves nothing about the
+	 * rest. */
 	const uint64_t ambiguous = collect_bits(a, cannot_serve);
 	uint64_t certain = 0, possible = 0;
 

@@ -17,11 +17,12 @@
 #include "bgp/core/announce.h"
 #include "lib/cluster/speakers.h"
 
-/* Sets `may_be_uncovered` and `is_uncovered` of all VIPs. */
+/* Determines for each VIP whether another node announces it, and sets its `may_be_uncovered` and
+ * `is_uncovered`. */
 void hf_cover_update(struct hf_announcer *announcer, const struct hf_speakers *speakers);
 
-/* Returns a bit mask of the VIPs for which other nodes must not rely on this node. A lack of
- * backends does not count, because it affects all nodes. */
+/* Returns the VIPs that other nodes must not count on this node to announce, as a mask with one
+ * hashed bit per VIP. A pool without backends does not count, because it affects all nodes. */
 uint64_t hf_cover_lacking_vips(const struct hf_announcer *announcer);
 
 #endif

@@ -54,7 +54,7 @@ static bool is_text_due(const struct hf_driver *d, struct hf_ms now)
 
 static void start_poll(struct hf_driver *d, struct hf_ms now)
 {
-	/* If the file can't be written, the poll goes on: BIRD's state must be known. */
+	/* Rewrites the include file if someone has changed it. If that fails, polls BIRD anyway. */
 	if (!hf_apply_is_file_intact(&d->apply)) {
 		hf_apply_start(&d->apply, now);
 		if (d->apply.step != HF_APPLY_IDLE)
@@ -95,7 +95,8 @@ static void advance_poll(struct hf_driver *d, struct hf_ms now)
 	} else if (!hf_poll_send_next(&d->poll, now)) {
 		if (d->poll.needs_apply)
 			hf_apply_reschedule(&d->apply, now);
-		/* Somebody else's `configure` may have loaded a text that is waiting. */
+		/* Someone else's `configure` may have loaded the include file that we have written
+		 * but not yet applied. */
 		d->apply.is_in_doubt |=
 			d->apply.is_due && d->poll.is_reconfigured && !d->cli.is_unconfirmed;
 		d->cli.output->report(d->cli.context);

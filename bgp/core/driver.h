@@ -43,7 +43,7 @@ void hf_driver_extend_deadlines(struct hf_driver *driver, struct hf_ms due, stru
 /* Does what is due. Returns when to call it again. */
 struct hf_ms hf_driver_tick(struct hf_driver *driver, struct hf_ms now);
 
-/* Returns whether the wanted text is in force, as far as is known. */
+/* Returns whether BIRD has loaded the wanted text of the include file, as far as is known. */
 bool hf_driver_is_settled(const struct hf_driver *driver);
 
 #endif

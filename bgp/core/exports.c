@@ -56,7 +56,7 @@ static struct hf_export *find_export(const struct hf_exports *e, const struct hf
 	return e->count ? bsearch(vip, e->vips, e->count, sizeof(*e->vips), hf_vips_compare) : NULL;
 }
 
-/* Marks the VIPs in the current prefix, and returns whether there are any. */
+/* Marks the VIPs that the route being parsed (e->prefix) covers. Returns whether there are any. */
 static bool mark_contained(struct hf_exports *e, bool is_ours)
 {
 	uint32_t first = 0, end = e->count;
@@ -76,8 +76,8 @@ static bool mark_contained(struct hf_exports *e, bool is_ours)
 	return end > first;
 }
 
-/* "203.0.113.10/32      unicast [holdfast4 19:46:45.846] * (200)". Further routes to a prefix have
- * blanks in its place. */
+/* Parses a route line such as "203.0.113.10/32 unicast [holdfast4 19:46:45.846] * (200)". Further
+ * routes to the same prefix start with blanks instead of the prefix. */
 static void parse_route(struct hf_exports *e, const char *text)
 {
 	const int length = (int)strcspn(text, " \t");

@@ -9,7 +9,8 @@
 #include "bgp/core/sessions.h"
 #include "lib/net/address.h"
 
-/* A VIP has a route for each virtual next hop, or a single one. */
+/* The export state of one VIP. `expected` and `seen` count its routes: one per virtual next hop, or
+ * else just one. */
 struct hf_export {
 	struct hf_prefix vip;
 	uint32_t expected, seen;
@@ -29,8 +30,9 @@ struct hf_exports {
 	/* The protocol of the last line, if that was somebody else's route to any prefix; else "".
 	 */
 	char other_protocol[HF_PROTOCOL_NAME_SIZE];
-	struct hf_prefix fixed_route; /* as in struct hf_channel */
-	bool is_complete;	      /* a poll has been completed */
+	/* An exported covering route that outlasts a VIP's withdrawal; family 0: none. */
+	struct hf_prefix fixed_route;
+	bool is_complete; /* a poll has been completed */
 };
 
 /* Sets the expected VIPs to those in an include file's text. Returns 0 or -ENOMEM. After an error,
@@ -48,8 +50,9 @@ void hf_exports_parse_line(struct hf_exports *exports, const struct hf_reply_lin
 void hf_exports_fill_channel(const struct hf_exports *exports, enum hf_family_index family,
 			     struct hf_channel *channel);
 
-/* A poll starts with no VIP marked as sent. Each session with a router then marks the VIPs in its
- * reply, or all VIPs of the family if there is no reply. */
+/* Call these three in order for each poll of BIRD. start_poll() marks all VIPs as not sent.
+ * add_sent() marks the VIPs in one session's reply as sent, or all VIPs of the family without a
+ * reply. end_poll() stores the result. */
 void hf_exports_start_poll(struct hf_exports *exports);
 void hf_exports_add_sent(struct hf_exports *exports, enum hf_family_index family, bool has_reply);
 void hf_exports_end_poll(struct hf_exports *exports);

@@ -8,8 +8,9 @@
 
 #include "lib/base/format.h"
 
-#define ROUTE	       "    route "
-#define AGGREGATE      "    /* aggregate */ route " /* so that it is not read back as a VIP */
+#define ROUTE "    route "
+/* The different prefix keeps hf_include_next_route() from parsing it as a VIP. */
+#define AGGREGATE      "    /* aggregate */ route "
 #define SHUTDOWN       "bgp_community.add((65535, 0));"
 #define AS_TRANS       23456 /* stands for an AS number of four bytes (RFC 6793) */
 #define LINK_BANDWIDTH 0x0004
@@ -40,8 +41,8 @@ static void write_weight(FILE *out, const struct hf_config *c)
 
 static void write_drain(FILE *out, const struct hf_config *c)
 {
-	/* Routers act on the community only from another AS. BIRD sends the preference only within
-	 * its own. */
+	/* Marks the route for both kinds of peers: eBGP routers act on the GRACEFUL_SHUTDOWN
+	 * community, and iBGP routers on the local preference. */
 	fprintf(out, " " SHUTDOWN " bgp_local_pref = 0;");
 	if (c->bgp.drain_med >= 0)
 		fprintf(out, " bgp_med = %" PRId64 ";", c->bgp.drain_med);
@@ -114,7 +115,8 @@ static uint32_t write_family(FILE *out, const struct hf_config *c, const struct 
 	uint32_t count = 0;
 
 	begin_protocol(out, HF_BIRD_STATIC, family);
-	/* `configure` enables a disabled protocol for a moment, so it must have no routes. */
+	/* Writes no routes for a protocol that an operator has disabled, because `configure`
+	 * briefly enables it again. */
 	for (uint32_t i = 0; i < a->count && !a->is_disabled[family == 6]; i++) {
 		const struct hf_vip *vip = &a->vips[i];
 

@@ -57,7 +57,8 @@ static void queue_reload_if_due(struct hf_kernel_routes *r, enum hf_family_index
 {
 	struct hf_route_loss *loss = &r->loss[family];
 
-	/* The port may not have been known as BIRD's then. */
+	/* Cancels the reload if the netlink port that removed the routes has since turned out to be
+	 * BIRD's own. */
 	loss->is_due &= !is_bird_port(r, loss->port);
 	if (!loss->is_due || is_listed_due(r) || r->due_count == HF_KERNEL_PROTOCOLS_MAX)
 		return;

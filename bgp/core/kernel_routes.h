@@ -19,10 +19,12 @@
 #define HF_BIRD_PORTS		4 /* a host may run several BIRDs, and they restart */
 
 struct hf_route_loss {
-	bool is_due;		    /* a reload is needed */
-	uint32_t port;		    /* the netlink port that removed routes; 0: not a single port */
-	uint32_t reloaded_for;	    /* `port` at the last reload */
-	struct hf_ms restore_until; /* a route that returns before this time must have been lost */
+	bool is_due; /* BIRD must export its routes to the kernel again */
+	/* The netlink port ID that removed the routes; 0: the kernel, or several ports. */
+	uint32_t port;
+	uint32_t reloaded_for; /* `port` at the last reload */
+	/* A route added before this time counts as restored by the last reload. */
+	struct hf_ms restore_until;
 };
 
 struct hf_kernel_protocol {
@@ -30,7 +32,8 @@ struct hf_kernel_protocol {
 	enum hf_family_index family;
 };
 
-/* All zero at first. */
+/* Tracks which of BIRD's routes other programs have removed from the kernel. Initialize it to
+ * zero. */
 struct hf_kernel_routes {
 	uint32_t bird_port[HF_BIRD_PORTS], ports_seen;
 	struct hf_route_loss loss[HF_FAMILIES];
@@ -49,8 +52,8 @@ void hf_kernel_routes_removed(struct hf_kernel_routes *routes, enum hf_family_in
 bool hf_kernel_routes_added(struct hf_kernel_routes *routes, enum hf_family_index family,
 			    uint32_t port, struct hf_ms now);
 
-/* An IPv4 address was added or removed. The kernel silently removes routes that have it as their
- * source, and BIRD can add them again when it is back. */
+/* Handles the addition or removal of an IPv4 address. The kernel silently drops routes whose source
+ * address is removed, so BIRD must export them again when an address is added afterwards. */
 void hf_kernel_routes_address_changed(struct hf_kernel_routes *routes, bool is_added);
 
 /* Parses a line of `show protocols all`. */

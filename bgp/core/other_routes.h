@@ -14,7 +14,7 @@ struct hf_other_route {
 	char protocol[HF_PROTOCOL_NAME_SIZE];
 };
 
-/* All zero at first. */
+/* A growing array of routes. Initialize it to zero. */
 struct hf_other_routes {
 	struct hf_other_route *list;
 	uint32_t count, capacity;
@@ -22,10 +22,11 @@ struct hf_other_routes {
 
 void hf_other_routes_free(struct hf_other_routes *routes);
 
-/* Ignores the route if there is no memory. */
+/* Appends a route. Silently drops it if the list is full or memory runs out. */
 void hf_other_routes_add(struct hf_other_routes *routes, const struct hf_prefix *prefix,
 			 const char *protocol);
-/* To be called after each batch of routes. Keeps one route to each prefix. */
+/* Sorts the list for hf_other_routes_find() and removes duplicate prefixes. Call it after each
+ * batch of additions. */
 void hf_other_routes_sort(struct hf_other_routes *routes);
 
 /* Returns the longest route that covers the VIP, or NULL. */

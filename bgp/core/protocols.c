@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* "19:47:44.838". Operators may have chosen a format with a date, or without milliseconds. */
+/* Parses a time such as "19:47:44.838" into ms since midnight, or returns -1. Accepts a date before
+ * it, and missing milliseconds, since BIRD's time format is configurable. */
 static int32_t parse_time_of_day(const char *text)
 {
 	const char *colon = strchr(text, ':');
@@ -17,7 +18,7 @@ static int32_t parse_time_of_day(const char *text)
 	return (int32_t)(((hour * 60 + minute) * 60 + second) * 1000 + ms);
 }
 
-/* "spine1_v4  BGP  ---  up  19:47:44.838  Established" */
+/* A row looks like this: "spine1_v4  BGP  ---  up  19:47:44.838  Established" */
 bool hf_protocol_row_parse(const struct hf_reply_line *line, struct hf_protocol_row *row)
 {
 	char state[16];

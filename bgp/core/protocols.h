@@ -45,8 +45,9 @@ struct hf_protocols {
 /* Saves the state of the protocol in a line of `show protocols`, before a `configure`. */
 void hf_protocols_save(struct hf_protocols *protocols, const struct hf_reply_line *line);
 
-/* Call this after a `configure`. Disabled protocols become due for restoring at once, without a
- * query, so that their sessions have no time to come up. */
+/* Call this after a `configure`, which re-enables protocols. Marks all that were disabled as due to
+ * be disabled again, without querying BIRD first, so that their sessions have no time to come
+ * up. */
 void hf_protocols_reset(struct hf_protocols *protocols);
 
 /* Compares a line of `show protocols` from after the `configure` with the saved state. A protocol

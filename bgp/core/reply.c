@@ -57,7 +57,7 @@ int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count,
 	return 0;
 }
 
-/* Returns "2026-11-26 16:32:01.256" in ms, or -1 for another format. */
+/* Parses a time such as "2026-11-26 16:32:01.256". Returns it in ms, or -1 for another format. */
 static int64_t parse_time(const char *text)
 {
 	struct tm tm = { 0 };

@@ -23,9 +23,10 @@ enum hf_reply_code {
 	HF_REPLY_WELCOME = 1,
 	HF_REPLY_READING = 2, /* names the configuration file */
 	HF_REPLY_RECONFIGURED = 3,
-	HF_REPLY_IN_PROGRESS = 4,      /* sessions have to restart first */
-	HF_REPLY_QUEUED = 5,	       /* another reconfiguration is in progress */
-	HF_REPLY_CONFIRMED = 18,       /* 19: there was nothing to confirm */
+	HF_REPLY_IN_PROGRESS = 4, /* sessions have to restart first */
+	HF_REPLY_QUEUED = 5,	  /* another reconfiguration is in progress */
+	/* `configure confirm` succeeded; code 19 means there was nothing to confirm. */
+	HF_REPLY_CONFIRMED = 18,
 	HF_REPLY_CHECKED = 20,	       /* the configuration is valid */
 	HF_REPLY_UNCONFIRMED = 22,     /* BIRD will undo a configuration unless it is confirmed */
 	HF_REPLY_PROTOCOL = 1002,      /* a row of `show protocols` */

@@ -34,7 +34,8 @@ void hf_sent_update(struct hf_announcer *a, const struct hf_bird_poll *poll, str
 		const enum hf_family_index family = hf_family_index_of(&vip->facts.prefix);
 
 		vip->has_no_router = !has_any_router[family];
-		/* Until a text of ours is in force, polls do not know which VIPs to expect. */
+		/* Skips the VIP if its exports can't be evaluated. Until BIRD has loaded our
+		 * include file, polls don't know which VIPs to expect. */
 		if (vip->has_no_router || !hf_vip_is_advertised(vip) ||
 		    !poll->exports.is_complete || poll->in_force_at.ms == HF_NEVER)
 			continue;

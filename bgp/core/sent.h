@@ -13,10 +13,9 @@
 void hf_sent_update(struct hf_announcer *announcer, const struct hf_bird_poll *poll,
 		    struct hf_ms now);
 
-/* Drops some VIPs of removed services from a lease, and returns how many VIPs are left. A removed
- * service's VIP normally stays announced for its connections. But if it has exceeded a router's
- * prefix limit from the start, it has no connections, and would keep the session down after a
- * rollback. */
+/* Removes from `vips` those VIPs of removed services that hold a session above a router's prefix
+ * limit. Returns how many VIPs are left. A removed service's VIP normally stays announced for its
+ * open connections, but a VIP that no router ever accepted has none. */
 uint32_t hf_sent_shed(struct hf_announcer *announcer, const struct hf_bird_poll *poll,
 		      struct hf_lease_vip *vips, uint32_t count);
 

@@ -9,7 +9,8 @@
 /* BIRD computes its times anew for each reply, so they jitter. */
 #define JITTER_MS 1000
 
-/* BIRD's words for a Cease with subcode 1 (RFC 4486). The next attempt's error replaces them. */
+/* BIRD's error text for a Cease notification with subcode 1 (RFC 4486). BIRD shows it only until
+ * the next connection attempt fails. */
 #define PREFIX_LIMIT "Received: Maximum number of prefixes reached"
 #define BFD_FAILURE  "BFD session down"
 
@@ -21,7 +22,8 @@ static const struct hf_session *find_by_name(const struct hf_sessions *all, cons
 	return NULL;
 }
 
-/* A session may also go down and come back between two polls. */
+/* Returns whether the session has gone down since the previous poll. If it is up again already, its
+ * changed `since_ms` shows the reset. */
 static bool was_reset(const struct hf_session *s, const struct hf_session *previous)
 {
 	if (!previous->established || s->is_disabled || s->is_restarting)
@@ -37,7 +39,9 @@ static void add_reset(struct hf_session_history *h, struct hf_ms now)
 	h->resets += h->resets < HF_RESETS_MAX;
 }
 
-/* A router that ends the session for another reason may come back without BFD. */
+/* Returns whether BFD ended the session, or went down while the session stayed up. BFD that is down
+ * after any other reset does not count, because the router may have been reconfigured without
+ * BFD. */
 static bool has_bfd_failed(const struct hf_session *s, const struct hf_session *previous)
 {
 	if (!s->established)

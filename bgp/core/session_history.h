@@ -12,7 +12,8 @@
 #define HF_RESETS_WINDOW HF_MS(60000)
 #define HF_RESETS_MAX	 16
 
-/* After this long, BFD must have come up, and the router has accepted all routes. */
+/* A session that has been established for this long is stable: BFD has had time to come up, and the
+ * router would have closed it for too many routes by now. */
 #define HF_SESSION_STABLE HF_MS(5000)
 
 struct hf_session;

@@ -69,7 +69,8 @@ static void parse_restart_detail(struct hf_sessions *s, const char *text)
 	}
 }
 
-/* BIRD marks a limit that is hit, but forgets that at each `configure`. So routes are counted. */
+/* Parses a detail line of a channel. Compares the exported routes with the export limit itself,
+ * because BIRD clears its own "limit hit" mark at each `configure`. */
 static void parse_channel_detail(struct hf_channel *channel, const char *text)
 {
 	const char *value, *count;
@@ -135,7 +136,8 @@ static bool is_named_in(const struct hf_config_bgp *config, const char *name)
 	return false;
 }
 
-/* BIRD names such a session by the `dynamic name`, and a number. */
+/* Returns whether the child's name is the parent's name, "_" and a suffix. BIRD names the children
+ * of a dynamic session by its `dynamic name` and a number. */
 static bool is_named_after(const struct hf_session *child, const struct hf_session *parent)
 {
 	const size_t length = strlen(parent->name);
@@ -143,8 +145,9 @@ static bool is_named_after(const struct hf_session *child, const struct hf_sessi
 	return strncmp(child->name, parent->name, length) == 0 && child->name[length] == '_';
 }
 
-/* BIRD does not say which sessions a dynamic one has added. Where names do not tell, each dynamic
- * session gets one of those in its range. */
+/* Assigns child sessions to a dynamic session, since BIRD does not show that relation. With
+ * `by_name`, takes all that are named after the parent. Otherwise a parent without children takes
+ * one unassigned session in its neighbour range. */
 static void find_children(struct hf_sessions *all, struct hf_session *parent, bool by_name)
 {
 	for (struct hf_session *s = all->session; s < all->session + all->count; s++) {
@@ -173,7 +176,7 @@ void hf_sessions_end_reply(struct hf_sessions *all, const struct hf_config_bgp *
 			find_children(all, s, false);
 }
 
-/* "192.0.2.1   eth0   Up   19:47:41.339   0.100   0.300" */
+/* A row looks like this: "192.0.2.1   eth0   Up   19:47:41.339   0.100   0.300" */
 void hf_sessions_parse_bfd(struct hf_sessions *all, const struct hf_reply_line *line)
 {
 	char address[48], interface[16], state[16];

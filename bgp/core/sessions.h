@@ -26,11 +26,12 @@ struct hf_channel {
 	bool lacks_paths;  /* some VIPs are exported with fewer next hops than they have */
 	uint32_t limit;	   /* the channel's `export limit`; 0: none */
 	bool is_limited;   /* the channel has reached `limit` */
-	/* An exported route that contains a VIP, but stays when the VIP goes; family 0: none. */
+	/* An exported covering route that keeps attracting a VIP's traffic after the VIP is
+	 * withdrawn; family 0: none. */
 	struct hf_prefix fixed_route;
 };
 
-/* This node's `graceful restart`. */
+/* BIRD's local `graceful restart` setting for a session. */
 enum hf_restart_mode { HF_RESTART_UNKNOWN, HF_RESTART_OFF, HF_RESTART_AWARE, HF_RESTART_ON };
 
 struct hf_session {
@@ -50,7 +51,7 @@ struct hf_session {
 	bool is_restarting; /* the router restarts gracefully, and still uses its routes */
 	enum { HF_BFD_UNUSED, HF_BFD_DOWN, HF_BFD_UP } bfd;
 	enum hf_restart_mode restart_mode;
-	int32_t since_ms; /* as in struct hf_protocol_row */
+	int32_t since_ms; /* time of day of the last state change, in ms; -1: not known */
 	struct hf_channel channel[HF_FAMILIES];
 	struct hf_session_history history;
 };
@@ -71,7 +72,8 @@ void hf_sessions_start_reply(struct hf_sessions *sessions);
 /* Parses one line of the reply. Unknown lines are ignored, because they differ between versions of
  * BIRD. */
 void hf_sessions_parse_line(struct hf_sessions *sessions, const struct hf_reply_line *line);
-/* To be called after the last line. Without a `config`, all sessions are expected. */
+/* Call this after the last line. Sets `is_expected` for the sessions in bgp.peers, or for all if
+ * `config` is NULL, and links dynamic sessions to their children. */
 void hf_sessions_end_reply(struct hf_sessions *sessions, const struct hf_config_bgp *config);
 
 /* Parses a line of `show bfd sessions`. */

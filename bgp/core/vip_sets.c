@@ -7,7 +7,8 @@
 
 #include "lib/base/mix.h"
 
-#define USED_SETS_SIZE (2 * HF_VIPS_MAX) /* at most half full, so a search ends soon */
+/* A hash table that is at most half full, so probing is short. */
+#define USED_SETS_SIZE (2 * HF_VIPS_MAX)
 
 struct ranked {
 	uint64_t id, lacks, score;
@@ -20,7 +21,7 @@ struct selection {
 	/* Entries in `rank`; the first `sorted_count` are sorted by score. */
 	uint32_t count, sorted_count;
 	uint64_t used_sets[USED_SETS_SIZE]; /* digests of sets; 0: free */
-	/* All speakers that may announce VIPs; the memory of `rank` follows. */
+	/* All nodes that may announce VIPs. The array `rank` is allocated behind this one. */
 	struct ranked speaker[];
 };
 
@@ -56,7 +57,8 @@ static bool is_mixed_for_long(struct hf_vip_sets *sets, const struct hf_speakers
 	return has_grace_ended(sets->same_config_at, now);
 }
 
-/* Always includes this node, even if the others do not know yet that it can announce VIPs. */
+/* Fills c->speaker with the nodes that may announce VIPs. Always includes this node, even if its
+ * own gossip does not list it yet. */
 static void list_speakers(struct selection *c, struct hf_vip_sets *sets,
 			  const struct hf_speakers *speakers, struct hf_ms now)
 {
@@ -74,8 +76,8 @@ static void list_speakers(struct selection *c, struct hf_vip_sets *sets,
 		c->speaker[c->speaker_count++] = (struct ranked){ .id = speakers->self };
 }
 
-/* Lists the speakers that can announce the VIP. If the bits say that none can, they are ignored,
- * because a bit stands for many VIPs. */
+/* Fills c->rank with the nodes that can announce the VIP with hash `key`. If all nodes have the
+ * VIP's bit set in `lacks`, uses all of them, because many VIPs share a bit. */
 static void list_candidates(struct selection *c, uint64_t key)
 {
 	bool all = false;
@@ -149,8 +151,9 @@ static void pick_nodes(struct selection *c, struct hf_vip_set *set, const uint32
 		set->node[i] = speaker_at(c, place[i]);
 }
 
-/* Each attempt that fails has found another VIP's set, so there are fewer attempts than VIPs. A VIP
- * whose service was removed is not known to all nodes, so it does not mark its set as used. */
+/* Gives the VIP the best-ranked combination of nodes that no other VIP has, or the best one if all
+ * are taken. The VIP of a removed service is not known to all nodes, so it just gets the best one,
+ * without reserving it. */
 static void choose_nodes(struct selection *c, struct hf_vip_set *set, bool is_removed)
 {
 	uint32_t best[HF_CONFIG_VIP_NODES_MAX] = { 0 }, place[HF_CONFIG_VIP_NODES_MAX] = { 0 };

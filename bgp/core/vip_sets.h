@@ -23,9 +23,9 @@
 #include "lib/cluster/speakers.h"
 #include "lib/config/config.h"
 
-/* For this long, the sets are kept while syncd is not running, as during an upgrade. For as long,
- * nodes with other configurations are not left out, because it takes a moment to reload all nodes.
- * So a new VIP waits this long at most if a node of its set does not know it yet. */
+/* Grace period for two transient states. While syncd is down, as in an upgrade, the current sets
+ * are kept for this long. And a node with a different configuration stays eligible for this long,
+ * because reloading all nodes takes a moment. */
 #define HF_VIP_SETS_GRACE HF_MS(5000)
 
 struct hf_vip_set {
@@ -39,9 +39,10 @@ struct hf_vip_set {
 struct hf_vip_sets {
 	struct hf_vip_set *set; /* `count` sets, in the order of the VIPs */
 	uint32_t count;
-	uint64_t inputs;	      /* digest of the inputs from which the sets were chosen */
-	struct hf_ms others_known_at; /* when this node last knew the others, or started */
-	struct hf_ms same_config_at;  /* when all speakers last had this node's configuration */
+	uint64_t inputs; /* digest of the inputs from which the sets were chosen */
+	/* When the list of other nodes was last available, or else the start time. */
+	struct hf_ms others_known_at;
+	struct hf_ms same_config_at; /* when all speakers last had this node's configuration */
 };
 
 void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now);
