@@ -35,7 +35,8 @@
 /* The controller collects changes for so long, because each new file makes lbnode plan again. */
 #define COLLECT_MS 200
 
-/* A source, and the requests that it makes. */
+/* One connection to the server: a source (a watch, or the controller's writer) and its HTTP
+ * client. */
 struct channel {
 	struct feed *feed;
 	/* Name of the objects that the source watches; NULL: the controller's writer. */
@@ -52,10 +53,10 @@ struct feed {
 	uint32_t channel_count;
 	struct hf_view view;
 	struct hf_writer writer;
-	uint64_t changes;		      /* the view's change count when the text was made */
-	bool is_leader;			      /* as last logged */
+	uint64_t changes; /* the view's change count when the text was made */
+	bool is_leader;	  /* whether this controller holds the Lease, as last logged */
 	uint64_t requests, failures, written; /* counters for the metrics */
-	int write_error;		      /* as logged; 0: none */
+	int write_error; /* result of the last write of the file: 0 or a negative errno */
 	uv_loop_t loop;
 	uv_timer_t write_timer;
 	struct hf_signals signals;
@@ -125,8 +126,9 @@ static int write_members(struct feed *f)
 	return err;
 }
 
-/* Updates a file next to the service or member file. Its modification time shows that this program
- * runs. write_members() reports a directory that can't be written. */
+/* Writes `text` to the file named like the output file plus `suffix`, or just touches it if the
+ * text is unchanged: its modification time is this program's heartbeat. Errors are left to
+ * write_members() to report. */
 static void write_side_file(const struct feed *f, const char *suffix, const char *text)
 {
 	const char *path = HF_FORMAT("%s%s", f->settings->file, suffix);
@@ -164,7 +166,8 @@ static void report_to_node(struct feed *f)
 		write_side_file(f, ".labels", own->labels[0] ? own->labels : "{}");
 }
 
-/* A node that has stopped or hangs leaves a stale report, which proves nothing. */
+/* Reads lbnode's report of what keeps it from serving Services. A stale report is ignored, because
+ * lbnode has stopped or hangs. */
 static void read_node_report(struct feed *f)
 {
 	const char *path = f->settings->node_report;
@@ -178,8 +181,9 @@ static void read_node_report(struct feed *f)
 	free(report);
 }
 
-/* After a downgrade, an older feed would never update the status. So it stays only with
- * --node-report, an option with which older feeds do not start. */
+/* Marks the status file as stopped, or deletes it. Older releases don't update that file, so it
+ * would go stale after a downgrade. It is kept only with --node-report, an option that older
+ * releases refuse to start with. */
 static void report_stop(const struct feed *f)
 {
 	const struct hf_feed_status stopped = { .error = "it has been stopped" };

@@ -80,7 +80,8 @@ static bool is_this_machine(const char *host)
 
 	if (strcasecmp(host, "localhost") == 0)
 		return true;
-	snprintf(text, sizeof(text), "%s:1", host); /* an IPv6 address has brackets */
+	/* Appends a dummy port, since the endpoint parser handles IPv6 brackets. */
+	snprintf(text, sizeof(text), "%s:1", host);
 	return hf_endpoint_parse(text, &address, &port) == 0 && hf_address_is_loopback(&address);
 }
 
@@ -130,7 +131,8 @@ static bool set_base(CURLU *url, const char *base, const char *path)
 	char *text;
 	bool good;
 
-	length -= length && base[length - 1] == '/'; /* the path begins with one */
+	/* Drops a trailing slash, since `path` begins with one. */
+	length -= length && base[length - 1] == '/';
 	if (asprintf(&text, "%.*s%s", (int)length, base, path) < 0)
 		return false;
 	good = curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK;
@@ -177,7 +179,8 @@ static int set_user_timeout(void *context, curl_socket_t fd, curlsocktype purpos
 	return CURL_SOCKOPT_OK;
 }
 
-/* Each GET makes a new connection, so that it uses the current CA file. */
+/* Sets libcurl's options for a request. GET requests don't reuse connections, so each one is
+ * verified against the current CA file. */
 static void set_request_options(struct hf_feed_http *h, struct hf_ms timeout)
 {
 	CURL *easy = h->easy;
@@ -200,14 +203,16 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms timeout)
 	curl_easy_setopt(easy, CURLOPT_HEADERDATA, h);
 	if (h->server->ca_file) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, h->server->ca_file);
-		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL); /* not the system's either */
+		/* Also stops trusting the system's CA directory. */
+		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 	}
-#if CURL_AT_LEAST_VERSION(7, 87, 0) /* older versions have no such cache */
+#if CURL_AT_LEAST_VERSION(7, 87, 0) /* older versions of libcurl have no CA cache */
 	curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
 #endif
 }
 
-/* Writes come in bursts, so they share a connection. By HTTP/1.1 a timeout closes it. */
+/* Sets the method and body of a write request. Writes come in bursts, so they reuse a connection.
+ * They use HTTP/1.1, where a timeout closes the connection, so that a dead one is not reused. */
 static bool set_body(struct hf_feed_http *h, const struct hf_feed_request *q)
 {
 	const char *type = strcmp(q->method, "PATCH") == 0

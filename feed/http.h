@@ -34,7 +34,8 @@ struct hf_feed_http {
 /* Initializes the client. The caller must have set the first five members, and what they point to
  * must outlive `http`. Returns 0 or -ENOMEM. */
 int hf_feed_http_init(struct hf_feed_http *http, uv_loop_t *loop);
-/* Cancels the current request. The loop must run once more. */
+/* Cancels the current request and frees the client. The event loop must then run once more, to
+ * close its handles. */
 void hf_feed_http_stop(struct hf_feed_http *http);
 
 /* Ends the current request, if there is one, without a call of on_end(). */

@@ -121,7 +121,8 @@ static void parse_each_pool(void *context, const char *text, struct argp_state *
 		argp_error(state, "--each-pool: \"%s\" is not a JSON object", text);
 }
 
-/* In a pod, the server and the service account are known. Its token goes to no other server. */
+/* Inside a Kubernetes pod, defaults to the cluster's API server and the pod's service account. Does
+ * nothing if a server was given, so that the pod's token is never sent elsewhere. */
 static void apply_pod_defaults(struct hf_feed_settings *s)
 {
 	static char url[HF_FORMAT_SIZE], name_space[64];

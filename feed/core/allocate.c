@@ -5,7 +5,7 @@
 
 #include "lib/base/mix.h"
 
-#define SWAPS_MAX 64 /* Services in one circle */
+#define SWAPS_MAX 64 /* longest cycle of Services that swap addresses */
 
 static const struct hf_address no_address;
 
@@ -99,7 +99,8 @@ static bool is_free_for(const struct hf_view *v, const struct hf_k8s_service *s,
 	return true;
 }
 
-/* Returns an address that others with the same sharing key have, or NULL. */
+/* Returns an address of family `f` that the Service can share with Services that have the same
+ * sharing key, or NULL. */
 static const struct hf_address *find_shared(const struct hf_view *v, const struct hf_k8s_service *s,
 					    int f)
 {
@@ -149,7 +150,8 @@ static bool is_range_for(const struct hf_range *r, const struct hf_k8s_service *
 	       (s->pool[0] ? strcmp(s->pool, r->pool) == 0 : !r->is_reserved);
 }
 
-/* Pools that name the Service's namespace come first. */
+/* Returns a free address of family `f` for the Service, or NULL with `reason` set. Pools restricted
+ * to the Service's namespace are tried before pools for all namespaces. */
 static const struct hf_address *find_unused(struct hf_allocation *a, const struct hf_k8s_service *s,
 					    int f)
 {
@@ -174,8 +176,8 @@ static const struct hf_address *find_unused(struct hf_allocation *a, const struc
 	return NULL;
 }
 
-/* Whether another Service with its address has one of its ports, and had it first. If no edit was
- * seen, that is the older one. */
+/* Returns whether the Service must give up a shared address, because another Service on it had one
+ * of the same ports first. If neither's ports were seen to change, the older Service wins. */
 static bool loses_port_conflict(const struct hf_view *v, const struct hf_k8s_service *s, int f)
 {
 	for (const struct hf_address_use *c = NULL;
@@ -193,7 +195,8 @@ static bool loses_port_conflict(const struct hf_view *v, const struct hf_k8s_ser
 	return false;
 }
 
-/* Writes the addresses that the Service keeps. Returns whether it loses one. */
+/* Fills `pair` with the Service's addresses, except those that it loses in a port conflict. Returns
+ * whether it loses any. */
 static bool drop_conflicts(const struct hf_view *v, const struct hf_k8s_service *s,
 			   struct hf_address_use pair[2])
 {
@@ -204,7 +207,8 @@ static bool drop_conflicts(const struct hf_view *v, const struct hf_k8s_service 
 	return loses[0] || loses[1];
 }
 
-/* Whether Services wait for each other's addresses in a circle, which `s` is part of. */
+/* Returns whether `s` is in a cycle of Services, each of which requests the address that the next
+ * one has. */
 static bool is_swapping(const struct hf_view *v, const struct hf_k8s_service *s, int f)
 {
 	const struct hf_k8s_service *next = s;
@@ -259,7 +263,8 @@ static const struct hf_address *choose_address(struct hf_allocation *a,
 	if (requested->family
 		    ? hf_address_equal(requested, has)
 		    : has->family && (!s->pool[0] || hf_ranges_contain(ranges, s->pool, has))) {
-		is_free_for(a->view, s, has, a->reason); /* edits may have made a conflict */
+		/* Keeps the address, but sets `reason` if an edit has caused a conflict. */
+		is_free_for(a->view, s, has, a->reason);
 		return NULL;
 	}
 	if (requested->family)

@@ -15,8 +15,8 @@ struct hf_allocation {
 	char reason[HF_FORMAT_SIZE]; /* what is wrong with the last Service; "": nothing */
 };
 
-/* Indexes the addresses of workers, statuses and promises (writer.h). The index is valid until the
- * tables change. */
+/* Builds the index of addresses in use: those of workers and API servers, those in Services'
+ * statuses, and those allocated but not written yet. The index is valid until the tables change. */
 void hf_address_uses_index(struct hf_view *view);
 /* Returns the address's next use after `use`, or its first use if that is NULL. Returns NULL at the
  * end. */
@@ -25,10 +25,10 @@ const struct hf_address_use *hf_address_uses_next(const struct hf_view *view,
 						  const struct hf_address_use *use);
 
 void hf_allocation_init(struct hf_allocation *allocation, struct hf_view *view);
-/* Gives the Service a promise (the addresses that it will get) if its status must change, and sets
- * `reason`. */
+/* Allocates addresses if the Service's status must change. They are stored as its "promise" until
+ * the status is written. Sets `reason` if there is a problem. */
 void hf_allocate(struct hf_allocation *allocation, struct hf_k8s_service *service);
-/* Returns why the Service has no address, and makes no promise. */
+/* Returns why the Service has no address. Allocates nothing. */
 const char *hf_allocation_explain(struct hf_allocation *allocation,
 				  const struct hf_k8s_service *service);
 

@@ -7,8 +7,9 @@
 
 #include "lib/cluster/maglev.h"
 
-/* A frozen Consul shows only when a query times out, and one that has lost its state only when the
- * wait ends. Consul adds up to a sixteenth to the wait. */
+/* WAIT is how long Consul may hold a blocking query, plus up to a sixteenth of jitter. TIMEOUT is
+ * our limit for the request. Both are short, because a frozen or reset Consul is noticed only when
+ * the query ends. */
 #define WAIT	"20s"
 #define TIMEOUT HF_MS(30000)
 #define PERIOD	1000 /* ms between queries */
@@ -23,7 +24,7 @@ struct consul {
 	struct hf_consul_tags tags;
 	uint64_t index; /* index of the last answer; 0: the server answers the next query at once */
 	char index_text[24];
-	struct hf_ms rate_limit_at; /* rate limit: each query moves it by PERIOD */
+	struct hf_ms rate_limit_at; /* earliest time of the next query; each query adds PERIOD */
 };
 
 static void build_consul_request(struct hf_feed_source *source, struct hf_feed_request *q,
@@ -83,7 +84,8 @@ static struct health read_checks(const json_t *checks)
 	return health;
 }
 
-/* Consul's weights begin at 1, where Holdfast has 100. A weight of 0 means no new clients. */
+/* Converts Consul's weight, whose default is 1, to Holdfast's, whose default is 100. Returns 0 if
+ * the instance must get no new clients. */
 static uint32_t read_weight(const json_t *service, bool warns)
 {
 	const json_t *weights = json_object_get(service, "Weights");
@@ -166,7 +168,7 @@ static struct hf_ms on_consul_end(struct hf_feed_source *source,
 		good = parse_health(c);
 	}
 	if (!good) {
-		c->index = 0; /* so that the server answers at once, and the error ends */
+		c->index = 0; /* makes the retry non-blocking, so that the error clears promptly */
 		return hf_feed_back_off(source, now, random);
 	}
 	source->failures = 0;

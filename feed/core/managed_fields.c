@@ -5,7 +5,8 @@
 
 #define KEY "\"managedFields\""
 
-/* Returns what follows the string, or else the character, at `at`. */
+/* Skips one token at `at`: a whole JSON string, or else a single character. Returns the position
+ * after it. */
 static char *skip_token(char *at, const char *end)
 {
 	if (*at++ != '"')
@@ -15,7 +16,8 @@ static char *skip_token(char *at, const char *end)
 	return at + (at < end);
 }
 
-/* `at` follows the key. Returns where to go on. */
+/* Blanks the contents of the JSON array that follows a key, starting the search at `at`. Returns
+ * where to continue scanning. */
 static char *blank_list(char *at, const char *end)
 {
 	size_t depth = 1;

@@ -7,7 +7,7 @@
 
 #include <stddef.h>
 
-/* Overwrites the contents of each such list with blanks. */
+/* Overwrites the contents of each "managedFields" array in the JSON text with blanks. */
 void hf_managed_fields_blank(char *text, size_t length);
 
 #endif

@@ -11,14 +11,14 @@ struct hf_feed_member {
 	struct hf_address address;
 	uint32_t weight;
 	bool is_drained;
-	bool is_backup; /* only in a service file */
+	bool is_backup; /* used only in the Kubernetes controller's service file */
 };
 
 /* Starts as { NULL, 0 }; the owner frees it with hf_feed_list_clear(). */
 struct hf_feed_list {
 	struct hf_feed_member *member;
 	uint32_t count, capacity;
-	uint32_t left_out; /* members whose addresses a backend can't have */
+	uint32_t left_out; /* members skipped because their address is not valid for a backend */
 };
 
 /* Adds a member. If the name is missing or not valid in the file, the address becomes its name.
@@ -31,9 +31,9 @@ int hf_feed_list_append(struct hf_feed_list *list, const struct hf_feed_list *ot
 void hf_feed_list_clear(struct hf_feed_list *list);
 
 /*
- * Sorts the list, and makes its addresses and names unique, as lbnode requires. Of two members with
- * one address, the one that serves stays. Of two with one name, the one that serves keeps it, and
- * the other is named by its address.
+ * Sorts the list, and makes addresses and names unique, as lbnode requires. Duplicate addresses are
+ * dropped, and duplicate names are replaced by the address. In both cases a serving member wins
+ * over a drained one.
  */
 void hf_feed_list_normalize(struct hf_feed_list *list);
 

@@ -10,7 +10,8 @@
 #include "lib/base/format.h"
 #include "lib/base/mix.h"
 
-/* A member of a member, and so on. One that is missing is NULL, or as a text "". */
+/* Access to nested JSON members by a path of keys. If one is missing, AT() yields NULL and TEXT()
+ * yields "". */
 #define AT(json, ...)	    get_path(json, (const char *[]){ __VA_ARGS__, NULL })
 #define TEXT(...)	    text_or_empty(AT(__VA_ARGS__))
 #define IS(json, what, ...) (strcmp(TEXT(json, __VA_ARGS__), what) == 0)
@@ -124,12 +125,12 @@ static void read_ports(struct hf_k8s_service *s, const json_t *ports)
 	for (size_t i = 0; i < count; i++)
 		if (!i || s->sorted[i] != s->sorted[s->port_count - 1])
 			s->sorted[s->port_count++] = s->sorted[i];
-	if (s->port_count < count) /* the API server allows no port twice */
+	if (s->port_count < count) /* duplicate ports, which the API server should have refused */
 		memcpy(s->port, s->sorted, s->port_count * sizeof(*s->port));
 }
 
-/* Kubernetes allows blanks around a range. Without all ranges, the nodes would shut out too much.
- */
+/* Parses loadBalancerSourceRanges, allowing blanks around each range. If one is invalid, none is
+ * used, because a partial list would block allowed clients. */
 static void read_sources(struct hf_k8s_service *s, const json_t *ranges)
 {
 	char text[HF_ADDRESS_TEXT + 8], more;
@@ -342,7 +343,7 @@ static void remove_record(struct hf_objects *t, uint32_t at)
 	memmove(&t->record[at], &t->record[at + 1], (--t->count - at) * sizeof(*t->record));
 }
 
-/* Goes by the UID, because a label in the key may have changed. */
+/* Removes an object by its UID, because its sort key may contain a label that has changed. */
 static void remove_object(struct hf_watch *watch, const json_t *json)
 {
 	struct hf_objects *t = (struct hf_objects *)watch;
@@ -392,7 +393,8 @@ static int put_object(struct hf_watch *watch, const json_t *json)
 	if (!*version || strlen(version) >= sizeof(o->version))
 		return -EINVAL;
 	t->is_synced &= watch->version != NULL;
-	if (o && strcmp(o->version, version) == 0) { /* the record keeps the leader's state */
+	/* unchanged: keep the record and its allocation state. */
+	if (o && strcmp(o->version, version) == 0) {
 		o->is_listed = !watch->version;
 		return 0;
 	}
@@ -438,7 +440,8 @@ static void free_objects(struct hf_watch *watch)
 	free(t->record);
 }
 
-/* Pages are short, because a parsed one takes ten times its size. */
+/* Describes a watched kind of object. Lists use pages of only 100 objects, because parsed JSON
+ * takes ten times the memory of its text. */
 #define KIND(objects, selects)                                                         \
 	{                                                                              \
 		objects, selects, "100", 5000, put_object, remove_object, end_objects, \

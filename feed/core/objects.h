@@ -7,7 +7,8 @@
 #include "feed/core/ranges.h"
 #include "feed/core/watch.h"
 
-#define HF_PROMISES	       "holdfast/promises" /* the Lease's annotation (writer.h) */
+/* Annotation of the Lease: addresses allocated, but not yet in a status (writer.h). */
+#define HF_PROMISES	       "holdfast/promises"
 #define HF_ADDRESS_USE_BUCKETS 4096
 #define HF_API_SERVERS_MAX     16
 #define HF_WORKER_ADDRESSES    8
@@ -16,14 +17,17 @@ struct hf_controller_settings {
 	struct hf_ranges ranges;
 	const char *class_name;
 	bool accepts_classless, uses_all_workers;
-	bool omits_proxy_check; /* the nodes check workers through their tunnels instead */
-	bool filters_sources;	/* the nodes support the key `allow` */
+	/* Workers get no kube-proxy health check; they are probed through the tunnel. */
+	bool omits_proxy_check;
+	bool filters_sources; /* write loadBalancerSourceRanges to the file as `allow` lists */
 	bool is_by_arp; /* the nodes announce by ARP, and so serve a limited number of addresses */
-	const char *worker; /* name of the worker whose labels are stored; NULL: none */
+	/* The Kubernetes Node whose labels are written to FILE.labels; NULL: none. */
+	const char *worker;
 	json_t *each_pool;  /* keys to add to each pool of the file; may be NULL */
 	const char *prefix; /* prefix of the names of the file's pools; NULL: none */
 	const char *name_space, *lease;
-	char identity[100];	     /* HOST_RANDOM: this controller's name as the Lease's holder */
+	/* This controller's holderIdentity in the Lease: host name, "_", random number. */
+	char identity[100];
 	int64_t (*wall_clock)(void); /* ms since 1970 */
 };
 
@@ -31,7 +35,8 @@ struct hf_controller_settings {
 struct hf_object {
 	char *key; /* the table's sort key */
 	char version[40], uid[40];
-	bool is_listed; /* the object was seen in the list that is in progress */
+	/* The object was seen in the running LIST request; others are removed at its end. */
+	bool is_listed;
 };
 
 /* One use of an address by a Service or a worker: an entry in the index of allocate.h. */
@@ -55,14 +60,17 @@ struct hf_k8s_service {
 	uint16_t health_port;		   /* 0: externalTrafficPolicy is Cluster */
 	struct hf_address_use assigned[2]; /* the addresses in the Service's status */
 	const char *over_quota[2]; /* which limit an address exceeds (quota.h); NULL: none */
-	/* Why the file lacks all or part of the Service; NULL: it lacks nothing. */
+	/* Why the generated service file omits all or part of the Service; NULL: it omits
+	 * nothing. */
 	const char *unserved;
 	const char *obstacle; /* why the nodes can't serve the Service; NULL: nothing is known */
-	/* When an obstacle that the nodes report starts to count; 0: they report none. */
+	/* End of the grace period in which a problem that lbnode reports is ignored; 0: it reports
+	 * none. */
 	struct hf_ms grace_ends;
 	/* The table's `changes` when the ports last changed; 0: they never have. */
 	uint64_t ports_changed;
-	/* The leader's state, which is reset with each new version of the Service. */
+	/* The leader's allocation state, reset with each new version of the Service. `promised` has
+	 * the addresses that are allocated but not yet in its status. */
 	bool has_promise;
 	struct hf_address_use promised[2];
 	struct hf_ms write_at, warn_at;
@@ -71,15 +79,17 @@ struct hf_k8s_service {
 	struct hf_prefix *source; /* loadBalancerSourceRanges, stored after the ports */
 	uint32_t source_count;
 	uint32_t port_count;
-	uint32_t *sorted; /* the ports, sorted. The file keeps the Service's order, which digests
-			     cover */
-	uint32_t port[];  /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
+	/* `port`, sorted. `port` keeps the Service's order, which affects the configuration's
+	 * digest. */
+	uint32_t *sorted;
+	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
 };
 
 /* An EndpointSlice. Its key begins with NAMESPACE/SERVICE/FAMILY/. */
 struct hf_endpoint_slice {
 	struct hf_object object;
-	/* For each endpoint: a byte of enum hf_condition, its worker's name and NUL; then NUL. */
+	/* Packed endpoints: each is one byte of enum hf_condition and its worker's NUL-terminated
+	 * name. A zero byte ends the list. */
 	char endpoints[1];
 };
 
@@ -93,7 +103,7 @@ struct hf_worker {
 	bool lacks_network; /* the worker has no network, though its pods may count as ready */
 	bool is_unready;    /* not ready, by the worker's own report or that of its network */
 	bool is_avoided;    /* the worker is cordoned, or its kubelet is silent */
-	char labels[];	    /* a JSON object for the settings' worker, and otherwise "" */
+	char labels[];	    /* the worker's labels as JSON if it is settings->worker, else "" */
 };
 
 struct hf_k8s_lease {
@@ -110,9 +120,11 @@ struct hf_objects {
 	int (*read)(struct hf_objects *table, const json_t *json, void **record);
 	void **record; /* sorted by key */
 	uint32_t count;
-	bool is_synced;	  /* a list was completed, and no later list has changed the records */
+	/* A LIST has completed, and no later LIST has delivered objects without completing. */
+	bool is_synced;
 	uint64_t changes; /* counts the table's changes */
-	/* Used only in the table of EndpointSlices. */
+	/* The API servers' addresses, which must not be given to Services. Used only in the table
+	 * of EndpointSlices. */
 	struct hf_address_use api_servers[HF_API_SERVERS_MAX];
 };
 
@@ -137,7 +149,8 @@ uint32_t hf_objects_lower_bound(const struct hf_objects *table, const char *key)
 /* Returns the record with this key, or NULL. */
 void *hf_objects_find(const struct hf_objects *table, const char *key);
 
-/* Reads up to one address of each family, separated by commas. Returns whether that was all. */
+/* Parses a comma-separated list of at most one IPv4 and one IPv6 address into `pair`. Returns false
+ * if the text has anything else. */
 bool hf_pair_parse(const char *text, struct hf_address pair[2]);
 bool hf_k8s_service_has_port(const struct hf_k8s_service *service, uint32_t port);
 /* Returns a hash that is the same on all machines, and 0 for "". */

@@ -13,11 +13,12 @@
 #define TOO_MANY_FOR_ARP \
 	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
 
-/* One address of a Service. */
+/* A Service's demand on the quota, for one of its addresses. */
 struct claim {
 	struct hf_k8s_service *service;
 	int family; /* index in a pair of addresses */
-	/* What the claim needs; once ranked, together with its namespace's earlier claims. */
+	/* The number of ports or addresses needed. rank_claims() turns it into a running total
+	 * within the namespace. */
 	uint64_t total;
 };
 
@@ -46,7 +47,8 @@ static void rank_claims(struct claim *claims, uint32_t count)
 	qsort(claims, count, sizeof(*claims), compare_by_total);
 }
 
-/* Keeps the claims that fit, and returns their number. */
+/* Grants ports to the claims in fair order, up to the limit on services. Marks the others as over
+ * quota and removes them. Returns the number of claims left. */
 static uint32_t share_ports(struct claim *claims, uint32_t count)
 {
 	uint32_t remaining = HF_CONFIG_SERVICES_MAX, kept = 0;
@@ -67,7 +69,7 @@ static uint32_t share_ports(struct claim *claims, uint32_t count)
 
 static int share_addresses(struct claim *claims, uint32_t count)
 {
-	json_t *served = json_object(); /* addresses are its keys */
+	json_t *served = json_object(); /* used as a set of addresses */
 	int err = 0;
 
 	for (uint32_t i = 0; i < count; i++)

@@ -7,7 +7,8 @@
 
 #include "feed/core/objects.h"
 
-/* Sets each Service's `over_quota`. Returns 0 or -ENOMEM. */
+/* Marks the Services that exceed their namespace's share of Holdfast's limits, in `over_quota`.
+ * Returns 0 or -ENOMEM. */
 int hf_quota_apply(struct hf_view *view);
 
 #endif

@@ -11,10 +11,11 @@
 #include "lib/packet/base.h"
 
 #define KUBE_PROXY_PORT 10256
-/* There may be thousands of Local pools. Their table size is a prime above Kubernetes' limit of
- * 5,000 workers. */
+/* Maglev table size for Services with externalTrafficPolicy Local. It is small, since each has its
+ * own pool, but is a prime above Kubernetes' limit of 5,000 nodes. */
 #define LOCAL_SLOTS 5003
-/* Prefixes in `allow`, which each port repeats: of one Service's address, and of the whole file. */
+/* Limits on the prefixes in `allow` lists, counted once per port: for one address of a Service, and
+ * for the whole file. */
 #define ALLOWED_EACH_MAX 4096
 #define ALLOWED_ALL_MAX	 100000
 #define TOO_LARGE	 "Holdfast's limit of services, pools or backends is reached"
@@ -24,9 +25,11 @@
 struct draft {
 	struct hf_view *view;
 	FILE *file;
-	json_t *services; /* which follow the pools */
+	json_t *services; /* collected here, and written after the pools */
 	uint32_t pool_count, backend_count, allowed_count;
-	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
+	/* Whether the shared pool for externalTrafficPolicy Cluster is written, by family and
+	 * affinity. */
+	bool has_shared[2][2];
 	bool has_failed;
 };
 
@@ -70,7 +73,8 @@ static void add_workers_with_pods(struct draft *d, struct hf_feed_list lists[],
 	}
 }
 
-/* Whether a third of the workers is left without those that are to be avoided. */
+/* Returns whether at least a third of the usable workers remain if cordoned and unresponsive ones
+ * are avoided. */
 static bool can_avoid_workers(const struct hf_objects *workers)
 {
 	uint32_t usable = 0, preferred = 0;
@@ -86,7 +90,8 @@ static bool can_avoid_workers(const struct hf_objects *workers)
 	return 3 * preferred >= usable;
 }
 
-/* Avoided workers are backups, so that they serve at once if all others fail. */
+/* Adds all workers as backends. Cordoned and unresponsive ones become backups if enough others
+ * remain, so that they can still serve if those fail. */
 static void add_all_workers(struct draft *d, struct hf_feed_list lists[], int f)
 {
 	const struct hf_objects *workers = &d->view->table[HF_WORKERS];
@@ -103,7 +108,8 @@ static void add_all_workers(struct draft *d, struct hf_feed_list lists[], int f)
 	}
 }
 
-/* The workers in the best condition serve. The others are drained, and so keep their flows. */
+/* Lists the Service's backends. Only the workers in the best available condition (ready,
+ * terminating, not ready) get new flows; the others are listed as drained. */
 static void list_backends(struct draft *d, struct hf_feed_list *all, const struct hf_k8s_service *s,
 			  int f)
 {
@@ -113,8 +119,8 @@ static void list_backends(struct draft *d, struct hf_feed_list *all, const struc
 		add_workers_with_pods(d, lists, s, f);
 	else
 		add_all_workers(d, lists, f);
-	/* kube-proxy takes UDP flows from a pod that is not ready, so they must leave its worker.
-	 */
+	/* kube-proxy moves UDP flows away from unready pods, so remove their workers instead of
+	 * draining them. */
 	if (s->health_port && has_udp_port(s) && lists[HF_READY].count)
 		hf_feed_list_clear(&lists[HF_NOT_READY]);
 	for (int condition = HF_READY; condition; condition--) {
@@ -142,7 +148,7 @@ static bool omits_check(const struct hf_controller_settings *settings)
 	       !(has_value(each, "encapsulation", "none") && has_value(each, "passive", "down"));
 }
 
-/* Returns NULL if the pool has none. */
+/* Returns the JSON of the pool's HTTP health check, or NULL if it gets none. */
 static json_t *make_check(const struct hf_controller_settings *settings,
 			  const struct hf_k8s_service *s)
 {
@@ -153,8 +159,8 @@ static json_t *make_check(const struct hf_controller_settings *settings,
 			 "reported_weight", s->health_port, "rise", 1);
 }
 
-/* Passive checks are off: a Service without pods, or with loadBalancerSourceRanges, leaves clients
- * unanswered on healthy workers. */
+/* Writes a pool to the file. Passive health checks are off, because a healthy worker leaves clients
+ * unanswered if the Service has no pods or filters their source address. */
 static void write_pool(struct draft *d, const struct hf_k8s_service *s, const char *name,
 		       const struct hf_feed_list *list)
 {
@@ -196,8 +202,9 @@ static void name_pool(const struct draft *d, const struct hf_k8s_service *s, int
 			 (unsigned long long)hf_text_hash(name));
 }
 
-/* Returns why the pool is left out, or NULL. An empty one would make the nodes withdraw the
- * address, which others may share. */
+/* Writes the Service's pool, unless it is a shared one that is already written. Returns why the
+ * pool is left out, or NULL. An empty pool is left out if it or the address may be shared, since it
+ * would make the nodes withdraw the address for all Services. */
 static const char *add_pool(struct draft *d, struct hf_k8s_service *s, int f, const char *name)
 {
 	struct hf_feed_list list = { .member = NULL };
@@ -253,8 +260,9 @@ static const char *address_error(const struct draft *d, const struct hf_k8s_serv
 	return s->over_quota[f];
 }
 
-/* Returns the list `allow` for each port of the address, or NULL. Like kube-proxy, it filters only
- * a family that has ranges. Those for which there is no room are left to kube-proxy. */
+/* Returns the Service's loadBalancerSourceRanges of the address's family as an `allow` list.
+ * Returns NULL if there are none, or if they exceed the limits; kube-proxy then does the
+ * filtering. */
 static json_t *list_allowed(struct draft *d, const struct hf_k8s_service *s, int f)
 {
 	const uint64_t total = (uint64_t)s->source_count * s->port_count;

@@ -235,8 +235,8 @@ static void free_slice_watch(struct hf_watch *watch)
 struct hf_feed_source *hf_slices_watch(const char *name_space, const char *service,
 				       const char *port)
 {
-	/* Pages are as long as kubectl's. Nine full pages are enough, but the server may send
-	 * shorter ones. */
+	/* Lists use kubectl's page size of 500. Nine pages hold HF_SLICES_MAX slices, but 100 are
+	 * allowed, because the server may send shorter pages. */
 	static const struct hf_watch_kind kind = {
 		"EndpointSlices", "labelSelector", "500",	    100, put_slice, remove_slice,
 		end_slices,	  report_slices,   free_slice_watch

@@ -25,7 +25,8 @@ enum hf_condition hf_condition_of(const json_t *endpoint);
 
 struct hf_feed_slice;
 
-/* Starts as { .port = port }, which names the port that a slice must have; NULL: any. */
+/* The EndpointSlices of one service. Initialize as { .port = port }: only slices with a port of
+ * that name count, or all if it is NULL. */
 struct hf_feed_slices {
 	const char *port;
 	struct hf_feed_slice *first;

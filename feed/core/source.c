@@ -10,7 +10,8 @@
 #include "lib/base/text.h"
 #include "lib/discovery/feed_status.h"
 
-#define BODY_MAX	  (64 << 20) /* a service of 65,535 members has less than half of it */
+/* A response for 65,535 members needs less than half of this. */
+#define BODY_MAX	  (64 << 20)
 #define BACK_OFF_MS	  500
 #define BACK_OFF_STEPS	  6
 #define RETRY_AFTER_MAX_S 300
@@ -44,7 +45,7 @@ bool hf_feed_append_body(struct hf_feed_source *s, const char *bytes, size_t len
 	return true;
 }
 
-/* Anybody can put \u0000 into an annotation, which must not spoil the list. */
+/* Allows \u0000 in strings, so that one such annotation can't make a whole list unparsable. */
 json_t *hf_feed_parse(const char *bytes, size_t length)
 {
 	return json_loadb(bytes ? bytes : "", length, JSON_ALLOW_NUL, NULL);

@@ -22,7 +22,7 @@
 /* A request. Its texts are not URL-encoded. They belong to the source, and are valid until
  * the next call. */
 struct hf_feed_request {
-	const char *path;	   /* NULL: there is nothing to request for the next `timeout` */
+	const char *path;	   /* NULL: no request now; ask again after `timeout` */
 	const char *method, *body; /* POST or PATCH, with JSON; NULL: GET */
 	struct {
 		const char *name, *value;

@@ -67,7 +67,7 @@ static void name_unserved(struct hf_allocation *a, const struct hf_k8s_service *
 	snprintf(to->name_space, sizeof(to->name_space), "%s", s->name_space);
 	snprintf(to->name, sizeof(to->name), "%s", s->name);
 	snprintf(to->reason, sizeof(to->reason), "%.*s", (int)sizeof(to->reason) - 1, reason);
-	hf_text_sanitize(to->reason); /* it may quote a tenant's annotation */
+	hf_text_sanitize(to->reason); /* the reason may quote an untrusted annotation */
 }
 
 void hf_unserved_list(struct hf_view *v, struct hf_feed_status *status)

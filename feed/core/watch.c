@@ -11,14 +11,15 @@
 #define NO_PROXY_HINT "; name the API server itself, not a proxy, by --kubernetes"
 
 #define LIST_TIMEOUT HF_MS(30000)
-/* The server ends a watch after so many seconds. If it takes longer, the connection is dead. */
+/* We ask the server to end each watch after WATCH_SECONDS. One that is still open at WATCH_TIMEOUT
+ * has a dead connection. */
 #define WATCH_SECONDS "300"
 #define WATCH_TIMEOUT HF_MS(330000)
 /* A watch that lasted this long was successful, even without events: proxies end idle ones. */
 #define WATCH_MIN_DURATION HF_MS(5000)
 #define GONE		   410
-/* Bytes of an event, or of a page of several objects. etcd takes objects of 1.5 MB, and JSON may
- * need six bytes for one. */
+/* Size limit of a watch event or a multi-object page. etcd allows objects of 1.5 MB, and JSON
+ * escaping can make them six times as large. */
 #define EVENT_MAX   (10 << 20)
 #define SHORT_PAGES 100
 
@@ -106,7 +107,7 @@ static void update_continue_token(struct hf_watch *k, const json_t *list)
 {
 	char *last = k->continue_token;
 
-	k->short_pages -= k->short_pages > 0; /* together they count as one page */
+	k->short_pages -= k->short_pages > 0; /* single-object pages don't count toward pages_max */
 	k->continue_token = NULL;
 	copy_metadata(&k->continue_token, list, "continue");
 	if (k->continue_token && last && strcmp(k->continue_token, last) == 0)
@@ -216,8 +217,8 @@ static bool on_kubernetes_data(struct hf_feed_source *source, long status, const
 static bool end_list(struct hf_watch *k, const struct hf_feed_response *response)
 {
 	if (!hf_feed_response_is_ok(response)) {
-		/* The server forgets old tokens. This is no error unless the next list fails,
-		 * too. */
+		/* 410 Gone for a continue token only means that it has expired. The list restarts
+		 * without an error. */
 		if (response->status != GONE || !k->continue_token)
 			hf_feed_fail_response(&k->source, response);
 		return false;
@@ -234,15 +235,16 @@ static bool end_list(struct hf_watch *k, const struct hf_feed_response *response
 	return true;
 }
 
-/* The server forgets old versions, and proxies end long streams. Neither is an error, unless the
- * list that follows fails, too. */
+/* Returns whether a watch ended routinely: its resourceVersion has expired (410 Gone), or the
+ * server or a proxy closed the stream. Neither is reported as an error. */
 static bool is_usual_end(const struct hf_watch *k, const struct hf_feed_response *response)
 {
 	return response->status == GONE || k->is_gone ||
 	       (response->status == 200 && !k->source.abort_reason[0]);
 }
 
-/* Returns whether the next watch can go on from here. */
+/* Handles the end of a watch. Returns true if the next watch can resume from the current
+ * resourceVersion. */
 static bool end_watch(struct hf_watch *k, const struct hf_feed_response *response, struct hf_ms now)
 {
 	struct hf_feed_source *s = &k->source;

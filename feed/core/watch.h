@@ -29,7 +29,7 @@ struct hf_watch_kind {
 	 * Returns 0, -EINVAL, -E2BIG or -ENOMEM. */
 	int (*put)(struct hf_watch *watch, const json_t *object);
 	void (*remove)(struct hf_watch *watch, const json_t *object);
-	/* A complete list replaces all objects. */
+	/* Called when a LIST ends. If it is complete, its objects replace all stored ones. */
 	void (*end_list)(struct hf_watch *watch, bool is_complete);
 	/* Called when the objects have changed. Sets or clears the source's error. */
 	void (*report)(struct hf_watch *watch);
@@ -44,7 +44,8 @@ struct hf_watch {
 	char *version; /* the resourceVersion after which the next watch begins; NULL: LISTING */
 	char *continue_token; /* the token of the list's next page; NULL: the first one */
 	uint32_t pages;	      /* number of pages so far */
-	/* Number of further pages with a single object, after a page that was too large. */
+	/* After an oversized page, the list is fetched one object at a time for this many more
+	 * pages. */
 	uint32_t short_pages;
 	bool is_oversized; /* this page is too large */
 	bool has_event;	   /* this watch has brought an event */

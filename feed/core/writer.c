@@ -13,12 +13,14 @@
 #define RETRY_MS	500
 #define IDLE		HF_MS(250)
 #define REQUEST_TIMEOUT HF_MS(5000)
-#define WARN_AGAIN_MS	1800000 /* the server forgets Events after an hour */
-#define PROMISES_MAX	64	/* new ones at a time: all nodes read the Lease */
-#define EVENTS_MAX	4096
-#define CONFLICT	409
-#define NOT_FOUND	404
-#define SERVER_ERROR	500
+/* Repeat warnings every 30 min, since the server deletes Events after an hour. */
+#define WARN_AGAIN_MS 1800000
+/* Allocations per write of the Lease, which must stay small: all nodes watch it. */
+#define PROMISES_MAX 64
+#define EVENTS_MAX   4096
+#define CONFLICT     409
+#define NOT_FOUND    404
+#define SERVER_ERROR 500
 
 #define AFFINITY_LIMIT                                                                            \
 	"when the set of workers that serve this Service changes, some clients' new connections " \
@@ -96,7 +98,8 @@ static void build_event_request(struct hf_writer *w, struct hf_feed_request *q)
 	set_request(w, q, "POST", event);
 }
 
-/* Returns the text of the Lease's annotation, which the caller frees, or NULL. */
+/* Returns the pending address allocations as JSON for the Lease's annotation, keyed by each
+ * Service's resourceVersion. The caller frees the text. NULL: no memory. */
 static char *write_promises(const struct hf_writer *w)
 {
 	const struct hf_objects *services = &w->view->table[HF_SERVICES];
@@ -148,7 +151,8 @@ static void build_status_request(struct hf_writer *w, struct hf_feed_request *q,
 					      json_pack("{ss ss}", "ip", HF_ADDRESS_STR(address),
 							"ipMode", "VIP"));
 	}
-	/* The promise ends when the watch brings the next version. Until then it is repeated. */
+	/* Retries the status write with exponential backoff, until the watch delivers a new version
+	 * of the Service. */
 	s->write_at.ms = now.ms + (REQUEST_TIMEOUT.ms << s->failures) / 2;
 	s->failures += s->failures < 6;
 	json_decref(w->event);
@@ -161,7 +165,8 @@ static void build_status_request(struct hf_writer *w, struct hf_feed_request *q,
 			      "status", "loadBalancer", "ingress", ingress));
 }
 
-/* Whether to try for the Lease. One that this host held before a restart is taken at once. */
+/* Returns whether to try to acquire the Lease now. A Lease that is free, or that this host held
+ * before a restart, is taken without waiting for it to expire. */
 static bool may_lead(struct hf_writer *w, struct hf_ms now)
 {
 	const struct hf_objects *leases = &w->view->table[HF_K8S_LEASES];
@@ -224,7 +229,8 @@ static void warn_about(struct hf_writer *w, struct hf_k8s_service *s, const char
 		queue_event(w, new_event(w, s), "Warning", "AffinityLimited", AFFINITY_LIMIT);
 }
 
-/* Returns whether there are new promises. */
+/* Allocates addresses to Services that need them, and queues warnings for the others. Returns true
+ * if there are new allocations, which must go into the Lease first. */
 static bool review_services(struct hf_writer *w, struct hf_ms now)
 {
 	const struct hf_objects *services = &w->view->table[HF_SERVICES];
@@ -247,7 +253,8 @@ static bool review_services(struct hf_writer *w, struct hf_ms now)
 	return promises;
 }
 
-/* Returns the Service whose status has waited longest, so that one that fails delays no new one. */
+/* Returns the Service whose status write has been due longest, or NULL. New allocations thus come
+ * before retries. */
 static struct hf_k8s_service *find_due(const struct hf_writer *w, struct hf_ms now)
 {
 	const struct hf_objects *services = &w->view->table[HF_SERVICES];
@@ -297,8 +304,8 @@ static bool on_writer_data(struct hf_feed_source *source, long status, const cha
 	return hf_feed_append_body(source, bytes, length);
 }
 
-/* After any failure this controller no longer leads, so it keeps no promise that the Lease may
- * lack. */
+/* Handles the result of a write of the Lease. Any failure ends this controller's leadership, so
+ * that it never writes a status for an allocation that the Lease may lack. */
 static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 {
 	json_t *lease = is_written ? hf_feed_parse(w->source.body, w->source.length) : NULL;
@@ -321,7 +328,7 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 	}
 	if (!w->is_leader && !w->inherited)
 		w->inherited = json_object();
-	w->reviewed = 0; /* warnings fall due, even if nothing changes */
+	w->reviewed = 0; /* forces a new pass over the Services, to repeat warnings that are due */
 }
 
 /* If the server is busy or away, the Event is sent again later, after the others. */

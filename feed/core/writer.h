@@ -25,28 +25,33 @@ struct hf_writer {
 	bool is_resigning; /* set by the caller to give up the Lease */
 	/* The Lease's resourceVersion: as last seen, or as last written by this leader. */
 	char version[40];
-	/* When another holder's Lease ends; when to write the Lease next. */
+	/* When the other holder's Lease expires, and when this controller writes the Lease next. */
 	struct hf_ms expires, lease_at;
-	struct hf_ms retry_at;	/* the server wants no request before this time */
-	json_t *inherited;	/* the Lease's promises, until the Services are listed */
-	json_t *events;		/* queue of Events to send */
-	struct hf_ms event_at;	/* no Event is sent before this time */
-	uint64_t reviewed;	/* the view's changes at the last allocation */
+	struct hf_ms retry_at; /* the server wants no request before this time */
+	/* Allocations that the previous leader left in the Lease, until Services are relisted. */
+	json_t *inherited;
+	json_t *events;	       /* queue of Events to send */
+	struct hf_ms event_at; /* no Event is sent before this time */
+	/* hf_view_changes() when addresses were last allocated; 0: allocate again. */
+	uint64_t reviewed;
 	char lease_error[200];	/* why the last write of the Lease failed; "": it succeeded */
 	uint64_t lease_changes; /* the Lease table's `changes` at the time of that write */
 	/* The request in progress. */
 	enum { HF_WRITES_LEASE, HF_WRITES_RELEASE, HF_WRITES_STATUS, HF_WRITES_EVENT } writes;
 	char path[HF_FORMAT_SIZE], *body;
-	/* The Event about the status being written, still without type, reason and message. */
+	/* A prepared Kubernetes Event for the Service whose status is being written. The outcome
+	 * supplies its type, reason and message. */
 	json_t *event;
 	char addresses[HF_FORMAT_SIZE];
 };
 
-/* Initializes the writer. Its source must be asked for a request whenever the view has changed. */
+/* Initializes the writer. The caller must call its source's next_request() whenever the view has
+ * changed. */
 void hf_writer_init(struct hf_writer *writer, struct hf_view *view);
 
-/* Returns why the Lease can't be written, unless another controller has written it since; or NULL.
- * This shows within seconds that the API server hangs, whereas a watch just stays silent. */
+/* Returns the error of the last write of the Lease, or NULL if it succeeded or the Lease has
+ * changed since. This reveals a hung API server within seconds, while a watch would just stay
+ * silent. */
 const char *hf_writer_lease_error(const struct hf_writer *writer);
 
 #endif
