@@ -20,7 +20,7 @@
 
 enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_FIRST_SETTING = 0x100 };
 
-/* The options of all commands. They are not in hf_settings. */
+/* The options that every command accepts. All other options are in the table hf_settings. */
 static const struct option common_options[] = {
 	{ "instance", required_argument, NULL, 'i' },
 	{ "pid", required_argument, NULL, KEY_PID },
@@ -122,7 +122,7 @@ static void parse_argv(struct parser *p, int argc, char **argv)
 	build_long_options(p->options);
 	build_short_options(letters);
 	p->args = argv + 1;
-	argv[0] = "lbctl"; /* for getopt's messages */
+	argv[0] = "lbctl"; /* getopt prints this name in its error messages */
 	while (optind < argc) {
 		const char *arg = argv[optind];
 		const int key = getopt_long(argc, argv, letters, p->options, NULL);

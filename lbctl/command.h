@@ -38,19 +38,22 @@ struct hf_context {
 	const char *hold; /* --hold: the name of a drain; NULL: none */
 	uint32_t for_s, timeout_s, confirm_s;
 	const char *canary;
-	const char *revision; /* --to */
+	const char *revision; /* --to: the configuration revision to roll back to */
 	uint32_t count;	      /* 0: the command's own default */
-	bool as_daemon;	      /* for `syncd --status` and `lbbgp --status` (daemon_status.c) */
+	/* Print the output of `syncd --status` or `lbbgp --status` (daemon_status.c). */
+	bool as_daemon;
 	bool json, streaming, all, syn, drops, force, offline, strict;
-	const char *file; /* --write */
-	const char *id;	  /* a connection ID, in hex */
-	const char *echo; /* TSecr, as tcpdump prints it */
+	const char *file; /* --write: path of the output file */
+	const char *id;	  /* --id: a QUIC connection ID, in hex */
+	const char *echo; /* --echo: a TCP timestamp echo (TSecr), as tcpdump prints it */
 	const char *listen, *token_file, *tls_cert, *tls_key;
 	struct hf_option_values vips, backends;
-	/* Change to apply; NULL: nodes reload their files unchanged. */
+	/* The configuration sections that `lbctl apply` sends to the nodes. NULL: each node reloads
+	 * its own file as it is. */
 	const struct hf_applied *applied;
-	uint64_t change_id; /* ID of the applied change (lib/cluster/change_id.h) */
-	bool is_multi_node; /* the applied change goes to several nodes */
+	/* ID of the configuration change that this command makes (lib/cluster/change_id.h). */
+	uint64_t change_id;
+	bool is_multi_node; /* the lbnodes of at least two nodes get the configuration change */
 	char **args;	    /* positional arguments after the command's name */
 	int arg_count;
 };

@@ -9,7 +9,7 @@
 #include "lbctl/command.h"
 #include "lbctl/settings.h"
 
-/* An option of hf_settings that a command accepts. */
+/* An option that a command accepts. `name` refers to an entry of the table hf_settings. */
 struct hf_option {
 	const char *name;
 	const char *help; /* help text for this command; NULL: use the text in hf_settings */

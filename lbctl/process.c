@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds a daemon's instance by its process ID, because a unit's ExecReload= knows nothing else. */
+/* Finds a daemon's instance name by its process ID, for `lbctl --pid`. The ExecReload= command of a
+ * systemd unit knows only that ID. */
 #include "lbctl/arguments.h"
 
 #include <glob.h>

@@ -85,7 +85,8 @@ int hf_command_support_bundle(const struct hf_context *c)
 	snprintf(inner, sizeof(inner), "%s/%s", folder, name);
 	if (mkdir(inner, 0700) < 0)
 		err = -errno;
-	setenv(HF_INSTANCE_VARIABLE, c->instance, 1); /* avoids quoting the name in each command */
+	/* Passes the instance to each lbctl below, without shell quoting. */
+	setenv(HF_INSTANCE_VARIABLE, c->instance, 1);
 	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]) && !err; i++) {
 		fprintf(stderr, "%s\n", parts[i].file);
 		capture_part(self, inner, i);
