@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl apply: sends a file's shared sections to all nodes, which then reload with them. lbctl
- * catch-up: applies another node's shared sections to this node. */
+/* lbctl apply: sends a configuration file's shared sections (those that are the same on all nodes)
+ * to all nodes, which then reload with them.
+ * lbctl catch-up: applies another node's shared sections to this node. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,8 @@
 
 #define CHUNK_SIZE (HF_QUERY_MAX_SIZE - 64)
 
-/* The caller frees to->text. */
+/* Copies the sections that all nodes share from a configuration text to `to`, with their hash. The
+ * caller frees to->text. */
 static void extract_shared_sections(const char *text, size_t length, struct hf_applied *to)
 {
 	to->text = hf_pick_sections(text, length, HF_SECTIONS_SHARED);
@@ -58,7 +60,9 @@ bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 	return !error;
 }
 
-/* The file is checked here first, so that errors name its lines. */
+/* Loads the file to apply, combined with the local node's node-specific sections. lbctl validates
+ * the file before it sends it, so that errors have the file's line numbers. Returns NULL on
+ * error. */
 static const struct hf_config *load_applied(const char *path, const struct hf_node *local)
 {
 	HF_SCOPED char *own = hf_pick_sections(local->written->text.data, local->written->text.len,
@@ -73,7 +77,8 @@ static const struct hf_config *load_applied(const char *path, const struct hf_no
 	return config;
 }
 
-/* The report on what happens to operators' drains and overrides is prepared before the change. */
+/* Applies the file, and then reports its effect on operators' drains and overrides. That effect is
+ * computed first, from the state before the change. */
 static int apply_and_report(const struct hf_context *c, const struct hf_config *config)
 {
 	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_DECISIONS_PARTS, c->node ?: HF_HERE);
@@ -123,8 +128,9 @@ static char *copy_config_text(const struct hf_node *n)
 	return strndup((const char *)n->written->text.data, n->written->text.len);
 }
 
-/* `name` is that of a node, or a digest in hex. lbnode writes "UNORDERED-ORDERED", and
- * releases up to 0.4.0 "UNORDERED". Returns the text, which the caller frees, or NULL. */
+/* Returns the configuration text that `name` selects, or NULL. The caller frees it. `name` is a
+ * node's name, or the digest of a configuration's shared sections in hex. lbnode passes a digest as
+ * "UNORDERED-ORDERED"; releases up to 0.4.0 pass only "UNORDERED". */
 static char *find_text(const char *instance, const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *named = hf_cluster_node(all, name);

@@ -23,7 +23,8 @@ static bool runs_config(const struct hf_node *n, struct hf_shared_digest digest)
 				      digest);
 }
 
-/* Returns a node on which the file changes a value, this one if possible; or NULL. */
+/* Returns a node whose running configuration differs from the file with this digest, preferably the
+ * local node. Returns NULL if there is none. */
 static const struct hf_node *find_changed_node(const struct hf_cluster *all,
 					       struct hf_shared_digest digest)
 {
@@ -81,7 +82,8 @@ static void show_success(const struct hf_context *c, const struct hf_cluster *no
 		printf("; `lbctl rollback` undoes it\n");
 }
 
-/* The result is based on what the nodes run now. `changes` is NULL if the file had no new value. */
+/* Queries the nodes again, and prints the result of `lbctl apply` by what they run now. `changes`
+ * is NULL if all nodes had the file's configuration already. */
 static void show_result(const struct hf_context *c, int status, struct hf_shared_digest digest,
 			const struct hf_changes *changes)
 {

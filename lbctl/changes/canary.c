@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * A canary fails as soon as the cluster has a new fault. It passes after WATCH_MS if it has the
- * evidence that canary_evidence.h requires, and otherwise waits a little longer for that.
+ * A canary is the node that gets a new configuration first. It fails as soon as the cluster has a
+ * new fault. It passes after WATCH_MS if the results of its health checks and probes
+ * (canary_evidence.h) are good. If results are missing, lbctl waits a little longer for them.
  */
 #include "lbctl/changes/canary.h"
 
@@ -16,10 +17,12 @@
 #include "lib/base/time.h"
 
 #define WATCH_MS 10000
-/* How long missing evidence is awaited, unless a check is slower. */
+/* How long to wait for missing results of health checks and probes. Checks with a long timeout
+ * extend the wait. */
 #define EVIDENCE_TIMEOUT_MS 20000
 #define POLL_MS		    1000
-#define MARGIN_MS	    4000 /* for the start of a probe, and for one poll */
+/* Time allowed for a probe to start, and for one poll of the cluster. */
+#define MARGIN_MS 4000
 
 struct canary_watch {
 	const struct hf_context *context;
@@ -61,8 +64,9 @@ static bool is_same_config(const struct hf_node *a, const struct hf_node *b)
 	return a->lbnode && b->lbnode && a->lbnode->config == b->lbnode->config;
 }
 
-/* Returns the node whose old state is the baseline for finding what is new. That is the canary,
- * unless it already had the change, as after an interrupted command. */
+/* Returns the node whose state from before the reload is compared with the canary's state `now`.
+ * That is normally the canary itself. If the canary already had the new configuration, as after an
+ * interrupted command, it is a node that had another configuration. */
 static const struct hf_node *find_baseline(const struct canary_watch *w, const struct hf_node *now)
 {
 	const struct hf_node *old_self = hf_cluster_node(w->before->cluster, w->canary->name);
@@ -76,8 +80,9 @@ static const struct hf_node *find_baseline(const struct canary_watch *w, const s
 	return old_self;
 }
 
-/* A failed canary gets its old file back, so a second reload would not test the other nodes'
- * files. */
+/* Records a fault if another node's file has an edit that was rejected before, and that the canary
+ * is not testing. This happens on a second `lbctl reload`: a failed canary gets its old file back,
+ * while the other nodes' files still have the bad edit. */
 static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
 {
 	const Holdfast__ChangeState *canary_state = now->lbnode ? now->lbnode->changes : NULL;
@@ -129,7 +134,8 @@ static bool poll_cluster(struct canary_watch *w)
 	return fault != NULL;
 }
 
-/* Another reload with the same change restarts the canary's timer. */
+/* Postpones the canary's automatic rollback: another reload with the same change ID restarts its
+ * timer. Returns true on success. */
 static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 {
 	static struct hf_daemon_query q;
@@ -151,7 +157,8 @@ static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
 	return is_renewed;
 }
 
-/* A regular probe may replace one that is under way, so a result can take two timeouts. */
+/* Whether the canary has been watched long enough. A missing result is awaited for at least two
+ * check timeouts, because a periodic probe may replace one that is under way. */
 static bool is_decided(const struct hf_evidence_report *report, int64_t elapsed_ms)
 {
 	if (report->fault || !report->missing)

@@ -23,7 +23,8 @@ enum check_result {
 struct pool_tally {
 	uint32_t may_serve, passing, other_role;
 	bool has_new_pass, has_new_other_role;
-	const Holdfast__BackendState *failed; /* an example */
+	/* One backend that has failed its check, for the message; NULL: none. */
+	const Holdfast__BackendState *failed;
 };
 
 void hf_evidence_record(char **text, const char *format, ...)
@@ -53,7 +54,8 @@ static bool has_pool(const struct hf_node *n, const char *pool)
 	return false;
 }
 
-/* Finds a backend from before the change: by address, or else by name, or in a renamed pool. */
+/* Returns the state that backend `b` had before the configuration change, or NULL. Matches by pool
+ * and address, or else by pool and name, or by address in a pool that may have been renamed. */
 static const Holdfast__BackendState *find_old_backend(const struct hf_node *before,
 						      const struct hf_node *now,
 						      const Holdfast__BackendState *b)
@@ -91,7 +93,8 @@ static const Holdfast__BackendState *find_old_backend_hinted(const struct hf_nod
 	return find_old_backend(before, now, b);
 }
 
-/* Releases up to 0.4.0 show only regular checks, and not whether these have changed. */
+/* Classifies a backend's health check as reported by releases up to 0.4.0. These report only the
+ * periodic checks, and not whether a reload has changed a check. */
 static enum check_result classify_legacy_check(const Holdfast__BackendState *b,
 					       const Holdfast__BackendState *old)
 {
@@ -250,7 +253,7 @@ void hf_evidence_add_checks(struct hf_evidence_report *r, const struct hf_node *
 	}
 }
 
-/* Whether the pool reaches this server by the same tunnel. */
+/* Whether the node's pool has a backend with the address and tunnel endpoint of `wanted`. */
 static bool has_server(const struct hf_node *n, const char *pool,
 		       const Holdfast__BackendState *wanted)
 {
@@ -287,7 +290,9 @@ enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed)
 	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
 
 	HF_EACH (b, probed, backends) {
-		/* Firewalls that drop clients usually accept their own machine's connections. */
+		/* Skip a backend on the probing node itself if a remote one is up: its answer
+		 * proves little, since firewalls that drop clients usually accept their own
+		 * machine's connections. */
 		if (is_drained_or_disabled(b->state) || (b->is_own && has_remote_backend(probed)))
 			continue;
 		if (strcmp(b->result, "answers") == 0)
@@ -304,7 +309,8 @@ void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__Service
 			   enum hf_probe_outcome outcome, bool control_answered)
 {
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
-	/* In a range of ports or addresses, backends need not serve the one that was probed. */
+	/* A failed probe proves something only for a single TCP port and address. In a range,
+	 * backends need not serve the port or address that was probed. */
 	const bool is_conclusive = strcmp(s->protocol, "tcp") == 0 && s->port && !s->last_port &&
 				   !strchr(s->address, '/');
 

@@ -10,11 +10,12 @@
 
 #include "lbctl/client/cluster.h"
 
-/* Each text describes the first finding of its kind, or is NULL if there is none. */
+/* The findings about a canary (the node that tests a change). Each text describes the first finding
+ * of its kind, or is NULL if there is none. */
 struct hf_evidence_report {
 	char *fault;
-	char *missing;	     /* evidence that may still come */
-	char *unverified;    /* evidence that can't be had, which does not fail the canary */
+	char *missing;	     /* a check or probe has not passed yet, but still may */
+	char *unverified;    /* something that the canary can't test; this does not fail it */
 	uint32_t timeout_ms; /* longest timeout of the checks whose result is missing */
 };
 
@@ -22,15 +23,18 @@ struct hf_evidence_report {
 __attribute__((format(printf, 2, 3))) void hf_evidence_record(char **text, const char *format, ...);
 void hf_evidence_report_free(struct hf_evidence_report *report);
 
-/* Adds the findings about new and changed checks, and about pools that have no backends. */
+/* Adds to the report the results of the health checks that the configuration change has added or
+ * modified, and the pools that it has left without backends. */
 void hf_evidence_add_checks(struct hf_evidence_report *report, const struct hf_node *before,
 			    const struct hf_node *now);
 
-/* Whether a service of `now` is new, or has none of its old backends left. */
+/* Whether a service must be probed after a configuration change: it is new, or has none of its old
+ * backends left. `before` and `now` are the node before and after the change. */
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
 			     const Holdfast__ServiceState *service);
 
-/* The result of a probe. A service's outcome is the greatest value among its backends. */
+/* The result of probing a backend, from worst to best. A service's outcome is the best among its
+ * backends. */
 enum hf_probe_outcome {
 	HF_OUTCOME_UNTRIED,
 	HF_OUTCOME_NOT_SENT,
@@ -41,8 +45,9 @@ enum hf_probe_outcome {
 
 enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed);
 
-/* Adds the finding about a service's probe. `control_answered`: the probe of an unchanged service
- * was answered, so routers and firewalls let such answers reach the canary. */
+/* Adds the outcome of probing a service to the report. `control_answered` means that a control
+ * probe, of an unchanged service, was answered. Only then does silence point to the backends, and
+ * not to a router or firewall that drops the answers. */
 void hf_evidence_add_probe(struct hf_evidence_report *report, const Holdfast__ServiceState *service,
 			   enum hf_probe_outcome outcome, bool control_answered);
 

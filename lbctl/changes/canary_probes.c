@@ -12,12 +12,13 @@
 #include "lbctl/message.h"
 #include "lib/base/time.h"
 
-#define ROUND_MS	  700 /* no further service is probed after this time */
-#define ANSWER_TIMEOUT_MS 500 /* a lost SYN is made up for in the next round */
+#define ROUND_MS	  700 /* a round of probes starts no further service after this time */
+#define ANSWER_TIMEOUT_MS 500 /* can be short, since the next round repeats a lost SYN */
 #define POLL_MS		  20
 #define DEFAULT_PORT	  443
 
-/* Sets *next to the first backend of the next page, or 0. */
+/* Sends one probe request, which covers a page of the service's backends, to the node's lbnode.
+ * Sets *next to the index of the first backend of the next page, or to 0 after the last page. */
 static enum hf_probe_outcome query_probe(const char *instance, const struct hf_node *n,
 					 const Holdfast__ProbeAsk *request, uint32_t *next)
 {
@@ -58,9 +59,9 @@ static enum hf_probe_outcome probe_page(const char *instance, const struct hf_no
 	return outcome;
 }
 
-/* Whether the node's release can send probes. Every release that reports `changes` can. For older
- * releases, only the service's `probes` shows it, which is empty for a moment after the service was
- * added. */
+/* Whether the node's lbnode is new enough to send probes. Every release that reports `changes` is.
+ * For older releases, a non-empty `probes` of the service is the only sign, although it stays empty
+ * for a moment after the service was added. */
 static bool can_probe(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
 	return s->probes[0] || (n->lbnode && n->lbnode->changes);
@@ -92,8 +93,9 @@ static bool is_same_family(const Holdfast__ServiceState *a, const Holdfast__Serv
 	return !strchr(a->address, ':') == !strchr(b->address, ':');
 }
 
-/* Probes one of the node's services from before the change, of the same family, and if possible of
- * the same pool. */
+/* Sends a control probe, to find out whether the network lets answers to probes through. Probes an
+ * unchanged service with the address family of the `silent` service, and if possible with its pool.
+ * Returns true if a backend has answered or refused. */
 static bool probe_control(const char *instance, const struct hf_node *before,
 			  const struct hf_node *n, const Holdfast__ServiceState *silent)
 {
@@ -107,7 +109,9 @@ static bool probe_control(const char *instance, const struct hf_node *before,
 	return control && probe_service(instance, n, control) >= HF_OUTCOME_REFUSED;
 }
 
-/* If the change concerns all services, only another node can show that routers allow probes. */
+/* Sends a control probe (of an unchanged service) from the canary `now`, and if that fails, from
+ * one other node: the change may have left the canary no unchanged service. Returns true if a
+ * control probe was answered. */
 static bool probe_controls(const struct hf_canary_probes *p, const char *instance,
 			   const struct hf_node *before, const struct hf_node *now,
 			   const Holdfast__ServiceState *silent)
@@ -156,7 +160,8 @@ void hf_canary_probe(struct hf_canary_probes *p, const char *instance, const str
 {
 	Holdfast__ServiceState *const *services = now->services->services;
 
-	/* Service files may add or remove services meanwhile. */
+	/* Start over if the number of services has changed: service files may add or remove some
+	 * between calls. */
 	if (p->count != now->services->n_services) {
 		free(p->outcomes);
 		p->count = now->services->n_services;

@@ -1,23 +1,27 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Makes a canary probe the backends of its new services, by connecting through their tunnels. The
- * path from routers to nodes is not tested, because the other nodes do not have these services yet.
+ * Makes a canary (the node that gets a configuration change first) probe the backends of its new
+ * services, by connecting through their tunnels. The path from routers to nodes is not tested,
+ * because the other nodes do not have these services yet.
  */
 #ifndef HF_LBCTL_CANARY_PROBES_H
 #define HF_LBCTL_CANARY_PROBES_H
 
 #include "lbctl/changes/canary_evidence.h"
 
-/* Must be zeroed before use. The caller frees `outcomes`. */
+/* The progress of probing a node's new services. Must be zeroed before use. The caller frees
+ * `outcomes`. */
 struct hf_canary_probes {
-	/* Current state of the canary's cluster; set it before each call. */
+	/* Current state of the cluster; set it before each call of hf_canary_probe(). */
 	const struct hf_cluster *cluster;
 	enum hf_probe_outcome *outcomes; /* one for each service of the canary */
 	size_t count, next;
-	bool control_answered; /* as in hf_evidence_add_probe() */
+	/* A probe of an unchanged service was answered, so the network lets answers through. */
+	bool control_answered;
 };
 
-/* Probes services that have not answered yet, for about a second, and adds the findings so far. */
+/* Probes the new services that have not answered yet, for about a second, and adds the outcomes so
+ * far to `report`. `before` and `now` are the probing node before and after its reload. */
 void hf_canary_probe(struct hf_canary_probes *probes, const char *instance,
 		     const struct hf_node *before, const struct hf_node *now,
 		     struct hf_evidence_report *report);

@@ -28,8 +28,9 @@ void hf_query_set_drain_state_request(struct hf_daemon_query *q)
 	hf_query_set_lbnode_request(q, "state", &body.base);
 }
 
-/* The node has just answered another query, so its programs run. If a program of an older version
- * does not answer this query, it does not know the request. */
+/* Returns the error of an unanswered query. The node has just answered another query, so its
+ * programs run. If it has an older version, silence therefore means that it does not know the
+ * request, and the error says so. */
 static const char *explain_missing_answer(struct hf_daemon_query *q)
 {
 	const struct hf_node *n = q->node;
@@ -73,12 +74,14 @@ void hf_change_report_skipped(const struct hf_context *c, const char *node, cons
 	hf_warning("%s: %s", node, reason);
 }
 
-/* "+/" means all pools. Users write the names of backends and nodes without their prefixes. */
+/* Returns the subject without its internal prefix, as users write it. The prefix is "+/" for a
+ * backend in all pools, or that of a node's hold. */
 static const char *display_name(const char *subject)
 {
 	if (strncmp(subject, "+/", 2) == 0)
 		return subject + 2;
-	/* A text such as "node: lbnode" is about a daemon of the node that is called "node". */
+	/* A subject with a space, such as "node: lbnode", has no prefix: it names a daemon of a
+	 * node that happens to be called "node". */
 	return hf_hold_node_of(subject) && !strchr(subject, ' ') ? hf_hold_node_of(subject)
 								 : subject;
 }

@@ -27,9 +27,9 @@ __attribute__((format(printf, 4, 5))) void hf_change_report(const struct hf_cont
 /* Reports a node that is skipped on purpose, as a warning and not as an error. */
 void hf_change_report_skipped(const struct hf_context *c, const char *node, const char *reason);
 
-/* Sends `body`, in the field `name`, to a program of the node, if the node can be queried. On
- * success, prints `success_text` or the program's remark. On failure, prints the error, after the
- * program's name unless that is lbnode. Returns true on success. */
+/* Sends a request to one program of the node, if the node can be queried. `name` is the request's
+ * protobuf field that holds `body`. On success, prints the program's remark, or else
+ * `success_text`, and returns true. On failure, prints the error. */
 bool hf_change_on_node(const struct hf_context *context, const struct hf_node *node,
 		       Holdfast__Program program, const char *name, const ProtobufCMessage *body,
 		       const char *success_text);
@@ -37,7 +37,8 @@ bool hf_change_on_node(const struct hf_context *context, const struct hf_node *n
 /* Returns whether the node can be queried. If not, prints an error. */
 bool hf_change_require_node(const struct hf_context *context, const struct hf_node *node);
 
-/* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
+/* Returns false, and prints an error, if the command is meant for all nodes but the local syncd has
+ * not supplied the list of members. */
 bool hf_change_require_members(const struct hf_context *context, const struct hf_cluster *cluster);
 
 /* Gathers HF_PART_FACTS and `parts` from all nodes, or from the node selected by --node or --here,
@@ -45,46 +46,52 @@ bool hf_change_require_members(const struct hf_context *context, const struct hf
 int hf_change_run(const struct hf_context *context, unsigned int parts,
 		  bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
 
-/* Returns the greatest id of a revision that any of these nodes knows (lib/cluster/change_id.h). */
+/* Returns the greatest ID of a configuration revision that any of these nodes knows
+ * (lib/cluster/change_id.h). */
 uint64_t hf_change_find_latest(const struct hf_cluster *all);
-/* Return the ID for a new revision. hf_change_make_id() returns 0 with --node or --here. */
+/* Both return the ID for a new configuration revision. hf_change_make_id() returns 0 with --node or
+ * --here, where the node chooses the ID. */
 uint64_t hf_change_id_after(uint64_t latest);
 uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
 
 /* Prints the warnings in the answer of one of the node's daemons. `answer` may be NULL. */
 void hf_change_print_warnings(const struct hf_node *node, const Holdfast__Done *answer);
 
-/* The shared sections of the file that `lbctl apply` puts on all nodes. */
+/* The part of a configuration file that `lbctl apply` sends to the nodes: the sections that all
+ * nodes share. */
 struct hf_applied {
 	char *text;
 	size_t length;
 	uint8_t hash[32];
-	bool is_fetched;    /* lbnode itself has requested these sections */
+	bool is_fetched;    /* lbnode has requested these sections, to catch up with the cluster */
 	bool is_summarized; /* the caller prints a summary, so only errors are printed before it */
 };
 
-/* Stages context->applied on the node, for a dry run. Prints only errors. */
+/* Uploads the configuration sections in context->applied to the node's lbnode, which holds them for
+ * a later dry run and reload. Prints only errors. Returns true on success. */
 bool hf_apply_send(const struct hf_context *context, const struct hf_node *node);
-/* Whether the applied sections differ from those that the node was running
- * (HF_PART_CONFIG_TEXT). */
+/* Whether the sections to apply differ from the shared sections that the node was running when it
+ * was queried (HF_PART_CONFIG_TEXT). */
 bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *node);
 
-/* Prints the result, and returns the exit status. */
+/* Drains the node, or puts it back in service if `drain` is false. Prints the result, and returns
+ * the exit status. */
 int hf_drain_node(const struct hf_context *context, const char *name, bool drain);
 /* Warns if another BIRD protocol still announces a VIP of the drained node. Such a route may be a
  * harmless last resort, so it does not fail the drain. If routers use it, the node keeps getting
  * packets, and that does fail the drain. */
 void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 
-/* The functions below print the result, and return the exit status. They act on context->hold, if
- * that is set. `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is
- * "drain" or "disable". */
+/* The functions below set or end an override (an operator's drain or disable). They print the
+ * result, and return the exit status. If context->hold is set, they act on that hold (a named
+ * drain). `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is "drain" or
+ * "disable". */
 int hf_override_set(const struct hf_context *context, const char *name, const char *action);
-/* Ends an override. Without a hold, fails if there is no such override, because a misspelt name
- * must not look like success. */
+/* Ends an override of a backend. Without --hold, fails if there is no such override, because a
+ * misspelt name must not look like success. */
 int hf_override_end(const struct hf_context *context, const char *name);
-/* Set a hold, or end an override, on a target as in OverrideSet of control.proto, which may be a
- * node. */
+/* hf_hold_set() sets a hold (a named drain), and hf_override_end_target() ends an override or hold.
+ * `target` is a backend or a node, written as in OverrideSet of control.proto. */
 int hf_hold_set(const struct hf_context *context, const char *target);
 int hf_override_end_target(const struct hf_context *context, const char *target);
 

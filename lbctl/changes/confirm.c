@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl confirm: tells all nodes to keep the latest revision whose timer runs. */
+/* lbctl confirm: makes all nodes keep the latest configuration revision that awaits confirmation,
+ * which they would otherwise roll back when its timer expires. */
 #include <sys/param.h>
 
 #include "lbctl/changes/change.h"

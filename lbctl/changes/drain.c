@@ -11,7 +11,8 @@
 #include "lib/base/log.h"
 #include "proto/hold.h"
 
-/* `vips` of family 0 means all VIPs of the node. `decision` is as in DrainVip. */
+/* Makes the node's lbbgp drain or undrain the VIPs. `vips` of family 0 means all VIPs of the node.
+ * `decision` is the version of the cluster-wide record of this drain, or 0 if there is none. */
 static bool drain_vip_on_node(const struct hf_context *c, const struct hf_node *node,
 			      const struct hf_prefix *vips, bool drain, uint64_t decision)
 {
@@ -54,7 +55,8 @@ static bool parse_vips(const char *text, struct hf_prefix *vips)
 	return hf_prefix_parse(copy, vips) == 0;
 }
 
-/* Only warns, and does not refuse, because scripts drain a VIP on one node after the other. */
+/* Warns if no other node announces a VIP that is about to be drained on this one. It does not
+ * refuse the drain, because scripts drain a VIP on one node after the other. */
 static void warn_of_last_node(const struct hf_context *c, const char *name,
 			      const struct hf_prefix *vips)
 {
@@ -73,7 +75,8 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 			   last->address);
 }
 
-/* Returns the first node that can record a decision, with preference for this one; or NULL. */
+/* Returns a node whose lbnode is new enough to record a VIP's drain for the whole cluster,
+ * preferably the local node. Returns NULL if there is none. */
 static const struct hf_node *find_recorder(const struct hf_cluster *cluster)
 {
 	const struct hf_node *found = NULL;

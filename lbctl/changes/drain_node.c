@@ -21,14 +21,14 @@
 
 #define POLL_MS 200
 
-/* A test withdrawal waits at least this long for the VIPs to be withdrawn, whatever --timeout
- * says. */
+/* When a drain is tested to see whether other nodes take over, lbctl waits at least this long for
+ * the VIPs to be withdrawn, whatever --timeout says. */
 #define MIN_WITHDRAWAL_WAIT_S 60
-/* Time after the withdrawal for routers to converge, and for a round of probes. */
+/* Time after a node has withdrawn its VIPs for routers to converge, and for a round of probes. */
 #define TAKEOVER_MS 2000
 
 #define HOLD_TARGET(node) HF_FORMAT(HF_HOLD_NODE "%s", node)
-/* The options that name the drain of `c` in another command. */
+/* The command's --hold option, or "", to repeat in a command that a message suggests. */
 #define HOLD_OPTION(c) ((c)->hold ? HF_FORMAT(" --hold %s", (c)->hold) : "")
 
 #define ENDS_AT_RESTART "; a restart of its lbnode ends this drain, unlike one with --hold"
@@ -101,7 +101,9 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
 	return false;
 }
 
-/* `q` has the answer to the drain request, and is reused to poll the state. */
+/* Polls the node until its drain is done or --timeout expires, and prints the progress. Returns
+ * whether the node can be stopped. `q` has the answer to the drain request, and is reused for the
+ * polls. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
 			       struct hf_daemon_query *q, const char *suffix)
 {
@@ -125,7 +127,8 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 	}
 }
 
-/* Whether a VIP would be left to nodes that routers send no packets to (takeover.h). */
+/* Whether the drain must be tested: some VIP would be left only to nodes that announce it, but
+ * currently get no packets from the routers (takeover.h). */
 static bool needs_test_withdrawal(const struct hf_cluster *cluster, const struct hf_node *node)
 {
 	HF_SCOPED bool *is_ignored = hf_allocate(cluster->count, sizeof(*is_ignored));
@@ -221,7 +224,8 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 	return NULL;
 }
 
-/* Waits for the VIPs to return, since the next attempt would otherwise find none at stake. */
+/* Ends the node's drain, and waits until it announces VIPs again. Without the wait, an immediate
+ * second drain would see no VIP to lose, and would skip its safety checks. */
 static bool undo_drain(const struct hf_context *c, const char *name, struct hf_daemon_query *q)
 {
 	hf_query_free_answers(q, 1);
@@ -237,12 +241,13 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_d
 	return true;
 }
 
-/* Undoes the drain if it turns out to lose a VIP. In that case, prints an error and returns
- * false. */
+/* Watches whether other nodes take over the VIPs of a node whose drain has just begun. If a VIP is
+ * lost, undoes the drain, prints an error and returns false. */
 static bool run_test_withdrawal(const struct hf_context *c, const struct hf_cluster *before,
 				const struct hf_node *node, struct hf_daemon_query *q)
 {
-	const sigset_t old_mask = block_signals(); /* an untested drain must not stay behind */
+	/* A signal must not kill lbctl before it can undo the drain. */
+	const sigset_t old_mask = block_signals();
 	const char *lost;
 	bool is_undone;
 
@@ -280,7 +285,7 @@ static bool drain_node(const struct hf_context *c, const struct hf_cluster *clus
 	return is_drained;
 }
 
-/* Returns how many holds the node has. */
+/* Prints the holds (named drains) that keep the node drained. Returns their number. */
 static uint32_t print_holds(const struct hf_context *c, const struct hf_node *node)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, node->name);
@@ -306,14 +311,16 @@ static bool undrain_node(const struct hf_context *c, const struct hf_node *node,
 	return true;
 }
 
-/* A hold is the cluster's decision, so its node need not run. */
+/* Sets or ends a hold (a named drain) on a node that can't be queried. That works because all nodes
+ * store the hold, not only the drained one. */
 static int hold_absent_node(const struct hf_context *c, const char *name, bool drain)
 {
 	return drain ? hf_hold_set(c, HOLD_TARGET(name))
 		     : hf_override_end_target(c, HOLD_TARGET(name));
 }
 
-/* Whether the node is a member that syncd no longer lists, or has left a hold behind. */
+/* Whether the cluster remembers a node of this name: as a former member that syncd no longer lists,
+ * or as the target of a hold (a named drain). */
 static bool is_remembered(const struct hf_cluster *cluster, const char *name)
 {
 	HF_EACH_NODE (n, cluster) {
@@ -352,7 +359,8 @@ int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
-/* Without another node, a drain would only turn clients away sooner. */
+/* Whether another node can take over from this one. Without one, a drain before shutdown would only
+ * turn clients away sooner. */
 static bool has_successor(const Holdfast__NodeState *state)
 {
 	return state && state->sharing && state->others;

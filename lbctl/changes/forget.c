@@ -7,8 +7,9 @@
 #include "lib/base/log.h"
 #include "lib/cluster/member_id.h"
 
-/* Returns the ID of a member that this node once knew but has lost contact with, or 0. A node that
- * has no record of its earlier peers accepts any name that the operator gives. */
+/* Returns the ID of a member that the local node once knew but has lost contact with, or 0. If the
+ * local node has no record of its earlier peers, any name is accepted, and the ID is derived from
+ * it. */
 static uint64_t find_missing_member(const struct hf_cluster *cluster, const char *name)
 {
 	const struct hf_node *local = hf_cluster_local(cluster);
@@ -47,7 +48,8 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	return reach.is_on_disk;
 }
 
-/* All nodes must forget it: one that does not would report it to the others again. */
+/* Makes all nodes forget the member. A node that still knew the member would gossip it to the
+ * others again. */
 static bool forget_everywhere(const struct hf_context *c, const char *name)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);

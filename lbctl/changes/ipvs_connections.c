@@ -14,7 +14,8 @@ static bool is_heading(const char *line)
 	       strncasecmp(line, "pro ", 4) == 0;
 }
 
-/* For persistence, IPVS has a template for each client, with port 0. */
+/* Whether the entry is not a connection but a persistence template, which IPVS lists with client
+ * port 0. */
 static bool is_template(const char *client)
 {
 	size_t length = strlen(client);
@@ -35,7 +36,8 @@ static bool convert_endpoint(const char *address, unsigned int port, char out[FI
 	return end == address + 8 && !*end;
 }
 
-/* Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires
+/* Splits a line in the format of /proc/net/ip_vs_conn:
+ * Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires
  * TCP C6336407 CC78 CB00710A 0050 C0000265 0050 ESTABLISHED     897 */
 static bool split_kernel_line(const char *line, char *protocol, char *state, char *client,
 			      char *vip, char *backend)
@@ -50,7 +52,8 @@ static bool split_kernel_line(const char *line, char *protocol, char *state, cha
 	       convert_endpoint(address[2], port[2], backend);
 }
 
-/* pro expire state       source             virtual            destination
+/* Parses a line of /proc/net/ip_vs_conn, or one of `ipvsadm -Lnc`, such as:
+ * pro expire state       source             virtual            destination
  * TCP 14:57  ESTABLISHED 198.51.100.7:52344 203.0.113.10:80    192.0.2.101:80 */
 enum hf_ipvs_line hf_ipvs_parse_line(const char *line, struct hf_ipvs_connection *c)
 {

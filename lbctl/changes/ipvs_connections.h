@@ -16,7 +16,7 @@ struct hf_ipvs_connection {
 /* The kinds of lines in the listing. */
 enum hf_ipvs_line {
 	HF_IPVS_OPEN,	/* an open connection */
-	HF_IPVS_OTHER,	/* a connection that is opening or closed, a template, a heading */
+	HF_IPVS_OTHER,	/* an opening or closed connection, a persistence template, or a heading */
 	HF_IPVS_INVALID /* not a line of ipvsadm's output */
 };
 

@@ -14,8 +14,10 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define BATCH_SIZE	   60	 /* connections per message; this many fit even for IPv6 */
-#define MAX_UNCONFIRMED	   30000 /* half of syncd's queue for a member (HF_CHANNEL_QUEUE) */
+#define BATCH_SIZE 60 /* connections per message; this many fit even for IPv6 */
+/* Limit of connections in flight to other nodes: half of syncd's queue for a member
+ * (HF_CHANNEL_QUEUE). */
+#define MAX_UNCONFIRMED	   30000
 #define CONFIRM_TIMEOUT_MS 10000
 #define SUBJECT		   "connections"
 
@@ -23,11 +25,13 @@ static const struct timespec poll_interval = { .tv_nsec = 20000000 };
 
 struct state {
 	const struct hf_context *context;
-	struct hf_ipvs_connection batch[BATCH_SIZE]; /* not sent yet */
+	/* Connections that have not been sent to lbnode yet. */
+	struct hf_ipvs_connection batch[BATCH_SIZE];
 	uint32_t count;
 	uint32_t imported, without_service, without_backend;
-	uint32_t invalid_lines; /* lines that are not ipvsadm's */
-	uint32_t confirmed;	/* how many of `imported` have reached their owners */
+	uint32_t invalid_lines; /* input lines that are not in ipvsadm's format */
+	/* How many of `imported` have reached the nodes that store their records. */
+	uint32_t confirmed;
 	bool is_local_only, is_unconfirmed;
 	char error[HF_QUERY_ERROR_SIZE]; /* "": none */
 };
@@ -43,8 +47,9 @@ static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 	f->protocol = c->protocol;
 }
 
-/* Returns NULL if the node has learnt the connections, and has passed them to its syncd, if it
- * runs. Returns an error otherwise. */
+/* Sends a batch of connections to the local lbnode, and retries while its syncd accepts no more.
+ * Returns NULL once lbnode has learnt them and has passed them to syncd (if that runs), or else an
+ * error. */
 static const char *send_with_retry(const struct state *s, struct hf_daemon_query *q,
 				   const Holdfast__LearnFlows *body, Holdfast__Learnt *learnt)
 {
@@ -67,8 +72,8 @@ static const char *send_with_retry(const struct state *s, struct hf_daemon_query
 	}
 }
 
-/* Sends the connections in s->batch. `total` is the sum of all, in the last message only: the node
- * logs it. */
+/* Sends the connections in s->batch to the local lbnode. `total` is 0 except in the last message,
+ * where it is the number of connections in all batches, for lbnode's log. */
 static void send_batch(struct state *s, uint32_t total)
 {
 	static struct hf_daemon_query q;
@@ -107,9 +112,10 @@ static bool is_confirmed(const struct state *s, struct hf_ms since)
 	return local && local->syncd && local->syncd->behind_ms < hf_now().ms - since.ms;
 }
 
-/* Waits until the owners have all records sent so far. The first is_confirmed() only makes sure
- * that syncd has read them. At the end, each lbnode is queried for its facts: it answers after it
- * has read the records that its syncd sent before. */
+/* Waits until the connections sent so far have reached their owners (the nodes that store their
+ * records). The first is_confirmed() is only a barrier: when the local syncd answers, it has read
+ * the records. The final hf_gather() is a barrier, too: each lbnode answers only after it has read
+ * the records that its syncd sent before. */
 static void wait_for_owners(struct state *s)
 {
 	struct hf_ms start = hf_now(), since;

@@ -34,7 +34,8 @@ char *hf_describe_displaced(const Holdfast__OverrideSet *set, const Holdfast__Re
 	return text;
 }
 
-/* Whether the targets are equal, or are one backend's in a single pool and in all pools. */
+/* Whether two targets of overrides can mean the same backend: they are equal, or they are
+ * "POOL/NAME" and "+/NAME" (all pools) with the same NAME. */
 static bool targets_overlap(const char *a, const char *b)
 {
 	const char *x = strchr(a, '/'), *y = strchr(b, '/');
@@ -63,7 +64,8 @@ static bool is_up(const Holdfast__BackendState *b)
 	return hf_backend_is(b, HF_USABLE_UP) || hf_backend_is(b, HF_USABLE_STARTING);
 }
 
-/* A backend's state follows its override a moment later, and scripts are faster. */
+/* Whether the backend has a drain or disable that its state does not show yet. The state is updated
+ * a moment after the override is set, and a script's next command can come sooner. */
 static bool is_about_to_leave(const struct hf_node *n, const Holdfast__BackendState *b)
 {
 	HF_EACH (o, n->overrides, overrides)

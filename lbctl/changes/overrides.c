@@ -11,8 +11,8 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-/* Sends this node's decision to the others, and reports on which nodes it is in force. Returns
- * whether any node has stored it on disk. */
+/* Sends an override that the local lbnode has accepted to the other nodes, and reports on which
+ * nodes it is in force. Returns whether any node has stored it on disk. */
 static bool propagate_and_report(const struct hf_context *c, const Holdfast__OverrideSet *set,
 				 const char *description, const Holdfast__Result *decided)
 {
@@ -43,7 +43,8 @@ static bool propagate_and_report(const struct hf_context *c, const Holdfast__Ove
 	return propagation.is_on_disk;
 }
 
-/* `description` names the override in the output. */
+/* Sets an override on the local lbnode, and propagates it to all nodes. `description` names the
+ * override in the output. Returns the exit status. */
 static int publish_override(const struct hf_context *c, const char *target, const char *action,
 			    uint32_t weight, const char *description)
 {
@@ -80,8 +81,10 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
-/* An older lbnode would mistake a hold for a plain drain, and the end of a hold for the end of any
- * override. On another node, it would ignore the hold. `only` is as for hf_gather(). */
+/* Returns false, and prints an error, if a queried lbnode is too old for holds (named drains). An
+ * older local lbnode would mistake a hold for a plain drain, and the end of a hold for the end of
+ * any override. An older remote one would ignore the hold. `only` selects the nodes, as in
+ * hf_gather(). */
 static bool require_hold_support(const struct hf_context *c, const char *target, const char *only)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, only);
@@ -136,7 +139,8 @@ static bool is_overridden(const Holdfast__Overrides *overrides, const char *targ
 	return false;
 }
 
-/* At an older node, a backend with a penalty is down although its checks pass. */
+/* Whether the backend has a penalty (it is kept down for failing real clients). Older releases do
+ * not report penalties; there, the sign is a backend that is down although its checks pass. */
 static bool shows_penalty(const Holdfast__BackendState *b)
 {
 	return b->penalties || b->penalty_undone ||
@@ -155,7 +159,8 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 	return false;
 }
 
-/* A hold that this node does not know is ended, too, because another node may have it. */
+/* Ends the hold (named drain) given by --hold, even if the local node does not know it, because
+ * another node may have it. */
 static int end_hold(const struct hf_context *c, const char *target,
 		    const Holdfast__Overrides *known)
 {
@@ -198,7 +203,9 @@ int hf_override_end_target(const struct hf_context *c, const char *target)
 	return status;
 }
 
-/* An address may have several names, of which only some were drained. One target always stays. */
+/* Removes the targets that have no override to end: a backend's address may resolve to several
+ * names, of which only some were drained. If no target has an override, the first is kept, so that
+ * the caller reports that. */
 static void filter_overridden(const struct hf_context *c, struct hf_targets *targets)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);

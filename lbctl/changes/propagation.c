@@ -74,7 +74,8 @@ static void record_reached(struct hf_propagation *propagation, const struct hf_n
 		hf_warning("%s can't keep it in /var/lib/holdfast: %s", n->name, save_error);
 }
 
-/* An lbnode of release 0.3.0 knows no Spread, and learns of the decision by gossip. */
+/* Whether the node must be sent the decision in a Spread request. An lbnode of release 0.3.0 (it
+ * reports no `changes`) does not know that request, and gets the decision by gossip. */
 static bool needs_spread(const struct hf_node *n, const Holdfast__Result *decided)
 {
 	return !n->local && n->lbnode && n->lbnode->changes && decided->n_decided;

@@ -34,8 +34,10 @@ static uint32_t prepare_reload_queries(const struct hf_context *c, const struct 
 	body.confirm_s = step == CANARY_RELOAD || (step == DRY_RUN && is_canary)
 				 ? HF_CANARY_CONFIRM_S
 				 : c->confirm_s;
-	/* An unconfirmed change is announced by whichever node is confirmed first. An older node
-	 * would not wait. */
+	/* Whether this node announces the change, so that nodes that lack it fetch it. With
+	 * --confirm, every node gets the flag, and the first that is confirmed announces. Older
+	 * releases (without `changes`) don't get it then, because they would not wait for the
+	 * confirmation. */
 	body.announces =
 		step == ANNOUNCED_RELOAD ||
 		(step == RELOAD && c->confirm_s && c->change_id && n->lbnode && n->lbnode->changes);
@@ -75,7 +77,8 @@ static bool report_daemon_result(const struct hf_context *c, struct hf_daemon_qu
 	return !error;
 }
 
-/* Whether the node is away, and the operator leaves it to fetch the applied file later. */
+/* Whether the node is unreachable, and `lbctl apply --force` skips it. It then fetches the
+ * configuration when it returns. */
 static bool catches_up_later(const struct hf_context *c, const struct hf_node *n)
 {
 	return c->applied && c->force && !c->node && !hf_node_can_query(n);
@@ -125,7 +128,8 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 	return ok;
 }
 
-/* With --node, the change has no ID here, and the node uses its own. */
+/* Undoes this command's change on one node. With --node, change_id is 0, and the node undoes its
+ * own last change. */
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
@@ -137,7 +141,8 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	return hf_rollback_send(c, n, request, reason);
 }
 
-/* Stops the canary's timer. With --confirm, another reload replaces it by the operator's. */
+/* Stops the canary's rollback timer by confirming its change. With --confirm, sends another reload
+ * instead, which restarts the timer with the operator's timeout. */
 static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 {
 	static struct hf_daemon_query q;
@@ -159,7 +164,8 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	return ok;
 }
 
-/* Whether the canary no longer waits for the verdict on this change, because of a later one. */
+/* Whether a later configuration change has replaced the one that the canary was testing for this
+ * command. */
 static bool is_superseded(const struct hf_context *c, const struct hf_node *canary)
 {
 	HF_SCOPED_CLUSTER *now = hf_gather_for_change(c->instance, HF_PART_FACTS, canary->name);
@@ -169,7 +175,8 @@ static bool is_superseded(const struct hf_context *c, const struct hf_node *cana
 	return s && c->change_id && s->trial != c->change_id && s->latest > c->change_id;
 }
 
-/* Reloads one node, and rolls it back if the cluster has a new fault. */
+/* Reloads only the canary `n`, and rolls it back if the cluster has a new fault. Returns true if
+ * the other nodes may reload. */
 static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 {
 	struct hf_context all = *c;
@@ -194,7 +201,8 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 	}
 	if (fault)
 		hf_change_report(c, false, n->name, "%s", fault);
-	/* Later, the canary may have rolled back, and a second rollback would undo that. */
+	/* Confirm or roll back only before the deadline. After it, the canary may have rolled
+	 * itself back, and a second rollback would restore the change. */
 	if (ok && hf_now().ms < deadline) {
 		if (!fault && approve_canary(c, n))
 			return true;
@@ -206,7 +214,8 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 	return false;
 }
 
-/* A file is applied on all nodes or on none. Node `failed` has refused it despite its dry run. */
+/* Rolls back the nodes that have already reloaded, after node `failed` has refused the file despite
+ * its dry run. A file is applied on all nodes or on none. */
 static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
 			 const struct hf_node *canary, const struct hf_node *failed)
 {
@@ -215,9 +224,11 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 			roll_back_node(c, n, "another node has refused it");
 }
 
-/* Returns the node that announces an applied file to the cluster, or NULL. That is the first one
- * which the file changes, so that the others catch up if this command is interrupted. But an older
- * node would not wait for this command, so with one of those it is the last. */
+/* Returns the node that announces an applied file to the cluster, or NULL. Nodes that see the
+ * announcement fetch the file by themselves. The announcer is the first node that the file changes,
+ * so that the others catch up if this command is interrupted. If a node has an older release, the
+ * announcer is the last node, because the older one would fetch the file without waiting for this
+ * command. */
 static const struct hf_node *find_announcer(const struct hf_context *c,
 					    const struct hf_cluster *all,
 					    const struct hf_node *canary)
@@ -256,7 +267,8 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	if (canary && !run_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
-		/* The dry run has already reported the nodes that are away. */
+		/* Skip the canary, which has reloaded. `lbctl apply` also skips unreachable nodes,
+		 * which the dry run has reported. */
 		if (n != canary && (!c->applied || hf_node_can_query(n)))
 			ok &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!ok && c->applied && !c->force) {
@@ -270,8 +282,9 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	return ok;
 }
 
-/* Nodes that the local syncd does not list can't get a dry run. Returns whether the others may
- * change. */
+/* Warns of former members that the local syncd does not list, and that the reload will therefore
+ * miss. Returns false if the change must not go ahead: a file is applied without --force on a node
+ * that has contact with no other. */
 static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_cluster *all)
 {
 	HF_SCOPED char *unlisted = c->node ? NULL : hf_name_unlisted_nodes(all);

@@ -14,10 +14,9 @@
 #include "lib/base/time.h"
 #include "lib/cluster/revision_kinds.h"
 
-#define FETCH_TIMEOUT_MS                                                         \
-	8000 /* how long nodes may take to fetch a text that they have never had \
-	      */
-#define POLL_MS 200
+/* How long nodes may take to fetch a text that they have never had. */
+#define FETCH_TIMEOUT_MS 8000
+#define POLL_MS		 200
 
 bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 		      Holdfast__Rollback request, const char *reason)
@@ -61,7 +60,8 @@ static bool has_own_edit(const struct hf_node *n)
 	return hf_node_has_history(n) && n->lbnode->changes->has_own_edit;
 }
 
-/* Returns a node whose own sections were edited, or NULL. Other nodes precede the local one. */
+/* Returns a node whose node-specific configuration sections were edited, or NULL. Returns the local
+ * node only if there is no other. */
 static const struct hf_node *find_own_edit(const struct hf_cluster *all)
 {
 	const struct hf_node *found = NULL;
@@ -72,7 +72,8 @@ static const struct hf_node *find_own_edit(const struct hf_cluster *all)
 	return found;
 }
 
-/* Undoes each node's own last edit. If some have edited their own sections, only those do. */
+/* Makes each node undo its own last configuration edit. If some nodes have edited their
+ * node-specific sections, only those roll back. */
 static bool roll_back_each_node(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const bool is_own_edit = !c->node && find_own_edit(all);
@@ -103,7 +104,8 @@ static bool do_nodes_differ(const struct hf_cluster *all)
 	return false;
 }
 
-/* The caller frees the result. */
+/* Polls until no node is still fetching a configuration, or until the timeout. Returns the
+ * cluster's state, which the caller frees. */
 static struct hf_cluster *wait_for_fetches(const struct hf_context *c)
 {
 	const int64_t deadline = hf_now().ms + FETCH_TIMEOUT_MS;
@@ -117,8 +119,9 @@ static struct hf_cluster *wait_for_fetches(const struct hf_context *c)
 	return all;
 }
 
-/* Nodes that were reloaded one by one with different edits have made several revisions. A plain
- * rollback undoes only the last one, which is not what its operator expects. */
+/* Checks after a rollback that the nodes have the same configuration. Returns false, and prints an
+ * error, if the rollback has failed. Nodes can differ if they were reloaded one by one with
+ * different edits: each edit made a revision, and a plain rollback undoes only the last. */
 static bool check_result(const struct hf_context *c, const struct hf_cluster *before,
 			 const Holdfast__History *h)
 {
@@ -160,7 +163,8 @@ static bool require_stored_text(const struct hf_context *c, const Holdfast__Hist
 	return false;
 }
 
-/* If the latest revision is this rollback, it is repeated, so that nodes that have failed retry. */
+/* Rolls all nodes back to revision `target`. If the latest revision is already this rollback, the
+ * request reuses its ID, so that nodes on which it has failed try again. */
 static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *all,
 			 const Holdfast__History *h, uint64_t target)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * lbctl rollback in a cluster that has a node of release 0.4.0 or older. Such nodes have no
- * history. They know only their own last change, and are told to undo that or to make it again.
- * Later nodes translate this (lbnode/config/core/compat.h).
+ * lbctl rollback in a cluster that has a node of release 0.4.0 or older. Such nodes have no history
+ * of revisions. They know only their own last change, and are told to undo or redo it. Nodes of
+ * newer releases translate these requests (lbnode/config/core/compat.h).
  */
 #include "lbctl/changes/rollback.h"
 #include "lbctl/changes/propagation.h"
@@ -11,10 +11,11 @@
 #include "lib/config/digest.h"
 
 struct last_change {
-	uint64_t id; /* 0: no node has a record, so each undoes its own last change */
+	/* ID of the change; 0: no node has recorded one, so each undoes its own last change. */
+	uint64_t id;
 	uint64_t signature;
-	bool undoes;	 /* false: all of its nodes have undone it, so it is made again */
-	bool has_source; /* one of its nodes has the text to return to */
+	bool undoes;	 /* true: undo the change; false: redo it, since all nodes have undone it */
+	bool has_source; /* a node that had the change still has the configuration to return to */
 };
 
 /* Returns NULL if the node's lbnode does not answer, or is of release 0.3.0 or older. */
@@ -41,8 +42,9 @@ static struct last_change find_last_change(const struct hf_cluster *all)
 	return last;
 }
 
-/* A node of release 0.3.0 does not know what has changed it. It is left alone if it has the shared
- * sections that the others return to. */
+/* Whether `old`, a node of release 0.3.0, already has the shared sections that the other nodes
+ * return to by undoing `change`. Such a node must not roll back. Its text is compared because that
+ * release does not record its changes. */
 static bool has_target_config(const struct hf_cluster *all, const struct hf_node *old,
 			      uint64_t change)
 {
@@ -63,8 +65,9 @@ static bool has_no_record(const struct hf_node *n)
 	return n->lbnode && !changes_of(n);
 }
 
-/* Nodes without a record come first. Once another node has rolled back, they would catch up with
- * it, and then undo that. */
+/* Sends the rollback first to nodes of release 0.3.0, which keep no record of changes. If another
+ * node rolled back first, they would copy its configuration, and their own rollback would then undo
+ * that. */
 static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *all,
 			  const Holdfast__Rollback *request)
 {
@@ -82,7 +85,7 @@ static bool send_to_nodes(const struct hf_context *c, const struct hf_cluster *a
 	return done;
 }
 
-/* Prints the reason if it returns false. */
+/* Whether the reachable nodes can undo or redo the last change. If not, prints the reason. */
 static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *all,
 			  const struct last_change *last, const char *missed)
 {

@@ -27,7 +27,8 @@ static bool has_address(const Holdfast__BackendState *b, const struct hf_address
 	return hf_address_parse(b->address, &own) == 0 && hf_address_equal(&own, address);
 }
 
-/* Whether the node has a backend of the target, other than at `except`, which may be NULL. */
+/* Whether the node has a backend that the target selects. Backends with the address `except` do not
+ * count; it may be NULL. */
 static bool has_target(const struct hf_node *n, const char *target, const struct hf_address *except)
 {
 	const Holdfast__BackendState *b;
@@ -49,7 +50,8 @@ static void add_target(struct hf_targets *t, const char *pool, const char *name)
 	snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
 }
 
-/* `pool` is "+" for all. A name stands for all pools unless another server has it, too. */
+/* Adds a target for each backend with this address in `pool`, which is "+" for all pools. A target
+ * is limited to one pool if a backend with another address has the same name. */
 static void add_by_address(struct hf_targets *t, const char *instance, const char *only,
 			   const char *pool, const struct hf_address *address)
 {
@@ -68,7 +70,9 @@ static void add_by_address(struct hf_targets *t, const char *instance, const cha
 		}
 }
 
-/* Scripts that name a backend from DNS do not mean the same server in other pools. */
+/* If a backend is named `name`, which is an address, drops all other targets with a warning.
+ * Backends from DNS are named after their addresses, and a script that names one does not mean the
+ * same server under other names. */
 static void prefer_name(struct hf_targets *t, const char *pool, const char *name)
 {
 	bool is_name = false;
@@ -108,7 +112,8 @@ struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 		add_by_address(&t, instance, NULL, pool, &address);
 	prefer_name(&t, pool, backend);
 	hf_endpoint_default_name(&address, own_name);
-	if (!t.count) /* an override may have outlived its backend */
+	/* No backend has the address, but an override may remain under its default name. */
+	if (!t.count)
 		add_target(&t, pool, own_name);
 	return t;
 }

@@ -5,15 +5,16 @@
 
 #include "lbctl/client/cluster.h"
 
-/* Each target is "POOL/NAME", or "+/NAME" for the backend in all pools. */
+/* The backends that an override applies to. Each is "POOL/NAME", or "+/NAME" for the backend in all
+ * pools. */
 struct hf_targets {
 	char (*text)[160];
 	uint32_t count;
 };
 
-/* `name` is a backend's name or address, optionally after "POOL/". Returns at least one target. An
- * address gives several if its pools have different names for it. But if a backend has that address
- * as its name, only that name is used. */
+/* Resolves `name`, a backend's name or address, optionally after "POOL/". Returns at least one
+ * target. An address gives several targets if pools have different names for it. But if a backend
+ * is named after that address, only that backend is returned. */
 struct hf_targets hf_targets_resolve(const char *instance, const char *name);
 
 void hf_targets_free(struct hf_targets *targets);

@@ -17,11 +17,13 @@
 #include "lib/base/time.h"
 
 #define POLL_MS 300
-/* Nodes count flows once a second, and a backend lists its connections every 5 s. So for a moment
- * after a drain, the last connections are in no count. */
-#define COUNT_DELAY_MS	  6000
-#define QUIET_MS	  10000 /* nodes read the counters of services every 5 s */
-#define REPORT_TIMEOUT_MS 5000	/* how long a backend's report may take, also beyond --timeout */
+/* For this long after a drain, a backend's count of connections may still miss its newest ones:
+ * nodes count flows once a second, and a backend lists its connections every 5 s. */
+#define COUNT_DELAY_MS 6000
+/* Time without packets after which a service is idle; nodes read its counters every 5 s. */
+#define QUIET_MS 10000
+/* Extra wait beyond --timeout for a backend to report whether it gets new connections. */
+#define REPORT_TIMEOUT_MS 5000
 
 enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOAL_COUNT };
 
@@ -30,14 +32,15 @@ static const char *const goal_names[] = { "fine", "drained", "up", "down" };
 struct wait_state {
 	const struct hf_context *context;
 	enum goal goal;
-	enum hf_subject_kind kind; /* HF_SUBJECT_KINDS: the cluster */
+	/* Kind of thing that is waited for; HF_SUBJECT_KINDS: the whole cluster. */
+	enum hf_subject_kind kind;
 	const char *name;
 	/* The result of the last poll: */
 	struct hf_status status;
 	char *unmet;	    /* the condition that is not met yet; NULL: all are met */
-	int exit_status;    /* the exit status if it stays so */
-	bool is_final;	    /* waiting does not help */
-	bool awaits_report; /* only a backend's report is missing */
+	int exit_status;    /* exit status if `unmet` remains */
+	bool is_final;	    /* waiting can't help, so give up at once */
+	bool awaits_report; /* all that is missing is a backend's report on new connections */
 	char *missed;	    /* nodes that can't be queried; NULL: none */
 };
 
@@ -49,7 +52,8 @@ static void record_problem(struct wait_state *w, const struct hf_problem *p)
 	hf_append_text(&w->unmet, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
 }
 
-/* A node that does not answer may have a different view. Dead nodes are not queried. */
+/* Returns false, and sets `unmet`, unless all live nodes have answered. A silent node may see
+ * another state than the rest. */
 static bool require_all_answers(struct wait_state *w, enum hf_part part)
 {
 	if (hf_cluster_all_answered(w->status.cluster, part))
@@ -58,7 +62,9 @@ static bool require_all_answers(struct wait_state *w, enum hf_part part)
 	return false;
 }
 
-/* The only backend of a pool serves without a new check, but is not known to be up either. */
+/* Returns false, and sets `unmet`, if the backend has not passed a health check since it was put
+ * back in service. Its state does not show this: the only backend of a pool gets traffic even
+ * before that check. */
 static bool has_new_check(struct wait_state *w, const Holdfast__BackendState *b)
 {
 	if (!b->awaits_check)
@@ -68,7 +74,8 @@ static bool has_new_check(struct wait_state *w, const Holdfast__BackendState *b)
 	return false;
 }
 
-/* `pool` NULL: in all pools. */
+/* Sets `unmet` if a backend of the pool still waits for a new health check. `pool` NULL means all
+ * pools. */
 static void check_new_backends(struct wait_state *w, const char *pool)
 {
 	HF_EACH_NODE (n, w->status.cluster)
@@ -103,7 +110,7 @@ static bool is_backend_in_state(struct wait_state *w, const struct hf_subject *s
 	return require_all_answers(w, HF_PART_BACKENDS);
 }
 
-/* Whether the pool has got packets of no other protocol. */
+/* Whether the pool's services have received only TCP packets on this node. */
 static bool has_only_tcp(const struct hf_node *n, const char *pool)
 {
 	HF_EACH (s, n->services, services)
@@ -112,9 +119,10 @@ static bool has_only_tcp(const struct hf_node *n, const char *pool)
 	return n->services;
 }
 
-/* Pins outlive their connections by timeouts.tcp_closing. So the backend's own list counts, if it
- * has all of its flows. It is also a lower bound, because the nodes' shares of it may add up to
- * less while a node comes or goes. */
+/* Returns the number of the backend's open flows. The nodes' pins (flow table entries) overstate
+ * it, since they outlive their connections by timeouts.tcp_closing. So the backend's own list of
+ * connections is used if it covers all flows. Otherwise the list is still a lower bound, because
+ * the nodes' pins may add up to less while a node joins or leaves. */
 static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__BackendState *backend)
 {
 	uint64_t pins = 0, listed = 0;
@@ -132,8 +140,8 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	return is_listed ? listed : MAX(pins, listed);
 }
 
-/* Nodes that can't be queried may be dead, or only cut off. The backend itself knows whether it
- * still gets new connections. */
+/* Sets `unmet` if the drained backend reports that it still gets new connections, or has not
+ * reported yet. Unreachable nodes may be alive but cut off, and may still send it clients. */
 static void check_new_connections(struct wait_state *w, const struct hf_subject *s)
 {
 	bool is_answered = false;
@@ -182,7 +190,9 @@ static void check_backend(struct wait_state *w, const struct hf_subject *s)
 		check_new_connections(w, s);
 }
 
-/* Another site's host route beats an aggregate, so only packets show whether that matters. */
+/* Whether a withdrawn VIP still gets packets through a covering route that BIRD announces. Such a
+ * route is harmless if another site announces the VIP's host route, so the packet counters
+ * decide. */
 static bool is_reached_by_aggregate(const struct wait_state *w, const struct hf_node *n,
 				    const Holdfast__VipState *v)
 {
@@ -276,7 +286,8 @@ static bool has_any_node_seen_answers(const struct hf_cluster *c,
 	return false;
 }
 
-/* The status knows nothing about a service that has had no client. Only root may send probes. */
+/* Probes the backends of a service that has had no answered client yet, since the status can't show
+ * whether it works. Only root may send probes. */
 static void probe_unused_service(struct wait_state *w, const Holdfast__ServiceState *service)
 {
 	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_SUBJECT_SERVICE);
