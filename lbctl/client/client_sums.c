@@ -59,7 +59,8 @@ static struct client_entry *list_clients(const Holdfast__Clients *const *answers
 	return list;
 }
 
-/* A node that does not list a client may still have had some of its packets. */
+/* For each node whose answer does not list the client, adds that node's estimate for an unlisted
+ * client: the node may still have had some of its packets. */
 static void add_unlisted(struct hf_client_sum *sum, const Holdfast__Clients *const *answers,
 			 uint32_t count, const struct client_entry *entry,
 			 const struct client_entry *end)

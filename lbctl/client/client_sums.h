@@ -7,7 +7,7 @@
 #include "proto/control.pb-c.h"
 #include "proto/measure.h"
 
-/* The sum of several Tally messages. */
+/* The sum of the nodes' estimates (Tally messages) for one measure of a client's traffic. */
 struct hf_tally_sum {
 	uint64_t count, missed;
 	double variance;
@@ -25,8 +25,9 @@ struct hf_client_sums {
 	uint32_t count;
 };
 
-/* Sorts by `measure`, and leaves out clients whose count may be mere noise, such as the forged
- * sources of a flood. There must be at least one answer. */
+/* Adds up each client's traffic over the nodes' answers, and sorts the clients by `measure`. Leaves
+ * out clients whose count is within its margin of error, such as the forged sources of a flood.
+ * There must be at least one answer. */
 struct hf_client_sums hf_sum_clients(const Holdfast__Clients *const *answers, uint32_t count,
 				     enum hf_measure measure);
 

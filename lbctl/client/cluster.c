@@ -139,7 +139,8 @@ bool hf_member_has_direct_contact(const Holdfast__Status *syncd, const Holdfast_
 {
 	int64_t silent_ms = m->heard_ms;
 
-	/* A new member may not have sent a packet yet. */
+	/* Count the silence only from the member's last change of state: a new member may not have
+	 * sent a packet yet. */
 	if (silent_ms < 0 || silent_ms > m->since_ms)
 		silent_ms = m->since_ms;
 	return silent_ms < CONTACT_MARGIN_MS + (int64_t)syncd->n_members * PROBE_INTERVAL_MS;

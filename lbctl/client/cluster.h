@@ -21,7 +21,8 @@
 #define HF_QUERY_ERROR_SIZE 240 /* size of the text that says why a daemon did not answer */
 #define HF_PROGRAM_COUNT    4	/* number of values of Holdfast__Program */
 
-/* The parts of a node's state. Each is the answer of one daemon (hf_part_program()). */
+/* The parts of a node's state that lbctl can query, as bit flags. Each part is answered by one
+ * daemon (hf_part_program()). */
 enum hf_part {
 	HF_PART_SYNCD = 1 << 0,
 	HF_PART_FACTS = 1 << 1,
@@ -45,7 +46,7 @@ enum hf_query_failure {
 /* Whether a node is alive, according to the local syncd. */
 enum hf_node_liveness {
 	HF_NODE_UNKNOWN, /* syncd does not answer */
-	HF_NODE_ALIVE, /* this and the following values are in the order of enum hf_member_state */
+	HF_NODE_ALIVE,	 /* from here on, in the order of enum hf_member_state */
 	HF_NODE_SUSPECT,
 	HF_NODE_DEAD,
 	HF_NODE_LEFT
@@ -88,7 +89,7 @@ struct hf_cluster {
 	char only_node[HF_NAME_SIZE]; /* the only node that was queried; "": all were */
 	struct hf_node *nodes;	      /* sorted by name */
 	uint32_t count;
-	uint32_t timeout_ms; /* timeout for each answer */
+	uint32_t timeout_ms; /* timeout for each daemon's answer */
 };
 
 /* Accepts NULL. */
@@ -101,7 +102,8 @@ static inline void hf_cluster_free_indirect(struct hf_cluster **cluster)
 	hf_cluster_free(*cluster);
 }
 
-/* Stands for the local node in place of a name. Works even if some local daemons do not run. */
+/* Selects the local node where a node's name is expected. Works even if some local daemons do not
+ * run. */
 #define HF_HERE ""
 
 /* Returns true if `name` is the node's name, or is HF_HERE and the node is local, or is NULL. */
@@ -118,19 +120,19 @@ const struct hf_node *hf_cluster_local(const struct hf_cluster *cluster);
 const char *hf_node_liveness_name(enum hf_node_liveness liveness);
 /* Returns true if the node may answer: it is local, alive, or only suspected to be dead. */
 bool hf_node_can_query(const struct hf_node *node);
-/* Whether the node has answered any of these parts. */
+/* Whether the node has answered the query for any of these parts of its state (enum hf_part). */
 bool hf_node_has_part(const struct hf_node *node, unsigned int parts);
-/* Frees the answers to these parts, and sets them to NULL. */
+/* Frees the node's answers for these parts of its state (enum hf_part), and sets them to NULL. */
 void hf_node_free_parts(struct hf_node *node, unsigned int parts);
-/* Whether all nodes that can be queried have answered the part. */
+/* Whether all nodes that can be queried have sent this part of their state. */
 bool hf_cluster_all_answered(const struct hf_cluster *cluster, enum hf_part part);
 /* Like hf_cluster_all_answered(), but nodes that were queried twice (hf_gather_second_sample())
  * must have answered both times. */
 bool hf_cluster_has_all_samples(const struct hf_cluster *cluster, enum hf_part part);
-/* Returns the first node that has answered the part, or NULL. */
+/* Returns the first node that has sent this part of its state, or NULL. */
 const struct hf_node *hf_cluster_first_with(const struct hf_cluster *cluster, enum hf_part part);
 
-/* Returns the daemon that answers the part. */
+/* Returns the daemon that is queried for this part of a node's state. */
 Holdfast__Program hf_part_program(enum hf_part part);
 
 /* Return the node's own view of the backend or VIP, or NULL if it has none. */
@@ -148,12 +150,13 @@ bool hf_member_has_direct_contact(const Holdfast__Status *syncd,
 /* Returns the member's address and port, written to `text` (HF_ADDRESS_TEXT bytes), or "-" if syncd
  * does not know them. */
 const char *hf_member_endpoint(const Holdfast__NodeMember *member, char *text);
-/* Returns the number of records (copies of pins) that other nodes have not been sent yet, or have
- * not acknowledged. */
+/* Returns the number of flow records that syncd still has to replicate: other nodes have not been
+ * sent them yet, or have not acknowledged them. */
 uint64_t hf_count_queued_records(const Holdfast__Status *syncd);
 /* Whether BIRD announces what lbbgp wants: it answers, has sessions, and has applied everything. */
 bool hf_bgp_is_in_sync(const Holdfast__BgpState *lbbgp);
-/* Compare a state with its name in a message. */
+/* Each returns whether the state in a daemon's message, which is a string, is the name of this enum
+ * value. */
 bool hf_backend_is(const Holdfast__BackendState *backend, enum hf_usable_state state);
 bool hf_pool_is(const char *pool_state, enum hf_pool_state state);
 bool hf_vip_is(const Holdfast__VipState *vip, enum hf_vip_state state);
@@ -182,19 +185,20 @@ static inline const Holdfast__NextHop *hf_hop_by_index(const Holdfast__NodeFacts
 const Holdfast__NextHop *hf_hop_on_node(const struct hf_node *node, const char *address);
 uint32_t hf_count_held_hops(Holdfast__NextHop *const *hops, size_t count);
 
-/* Whether none of the node's seeds has answered. A host unknown to it may then still be a node. */
+/* Whether none of the node's seeds (its configured peers) has answered. The cluster may then have
+ * nodes that this one does not know. */
 bool hf_node_reaches_no_seed(const struct hf_node *node);
 /* Whether the node knows of two nodes with the same name. One of the two is then not a member. */
 bool hf_node_has_name_conflict(const struct hf_node *node);
-/* Whether any node reaches no seed, is dead, has left, or has lost its name to another node. A node
- * that is out of contact may still hold VIPs. */
+/* Whether the cluster may be missing a node: some node reaches none of its seeds, is dead, has
+ * left, or knows of a name conflict. The missing node may still hold VIPs. */
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
 
 /* For tsearch(3): compares two structs whose first member is a `const char *`. */
 int hf_compare_keys(const void *a, const void *b);
 
-/* Whether lbnode is still starting: it listens before it loads its data plane, and connects to
- * syncd only afterwards. */
+/* Whether lbnode is still starting: its query has timed out, and it is not connected to syncd.
+ * lbnode opens its socket first, then loads its data plane, and only then connects to syncd. */
 static inline bool hf_lbnode_is_starting(const struct hf_node *n)
 {
 	return n->syncd && !n->syncd->lbnode &&

@@ -24,7 +24,8 @@ json_t *hf_json_of_errors(const struct hf_node *n)
 	return errors;
 }
 
-/* Returns the nodes of the version's entry in the list, which is added if it is missing. */
+/* Returns the array of node names in the version's entry of `versions`. Adds the entry if it is
+ * missing. */
 static json_t *find_or_add_version(json_t *versions, const char *version)
 {
 	json_t *entry;
@@ -49,7 +50,8 @@ json_t *hf_json_of_versions(const struct hf_cluster *c)
 	return versions;
 }
 
-/* Converts the message, or only its list with this name. Returns NULL for no message. */
+/* Converts a protobuf message to JSON; if `list` is not NULL, only the field of that name. Returns
+ * NULL if `message` is NULL. */
 static json_t *answer_to_json(const void *message, const char *list)
 {
 	json_auto_t *object = message ? hf_json_of_message(message) : NULL;

@@ -7,7 +7,7 @@
 
 #include "lbctl/client/cluster.h"
 
-/* Each returns a new value. */
+/* Each returns a new JSON value, which the caller releases. */
 json_t *hf_json_of_cluster(const struct hf_cluster *cluster);
 json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides);
 /* Returns an object with the error of each program that did not answer. */

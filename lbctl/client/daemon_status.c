@@ -8,7 +8,7 @@
 #include "lbctl/client/cluster_json.h"
 #include "lbctl/message.h"
 
-/* Here, digests have no "0x". */
+/* Adds a digest in hex. Unlike the rest of lbctl's JSON, this output has no "0x" prefix. */
 static void put_digest(json_t *object, const char *key, uint64_t digest)
 {
 	json_object_set_new(object, key, json_sprintf("%016" PRIx64, digest));
@@ -67,7 +67,8 @@ static json_t *syncd_to_json(const Holdfast__Status *s)
 	return status;
 }
 
-/* The session's lists should have the same length, but that depends on lbbgp. */
+/* The session has parallel arrays, with one entry per address family. Their lengths come from
+ * lbbgp, so each is checked. */
 static json_t *session_to_json(const Holdfast__SessionState *s)
 {
 	json_t *exported = json_object();

@@ -5,7 +5,9 @@
 
 #include "lib/base/format.h"
 
-#define QUIET_MS 3000 /* routers may take a moment to move flows, and clients retransmit */
+/* A drained node must get no packets for this long: routers take a moment to move flows, and
+ * clients retransmit. */
+#define QUIET_MS 3000
 
 const char *hf_drain_text(const Holdfast__NodeFacts *f, char text[HF_DRAIN_TEXT])
 {

@@ -10,8 +10,9 @@
 #include "lbctl/message.h"
 #include "lib/base/time.h"
 
-#define SAMPLE_INTERVAL_MS   200   /* between two readings of the counters */
-#define ALL_PAGES_TIMEOUT_MS 10000 /* ten times the time needed at the documented limits */
+#define SAMPLE_INTERVAL_MS 200 /* between two readings of the counters */
+/* Limit for all pages of an answer: ten times what the largest supported configuration needs. */
+#define ALL_PAGES_TIMEOUT_MS 10000
 
 static const struct part {
 	enum hf_part part;
@@ -45,9 +46,9 @@ static void set_page_request(struct hf_daemon_query *q, const struct part *part,
 }
 
 /*
- * Moves a page of the part from the answer to the node. Entries of further pages are appended to
- * the first one. Returns the number of the next page's first entry, 0 after the last page, or -1 if
- * there is no answer, or it is of another type.
+ * Moves one page of a daemon's answer into the node's state. Entries of further pages are appended
+ * to the first page. Returns the index of the next page's first entry, 0 after the last page, or -1
+ * if there is no answer, or it is of another type.
  */
 static int64_t store_page(struct hf_node *n, const struct part *part,
 			  const struct hf_daemon_query *q)
@@ -129,8 +130,9 @@ static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uin
 	}
 }
 
-/* Fills in each node's `second_sample` if it has one, or else the node itself. Skips parts that are
- * already present, and daemons that did not answer the first time. */
+/* Queries all nodes for these parts of their state. The answers go to a node's `second_sample` if
+ * it has one, or else to the node itself. Skips parts that are already present, and daemons that
+ * have failed to answer before. */
 static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
 	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PART_COUNT, sizeof(*jobs));
@@ -222,7 +224,8 @@ static struct hf_cluster *find_nodes(const char *instance, uint32_t timeout_ms)
 	return c;
 }
 
-/* Removes all other nodes, and for --here the error about syncd, which is not needed then. */
+/* Removes all nodes but `only` from the cluster. For --here, also clears members_error, since the
+ * list of members is not needed. */
 static void restrict_to_node(struct hf_cluster *c, const char *only)
 {
 	uint32_t count = 0;

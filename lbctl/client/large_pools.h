@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Detects pools with more backends than the promise not to break connections covers
+/* Detects pools that have too many backends for Holdfast's guarantee that connections do not break
  * (docs/concepts/promise.md). Such pools work, so `lbctl status` does not count them as a
  * problem. */
 #ifndef HF_LBCTL_CLIENT_LARGE_POOLS_H
@@ -11,7 +11,8 @@
 
 #define HF_LARGE_POOL_REMEDY "Split the pool, and give each part a VIP of its own."
 
-/* Includes removed backends: while these drain, nodes search them for connections, too. */
+/* Returns the pool's number of backends. Removed backends count while they drain, because a node
+ * that looks for the backend of an unknown connection tries them, too. */
 static inline uint32_t hf_pool_size(const struct hf_pool_sum *pool)
 {
 	return pool->total + pool->removed;

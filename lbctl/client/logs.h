@@ -23,7 +23,7 @@ struct hf_log_sources {
 };
 
 struct hf_event {
-	Holdfast__LogEntry *entry; /* owned */
+	Holdfast__LogEntry *entry; /* owned by this struct */
 	char node[HF_NAME_SIZE];
 	Holdfast__Program program;
 };

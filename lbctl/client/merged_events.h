@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Merges the log messages by which several nodes report one event. These have the same program,
- * level and text, and are at most 5 s from the first one. A node reports an event once, so its next
- * such message is another event. web/events.js has the same rule. No I/O.
+ * Merges the log messages by which several nodes report one event. Messages are merged if they have
+ * the same program, level and text, and are at most 5 s from the first one. A second such message
+ * from the same node starts a new event. web/events.js has the same rule. No I/O.
  */
 #ifndef HF_LBCTL_CLIENT_MERGED_EVENTS_H
 #define HF_LBCTL_CLIENT_MERGED_EVENTS_H

@@ -12,7 +12,7 @@
 #include "lib/socket/client.h"
 #include "lib/socket/last_error.h"
 
-#define MAX_BATCH_SIZE 200 /* syncd accepts 256 open calls */
+#define MAX_BATCH_SIZE 200 /* syncd accepts at most 256 pending calls to other nodes */
 
 /* Queries that are sent together. */
 struct hf_query_batch {
@@ -54,7 +54,8 @@ void *hf_answer_body(const struct hf_daemon_query *q, const char *name)
 	return body ? *body : NULL;
 }
 
-/* `error` is "" if the query was answered. */
+/* Marks the query as done, and stops the loop after the batch's last one. `error` is "" if the
+ * query was answered. */
 static void finish_query(struct hf_daemon_query *q, const char *error)
 {
 	if (q->answer)

@@ -17,7 +17,7 @@ struct hf_daemon_query {
 	const struct hf_node *node; /* the node, if known, for error messages */
 	Holdfast__Program program;
 	uint8_t message[HF_QUERY_MAX_SIZE]; /* the packed request */
-	size_t length;			    /* 0: the message is too long */
+	size_t length;			    /* length of `message`; 0: the request did not fit */
 	/* A FromSync, FromNode or FromBgp, freed by hf_query_free_answers(). If NULL, see
 	 * `error`. */
 	ProtobufCMessage *answer;

@@ -23,7 +23,8 @@ static bool is_complete(const Holdfast__History *history)
 	return history && history->n_entries;
 }
 
-/* Returns the answer with the greatest head, or NULL. */
+/* Returns the query whose answer has the most recent history (the greatest `head` revision ID), or
+ * NULL. */
 static struct hf_daemon_query *find_latest(struct hf_daemon_query *queries, uint32_t count)
 {
 	struct hf_daemon_query *latest = NULL;
@@ -112,7 +113,8 @@ const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *
 	return NULL;
 }
 
-/* Appends the next page. Returns where the one after it begins, or 0. */
+/* Fetches one page of a configuration text, and appends it to *text. Returns the offset of the next
+ * page, or 0 if there is none. */
 static uint32_t fetch_page(const char *instance, const struct hf_node *n,
 			   const Holdfast__WrittenAsk *request, char **text)
 {

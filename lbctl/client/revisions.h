@@ -13,8 +13,9 @@
  * older. */
 bool hf_node_has_history(const struct hf_node *node);
 
-/* Returns the most recent history that any of these nodes has, or NULL if none has sent one. It has
- * at least one entry. An entry is stored if any of the nodes has its text. */
+/* Returns the most recent configuration history that any of these nodes has, or NULL if none has
+ * sent one. It has at least one entry. An entry's `is_stored` is set if any of the nodes has its
+ * text. */
 Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_cluster *cluster);
 
 /* The type of a history that is freed when its block ends. */

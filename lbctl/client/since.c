@@ -7,8 +7,9 @@
 
 #include "lbctl/each.h"
 
-#define DIGITS_MAX 10		      /* digits of a number: enough for seconds since 1970 */
-#define SPAN_MAX   (INT64_C(1) << 50) /* ms: far beyond 1970, and far from an overflow */
+#define DIGITS_MAX 10 /* digits of a number: enough for seconds since 1970 */
+/* Longest time span in ms: reaches back far before 1970, but can't overflow. */
+#define SPAN_MAX (INT64_C(1) << 50)
 
 static const struct unit {
 	const char *names[4];
@@ -74,7 +75,8 @@ static bool parse_span(const char *cursor, int64_t *ms)
 	return true;
 }
 
-/* strptime() accepts 30 February, which timegm() moves to March. */
+/* Parses YYYY-MM-DD. strptime() accepts dates such as 30 February; they are rejected if timegm()
+ * changes the day. */
 static bool parse_date(const char **cursor, struct tm *tm)
 {
 	struct tm date = { .tm_mday = 0 };

@@ -198,7 +198,8 @@ static int compare_pools(const void *a, const void *b)
 		      ((const struct hf_backend_sum *)b)->first->pool);
 }
 
-/* `pools` is a tree with the first sum of each pool. */
+/* Sorts backends by where their pool first appears, and then by their own position. `pools` is a
+ * tsearch(3) tree with the first backend's sum of each pool. */
 static int compare_by_pool_position(const void *a, const void *b, void *pools)
 {
 	const struct hf_backend_sum *x = a, *y = b;
@@ -209,7 +210,7 @@ static int compare_by_pool_position(const void *a, const void *b, void *pools)
 		       ?: (int)x->position - (int)y->position;
 }
 
-/* Returns a sorted copy. */
+/* Returns a copy of the sums in which the backends of each pool are adjacent. */
 static struct hf_backend_sum *group_by_pool(const struct hf_backend_sum *sums, uint32_t count)
 {
 	struct hf_backend_sum *sorted = hf_allocate(count, sizeof(*sorted));
@@ -254,7 +255,7 @@ static void index_states(void **tree, Holdfast__BackendState *const *list, size_
 		tsearch(list[i], tree, compare_backend_states);
 }
 
-/* Returns a tree of the listed and the removed backends. */
+/* Returns a tsearch(3) tree of all backends in the answer, including removed ones. */
 static void *index_backends(const Holdfast__Backends *answer)
 {
 	void *tree = NULL;
@@ -404,7 +405,8 @@ struct hf_pool_sum *hf_sum_pools(const struct hf_cluster *c, uint32_t *count)
 	p.packets = hf_allocate(p.count, sizeof(*p.packets));
 	HF_EACH_NODE (n, c)
 		add_rates(&p, n);
-	/* Negative: lbnode was restarted on a node, and its counters began at 0 again. */
+	/* Mark unknown rates with -1. A negative sum means that an lbnode was restarted between the
+	 * samples, which reset its counters. */
 	for (uint32_t i = 0; i < p.count; i++)
 		if (!p.has_rates || p.list[i].packets_per_second < 0)
 			p.list[i].packets_per_second = -1;

@@ -15,12 +15,16 @@ struct hf_traffic_sum {
 };
 
 struct hf_service_sum {
-	const Holdfast__ServiceState *first; /* the state on the first node */
+	/* The service's state on the first node that has answered. */
+	const Holdfast__ServiceState *first;
 	struct hf_traffic_sum first_sample, second_sample;
-	uint64_t answered, silent;	 /* recent connections (proto/control.proto) */
-	uint64_t silent_ms;		 /* the maximum over all nodes */
-	bool has_answered;		 /* a backend has answered through some node */
-	bool probe_passed, probe_failed; /* true if so on any node (ServiceState.backend_probe) */
+	/* Recent connections that backends have answered, and have not (proto/control.proto). */
+	uint64_t answered, silent;
+	/* Time since the first of the `silent` connections; the maximum over all nodes. */
+	uint64_t silent_ms;
+	bool has_answered; /* a backend has answered through some node */
+	/* A probe of the backends has passed, or failed, on at least one node. */
+	bool probe_passed, probe_failed;
 };
 
 struct hf_service_sum *hf_sum_services(const struct hf_cluster *cluster, uint32_t *count);
@@ -31,28 +35,34 @@ const char *hf_service_ports(const Holdfast__ServiceState *service, char *text);
 
 struct hf_backend_sum {
 	const Holdfast__BackendState *first;
-	uint64_t pins, flows, packets;		  /* `flows` counts new flows */
-	uint64_t unanswered, begun, answered;	  /* recent connections (proto/control.proto) */
-	uint64_t failed_checks;			  /* since the last success */
-	uint32_t unanswered_nodes;		  /* nodes with unanswered connections */
+	uint64_t pins, flows, packets; /* `flows` counts new flows */
+	/* Recent connections, as counted in BackendState (proto/control.proto). */
+	uint64_t unanswered, begun, answered;
+	uint64_t failed_checks;	   /* health checks that have failed since the last success */
+	uint32_t unanswered_nodes; /* nodes with unanswered connections */
 	const struct hf_node *unanswered_example; /* one node with unanswered connections */
 	uint32_t mute_nodes;		    /* nodes whose clients get no answer from the backend */
 	const struct hf_node *mute_example; /* one of the `mute_nodes` */
-	/* The state on the node that best explains why the backend fails, or else on the first
+	/* The backend's state on the node that best explains why it fails, or else on the first
 	 * node. */
 	const Holdfast__BackendState *best_explanation;
-	/* The state on a node where the backend has a penalty, or NULL. */
+	/* The backend's state on a node where it has a penalty (for failing real clients), or
+	 * NULL. */
 	const Holdfast__BackendState *penalised;
-	/* The state on a node that has the backend's connection list, or NULL. */
+	/* The backend's state on a node that has the list of its open connections, or NULL. */
 	const Holdfast__BackendState *with_conn_list;
-	/* Why its flows are pinned, from the first node that pins them; NULL: none does. */
+	/* Why the backend's flows get entries in the flow table (pins), according to the first node
+	 * that gives a reason; NULL: none does. */
 	const char *pin_reason;
-	char *dissents;	     /* nodes whose checks disagree with the verdict, as text; NULL: none */
-	uint32_t position;   /* position in the order of discovery */
+	/* Text that names the nodes whose own health checks disagree with the cluster's verdict;
+	 * NULL: none. */
+	char *dissents;
+	/* Sort key: order in which the backends first appear in the nodes' answers. */
+	uint32_t position;
 	uint32_t node_count; /* number of nodes that have the backend in its pool */
 	char *node_names;    /* names of the first few nodes that have the backend */
 	bool weights_differ; /* the nodes disagree about the weight */
-	/* Set by hf_sum_backend_rates(). */
+	/* Rates summed over the nodes; 0 until hf_sum_backend_rates() is called. */
 	double packets_per_second, flows_per_second;
 	uint32_t nodes_with_rates; /* number of nodes that contribute to the rates */
 };
@@ -61,8 +71,8 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *cluster, uint32_
 /* Like hf_sum_backends(), but with the backends of all nodes, including removed backends, grouped
  * by pool. */
 struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *cluster, uint32_t *count);
-/* Adds the rates of the nodes that have answered twice (hf_gather_second_sample()), including
- * HF_PART_FACTS. */
+/* Adds each backend's packet and flow rates to its sum. Only nodes count that have answered
+ * HF_PART_FACTS and HF_PART_BACKENDS twice (hf_gather_second_sample()). */
 void hf_sum_backend_rates(const struct hf_cluster *cluster, struct hf_backend_sum *sums,
 			  uint32_t count);
 void hf_free_backend_sums(struct hf_backend_sum *sums, uint32_t count);
@@ -73,8 +83,9 @@ bool hf_backend_is_on_some_nodes(const struct hf_cluster *cluster,
 /* Sums for one pool. A pool is included even if only one node has it. */
 struct hf_pool_sum {
 	const char *name, *state;
-	/* Numbers of backends, from the first node, because verdicts hold for all nodes. `serving`
-	 * includes backends that are down but get traffic because too few are up. */
+	/* Numbers of backends. They are taken from the first node, because all nodes share the
+	 * verdicts on health. `serving` includes backends that are down but get traffic because too
+	 * few are up. */
 	uint32_t usable, serving, total;
 	uint32_t removed; /* removed backends that still have flows; not included in `total` */
 	uint64_t weight;  /* sum of the backends' weights */

@@ -12,7 +12,7 @@
 
 /* The traffic that has arrived for a VIP between the two snapshots. */
 struct vip_traffic {
-	const char *address; /* the key of the tree */
+	const char *address; /* the VIP; first member, because it is the key for tsearch(3) */
 	int64_t on_drained;  /* new flows and probes at the drained node */
 	int64_t on_others;   /* packets and probes at the others */
 };

@@ -20,9 +20,10 @@ struct hf_takeover {
 	const char *unmoved_busy;
 };
 
-/* Compares two snapshots with HF_PART_SERVICES. `before` was gathered before the drain, also has
- * HF_PART_BGP, and contains `node`. `announced` is how long the node went on announcing. The result
- * points into `before`. */
+/* Finds out which VIPs of the drained `node` now reach other nodes, by comparing the packet
+ * counters of two snapshots of the cluster. Both need HF_PART_SERVICES. `before` was gathered
+ * before the drain, also needs HF_PART_BGP, and contains `node`. `announced` is how long the node
+ * kept announcing after the drain began. The result points into `before`. */
 struct hf_takeover hf_takeover_evaluate(const struct hf_cluster *before,
 					const struct hf_cluster *now, const struct hf_node *node,
 					struct hf_ms announced);

@@ -19,7 +19,8 @@ static bool is_bird_exporting(const Holdfast__BgpState *b)
 	return b->bird[0] && (b->settled || exports);
 }
 
-/* An lbbgp that has just started does not know its sessions yet, which is no sign of an outage. */
+/* Whether the node may be sending routers the VIP's route. An lbbgp that has just started does not
+ * know its sessions yet; it then gets the benefit of the doubt, so that no outage is reported. */
 static bool may_be_exported(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
 	if (b->n_sessions)
@@ -85,7 +86,8 @@ bool hf_vip_nodes_is_assigned(const struct hf_vip_nodes *vip, const struct hf_no
 	return vip->assignment->n_nodes == 0;
 }
 
-/* A VIP that is held back, or left to other nodes, counts: it is announced once those are gone. */
+/* Whether this node would announce the VIP if another node withdrew it. That includes a VIP that it
+ * withholds for now, during a hold-down or because it is assigned to other nodes. */
 static bool can_take_over(const Holdfast__BgpState *b, const char *address)
 {
 	if (!b || b->draining || b->drained || !is_bird_exporting(b))

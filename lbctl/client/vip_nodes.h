@@ -6,10 +6,10 @@
 #include "lbctl/client/cluster.h"
 
 struct hf_vip_nodes {
-	const char *address; /* the key of a tree */
-	bool *announces;     /* for each node of the cluster */
-	uint32_t count;	     /* number of nodes that announce the VIP */
-	/* Drained on a node where another BIRD protocol still announces it. */
+	const char *address; /* the VIP; first member, because it is the key for tsearch(3) */
+	bool *announces; /* indexed like the cluster's nodes: whether that node announces the VIP */
+	uint32_t count;	 /* number of nodes that announce the VIP */
+	/* The VIP is drained on some node, but another BIRD protocol still announces it there. */
 	bool is_drain_ineffective;
 	/* The VipState with the most recent choice of the nodes that should announce the VIP. */
 	const Holdfast__VipState *assignment;
