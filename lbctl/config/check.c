@@ -72,8 +72,9 @@ static bool has_valid_keys(const struct hf_config *config, char *reason, size_t 
 	return true;
 }
 
-/* Whether this machine is on the subnet of addresses that nodes hold. If not, writes the reason to
- * the error. */
+/* Whether an interface of this machine has a subnet that contains `prefix`, whose addresses the
+ * nodes are to announce by ARP. If not, or if the prefix includes the machine's own address, writes
+ * the reason to `error`. */
 static bool is_on_subnet(const struct hf_prefix *prefix, const char *section, const char *key,
 			 struct hf_config_error *error)
 {
@@ -155,7 +156,8 @@ const struct hf_config *hf_load_selected_config(const struct hf_context *context
 	return NULL;
 }
 
-/* Only warns, because the file may be installed before the addresses are set up. */
+/* Warns of VIPs and node.addresses that are not configured on this host. They are no error, because
+ * the file may be installed before the addresses are set up. */
 static void warn_of_missing_addresses(const struct hf_config *config)
 {
 	struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX];
@@ -200,7 +202,8 @@ static void warn_of_off_link_backends(const struct hf_config_pool *pool)
 				   pool->backends[i].name);
 }
 
-/* A file that is missing or empty gets only a warning, because its writer may not have run yet. */
+/* Whether the file that lists the pool's backends, if it has one, is valid. A missing or empty file
+ * gets only a warning, because the program that writes it may not have run yet. */
 static bool has_valid_members(const struct hf_config_pool *pool, struct hf_config_error *error)
 {
 	const char *path = pool->discover.file;
@@ -218,7 +221,8 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 	return err != -EINVAL;
 }
 
-/* Checks the files that nodes watch while they run. */
+/* Whether the files that the configuration refers to, and that nodes watch for changes, are valid:
+ * lists of clients and of backends. */
 static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
 {
 	const char *reason = hf_config_client_file_error(load_service_files(config));

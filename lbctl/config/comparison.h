@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Shared by the parts of hf_changes_of_config(). Each part compares one subject of a node's state
- * with the next configuration, and appends to `changes`.
+ * Internals of hf_changes_of_config(), which reports what a new configuration would change on a
+ * node. Each diff_*.c compares one subject, such as services or pools, and appends to `changes`.
  */
 #ifndef HF_LBCTL_CONFIG_COMPARISON_H
 #define HF_LBCTL_CONFIG_COMPARISON_H
@@ -24,7 +24,8 @@ struct hf_comparison {
 /* The backends that the node has in one pool now, without removed ones. */
 struct hf_running_pool {
 	const char *name;
-	const struct hf_config_pool *config; /* NULL: unknown, or the pool is new */
+	/* The pool in the running configuration; NULL: that is unknown, or the pool is new. */
+	const struct hf_config_pool *config;
 	const Holdfast__BackendState **list;
 	uint32_t count;
 };
@@ -38,8 +39,8 @@ void hf_comparison_destroy(struct hf_comparison *c);
 /* Returns the configuration in force, without service files, or NULL. The caller frees it. */
 const struct hf_config *hf_node_config(const struct hf_node *node);
 
-/* Counts the flows of a backend, or of the whole pool if `backend` is NULL. Returns
- * HF_FLOWS_UNKNOWN instead of 0 if a node was not queried, or has not answered. */
+/* Counts the flows of a backend on all nodes, or of the whole pool if `backend` is NULL. If the
+ * count is 0 but some node was not queried or has not answered, returns HF_FLOWS_UNKNOWN. */
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend);
 
 /* Look up a pool by its name, or by a service. Return NULL if there is none. `config` may be
@@ -47,8 +48,8 @@ uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const c
 const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name);
 const struct hf_config_pool *hf_pool_of_service(const struct hf_config *config,
 						const struct hf_config_service *service);
-/* Returns the pool of the next configuration that succeeds the running pool of this name, or NULL
- * if that pool is removed. */
+/* Returns what the running pool of this name becomes in the next configuration, where it may be
+ * renamed. Returns NULL if the pool is removed. */
 const struct hf_config_pool *hf_next_pool(const struct hf_comparison *c, const char *name);
 
 /* Return a running pool, found by its current name or by its successor in the next configuration.
@@ -57,22 +58,26 @@ struct hf_running_pool hf_running_pool_by_name(const struct hf_comparison *c, co
 struct hf_running_pool hf_running_pool_for_next(const struct hf_comparison *c,
 						const struct hf_config_pool *next);
 
-/* Returns the index of the member that is the same as a backend of `next` (lib/config/edit.h), or
- * now->count if the backend is new. */
+/* Returns the index in now->list of the running backend that corresponds to `backend` of the next
+ * configuration, by address or else by name. Returns now->count if the backend is new. */
 uint32_t hf_running_pool_find(const struct hf_running_pool *now, const struct hf_config_pool *next,
 			      const struct hf_config_backend *backend);
-/* Returns the listed backend of `next` that is the same as this member, or NULL. */
+/* Returns the backend in the next configuration's pool that corresponds to the running backend
+ * `member`, or NULL if it lists none. */
 const struct hf_config_backend *hf_running_pool_successor(const struct hf_running_pool *now,
 							  const struct hf_config_pool *next,
 							  const Holdfast__BackendState *member);
-/* Whether a discovery source has reported the member, and `next` has the same source. */
+/* Whether the running backend `member` came from discovery (DNS or a file), and stays because the
+ * pool `next` has the same discovery source. */
 bool hf_running_pool_rediscovers(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next,
 				 const Holdfast__BackendState *member);
-/* Whether `next` has a discovery source whose members are not known yet. */
+/* Whether the pool `next` has a new or changed discovery source (DNS or a file), so that its
+ * backends can't be predicted. */
 bool hf_running_pool_gets_source(const struct hf_running_pool *now,
 				 const struct hf_config_pool *next);
-/* Returns UP, DOWN, DRAINED or DISABLED for a backend of `next`. A new one is assumed to be up. */
+/* Predicts the state that a backend of the pool `next` would have after the reload: UP, DOWN,
+ * DRAINED or DISABLED. A new backend is assumed to be up. */
 enum hf_usable_state hf_running_pool_predict(const struct hf_running_pool *now,
 					     const struct hf_config_pool *next,
 					     const struct hf_config_backend *backend);
@@ -81,10 +86,12 @@ enum hf_usable_state hf_running_pool_predict(const struct hf_running_pool *now,
 #define HF_SERVICE_TEXT 96
 char *hf_service_text(const struct hf_config_service *service, char text[HF_SERVICE_TEXT]);
 
-/* diff_values.c: reads the node's keys as written. The caller frees the values in any case. */
+/* Parses the node's configuration text into keys and values, without defaults. Returns false on
+ * failure. The caller frees the values in any case. Defined in diff_values.c. */
 bool hf_node_written(const struct hf_node *node, struct hf_config_values *values);
 
-/* The parts of the comparison, each in the file of its name. The last four need `old`. */
+/* Each function reports the changes of one subject, and is in the file diff_SUBJECT.c. The last
+ * four need the running configuration, c->old. */
 void hf_diff_services(const struct hf_comparison *c);
 void hf_diff_pools(const struct hf_comparison *c);
 void hf_diff_values(const struct hf_comparison *c);

@@ -9,8 +9,9 @@
 #define HF_DECISIONS_PARTS \
 	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_OVERRIDES | HF_PART_BACKENDS)
 
-/* Adds a change for each override that moves or no longer applies, and for each active server that
- * is renamed or replaced. It adds none unless the node has answered HF_DECISIONS_PARTS. */
+/* Adds to `changes` what the configuration `next` would do to operators' decisions: each override
+ * that moves to another backend or no longer applies, and each active server that is renamed or
+ * replaced. Adds nothing unless the node has answered HF_DECISIONS_PARTS. */
 void hf_changes_of_decisions(struct hf_changes *changes, const struct hf_node *node,
 			     const struct hf_config *next);
 

@@ -31,7 +31,8 @@ void hf_changes_free(struct hf_changes *changes)
 
 static void diff_decisions(const struct hf_comparison *c)
 {
-	/* Older releases move no decision. */
+	/* Skip older releases, which don't carry overrides and the choice of the active server over
+	 * to renamed backends. */
 	if (!c->old || !c->node->lbnode || !c->node->lbnode->knows_holds)
 		return;
 	hf_diff_overrides(c);

@@ -33,7 +33,8 @@ struct hf_changes {
  * short. */
 bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *cluster,
 			  const struct hf_node *node, const struct hf_config *next);
-/* Adds keys that differ between the nodes that have answered, except for their `node` sections. */
+/* Adds a change for each configuration key whose value differs between the nodes that have
+ * answered. Ignores keys that are meant to differ, such as the section `node`. */
 void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
 
 __attribute__((format(printf, 4, 5))) void hf_change_add(struct hf_changes *changes,

@@ -7,7 +7,8 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-/* Returns the member that takes new flows now; NULL: none does, or the pool is not of this kind. */
+/* Returns the pool's active backend, which gets all new flows. Returns NULL if there is none, or
+ * the pool does not have `active: one`. */
 static const Holdfast__BackendState *find_active(const struct hf_running_pool *now)
 {
 	for (uint32_t i = 0; now->config && now->config->has_one_active && i < now->count; i++)
@@ -16,7 +17,8 @@ static const Holdfast__BackendState *find_active(const struct hf_running_pool *n
 	return NULL;
 }
 
-/* Returns the listed backend that would be active, or NULL. */
+/* Returns the backend that would be active with the pool configuration `next`. Returns NULL if none
+ * of the backends that it lists would be. */
 static const struct hf_config_backend *predict_active(const struct hf_running_pool *now,
 						      const struct hf_config_pool *next)
 {
@@ -56,7 +58,8 @@ static bool is_edited(const struct hf_running_pool *now, const Holdfast__Backend
 	       now->config->gue_port != next->gue_port;
 }
 
-/* Whether the edit is the cause: the configuration in force would select another server. */
+/* Whether the edit is the reason that `chosen` becomes active: the running configuration would
+ * select another backend. */
 static bool is_new_choice(const struct hf_running_pool *now, const struct hf_config_pool *next,
 			  const struct hf_config_backend *chosen)
 {
@@ -88,7 +91,7 @@ static void diff_active_server(const struct hf_comparison *c, const struct hf_ru
 			      active->name, next->name, same->name, HF_ADDRESS_STR(&same->address));
 }
 
-/* Whether backends that both pools list have another order. */
+/* Whether the backends that are in both versions of the pool have changed their order. */
 static bool is_reordered(const struct hf_config_pool *old, const struct hf_config_pool *next)
 {
 	const struct hf_config_backend *previous = NULL;
@@ -131,7 +134,8 @@ static void diff_active_pool(const struct hf_comparison *c, const struct hf_conf
 	free(now.list);
 }
 
-/* The choice of the active server belongs to a pool, so it does not follow a service to another. */
+/* Reports a service that moves to another pool, and thereby to another active server: each pool has
+ * its own. */
 static void diff_moved_service(const struct hf_comparison *c, const struct hf_config_service *s,
 			       const struct hf_config_pool *origin)
 {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reports checks that get another target or another test, because backends may fail them. */
+/* Reports health checks whose target or test a new configuration changes, because backends may fail
+ * the new check. */
 #include <string.h>
 
 #include "lbctl/config/comparison.h"
@@ -7,7 +8,8 @@
 #include "lib/base/format.h"
 #include "lib/config/digest.h"
 
-/* Whether a backend's own port replaces that of the check (lbnode/health/runner.c). */
+/* Whether health checks may go to each backend's own port instead of the check's port
+ * (lbnode/health/runner.c). */
 static bool uses_backend_ports(const struct hf_config_pool *pool)
 {
 	if (pool->check.has_own_port || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)
@@ -46,7 +48,8 @@ static bool is_same_test(struct hf_config_check a, struct hf_config_check b)
 	       strcmp(a.cert_file ?: "", b.cert_file ?: "") == 0;
 }
 
-/* `old` is the pool whose flows are at stake. */
+/* Reports a changed health check, with the number of flows of the running pool `old` that a failure
+ * would reset. */
 static void add_check_change(const struct hf_comparison *c, const struct hf_config_pool *old,
 			     const struct hf_config_pool *next, const char *change)
 {
@@ -103,7 +106,8 @@ static void diff_check(const struct hf_comparison *c, const struct hf_config_poo
 		diff_backend_ports(c, old, next);
 }
 
-/* Returns the first pool from which a new pool takes a service, or NULL. */
+/* Returns the running pool that has so far served a service of the new pool with this index, or
+ * NULL. If there are several, returns the first. */
 static const struct hf_config_pool *find_split_origin(const struct hf_comparison *c, uint32_t pool)
 {
 	const struct hf_config_pool *origin = NULL;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reports operators' overrides that move, that no longer apply, or that a new pool would lack. */
+/* Reports what a new configuration does to operators' overrides (drains, weights): they may move to
+ * another name, no longer apply, or be missing in a new pool with the same servers. */
 #include <string.h>
 
 #include "lbctl/client/override_text.h"
@@ -9,11 +10,11 @@
 
 #define CATEGORY "decision"
 
-/* Where an override's servers are after the edit. */
+/* The targets ("POOL/NAME") that an override's backends have in the new configuration. */
 struct successors {
 	const char *target;
 	bool has_target;
-	char *others; /* separated by commas; NULL: none */
+	char *others; /* targets other than `target`, separated by commas; NULL: none */
 };
 
 static void add_successor(void *context, const char *target)
@@ -60,7 +61,8 @@ static bool is_target(const Holdfast__OverrideState *o, const char *pool, const 
 	       strcmp(o->target, HF_FORMAT("+/%s", backend)) == 0;
 }
 
-/* Returns the name that a member of `from` would have in another pool; NULL: it is not in it. */
+/* Returns the name that backend `b` of the running pool `from` would have in `pool`, or NULL if
+ * `pool` does not have that server. */
 static const char *name_in_pool(const struct hf_running_pool *from, const Holdfast__BackendState *b,
 				const struct hf_config_pool *pool)
 {
@@ -81,7 +83,8 @@ static bool has_equal_override(const struct hf_node *n, const Holdfast__Override
 	return false;
 }
 
-/* Adds the overrides of `origin` that do not reach the same servers in the pool `next`. */
+/* Reports each override of a backend in pool `origin` that would not apply to the same server in
+ * pool `next`. */
 static void diff_split(const struct hf_comparison *c, const struct hf_config_pool *origin,
 		       const struct hf_config_pool *next)
 {
@@ -113,7 +116,9 @@ static bool may_have_overrides(const struct hf_node *n, const char *pool)
 	return false;
 }
 
-/* A pool may get clients of another pool's servers if it is new, or takes a service from it. */
+/* Reports overrides that the pool with this index would bypass, because it has the same servers as
+ * a running pool. A new pool is compared with all running pools; an existing pool only with those
+ * from which it takes a service. */
 static void diff_splits(const struct hf_comparison *c, uint32_t pool)
 {
 	const struct hf_config_pool *same = c->edit.old_pool[pool];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reports pools and backends that are added, removed or changed, and the slots that would move. */
+/* Reports pools and backends that a new configuration adds, removes or changes, and the share of
+ * Maglev table slots that would get another backend. */
 #include <string.h>
 
 #include "lbctl/config/comparison.h"
@@ -19,8 +20,8 @@ static bool is_undrained(const struct hf_running_pool *running, const struct hf_
 	       hf_running_pool_predict(running, pool, next) == HF_USABLE_UP;
 }
 
-/* Writes the listed backups that could serve to `next`, or the other listed backends. Returns their
- * number. */
+/* Writes the pool's configured backends that would get traffic to `next`, as input for a Maglev
+ * table: only the backups if `are_backups`, and otherwise only the rest. Returns their number. */
 static uint32_t collect_listed_backends(const struct hf_running_pool *running,
 					const struct hf_config_pool *pool, bool are_backups,
 					struct hf_maglev_member *next)
@@ -34,8 +35,8 @@ static uint32_t collect_listed_backends(const struct hf_running_pool *running,
 		if (backend->is_backup != are_backups || backend->is_drained)
 			continue;
 		i = hf_running_pool_find(running, pool, backend);
-		/* Backends that are down, or whose weight was overridden or reported, keep their
-		 * present weight. */
+		/* If the edit leaves the configured weight alone, use the effective weight, which
+		 * reflects health, overrides and the backend's own reports. */
 		if (i < running->count && running->list[i]->configured_weight == weight &&
 		    !is_spare_backup(running->list[i]) &&
 		    !is_undrained(running, pool, backend, running->list[i]))
@@ -49,14 +50,15 @@ static uint32_t collect_listed_backends(const struct hf_running_pool *running,
 	return count;
 }
 
-/* Writes the members that the pool's table would have to `next`. Returns their number. */
+/* Writes the backends that the pool's Maglev table would have after the reload to `next`. Returns
+ * their number. */
 static uint32_t collect_next_members(const struct hf_running_pool *running,
 				     const struct hf_config_pool *pool,
 				     struct hf_maglev_member *next)
 {
 	uint32_t count = collect_listed_backends(running, pool, false, next);
 
-	/* Members from a file or DNS stay. */
+	/* Backends that were discovered from a file or DNS stay in the pool. */
 	for (uint32_t i = 0; i < running->count; i++)
 		if (running->list[i]->weight &&
 		    hf_running_pool_rediscovers(running, pool, running->list[i]))
@@ -109,7 +111,8 @@ static bool is_gue(const char *tunnel)
 	return strcmp(tunnel, hf_config_encapsulation_name(HF_CONFIG_GUE)) == 0;
 }
 
-/* Flows belong to an address and a tunnel. Direct routing counts as IPIP. */
+/* Whether the backend keeps its encapsulation, so that its flows need not drain. Only a change to
+ * or from GUE, or of the GUE port, counts: direct routing and IPIP share their flows. */
 static bool is_same_tunnel(const struct hf_comparison *c, const Holdfast__BackendState *now,
 			   const struct hf_config_pool *pool, const char *tunnel)
 {

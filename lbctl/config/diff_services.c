@@ -30,8 +30,8 @@ static char *format_running_service(const Holdfast__ServiceState *s, char text[H
 	return format_service(s->address, s->protocol, hf_service_ports(s, ports), text);
 }
 
-/* Adds the removal of a service. Flows are only counted by backend, so the number is that of the
- * whole pool. */
+/* Reports the removal of a service. Nodes count flows only by backend, so the number of affected
+ * flows is that of the service's whole pool. */
 static void diff_removed_service(const struct hf_comparison *c, const Holdfast__ServiceState *s)
 {
 	char text[HF_SERVICE_TEXT];
@@ -48,7 +48,8 @@ static void diff_removed_service(const struct hf_comparison *c, const Holdfast__
 		has_others ? "" : "; then the address is withdrawn");
 }
 
-/* Compares a configured service with the present ones, and marks the one that stays in `stays`. */
+/* Reports a service of the new configuration if it is new or gets another pool. If it already runs,
+ * sets its entry in `stays`. */
 static void diff_service(const struct hf_comparison *c, bool *stays,
 			 const struct hf_config_service *next)
 {

@@ -21,7 +21,8 @@ static bool has_suffix(const char *path, const char *suffix)
 	return length >= suffix_length && strcmp(path + length - suffix_length, suffix) == 0;
 }
 
-/* Whether another part of the comparison reports changes of this key, with their flows. */
+/* Whether changes of this key are already reported by another diff_*.c, which also counts the
+ * affected flows. */
 static bool is_reported_elsewhere(const char *path)
 {
 	static const struct {
@@ -45,14 +46,16 @@ static bool is_reported_elsewhere(const char *path)
 	return strstr(path, "].backends[") && has_suffix(path, "].encapsulation");
 }
 
-/* Either value may be NULL. */
+/* Reports a key whose value changes. `now` is NULL if the key is added, and `next` if it is
+ * removed. */
 static void diff_value(struct hf_changes *changes, const struct hf_config_value *now,
 		       const struct hf_config_value *next)
 {
 	const bool are_defaults = (!now || now->is_default) && (!next || next->is_default);
 
 	if (now && next) {
-		/* The default is the name of the host that loads the file, and not of this one. */
+		/* Ignore a default node.name: it is the name of whichever host parses the file,
+		 * which here is lbctl's host. */
 		if (strcmp(now->text, next->text) == 0 ||
 		    (are_defaults && strcmp(now->path, "node.name") == 0))
 			return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reports VIPs that keep a service, but lose an announcement or the backends that they need. The
- * rules for backends are those of lbnode/announce/core/lease.c and bgp/core/announce.c. */
+/* Reports VIPs that still have a service in a new configuration, but would no longer be announced,
+ * or would lack usable backends. The rules for withdrawing a VIP are those of
+ * lbnode/announce/core/lease.c and bgp/core/announce.c. */
 #include <string.h>
 
 #include "lbctl/config/comparison.h"
@@ -14,7 +15,7 @@ enum announce_method { BY_BGP = 1 << 0, BY_ARP = 1 << 1, BY_NEXT_HOPS = 1 << 2 }
 enum pool_shortage { SHORTAGE_NONE, SHORTAGE_TOO_FEW, SHORTAGE_NONE_USABLE, SHORTAGE_NONE_OPEN };
 
 struct backend_counts {
-	uint32_t open; /* not disabled */
+	uint32_t open; /* backends that are not disabled */
 	uint32_t usable, usable_backups;
 };
 
@@ -43,7 +44,8 @@ static const char *name_methods(unsigned int methods)
 	return names[methods];
 }
 
-/* Flows are only counted by backend, so the number is that of all the VIP's pools. */
+/* Returns the number of flows in all pools that serve the VIP. That may be too many, but nodes
+ * count flows only by backend. */
 static uint64_t count_vip_flows(const struct hf_comparison *c, const struct hf_prefix *vips)
 {
 	HF_SCOPED bool *is_counted = hf_allocate(c->old->pool_count, sizeof(*is_counted));
@@ -93,7 +95,8 @@ static enum hf_usable_state state_of_member(const Holdfast__BackendState *b)
 		       : HF_USABLE_DOWN;
 }
 
-/* Returns what the running pool would lack with the configuration `pool`, and frees its list. */
+/* Predicts whether the running pool `now` would have too few usable backends with the configuration
+ * `pool`. Frees now.list. */
 static enum pool_shortage find_shortage(struct hf_running_pool now,
 					const struct hf_config_pool *pool)
 {
@@ -119,7 +122,8 @@ static bool withdraws(const struct hf_config *config, enum pool_shortage shortag
 		config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_WITHDRAW);
 }
 
-/* The greatest shortage among a VIP's pools. One that withdraws the VIP counts first. */
+/* The worst shortage of backends among a VIP's pools. A shortage that withdraws the VIP is worse
+ * than any that does not. */
 struct vip_shortage {
 	const struct hf_config_pool *pool; /* NULL: no service has the VIP */
 	enum pool_shortage kind;
@@ -191,7 +195,7 @@ void hf_diff_vips(const struct hf_comparison *c)
 			continue;
 		old_shortage = find_vip_shortage(old, before, &s->vips);
 		next_shortage = find_vip_shortage(next, after, &s->vips);
-		if (!next_shortage.pool) /* diff_services.c reports it */
+		if (!next_shortage.pool) /* the VIP is removed, which diff_services.c reports */
 			continue;
 		diff_methods(c, &s->vips);
 		diff_shortage(c, &s->vips, &old_shortage, &next_shortage);

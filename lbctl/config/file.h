@@ -16,9 +16,9 @@ char *hf_read_file(const char *path, size_t *length);
  * result. */
 char *hf_pick_sections(const void *text, size_t length, unsigned int kinds);
 
-/* Loads a configuration from `text`, which error messages call `name`. If the text has no section
- * `cluster`, the sections of `own` that it lacks are appended. Returns NULL after logging an
- * error. */
+/* Loads a configuration from `text`; error messages call it `name`. If the text has no section
+ * `cluster`, it is completed with the sections that it lacks from `own`, a node's node-specific
+ * sections. Returns NULL after logging an error. */
 const struct hf_config *hf_load_sections(const char *name, const char *text, size_t length,
 					 const char *own);
 

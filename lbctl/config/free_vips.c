@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Checks that new VIPs are unused, in two ways. ARP or neighbour discovery also finds hosts that
- * have a firewall. A TCP connection also finds this host, and needs no capability. */
+/* Checks that no host uses a new VIP yet, in two ways. ARP or neighbour discovery finds other hosts
+ * even if they have a firewall. A TCP connection attempt also finds the local host, and needs no
+ * privileges. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
@@ -46,7 +47,8 @@ static bool is_new_on_segment(const struct hf_config *c, const struct hf_config_
 	       !is_served(all, &s->vips.address);
 }
 
-/* An address without a subnet is a VIP that was made local for direct routing. */
+/* Whether the VIP is a regular address of this host. An address without a subnet does not count: it
+ * is a VIP that was added for direct routing. */
 static bool is_own_address(const struct hf_address *vip)
 {
 	struct ifaddrs *all = NULL;

@@ -13,7 +13,7 @@
 #include "lib/kernel/subnet.h"
 #include "lib/net/neighbour_frame.h"
 
-#define ROUNDS 2 /* a frame may be lost */
+#define ROUNDS 2 /* each request is sent twice, since a frame may be lost */
 
 static void send_probe(int fd, const struct hf_address *address)
 {

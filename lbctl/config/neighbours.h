@@ -6,7 +6,7 @@
 #include "lib/net/address.h"
 
 /* Sets is_claimed[i] if a host answers for addresses[i] within `wait_ms`. Returns false at once if
- * this process may not open packet sockets. */
+ * this process lacks the permission to open packet sockets. */
 bool hf_neighbours_probe(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
 			 bool *is_claimed);
 

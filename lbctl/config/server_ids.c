@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Prints the IDs by which connections name each backend (docs/setup/named-connections.md). lbctl
- * cookie: lbhost's options for TCP cookies. lbctl quic: what QUIC servers need to put their ID into
- * connection IDs. */
+/* Prints each backend's server ID, which connections carry so that any node can route them
+ * (docs/setup/named-connections.md).
+ * lbctl cookie: lbhost's options for IDs in TCP timestamps.
+ * lbctl quic: what QUIC servers need to put their ID into connection IDs. */
 #include <sodium.h>
 #include <stdio.h>
 
