@@ -11,7 +11,7 @@
 #include "lib/kernel/netlink.h"
 #include "lib/kernel/next_hop.h"
 
-#define BFD_FIRST_PORT 49152 /* RFC 5881, section 4 */
+#define BFD_FIRST_PORT 49152 /* the lowest source port that BFD allows (RFC 5881, section 4) */
 
 #define ADVISE(findings, ...) hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "bird.conf", __VA_ARGS__)
 
@@ -26,7 +26,7 @@ static void check_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
 		char command[HF_COMMAND_SIZE] = "lbctl bgp";
 		int length = hf_problem_split_command(b->problems[i], command);
 
-		/* check_bfd() reports this problem. */
+		/* Skip a BFD session that is down, since check_bfd() reports it. */
 		if (hf_problem_of_lbbgp(b, i) != HOLDFAST__PROBLEM__BFD_DOWN)
 			hf_finding_add(findings, HF_HEALTH_BAD, "BGP", command, "%.*s", length,
 				       b->problems[i]);
@@ -37,7 +37,8 @@ static void check_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
 				       s->neighbour);
 }
 
-/* BIRD lets the kernel choose the source ports, for IPv6 too. */
+/* Warns if BIRD's BFD source ports may be below the range that RFC 5881 requires. BIRD lets the
+ * kernel choose them from ip_local_port_range, which also applies to IPv6. */
 static void explain_bfd_down(struct hf_findings *findings)
 {
 	HF_AUTO_FCLOSE FILE *file = fopen("/proc/sys/net/ipv4/ip_local_port_range", "re");
@@ -118,8 +119,8 @@ static void check_session(struct hf_findings *findings, const Holdfast__SessionS
 		       s->name, route);
 }
 
-/* Whether BIRD's configuration file may keep the MED from being exported. BIRD does not show its
- * filters, so this reads the file. Returns false if it can't. */
+/* Whether BIRD's configuration may strip the MED from exported routes. BIRD can't be asked for its
+ * filters, so this reads the file at `path`. Returns false if that is unreadable. */
 static bool drops_med(const char *path)
 {
 	HF_AUTO_FCLOSE FILE *file = path[0] == '/' ? fopen(path, "re") : NULL;
@@ -171,7 +172,7 @@ static void check_router_id(struct hf_findings *findings, const struct hf_cluste
 
 struct default_routes {
 	struct hf_fib_match bird_route;
-	/* Interface of another default route, which BIRD's hides; 0: there is none. */
+	/* Interface of another default route, which BIRD's route overrides; 0: there is none. */
 	uint32_t hidden_ifindex;
 };
 

@@ -51,7 +51,8 @@ static int connect_to(const Holdfast__NodeMember *m)
 	return 0;
 }
 
-/* Finds out whether the member's syncd has stopped, or runs but can't be reached by UDP. */
+/* Diagnoses a cluster member that gossip has declared gone. A TCP connection attempt shows whether
+ * its syncd has stopped, or runs but can't be reached by UDP. */
 static void check_lost_member(struct hf_findings *findings, const struct hf_node *local,
 			      const Holdfast__NodeMember *m)
 {
@@ -94,8 +95,8 @@ static void check_silent_member(struct hf_findings *findings, const Holdfast__No
 			       "heard by UDP, but does not answer by TCP: %s", reason);
 }
 
-/* Gossip uses UDP; calls and snapshots use TCP. If only one of them reaches the member, a firewall
- * drops the other. */
+/* Checks that another cluster member is reachable both by UDP (gossip) and by TCP (calls and
+ * snapshots). If only one works, a firewall probably drops the other. */
 static void check_member(struct hf_findings *findings, const struct hf_cluster *cluster,
 			 const Holdfast__Status *status, const Holdfast__NodeMember *m)
 {
@@ -151,7 +152,8 @@ static void check_path_mtus(struct hf_findings *findings, const Holdfast__Backen
 			       "packets of full size reach all backends that answer pings");
 }
 
-/* Reports faults of the paths and seeds that do no harm yet. */
+/* Warns of problems that do no harm yet: with the MTU between nodes, and with the cluster's
+ * seeds. */
 static void check_risks(struct hf_findings *findings, const struct hf_cluster *cluster,
 			const struct hf_node *local)
 {
@@ -187,7 +189,8 @@ static void check_keys(struct hf_findings *findings, const struct hf_cluster *cl
 	}
 }
 
-/* Checks the addresses that nodes hold on their segments, and what lbnode has found itself. */
+/* Checks that each VIP and next hop that is announced by ARP has exactly one node that holds it.
+ * Also reports host settings that lbnode could not restore. */
 static void check_held_addresses(struct hf_findings *findings, const struct hf_cluster *cluster,
 				 const Holdfast__NodeFacts *f)
 {

@@ -72,7 +72,8 @@ static const struct hf_config *load_running_config(struct hf_findings *findings,
 	return config;
 }
 
-/* A good finding with a remedy is shown as advice. */
+/* Returns the label under which a finding is printed: its state, or "advice" for a good finding
+ * that has a remedy. */
 static const char *label_finding(const json_t *finding)
 {
 	const char *state = hf_json_text(finding, "state");
@@ -98,7 +99,7 @@ static void show_findings(const json_t *list, const char *label, enum hf_colour 
 	}
 }
 
-/* Prints only the names of what is good, each once. */
+/* Prints the subjects of the good findings on one line, without their texts. */
 static void show_good(const json_t *list)
 {
 	const char *last = "";

@@ -10,7 +10,8 @@
 #include "lib/cluster/keys.h"
 #include "lib/system/groups.h"
 
-/* Reports a key that the group `holdfast` can read. The file should have the group `group`. */
+/* Warns if the read-only group `holdfast` can read this key file, and suggests `group` as the
+ * file's group instead. */
 static void check_key_readers(struct hf_findings *findings, const char *path, const char *group)
 {
 	char remedy[4200];
@@ -23,7 +24,8 @@ static void check_key_readers(struct hf_findings *findings, const char *path, co
 			       path);
 }
 
-/* Whether syncd can read the file again after it has dropped its privileges, by owner and mode. */
+/* Whether the file's owner and mode let syncd read it on a reload, after it has dropped root
+ * privileges. */
 static bool is_readable_by_syncd(const char *path)
 {
 	struct stat status;
@@ -41,7 +43,7 @@ static void check_cluster_key(struct hf_findings *findings, const char *path)
 	snprintf(remedy, sizeof(remedy), "chown root:" HF_GROUP_KEY " %s && chmod 640 %s", path,
 		 path);
 	if (err == -EACCES && geteuid() != 0)
-		return; /* other users must not read it */
+		return; /* only root should be able to read the key, so this is no fault */
 	if (err < 0)
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys",
 			       "Copy the file from another node. `syncd keygen FILE` creates the "

@@ -18,10 +18,10 @@
 #define OVERHEAD_IPV4 20
 #define OVERHEAD_IPV6 40
 #define OVERHEAD_GUE  12 /* UDP and GUE */
-#define PATHS_MAX     64 /* backends that are checked */
+#define PATHS_MAX     64 /* only the paths to this many backends are checked */
 
-/* Checks a physical NIC. The members of a bond are checked, because a bond reports LRO even if they
- * don't support it. */
+/* Reports large receive offload (LRO) on a physical NIC. A bond can't be asked instead, since it
+ * reports LRO even if its members don't support it. */
 static void check_lro(void *findings, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
@@ -33,7 +33,8 @@ static void check_lro(void *findings, const char *nic)
 		"large receive offload (LRO) is on, and makes packets that XDP can't forward");
 }
 
-/* The path to a backend must carry a client's largest packet with the tunnel's headers. */
+/* Checks that there is a route to the backend, and that its MTU fits a client's largest packet plus
+ * the tunnel's headers. */
 static void check_path(struct hf_findings *findings, const struct hf_config_pool *pool,
 		       const struct hf_config_backend *backend, bool has_lbhost)
 {
@@ -71,7 +72,8 @@ static void check_path(struct hf_findings *findings, const struct hf_config_pool
 			hop.mtu, hop.interface, needed);
 }
 
-/* A strict rp_filter drops gossip and answers to checks, but not the packets that XDP forwards. */
+/* Warns of a strict rp_filter. On asymmetric paths it drops gossip and replies to health checks,
+ * although XDP still forwards clients' packets. */
 static void check_rp_filter(struct hf_findings *findings, const char *interface)
 {
 	const bool is_for_all = hf_ipv4_sysctl_read("all", "rp_filter") == 1;
@@ -162,7 +164,7 @@ void hf_doctor_network(struct hf_findings *findings, const struct hf_config *con
 {
 	uint32_t paths = 0;
 
-	/* All interfaces that lbnode is attached to, even if none is configured. */
+	/* Check the interfaces that lbnode reports, since it may have chosen them itself. */
 	HF_EACH (interface, facts, interfaces)
 		check_interface(findings, interface);
 	if (config)

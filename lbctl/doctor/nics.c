@@ -25,8 +25,8 @@ static bool file_contains(const char *path, const char *text)
 	return found;
 }
 
-/* Some drivers have a transmit queue for each processor, by number. A processor without one can't
- * redirect packets to the NIC. */
+/* Reports a NIC with fewer queues than CPUs. Some drivers choose the XDP transmit queue by CPU
+ * number, and drop packets that a CPU without a queue redirects to them. */
 static void check_queues(struct hf_findings *findings, const struct hf_nic *nic)
 {
 	uint32_t dropping = hf_nic_cpus_dropping_redirects(nic);
@@ -51,7 +51,8 @@ struct check {
 	const char *mode; /* mode of the XDP program on the NIC, or "" */
 };
 
-/* Reports the drawbacks of a driver for which `xdp_mode: auto` would choose tc on a new node. */
+/* Warns of a driver's drawbacks in native XDP. These are the ones for which `xdp_mode: auto`
+ * chooses tc on a new node. */
 static void check_driver(const struct check *check, const struct hf_nic *nic)
 {
 	const char *remedy = "Set node.xdp_mode to tc, and restart lbnode.";
@@ -92,7 +93,8 @@ static void check_nic(void *context, const char *name)
 	if (problem)
 		hf_finding_add(check->findings, is_generic ? HF_HEALTH_BAD : HF_HEALTH_DOUBTFUL,
 			       name, command, "%s", problem);
-	/* Packets from other interfaces, and in a bond those from other members, are redirected. */
+	/* The queues matter only for XDP_REDIRECT, which is used if packets can arrive on another
+	 * interface, or on another member of a bond. */
 	if (!check->is_only_interface || nic.shares_bond)
 		check_queues(check->findings, &nic);
 	if (is_native)

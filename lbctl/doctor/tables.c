@@ -13,9 +13,11 @@
 
 #define OVERSIZE_FACTOR	      8 /* a table this many times larger than needed is reported */
 #define SLOTS_PER_BACKEND_MIN 100
-#define REPORTED_MAX	      5 /* pools; further ones are only counted */
+/* Pools that get a finding of their own; the rest are only counted. */
+#define REPORTED_MAX 5
 
-/* Returns 0 if the file does not tell how many backends the pool has. */
+/* Returns a Maglev table size that is enough for the pool's backends and weights. Returns 0 if
+ * there is no suggestion, as when backends are discovered at run time. */
 static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 {
 	uint32_t min_weight = UINT32_MAX;
@@ -27,14 +29,15 @@ static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 		sum += backend->weight;
 		min_weight = backend->weight ? MIN(min_weight, backend->weight) : min_weight;
 	}
-	/* A suggestion is never larger than the default, so it is too small for very many
-	 * backends. */
+	/* hf_maglev_size_for() never exceeds the default size. That is too small for very many
+	 * backends, so suggest nothing then. */
 	if (!sum || sum / min_weight > HF_MAGLEV_SIZE_DEFAULT / SLOTS_PER_BACKEND_MIN)
 		return 0;
 	return hf_maglev_size_for(sum, min_weight);
 }
 
-/* Whether another table would give any client another backend than it relies on. */
+/* Whether resizing the pool's Maglev table would disturb clients: a stateless service or client
+ * affinity relies on the hash alone to keep their backend. */
 static bool do_clients_depend_on_table(const struct hf_config *config, uint32_t pool)
 {
 	HF_EACH_IN (service, config->services, config->service_count)
