@@ -5,14 +5,15 @@
 
 #include "lbctl/memory.h"
 
-#define NAMED_MAX 20 /* statements of a block that its diagnostic names */
+#define NAMED_MAX 20 /* a diagnostic about a dropped block names this many of its statements */
 
 #define NO_SETTING "Holdfast has no such setting, so remove it if you can do without it"
 
 #define CHANGED HF_IMPORT_CHANGED
 #define LOST	HF_IMPORT_LOST
 
-/* Keywords that make no difference to clients, or whose effect another diagnostic reports. */
+/* Keywords of keepalived that can be dropped: they make no difference to clients, or another
+ * diagnostic reports their effect. */
 static const char daemon_keywords[] =
 	"router_id lvs_id tmp_config_directory config_save_dir process_names process_name "
 	"vrrp_process_name checker_process_name bfd_process_name startup_script_timeout "
@@ -39,9 +40,9 @@ static const char arp_keywords[] =
 	"vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat vrrp_garp_interval "
 	"vrrp_gna_interval vrrp_min_garp";
 
-/* This table chooses the verdict and the text of a diagnostic, not whether there is one. The first
- * row that matches counts. NULL matches any block or keyword. A keyword that no row names is
- * lost. */
+/* The verdict and explanation for each statement that the import drops, by its enclosing block and
+ * its keyword. The first matching row counts, and NULL matches anything. The last row reports all
+ * other statements as lost. */
 static const struct reason {
 	const char *blocks, *keywords;
 	enum hf_import_verdict verdict;
@@ -198,7 +199,8 @@ static bool reason_matches(const struct reason *r, const struct hf_statement *s)
 		(s->parent->word_count && hf_import_is_keyword(s->parent, r->blocks)));
 }
 
-/* Values are not quoted, because they may be passwords. */
+/* Reports a statement that the import drops. The diagnostic names only keywords, because values may
+ * be passwords. */
 static void report_dropped(struct hf_import *import, const struct hf_statement *s)
 {
 	const struct hf_statement *inner = s->first;

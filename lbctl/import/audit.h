@@ -27,9 +27,10 @@ struct hf_audit_context {
  * keywords. */
 struct hf_comparison {
 	const char *keywords; /* separated by blanks */
-	uint32_t values;      /* number of words after the keyword that the comparison covers */
-	/* Whether the result has the statement's setting unchanged. If not, this may add a
-	 * diagnostic. */
+	/* How many words after the keyword are compared; further ones are reported as dropped. */
+	uint32_t values;
+	/* Whether the converted configuration has the statement's setting unchanged. If not, this
+	 * callback may add a diagnostic. */
 	bool (*matches)(const struct hf_audit_context *result, const struct hf_statement *s);
 };
 
@@ -39,19 +40,23 @@ void hf_audit(struct hf_import *import);
 void hf_audit_servers(struct hf_import *import);
 void hf_audit_vrrp(struct hf_import *import);
 
-/* Marks the statement and the blocks around it as carried over, but not its contents. */
+/* Marks a statement of keepalived.conf, and the blocks around it, as carried over into Holdfast's
+ * configuration. Statements inside its own block are not marked. Words after the first `values` are
+ * reported as dropped. */
 void hf_audit_mark_carried(struct hf_import *import, const struct hf_statement *s, uint32_t values);
 
-/* Compares the statements of a block that is carried over. */
+/* Marks a block of keepalived.conf as carried over into Holdfast's configuration, and each of its
+ * statements for which a row of `table` finds the same setting in `result`. */
 void hf_audit_block(const struct hf_audit_context *result, const struct hf_comparison *table,
 		    const struct hf_statement *block);
 
-/* The comparison for a setting that Holdfast applies anyway, or copies: true unless a later line
- * replaces the statement. */
+/* A comparison callback for settings that are always carried over. Returns true unless a later
+ * statement with the same keyword overrides `s`. */
 bool hf_audit_is_last(const struct hf_audit_context *result, const struct hf_statement *s);
 
-/* These compare the statement's value with a key of the pool's check, and add a diagnostic if they
- * differ. `offset` is by how much the key's value exceeds keepalived's for the same behaviour. */
+/* These return whether the statement's value equals that of `key` in the pool's health check, and
+ * add a diagnostic if not. `offset` is added to keepalived's value first: `retry 2` equals `fall:
+ * 3`. */
 bool hf_audit_time(struct hf_import *import, const struct hf_statement *s, const char *key,
 		   uint32_t ms);
 bool hf_audit_count(struct hf_import *import, const struct hf_statement *s, const char *key,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Compares the statements of virtual servers with the pools that are written (audit.h). */
+/* Checks which statements of keepalived's virtual servers have made it into the generated Holdfast
+ * configuration, so that all others can be reported (audit.h). */
 #include <string.h>
 
 #include "lbctl/import/audit.h"
@@ -56,7 +57,7 @@ static bool has_weight(const struct hf_audit_context *r, const struct hf_stateme
 	       value_is_number(s, r->real ? r->real->written_weight : r->server->weight);
 }
 
-/* Virtual servers, real servers and checkers can all have these. */
+/* Keywords that keepalived allows in a virtual server, a real server and a checker alike. */
 static const struct hf_comparison inherited_comparisons[] = {
 	{ "delay_loop", 1, has_interval },
 	{ "connect_timeout misc_timeout", 1, has_timeout },
@@ -121,7 +122,8 @@ static const struct hf_comparison checker_comparisons[] = {
 	{ "connect_port", 1, has_check_port },
 	{ "connect_ip", 1, has_check_address },
 	{ "path", 1, has_path },
-	{ "status_code", HF_ANY_VALUES, has_status }, /* further ranges have their own diagnostic */
+	/* parse_status_code() has reported any further ranges. */
+	{ "status_code", HF_ANY_VALUES, has_status },
 	{ "regex", 1, has_body },
 	{ "http_protocol", 1, has_http_version },
 	{ "enable_sni", 0, hf_audit_is_last },

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Compares the statements of VRRP with the pools that are written (audit.h). */
+/* Checks which of keepalived's VRRP statements have made it into the generated Holdfast
+ * configuration, so that all others can be reported (audit.h). */
 #include <string.h>
 
 #include "lbctl/import/audit.h"
@@ -31,7 +32,8 @@ static bool has_no_weight(const struct hf_audit_context *r, const struct hf_stat
 	return strcmp(hf_import_value(s), "0") == 0 && r->group->check.fails_closed;
 }
 
-/* With `rise 1`, the first run decides in any case. */
+/* Whether `init_fail` can be dropped: with `rise 1`, a script's first run decides its state,
+ * whatever the initial state was. */
 static bool needs_one_pass(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	(void)s;
@@ -85,7 +87,8 @@ static bool has_preemption(const struct hf_audit_context *r, const struct hf_sta
 	return !r->group->is_nopreempt;
 }
 
-/* A VIP without an interface is on a subnet of this host, where nodes find it by themselves. */
+/* Whether an `interface` statement is carried over: a VIP names that interface, or needs none
+ * because it is in a subnet of this host. */
 static bool has_interface(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	for (const struct hf_vrrp_vip *vip = r->group->vips; vip; vip = vip->next)
@@ -94,7 +97,8 @@ static bool has_interface(const struct hf_audit_context *r, const struct hf_stat
 	return false;
 }
 
-/* The group's own diagnostic says which server is active. */
+/* Accepts `state MASTER` or `state BACKUP` without a diagnostic, since explain_group() already
+ * reports which server will be active. */
 static bool has_state(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	return hf_import_is_choice("MASTER BACKUP", hf_import_value(s)) && hf_audit_is_last(r, s);
@@ -128,7 +132,8 @@ static bool has_preempt_delay(const struct hf_audit_context *r, const struct hf_
 	return true;
 }
 
-/* An instance's own interface is tracked in any case. */
+/* Accepts the entries of track_interface that name the instance's own interface, whose failure
+ * causes a failover in Holdfast, too. */
 static bool audit_tracked_links(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	for (const struct hf_statement *link = s->first; link; link = link->next)

@@ -75,7 +75,8 @@ static const struct hf_keyword url_keywords[] = {
 	{ 0 },
 };
 
-/* Only the first URL is used. Others are parsed to find errors. */
+/* Parses a `url` block of an HTTP checker. Holdfast checks only the first URL; later ones are
+ * parsed just to find errors. */
 static void parse_url(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target, other = { .place = s->place }, *url = c->urls ? &other : c;
@@ -121,7 +122,8 @@ static const struct hf_keyword dns_keywords[] = {
 	{ .shared = connection_keywords },
 };
 
-/* If there is only one word, it is a whole command line, which may have arguments in 'quotes'. */
+/* Parses misc_path into a program and its arguments. A value of only one word is a whole command
+ * line, and is split at blanks outside 'quotes'. */
 static void parse_command(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target;
@@ -139,8 +141,9 @@ static void parse_command(struct hf_import *import, void *target, const struct h
 	for (text += strspn(text, " "); *text; text += strspn(text, " ")) {
 		c->command[c->command_count++] = word;
 		for (; *text && (is_quoted || *text != ' '); text++) {
+			/* keepalived ignores an opening quote at the very end. */
 			if (*text == '\'')
-				is_quoted = !is_quoted && text[1]; /* keepalived skips a last one */
+				is_quoted = !is_quoted && text[1];
 			else
 				*word++ = *text;
 		}
@@ -160,8 +163,8 @@ static const struct hf_keyword misc_keywords[] = {
 	{ .shared = common_keywords },
 };
 
-/* Returns all words of the value as one text, or NULL without any. Refuses other characters than
- * `digits`. */
+/* Returns the statement's values joined into one string, or NULL if there are none. Refuses the
+ * statement if they have a character that is not in `digits`. */
 static const char *read_hex(struct hf_import *import, const struct hf_statement *s,
 			    const char *digits)
 {

@@ -20,8 +20,8 @@
 #define IPV6_BITS_MIN 16
 #define FTP_PORT      21
 
-/* Holdfast distributes connections by a hash and weights. sh and mh do the same, so they need no
- * diagnostic. */
+/* Reports how the IPVS scheduler differs from Holdfast, which distributes connections by a hash and
+ * weights. The schedulers sh and mh do the same, so they get no diagnostic. */
 static void convert_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
 {
 	const char *name = server->scheduler;
@@ -54,7 +54,8 @@ static bool is_vip(const struct hf_import *import, const struct hf_address *addr
 	return false;
 }
 
-/* Reports whether the real server must be changed for the encapsulation that it gets. */
+/* Adds a diagnostic that says whether a real server with the IPVS forwarding method `m` must be
+ * reconfigured for the encapsulation of its `pool`. */
 static void convert_method(struct hf_import *import, const struct hf_forwarding_method *m,
 			   const struct hf_forwarding_method *pool)
 {
@@ -99,7 +100,8 @@ static const struct hf_virtual_address *find_other_port(const struct hf_virtual_
 	return NULL;
 }
 
-/* Whether the VIP has another port, too. Then lbhost can't map both to the real server's port. */
+/* Whether the virtual server has another port on the same VIP. Then lbhost can't map both to the
+ * real server's one port. */
 static bool has_more_ports(const struct hf_virtual_server *server,
 			   const struct hf_virtual_address *address)
 {
@@ -192,7 +194,8 @@ static void convert_real_server(struct hf_import *import, const struct hf_virtua
 			text);
 }
 
-/* Whether the real server's weight counts. */
+/* Whether the real server counts for weights and the quorum: it is imported, and is not the
+ * sorry_server. */
 static bool is_weighed(const struct hf_real_server *real)
 {
 	return !real->is_left_out && !real->is_sorry;
@@ -250,8 +253,8 @@ static int compare_weights(const void *left, const void *right)
 	return (l < r) - (l > r);
 }
 
-/* keepalived's quorum is a sum of weights, and Holdfast's min_backends a number of backends: the
- * fewest that can have this sum. So a VIP stays where keepalived would keep it. */
+/* Converts keepalived's quorum, a sum of weights, to min_backends: the fewest backends whose
+ * weights reach that sum. So Holdfast never withdraws a VIP that keepalived would keep. */
 static void convert_quorum(struct hf_import *import, struct hf_virtual_server *server)
 {
 	uint32_t *weights = hf_import_allocate(import, (server->real_count + 1) * sizeof(*weights));
@@ -286,8 +289,9 @@ static bool are_all_nodes(const struct hf_import *import, const struct hf_virtua
 	return true;
 }
 
-/* Nodes give each other tunnels by themselves. But `lbctl replace` needs them before the other
- * director has joined, so it gives them to the whole pool. Returns whether it has. */
+/* Handles a direct-routing real server that is this director itself. Under `lbctl replace` it
+ * switches the whole pool to IPIP, and returns true. Nodes normally use tunnels to each other
+ * automatically, but here they are needed before the other director has become a node. */
 static bool convert_own_director(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_real_server *own = NULL;
@@ -324,8 +328,8 @@ static bool convert_own_director(struct hf_import *import, struct hf_virtual_ser
 	return true;
 }
 
-/* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
- * that need lbhost. Real servers of DR keep their method in any pool. */
+/* Chooses the pool's one encapsulation: that of the first real server with IPIP or GUE, or else
+ * IPIP if any uses NAT or GRE. Real servers with direct routing keep it in any pool. */
 static void convert_methods(struct hf_import *import, struct hf_virtual_server *server)
 {
 	struct hf_forwarding_method *pool = &server->method;

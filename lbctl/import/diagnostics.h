@@ -14,12 +14,13 @@
 struct hf_location {
 	const char *file;
 	uint32_t line;
-	/* Which of the line's statements (lexer.h); NULL: none in particular. */
+	/* The statement (lexer.h) that is meant, since a line may have several; NULL: none in
+	 * particular. */
 	struct hf_statement *statement;
 };
 
 enum hf_import_verdict {
-	HF_IMPORT_SKIPPED, /* keepalived skips the line, too */
+	HF_IMPORT_SKIPPED, /* the line is invalid, and keepalived ignores it, too */
 	HF_IMPORT_KEPT,	   /* backends get their packets as before */
 	HF_IMPORT_CHANGED, /* Holdfast does it in another way */
 	HF_IMPORT_LOST,	   /* Holdfast does not do it; the diagnostic says what to do instead */
@@ -50,24 +51,28 @@ struct hf_import {
 	struct hf_diagnostic *diagnostics;
 	uint32_t diagnostic_count;
 	uint32_t count_of[HF_IMPORT_REFUSED + 1]; /* number of diagnostics, by verdict */
-	struct hf_virtual_server *servers;	  /* model.h */
+	struct hf_virtual_server *servers;	  /* the parsed virtual servers (model.h) */
 	uint32_t server_count;
-	uint32_t backend_count; /* number of backends that are written (convert.c) */
+	uint32_t backend_count; /* number of backends in the generated configuration */
 	/* keepalived's parsed file; NULL: the input is of another kind. */
 	const struct hf_statement *root;
 	/* The client certificate that SSL_GET presents; NULL: none. */
 	const char *cert_file, *key_file;
 	struct hf_lvs_timeouts timeouts;
-	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
-	/* Whether this host has the address; NULL: it has none. */
+	/* The different prefix lengths that VIPs use, which are limited; 0: free entry. */
+	uint32_t vip_lengths[8];
+	/* Callback: whether this host has the address. If it is NULL, the host has none. */
 	bool (*is_own_address)(const struct hf_address *address);
 	/* This host's addresses, without the loopback device. */
 	const struct hf_import_network *networks;
 	uint32_t network_count;
-	const struct hf_script_host *script_host; /* scripts.h; NULL: scripts are not reviewed */
-	struct hf_listed_vip *vips;		  /* vips.h */
-	struct hf_vrrp_group *groups;		  /* vrrp.h; only if there is no virtual server */
-	/* The servers of VRRP that the operator has named. */
+	/* Inspects this host's files and processes; NULL: check scripts are not reviewed. */
+	const struct hf_script_host *script_host;
+	struct hf_listed_vip *vips; /* the addresses in virtual_ipaddress blocks (vips.h) */
+	/* VRRP groups (vrrp.h); only for a file without virtual servers. */
+	struct hf_vrrp_group *groups;
+	/* The addresses that the operator has given by --backend, for VRRP servers that the file
+	 * does not name. */
 	const struct hf_address *given_servers;
 	uint32_t given_count;
 	bool is_replacing; /* the file belongs to a keepalived that runs on this host */
@@ -77,8 +82,9 @@ struct hf_import {
 
 void hf_import_free(struct hf_import *import);
 
-/* Makes space for one more entry in a list of `count` entries, which is NULL or from this function.
- * Its size doubles at each power of 2. Returns the list, which may have moved. */
+/* Makes space for one more entry in an array of `count` entries, which must be NULL or come from
+ * this function. The capacity doubles whenever `count` is a power of 2. Returns the array, which
+ * may have moved. */
 void *hf_import_grow(void *list, size_t count, size_t size);
 
 /* Allocate zeroed memory that belongs to the import, and copy a text to such memory. */

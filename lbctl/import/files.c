@@ -13,10 +13,11 @@
 #include "lib/base/text.h"
 
 #define FILE_MAX     (64UL << 20)
-#define PATTERNS_MAX 1000 /* after braces are expanded */
-#define BRACES_MAX   16	  /* nested */
+#define PATTERNS_MAX 1000 /* limit of the patterns that the braces of one include expand to */
+#define BRACES_MAX   16	  /* limit of nested braces in an include pattern */
 
-/* Windows editors may write UTF-16, or a byte-order mark at the beginning of UTF-8. */
+/* Returns a file's bytes as UTF-8 without a byte-order mark, or NULL if they can't be converted.
+ * Windows editors may write UTF-16, or UTF-8 with such a mark. */
 static const char *convert_to_utf8(struct hf_import *import, char *bytes, size_t length)
 {
 	char *text, *from = bytes, *to;

@@ -10,7 +10,8 @@
 
 /* Consecutive addresses. */
 struct range {
-	struct hf_prefix vips; /* all of them if they form a prefix, or else only the first one */
+	/* The whole range if it is exactly a prefix, or else its first address. */
+	struct hf_prefix vips;
 	uint64_t count;
 	uint32_t port;
 };
@@ -147,8 +148,8 @@ void hf_import_group_check(struct hf_import *import, const struct hf_statement *
 				 "`fwmark NUMBER inet` or inet6, beside IPv4 and IPv6");
 }
 
-/* Whether a service may have the prefix: only so many lengths are allowed
- * (lib/config/validate_services.c). IPv4 and IPv6 share the list. */
+/* Whether the prefix can be a service's VIPs, and if so, records its length. A configuration may
+ * use only a few different lengths, IPv4 and IPv6 together (lib/config/validate_services.c). */
 static bool reserve_prefix_length(struct hf_import *import, const struct hf_prefix *vips)
 {
 	uint32_t *lengths = import->vip_lengths;

@@ -16,7 +16,7 @@
 #define INTERVAL_MIN	100
 #define INTERVAL_MAX	3600000
 #define FALL_MAX	100
-/* A diagnostic says if it takes longer to find a dead backend. */
+/* A health check that needs longer than this to detect a dead backend gets a diagnostic. */
 #define SLOW_DETECTION_MS 10000
 #define COMMAND_MAX	  64
 #define HOST_MAX	  253
@@ -222,7 +222,8 @@ static uint32_t port_of_service(const struct hf_virtual_server *server)
 	return server->protocol == HF_VIRTUAL_SCTP ? 0 : server->addresses[0].port;
 }
 
-/* Checkers that are written alike may differ by what they inherit. */
+/* Fills in the host name and port that a checker inherits from its real or virtual server. Checkers
+ * can be compared only afterwards, since equal blocks may inherit different values. */
 static void complete_checker(const struct hf_virtual_server *server,
 			     const struct hf_real_server *real, struct hf_checker *c)
 {
@@ -232,8 +233,8 @@ static void complete_checker(const struct hf_virtual_server *server,
 		c->port = real->port ?: server->addresses[0].port;
 }
 
-/* Sets the port to 0 if it is that of the service, so that checks go to the VIP. Returns false if
- * neither has a port. */
+/* Clears the check's port if it equals the service's, so that the check goes to the VIP. Returns
+ * false, with a diagnostic, if there is no port to check. */
 static bool convert_check_port(struct hf_import *import, const struct hf_virtual_server *server,
 			       struct hf_checker *c)
 {
@@ -249,8 +250,9 @@ static bool convert_check_port(struct hf_import *import, const struct hf_virtual
 	return true;
 }
 
-/* Adds a diagnostic if the checker connects to another address than Holdfast: that is the VIP, on
- * the path of clients' packets, or if the check has a port of its own, the backend's address. */
+/* Adds a diagnostic if the checker's connect_ip is not where Holdfast's check will connect. That
+ * check goes to the VIP at each backend or, if it has a port of its own, to the backend's
+ * address. */
 static void compare_address(struct hf_import *import, const struct hf_virtual_server *server,
 			    const struct hf_real_server *real, const struct hf_checker *c)
 {
@@ -280,8 +282,8 @@ static bool convert_checker(struct hf_import *import, const struct hf_virtual_se
 	return true;
 }
 
-/* The pool's check gets the longest timeout and the most retries of all checkers, so that no server
- * that works fails it. */
+/* Merges a checker that differs only in its times into the pool's single check. That check gets the
+ * longest timeout and the most retries, so that no server fails it that passed before. */
 static void merge_checker(struct hf_import *import, const struct hf_virtual_server *server,
 			  const struct hf_real_server *real, struct hf_checker *c)
 {
@@ -375,8 +377,9 @@ static void share_command(struct hf_import *import, const struct hf_address *ser
 	free(script);
 }
 
-/* keepalived removes a real server that fails, which ends its connections, unless it has
- * inhibit_on_failure. A pool does the same for all its backends, and in doubt keeps them. */
+/* Chooses whether the pool resets the connections of a failed backend. keepalived does, unless the
+ * real server has inhibit_on_failure. A pool has one setting for all backends, so connections are
+ * kept if the real servers disagree. */
 static void choose_on_down(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_real_server *ends = NULL, *keeps = NULL;

@@ -9,7 +9,7 @@
 #include "lbctl/import/files.h"
 #include "lbctl/import/keywords.h"
 
-/* ipvsadm's options. Those without a short form are identified by a letter of WITHOUT_SHORT. */
+/* ipvsadm's options. One without a short form gets a made-up letter, listed in WITHOUT_SHORT. */
 static const struct option_name {
 	const char *name;
 	char letter;
@@ -52,7 +52,7 @@ static const struct option_name {
 #define OPTIONS	      (sizeof(option_names) / sizeof(option_names[0]))
 #define COMMANDS      "AEDCaed"
 #define SERVICE_NAMES "tuSf6"
-#define WITHOUT_SHORT "SPTOncR" /* letters that are not accepted as short options */
+#define WITHOUT_SHORT "SPTOncR" /* internal letters of the options that have only a long form */
 
 /* The options of one line. */
 struct line {
@@ -62,13 +62,14 @@ struct line {
 	enum hf_virtual_protocol protocol;
 	bool has_service, is_marked, has_real, is_one_packet, is_invalid;
 	struct hf_address address, real;
-	uint32_t port, real_port; /* port: may be a firewall mark */
+	uint32_t port, real_port; /* for a fwmark service, `port` holds the mark */
 	uint32_t weight;
 	const char *scheduler;
 	bool hashes_ports;
 	struct hf_persistence persistence;
 	struct hf_forwarding_method method;
-	const char *given[OPTIONS]; /* the value of each option, or ""; NULL: the line lacks it */
+	/* By index in option_names: the option's value, or ""; NULL: not on this line. */
+	const char *given[OPTIONS];
 };
 
 static void refuse_option(struct line *l, const char *subject, const char *expected)
@@ -124,7 +125,7 @@ static void parse_tunnel(struct line *l, const char *type)
 		refuse_option(l, type, "ipip, gue or gre");
 }
 
-/* The value is optional. ipvsadm's default is 300 seconds. */
+/* Parses -p. Its timeout is optional, and is only validated, since Holdfast's affinity has none. */
 static void parse_persistent(struct line *l, const char *value)
 {
 	uint32_t seconds;
@@ -176,7 +177,7 @@ static void apply_option(struct line *l, char letter, const char *value)
 	case 'g':
 		l->method.kind = HF_FORWARD_DIRECT;
 		return;
-	case 'i': /* --tun-type may come first */
+	case 'i': /* keep GUE or GRE if an earlier --tun-type has set it */
 		l->method.kind = MAX(l->method.kind, HF_FORWARD_IPIP);
 		return;
 	case 'm':
@@ -345,7 +346,8 @@ static bool is_in_service(const struct line *l, char letter, const char *value)
 		return l->persistence.place.line;
 	case 'o':
 		return l->protocol == HF_VIRTUAL_UDP;
-	case 'b': /* Holdfast always falls back */
+	/* The fallback flags need no diagnostic: Holdfast always skips unusable backends. */
+	case 'b':
 		return l->hashes_ports || strstr(value, "-fallback") || strstr(value, "flag-1");
 	default:
 		return false;
@@ -376,7 +378,8 @@ static bool is_in_server(const struct line *l, char letter, const char *value)
 	}
 }
 
-/* An option is reported unless it is found in what the line has made. */
+/* Adds a diagnostic for each option of the line that had no effect on the imported service or
+ * server. */
 static void report_unused_options(const struct line *l)
 {
 	HF_EACH_IN (o, option_names, OPTIONS) {

@@ -88,7 +88,7 @@ static void parse_protocol(struct hf_import *import, void *target, const struct 
 	hf_import_skip_value(import, s, "TCP, UDP or SCTP");
 }
 
-/* persistence_timeout needs no value. */
+/* Parses persistence_timeout, which turns persistence on even without a value. */
 static void parse_persistence(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
@@ -100,7 +100,8 @@ static void parse_persistence(struct hf_import *import, void *target, const stru
 		hf_import_skip_value(import, s, "1 to 2678400 seconds");
 }
 
-/* Groups may have both address families, so the family follows from the value. */
+/* Parses persistence_granularity: a netmask for IPv4, a prefix length for IPv6. A server that uses
+ * a virtual_server_group has no address yet, so there the value's form decides. */
 static void parse_granularity(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
@@ -113,7 +114,8 @@ static void parse_granularity(struct hf_import *import, void *target, const stru
 		hf_import_skip_value(import, s, is_ipv4 ? "a mask" : "1 to 128 bits");
 }
 
-/* keepalived ignores sh-port and mh-port unless they follow their scheduler. */
+/* Parses sh-port or mh-port. keepalived ignores each unless the matching scheduler, sh or mh, was
+ * set on an earlier line. */
 static void parse_port_flag(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
@@ -291,7 +293,7 @@ static uint32_t clamp_timeout(struct hf_import *import, const struct hf_statemen
 	return clamped;
 }
 
-/* Parses pairs of a name and seconds. 0 leaves the default. */
+/* Parses lvs_timeouts: pairs of a name (tcp, tcpfin, udp) and seconds. 0 keeps the default. */
 static void parse_timeouts(struct hf_import *import, const struct hf_statement *s)
 {
 	static const char expected[] = "tcp, tcpfin or udp, each with 0 to 2678400 seconds";

@@ -62,7 +62,7 @@ bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persi
 	return true;
 }
 
-/* Times above keepalived's maximum are capped, because they do not fit into 32 bits. */
+/* Times above 4,000,000 seconds are capped, so that the milliseconds fit into 32 bits. */
 bool hf_import_time(const char *text, uint32_t min, uint32_t *ms)
 {
 	double seconds;
@@ -206,7 +206,8 @@ void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)
 		HF_REPORT_LOST(import, s->place, "%s: " HF_UNKNOWN, s->words[0]);
 }
 
-/* Finds a keyword by its name. Moves *target to the part that has its field. */
+/* Finds a keyword by its name, in the table `k` or the shared tables that it continues in. For a
+ * shared table, advances *target to the member struct that has its fields. */
 static const struct hf_keyword *find_keyword(const struct hf_keyword *k, const char *name,
 					     void **target)
 {

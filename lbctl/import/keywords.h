@@ -10,31 +10,34 @@
 /* The kind of value that a keyword has, and the type of its field. As in keepalived, further words
  * are ignored. */
 enum hf_keyword_kind {
-	HF_ARG_NOTHING, /* bool */
+	HF_ARG_NOTHING, /* no value; sets a bool field */
 	HF_ARG_TEXT,	/* const char * */
 	HF_ARG_CHOICE,	/* const char *, one of `choices` */
 	HF_ARG_NUMBER,	/* uint32_t, from `min` to `max` */
 	HF_ARG_TIME,	/* seconds, stored as uint32_t milliseconds; not 0 if `min` is not 0 */
-	HF_ARG_BOOLEAN, /* the value may be missing; no field */
+	HF_ARG_BOOLEAN, /* an optional true or false, which is validated but not stored */
 	HF_ARG_ADDRESS, /* const char * */
-	HF_ARG_ANY,	/* parse() reads the value; its target is the field, if there is one */
-	HF_ARG_BLOCK,	/* parse() reads the block */
+	/* parse() reads the value, and gets the row's field as its target if there is one. */
+	HF_ARG_ANY,
+	HF_ARG_BLOCK, /* parse() reads the block */
 };
 
-/* A row of a table begins with these macros. */
+/* Initialisers for a struct hf_keyword: its name and kind of value, and the field that stores the
+ * value. The offset is stored plus 1, so that 0 means no field. */
 #define HF_KEYWORD(word, argument) .name = (word), .kind = HF_ARG_##argument
 #define HF_FIELD(type, member)	   .offset = offsetof(struct type, member) + 1
 
-/* A row of a keyword table. The last row has no name. Its `shared` may point to further keywords,
- * which the block shares with other blocks. These set fields of the target, or of the part at that
- * row's `offset`. */
+/* A row of a table of keepalived's keywords. The last row has no name, and its `shared` may point
+ * to a further table that several blocks use. That table's fields are relative to the last row's
+ * `offset` in the target. */
 struct hf_keyword {
 	const char *name; /* the keyword, or several separated by blanks */
 	enum hf_keyword_kind kind;
-	size_t offset;	   /* HF_FIELD() in the target; 0: no field */
+	size_t offset; /* the field's offset in the target plus 1, from HF_FIELD(); 0: no field */
 	uint32_t min, max; /* max 0: no limit */
 	const char *choices;
-	const char *lost, *changed; /* a diagnostic to add; NULL: none */
+	/* Text of a "lost" or "changed" diagnostic for each use; NULL: none. */
+	const char *lost, *changed;
 	void (*parse)(struct hf_import *import, void *target, const struct hf_statement *s);
 	const struct hf_keyword *shared;
 };
@@ -103,7 +106,8 @@ const char *hf_import_find_address(const char *text, const char *address);
 struct hf_location hf_import_locate(struct hf_location block, const char *keywords,
 				    const char *value);
 
-/* Parses seconds as milliseconds. `min` is as for HF_ARG_TIME. */
+/* Parses a time in seconds, with an optional fraction, into milliseconds. If `min` is not 0, a time
+ * of 0 is invalid. */
 bool hf_import_time(const char *text, uint32_t min, uint32_t *ms);
 
 /* Returns the statement's second word, or "". */

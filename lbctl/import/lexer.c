@@ -18,11 +18,11 @@
 #include "lib/base/text.h"
 
 #define BLANKS	     " \t"
-#define INCLUDES_MAX 50		  /* nested */
+#define INCLUDES_MAX 50		  /* limit of nested includes */
 #define FILES_MAX    1000	  /* included files */
 #define USES_MAX     1000	  /* nested definitions */
-#define REPLACED_MAX 100000	  /* lines from definitions and ~SEQ */
-#define BYTES_MAX    (64UL << 20) /* size of these lines */
+#define REPLACED_MAX 100000	  /* limit of the lines that $NAME and ~SEQ expand to */
+#define BYTES_MAX    (64UL << 20) /* limit of the total size of expanded lines */
 
 struct definition {
 	const char *name;
@@ -35,13 +35,14 @@ struct lexer {
 	struct hf_import *import;
 	const char *id; /* the ID that `keepalived -i` gives; NULL: none */
 	struct definition *definitions;
-	struct definition *open_definition; /* continues on the next line; NULL: none */
+	/* A $NAME= definition that continues on the next line; NULL: none. */
+	struct definition *open_definition;
 	struct hf_statement *block;
 	struct hf_location place;
 	uint32_t includes, files, uses, replaced;
 	size_t bytes;
-	struct hf_location condition; /* the first @ID; line 0: none */
-	bool has_odd_blanks;	      /* the file has such blanks, and a diagnostic about them */
+	struct hf_location condition; /* the first line with an @ID condition; line 0: none */
+	bool has_odd_blanks;	      /* no-break spaces were found, and have been reported */
 	bool has_failed;
 };
 
@@ -176,8 +177,8 @@ static size_t length_of_name(const char *text)
 	return length;
 }
 
-/* Returns the length without a backslash at the end and blanks before it. Sets *is_open if there is
- * a backslash. */
+/* Returns the length of a definition's line without trailing blanks and a continuation backslash.
+ * Sets *is_open if it has that backslash. */
 static size_t length_of_value(const char *text, bool *is_open)
 {
 	size_t length = strlen(text);
@@ -227,7 +228,8 @@ static void extend_definition(struct lexer *l, const char *line)
 		l->open_definition = NULL;
 }
 
-/* Returns what follows "@ID " or "@^ID ", or NULL if the condition is false. */
+/* Evaluates the condition "@ID" or "@^ID" at the start of a line, which compares ID with that of
+ * `keepalived -i`. Returns the rest of the line, or NULL if the condition is false. */
 static const char *check_condition(struct lexer *l, const char *line)
 {
 	bool is_reversed = line[1] == '^', is_same;
@@ -243,7 +245,8 @@ static const char *check_condition(struct lexer *l, const char *line)
 
 static void parse_line(struct lexer *l, const char *line);
 
-/* Handles the lines that replace a definition or ~SEQ. */
+/* Parses the lines that a $NAME or ~SEQ has expanded to, unless the expansion is too deep or too
+ * large. */
 static void parse_expanded_lines(struct lexer *l, const char *text)
 {
 	l->bytes += strlen(text);

@@ -12,7 +12,8 @@ struct hf_statement {
 	const char **words; /* the keyword first */
 	uint32_t word_count;
 	bool has_block;
-	/* Whether the result has the statement, and whether a diagnostic names it (audit.h). */
+	/* `is_carried`: the generated configuration has this setting. `is_reported`: a diagnostic
+	 * mentions it. A statement with neither is reported as dropped (audit.h). */
 	bool is_carried, is_reported;
 	struct hf_statement *first, *last; /* first and last statement of this statement's block */
 	struct hf_statement *next, *parent;

@@ -12,7 +12,7 @@
 #define RESOURCES_MAX 2000
 #define MULTIHOP_MAX  255 /* MetalLB sets no limit for a multihop session */
 
-#define WAS_READ "\nread" /* a key that marks a resource */
+#define WAS_READ "\nread" /* a JSON key that is added to each resource once it is imported */
 
 #define GET(object, key) json_object_get(object, key)
 #define EACH_OF(entry, list) \
@@ -24,8 +24,9 @@ struct metallb {
 	struct hf_import *import;
 	const char *file;
 	json_t *resources, *pools, *peers;
-	json_t *communities;	 /* by name */
-	json_t *by_arp, *by_bgp; /* names of the pools that are advertised so, as keys */
+	json_t *communities; /* the values of BGP communities, by name */
+	/* Sets of pool names: those with an L2Advertisement, and a BGPAdvertisement. */
+	json_t *by_arp, *by_bgp;
 	const json_t *resource;
 };
 
@@ -39,7 +40,8 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 	return strcasecmp(hf_json_text(object, key), text) == 0;
 }
 
-/* kubectl reads YAML 1.1, which has several words for each. */
+/* Whether the key has this boolean value. kubectl reads YAML 1.1, which also allows yes, y, on and
+ * no, n, off. */
 static bool has_boolean(const json_t *object, const char *key, bool value)
 {
 	return strcasestr(value ? " true yes y on " : " false no n off ",
@@ -57,7 +59,8 @@ static void report_resource(const struct metallb *m, enum hf_import_verdict verd
 			 name_resource(m->resource), text);
 }
 
-/* Reports each key that is set, unless `known` has it between blanks. */
+/* Reports each key of `spec` as lost that is set but not in `known`, a list with blanks around each
+ * name. */
 static void report_other_keys(const struct metallb *m, json_t *spec, const char *known)
 {
 	const char *key;
@@ -146,7 +149,8 @@ static bool meets_selector(const json_t *labels, const json_t *selector)
 	return true;
 }
 
-/* Whether the advertisement is for this resource. One that selects nothing is for all pools. */
+/* Whether the advertisement with this `spec` applies to the resource, an IPAddressPool. An
+ * advertisement without pool names and selectors applies to all pools. */
 static bool advertises(const json_t *spec, const json_t *resource)
 {
 	const json_t *names = GET(spec, "ipAddressPools"),
@@ -162,7 +166,8 @@ static bool advertises(const json_t *spec, const json_t *resource)
 	       json_array_size(names) + json_array_size(selectors) == 0;
 }
 
-/* MetalLB allows blanks around the dash, and host bits in a prefix. */
+/* Normalises an address range or prefix, and adds it to the pool. MetalLB allows blanks around the
+ * dash, and host bits in a prefix. */
 static void import_addresses(const struct metallb *m, json_t *pool, const char *written)
 {
 	struct hf_address_range range;
@@ -215,7 +220,8 @@ static void import_communities(struct metallb *m, json_t *spec)
 		json_object_set(m->communities, hf_json_text(entry, "name"), GET(entry, "value"));
 }
 
-/* Advertisements add up, so one without a limit lifts those of the others. */
+/* Adds an L2Advertisement's interfaces and node selectors to its pools. A pool gets the union of
+ * its advertisements, so one without a restriction removes that restriction from the pool. */
 static void import_l2_advertisement(struct metallb *m, json_t *spec)
 {
 	static const char *const limits[] = { "interfaces", "nodeSelectors" };
@@ -305,7 +311,8 @@ static void import_hold_time(const struct metallb *m, json_t *peer, const char *
 		REPORT(m, CHANGED, "the hold time is 9 s; set holdTime if the router needs more");
 }
 
-/* A password does not belong in values, so it is never copied. */
+/* Makes the BGP peer refer to a Secret for its password, and tells the operator to create it. The
+ * password itself is never copied into Helm values. */
 static void import_password(const struct metallb *m, json_t *peer, const json_t *spec)
 {
 	const char *named = hf_json_text(GET(spec, "passwordSecret"), "name");

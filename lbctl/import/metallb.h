@@ -7,7 +7,8 @@
 
 #include "lbctl/import/diagnostics.h"
 
-/* Returns new values, which always have `pools`. They are incomplete if anything was refused. */
+/* Converts the MetalLB resources in `text` to Helm values, a new object that always has `pools`.
+ * The values are incomplete if a diagnostic has refused anything. */
 json_t *hf_import_metallb(struct hf_import *import, const char *file, const char *text);
 
 #endif

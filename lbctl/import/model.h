@@ -60,9 +60,10 @@ struct hf_checker {
 	const char **command; /* the program and its arguments */
 	uint32_t command_count;
 	uint32_t command_timeout; /* seconds */
-	/* Was considered for the pool's check; if it is not used, a diagnostic says why. */
+	/* Whether this checker was tried as the pool's one health check. If it was rejected, a
+	 * diagnostic says why. */
 	bool is_tried;
-	bool is_used; /* is the pool's check, or equal to it except for its times */
+	bool is_used; /* is the pool's health check, or differs from it only in its times */
 	const char *cert_file, *key_file;
 	struct hf_checker *next;
 };
@@ -115,7 +116,9 @@ struct hf_virtual_server {
 	struct hf_forwarding_method method;
 	bool hashes_ports; /* sh-port, mh-port: ports are hashed, too, not only addresses */
 	struct hf_persistence persistence;
-	bool has_affinity; /* clients are identified by the prefix lengths below */
+	/* All connections of a client go to one backend; a client is a prefix of the next
+	 * lengths. */
+	bool has_affinity;
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	bool is_one_packet;
 	bool ignores_weights; /* the weights differ, but the scheduler ignores them */

@@ -20,8 +20,9 @@ enum hf_known_kind {
 struct hf_known_program {
 	const char *names;
 	enum hf_known_kind kind;
-	bool (*is_harmless)(const char *const *words); /* NULL: harmless with any arguments */
-	const char *problem; /* what is wrong if it is not harmless, with a remedy */
+	/* Whether these arguments are safe in a health check; NULL: any are. */
+	bool (*is_harmless)(const char *const *words);
+	const char *problem; /* diagnostic and remedy for arguments that is_harmless() rejects */
 	const char *output_letters, *output_names; /* options that name a file to write */
 	const char *login_file; /* file with credentials, in the home directory */
 };

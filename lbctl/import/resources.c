@@ -56,7 +56,8 @@ static json_t *store_anchor(struct resource_reader *r, const yaml_char_t *anchor
 	return value;
 }
 
-/* The stream is a list of documents, and each of those a list of one value. */
+/* Builds the JSON value that begins with this YAML event. The stream becomes an array of documents,
+ * and each document an array with its one value. */
 static json_t *parse_yaml_event(struct resource_reader *r, const yaml_event_t *e, int depth)
 {
 	json_t *value;

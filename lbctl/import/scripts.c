@@ -12,8 +12,10 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define TEXTS_MAX 16 /* scripts and `sh -c` for one command */
-#define NAMES_MAX 64 /* functions, and temporary files */
+/* Limit of the script files and `sh -c` strings that are read for one command. */
+#define TEXTS_MAX 16
+/* Limit of the shell functions, and of the temporary files, that are tracked. */
+#define NAMES_MAX 64
 
 #define TEMPORARY	 "/tmp /var/tmp"
 #define HOME_DIRECTORIES "/root /home /run/user ~ $HOME ${HOME}"
@@ -32,15 +34,16 @@ struct review {
 	const struct hf_script_host *host;
 	struct hf_location place;
 	const char *user, *script;
-	struct name_set functions, read, written; /* the last two: temporary files */
+	/* Defined shell functions; temporary files read, and written. */
+	struct name_set functions, read, written;
 	uint32_t texts;
 	bool sets_path, is_lost;
 };
 
 static void review_command(struct review *r, const char *const *words);
 
-/* Reports the script's first difference as lost. Diagnostics do not quote whole commands, because
- * those may have passwords. */
+/* Reports that the script would behave differently under lbnode, unless it already has such a
+ * diagnostic. Diagnostics never quote whole commands, which may contain passwords. */
 __attribute__((format(printf, 2, 3))) static void report_loss(struct review *r, const char *format,
 							      ...)
 {
@@ -72,7 +75,7 @@ static void add_to_set(struct review *r, struct name_set *set, const char *name)
 		set->names[set->count++] = name;
 }
 
-/* `folders` are separated by blanks. */
+/* Whether `path` is in or below one of `folders`, which are separated by blanks. */
 static bool is_under(const char *path, const char *folders)
 {
 	while (*folders) {
@@ -104,15 +107,15 @@ static void review_path(struct review *r, const char *path)
 			    path);
 }
 
-/* Whether the word names keepalived or its runtime files. Other absolute paths don't count, since
- * files in keepalived's folders remain, and a URL may have any name. A pattern may be
- * [k]eepalived. */
+/* Whether a command's argument names keepalived or its files in /run, which will be gone. Other
+ * absolute paths don't count, since files such as those in /etc/keepalived remain. The "k" is not
+ * compared, so that the grep pattern [k]eepalived matches. */
 static bool refers_to_keepalived(const char *word)
 {
 	return strcasestr(word, "eepalived") && (word[0] != '/' || is_under(word, "/run /var/run"));
 }
 
-/* As in -S/run/socket. */
+/* Skips a leading dash and option letters, to reach an attached value as in -S/run/socket. */
 static const char *skip_short_options(const char *word)
 {
 	if (*word != '-')
@@ -234,7 +237,8 @@ static void review_shell(struct review *r, const char *const *words)
 		review_file(r, operands);
 }
 
-/* Skips options, times and variables. */
+/* Reviews the command that a wrapper such as `timeout` or `env` runs, after the wrapper's options,
+ * durations and variable assignments. */
 static void review_wrapped(struct review *r, const char *const *words)
 {
 	do

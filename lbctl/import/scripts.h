@@ -11,20 +11,23 @@
 
 #define HF_SCRIPT_KB 64
 
-/* Callbacks that inspect the importing host. A check runs as root, without the usual
- * capabilities. */
+/* Callbacks that inspect this host, to find out what a script could do as a Holdfast health check.
+ * Such a check runs as root, but without root's usual capabilities. */
 struct hf_script_host {
 	/* Returns the file's text, which the import owns, or NULL unless it is readable text of up
 	 * to HF_SCRIPT_KB. */
 	const char *(*read)(struct hf_import *import, const char *path);
 	bool (*exists)(const char *path);
-	bool (*is_denied)(const char *path); /* the file's permissions keep a check out */
-	/* The process runs, but only for users other than root. */
+	/* Whether the file's permissions deny root without capabilities. */
+	bool (*is_denied)(const char *path);
+	/* Whether processes of this name run, but none of them as root, so that a health check
+	 * can't signal them. */
 	bool (*is_foreign)(const char *process);
 };
 
-/* Reports the command's first difference as lost. `words` end with NULL. `place` is a line of the
- * block that may name the command's user. */
+/* Reviews a keepalived check command, and reports as lost the first thing that would behave
+ * differently under lbnode. `words` end with NULL. `place` is the command's line; its block may
+ * name the user that runs it. */
 void hf_script_review(struct hf_import *import, struct hf_location place, const char *const *words);
 
 #endif

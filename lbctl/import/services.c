@@ -73,9 +73,9 @@ static int compare_services(const void *left, const void *right)
 	return order;
 }
 
-/* Adds a diagnostic if a service for all ports of an address takes packets from one for a single
- * port of a prefix. Holdfast prefers the longer prefix, whatever the ports. IPVS, which has no
- * prefixes, prefers the single port. */
+/* Adds a diagnostic if `narrow`, a service for all ports of an address, would take packets from
+ * `wide`, a service for one port of a prefix around it. Holdfast prefers the longer prefix, while
+ * IPVS prefers the specific port. */
 static void compare_ports(struct hf_import *import, const struct service *narrow,
 			  const struct service *wide)
 {

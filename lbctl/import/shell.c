@@ -6,13 +6,13 @@
 
 #include "lbctl/import/keywords.h"
 
-/* A script beyond one of these limits is unclear. */
+/* Limits of the parser. A script that exceeds one ends with an HF_SHELL_UNCLEAR step. */
 #define WORD_MAX      4096
 #define WORDS_MAX     128
 #define NESTING_MAX   16
 #define VARIABLES_MAX 256
 
-#define VALUE_MAX 256 /* a longer value is unknown */
+#define VALUE_MAX 256 /* a variable with a longer value counts as unknown */
 
 #define IDENTIFIER "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 #define RESERVED   "if then elif else fi while until do done esac { } ! time"
@@ -37,10 +37,11 @@ struct simple_command {
 	const char *words[WORDS_MAX];
 	char word[WORD_MAX];
 	uint32_t count, length;
-	bool has_word;	   /* perhaps an empty one */
+	bool has_word;	   /* a word has begun, even if it is still empty, as after "" */
 	bool is_pattern;   /* a pattern of a `case` is being read */
-	bool is_delimiter; /* the next word is that of a here-document */
-	/* How the next word is redirected; HF_SHELL_COMMAND: not at all. */
+	bool is_delimiter; /* the next word is a here-document's delimiter */
+	/* HF_SHELL_INPUT or HF_SHELL_OUTPUT if the next word is the file of a redirection; else
+	 * HF_SHELL_COMMAND. */
 	enum hf_shell_kind redirect;
 };
 
@@ -66,7 +67,8 @@ static bool skip_text(struct shell *s, const char *text)
 	return true;
 }
 
-/* Skips to behind `end`. The text before it must not hide a command. */
+/* Skips the text up to and including `end`. If that text has a command substitution, or `end` is
+ * missing, the script is marked as unclear. */
 static void skip_data(struct shell *s, const char *end)
 {
 	while (!s->is_unclear && !skip_text(s, end))
@@ -124,7 +126,8 @@ static bool is_assignment(const struct simple_command *p)
 	       (!p->count || begins_with(p, "export local readonly declare"));
 }
 
-/* A function has its own $1. */
+/* Records a shell function. From here on the script's arguments are not substituted, since a
+ * function has its own $1. */
 static void define_function(struct shell *s, struct simple_command *p, const char *name)
 {
 	add_step(s, HF_SHELL_FUNCTION, &name, 1);
@@ -247,7 +250,7 @@ static void read_quoted(struct shell *s, struct simple_command *p)
 static void read_redirection(struct shell *s, struct simple_command *p)
 {
 	if (p->length == 1 && isdigit((unsigned char)p->word[0]))
-		clear_word(p); /* the descriptor */
+		clear_word(p); /* drop the descriptor number, as in 2>file */
 	end_word(s, p);
 	if (skip_text(s, "<(") || skip_text(s, ">(")) {
 		read_commands(s, ')');
@@ -316,7 +319,7 @@ static void read_next(struct shell *s, struct simple_command *p)
 	} else if (*s->at == '"' || *s->at == '\'') {
 		read_quoted(s, p);
 	} else if (*s->at == '(' && is_assignment(p)) {
-		skip_data(s, ")"); /* an array */
+		skip_data(s, ")"); /* skip an array assignment's elements */
 		extend_word(s, p, "$(...)", strlen("$(...)"));
 	} else if (!strchr("<>;&|()\n", *s->at) || is_in_condition(p)) {
 		read_piece(s, p, false);

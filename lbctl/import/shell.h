@@ -12,7 +12,7 @@
 
 enum hf_shell_kind {
 	HF_SHELL_COMMAND,
-	/* Steps of the other kinds have one word. */
+	/* A step of any of the following kinds has exactly one word. */
 	HF_SHELL_ASSIGNMENT, /* NAME=VALUE */
 	HF_SHELL_FUNCTION,   /* the name that is defined */
 	HF_SHELL_INPUT,	     /* the file of a redirection */

@@ -10,7 +10,8 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-/* IPv6 forwards on all interfaces or on none. */
+/* Whether the kernel forwards packets that arrive on the interface. For IPv6 only the sysctl of
+ * `all` counts. */
 static bool is_forwarding(const char *interface, uint32_t family)
 {
 	const char *path = HF_FORMAT("/proc/sys/net/ipv%u/conf/%s/forwarding", family,
@@ -37,7 +38,7 @@ static void list_networks(struct hf_import *import)
 		if (!hf_subnet_read(a, &n->address, &n->subnet) || a->ifa_flags & IFF_LOOPBACK ||
 		    !hf_address_is_routable(&n->address))
 			continue;
-		/* An IPv4 address may have a label, such as eth0:1. */
+		/* Cut off the label that an IPv4 address may have, as in eth0:1. */
 		n->interface = hf_import_copy(import, a->ifa_name, strcspn(a->ifa_name, ":"));
 		n->forwards = is_forwarding(n->interface, n->address.family);
 		import->network_count++;

@@ -63,7 +63,9 @@ bool hf_vips_is_on_this_host(const struct hf_import *import, const struct hf_add
 	return false;
 }
 
-/* On another machine than keepalived's, only the servers' addresses show their subnets. */
+/* Whether the servers have no address of their own in a VIP's subnet, so that only the VIP gives
+ * them a route to it. If the import does not run on keepalived's host, the known servers' addresses
+ * decide. */
 static bool lacks_subnet(const struct hf_import *import, const struct hf_vrrp_group *g,
 			 const struct hf_prefix *subnet)
 {

@@ -31,7 +31,7 @@ struct group_parser {
 	struct hf_address own; /* this server; family 0: unknown */
 	struct hf_address peers[HF_VRRP_SERVERS_MAX];
 	uint32_t peer_count;
-	bool holds_vip; /* at this moment */
+	bool holds_vip; /* this host has one of the group's VIPs now */
 };
 
 const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
@@ -85,7 +85,8 @@ static const struct hf_import_network *find_own_network(const struct group_parse
 	return NULL;
 }
 
-/* keepalived moves a group if any of its links fails. Nodes watch each other on only one. */
+/* Reports a VRRP group that depends on a second interface. keepalived fails over if any of a
+ * group's links fails, but Holdfast's nodes watch each other on only one. */
 static void check_single_link(struct group_parser *r, const struct hf_statement *s,
 			      const char *interface)
 {
@@ -131,7 +132,8 @@ static void parse_vip(struct group_parser *r, const struct hf_statement *s)
 	*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
 }
 
-/* audit.c reports the other keywords. */
+/* Parses one statement of a VRRP instance or sync group. Unknown keywords are ignored here, and
+ * reported later by audit.c. */
 static void parse_setting(struct group_parser *r, const struct hf_statement *s)
 {
 	if (hf_import_is_keyword(s, HF_VRRP_VIPS)) {
@@ -147,7 +149,8 @@ static void parse_setting(struct group_parser *r, const struct hf_statement *s)
 	} else if (hf_import_is_keyword(s, "priority")) {
 		hf_import_number(hf_import_value(s), 1, 255, &r->group->priority);
 	} else if (hf_import_is_keyword(s, "nopreempt")) {
-		r->group->is_nopreempt = !r->group->is_master; /* keepalived ignores it then */
+		/* keepalived ignores nopreempt with state MASTER. */
+		r->group->is_nopreempt = !r->group->is_master;
 	} else if (hf_import_is_keyword(s, HF_VRRP_NOTIFY)) {
 		HF_REPORT_LOST(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
 	} else if (hf_import_is_keyword(s, "track_file track_bfd")) {
@@ -160,7 +163,8 @@ static void parse_setting(struct group_parser *r, const struct hf_statement *s)
 	}
 }
 
-/* VRRP waits for three adverts. The slowest instance of a group counts. */
+/* Computes the failover delay: advert_int times the number of missed adverts, 3 by default. A sync
+ * group gets the longest delay of its instances. */
 static void parse_failover_delay(struct group_parser *r, const struct hf_statement *instance)
 {
 	const struct hf_statement *count =
@@ -199,8 +203,9 @@ static void parse_instance(struct group_parser *r, const struct hf_statement *in
 	r->group->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
 	if (source && !r->group->vips && hf_import_vrrp_address(hf_import_value(source), &own))
 		r->own = own;
+	/* This instance lists the same peers again, by other addresses. */
 	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
-		r->peer_count = 0; /* the same servers, on another network */
+		r->peer_count = 0;
 	for (const struct hf_statement *s = instance->first; s; s = s->next)
 		parse_setting(r, s);
 }
@@ -217,7 +222,9 @@ static void add_server(const struct hf_import *import, struct hf_vrrp_group *g,
 		g->servers[g->server_count++] = *address;
 }
 
-/* The file has no other server's priority. A running keepalived shows who is active now. */
+/* Lists the group's servers, the preferred one first. The file lacks the other servers' priorities.
+ * So this host comes first if it has a VIP now or, unless keepalived is being replaced, if its
+ * state is MASTER. */
 static void list_servers(const struct group_parser *r)
 {
 	const struct hf_import *import = r->import;
@@ -249,7 +256,8 @@ static void report_further_peers(const struct group_parser *r)
 			r->group->name);
 }
 
-/* A server of one group may be a VIP of a later one, so this comes when all are read. */
+/* Removes servers that turn out to be VIPs, and adds example addresses until there are two. Runs
+ * after all groups are read, since a later group may have such a VIP. */
 static void complete_servers(struct hf_import *import, struct hf_vrrp_group *g)
 {
 	const struct hf_vrrp_group listed = *g;
@@ -329,7 +337,8 @@ static bool is_in_sync_group(const struct hf_statement *root, const struct hf_st
 	return false;
 }
 
-/* `block` is an instance or a sync group. */
+/* Parses a vrrp_instance, or a vrrp_sync_group with its instances, into a new entry of
+ * import->groups. */
 static void parse_group(struct hf_import *import, const struct hf_statement *root,
 			const struct hf_statement *block)
 {

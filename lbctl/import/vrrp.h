@@ -36,9 +36,10 @@ struct hf_vrrp_check {
 	const char *command;		/* NULL: the group tracks nothing */
 	struct hf_vrrp_script *scripts; /* in the order of the file */
 	uint32_t interval_ms, timeout_ms, fall, rise;
-	uint32_t added_fall; /* the part of `fall` that stands for the standby's wait */
-	bool fails_closed; /* a server that fails gives the VIPs up, even if no other takes them */
-	uint32_t weight;   /* by how much a failure lowers the priority; 0 if it fails closed */
+	uint32_t added_fall; /* failures added to `fall` to match the delay of VRRP's failover */
+	/* A script has no weight: a server that fails drops the VIPs, even if none takes over. */
+	bool fails_closed;
+	uint32_t weight; /* by how much a failure lowers the priority; 0 if it fails closed */
 };
 
 /* Addresses that move together. */
@@ -48,7 +49,7 @@ struct hf_vrrp_group {
 	struct hf_vrrp_vip *vips;
 	struct hf_address servers[HF_VRRP_SERVERS_MAX]; /* the preferred one first */
 	uint32_t server_count;
-	/* Number of servers at the end that are examples, for the operator to replace. */
+	/* How many of the last `servers` are example addresses, which the operator must replace. */
 	uint32_t placeholder_count;
 	bool is_nopreempt;
 	bool is_master;	   /* state MASTER */

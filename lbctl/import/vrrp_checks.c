@@ -18,7 +18,8 @@
 #define SCRIPTS_MAX    64
 #define WEIGHT_MAX     254
 #define OWNER_PRIORITY 255
-/* By which joining may delay the effect of a script. */
+/* Several scripts are joined into one health check, which runs at the slowest one's pace. A script
+ * whose effect is delayed by more than this is reported as lost. */
 #define ADDED_DELAY_MAX_MS HF_VRRP_DELAY_MS
 
 #define PLAIN_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
@@ -60,7 +61,8 @@ static bool is_plain_name(const char *text)
 	return text[0] && text[0] != '-' && !text[strspn(text, PLAIN_NAME)];
 }
 
-/* Returns NAME of `killall -0 NAME`, or NULL. Checks may not signal other users' processes. */
+/* Returns NAME if the command is `killall -0 NAME`, or else NULL. It will be replaced by pgrep,
+ * because a health check can't signal other users' processes. */
 static const char *find_signalled(const char *command)
 {
 	static const char killall[] = "killall -0 ";
@@ -72,7 +74,8 @@ static const char *find_signalled(const char *command)
 	return is_plain_name(at + strlen(killall)) ? at + strlen(killall) : NULL;
 }
 
-/* The caller frees the result. NULL: it has neither a script nor a process. */
+/* Returns the shell command that tests a vrrp_script or vrrp_track_process, which the caller frees.
+ * Returns NULL if there is neither a script nor a usable process name. */
 static char *write_tracked(struct hf_import *import, const struct tracked *t)
 {
 	const char *process = t->process;
@@ -87,7 +90,8 @@ static char *write_tracked(struct hf_import *import, const struct tracked *t)
 			command);
 	if (!process || !is_plain_name(process))
 		return command;
-	hf_append_text(&search, "/usr/bin/pgrep -x %.15s", process); /* as the kernel names it */
+	/* The kernel truncates process names to 15 characters. */
+	hf_append_text(&search, "/usr/bin/pgrep -x %.15s", process);
 	free(command);
 	return search;
 }
@@ -103,8 +107,8 @@ static void add_command(struct hf_import *import, struct hf_vrrp_check *check, c
 	check->command = hf_import_copy(import, both, strlen(both));
 }
 
-/* The slowest of the scripts sets the pace. They run one after another, so their time-outs add
- * up. */
+/* Merges a script's times into the joint health check: the longest interval, and the highest fall
+ * and rise. The scripts run one after another, so their timeouts add up. */
 static void add_times(struct hf_vrrp_check *check, const struct hf_vrrp_script *t)
 {
 	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_MIN), INTERVAL_MAX);
@@ -116,7 +120,8 @@ static void add_times(struct hf_vrrp_check *check, const struct hf_vrrp_script *
 	check->rise = MAX(check->rise, MIN(t->rise, STREAK_MAX));
 }
 
-/* keepalived 2 runs the first word after `script`, without a shell. */
+/* Reports where a `script` line would behave differently as a health check. keepalived 2 runs only
+ * the first quoted string, and without a shell; the check passes the whole line to a shell. */
 static void review_script_line(struct hf_import *import, const struct hf_statement *s,
 			       const char *command)
 {
@@ -138,7 +143,7 @@ static void review_script_line(struct hf_import *import, const struct hf_stateme
 	hf_script_review(import, s->place, (const char *[]){ "bash", "-c", command, NULL });
 }
 
-/* NAME [weight NUMBER [noreverse]] */
+/* Whether a line of track_script has the supported form: NAME [weight NUMBER [noreverse]]. */
 static bool is_plain_use(const struct hf_statement *use)
 {
 	return use->word_count == 1 ||
@@ -146,7 +151,8 @@ static bool is_plain_use(const struct hf_statement *use)
 		use->word_count == (hf_import_has_word(use, "noreverse") ? 4 : 3));
 }
 
-/* Returns false if the list is full. */
+/* Appends a copy of the script to the check. Returns false if there would be too many scripts, or
+ * their joint command would be too long. */
 static bool append_script(struct hf_import *import, struct hf_vrrp_check *check,
 			  const struct hf_vrrp_script *script)
 {
@@ -161,7 +167,8 @@ static bool append_script(struct hf_import *import, struct hf_vrrp_check *check,
 	return true;
 }
 
-/* `use` is the line that names it. */
+/* Adds a vrrp_script or vrrp_track_process (`definition`) to the health check. `use` is the line
+ * that refers to it, such as in track_script. */
 static void track_one(struct hf_import *import, const struct hf_statement *use,
 		      const struct hf_statement *definition, struct hf_vrrp_check *check)
 {
@@ -185,7 +192,8 @@ static void track_one(struct hf_import *import, const struct hf_statement *use,
 		review_script_line(import, t.script, t.settings.command);
 }
 
-/* Returns why the script's failure does not simply move the VIPs under keepalived, or NULL. */
+/* Holdfast fails over when a weighted script fails. Returns a text that says how keepalived's
+ * behaviour differs from that, or NULL if it does not. */
 static const char *find_weight_difference(const struct hf_vrrp_group *g,
 					  const struct hf_vrrp_script *script)
 {
@@ -261,8 +269,9 @@ static bool is_in_check(const struct hf_vrrp_check *check, const struct hf_vrrp_
 	return !script->weight || !check->fails_closed;
 }
 
-/* A weighted script only lowers the priority. The standby then waits for as long as for a silent
- * server, so a shorter failure moves nothing. */
+/* Raises `fall` by VRRP's failover delay, for weighted scripts. Their failure only lowers the
+ * priority, and keepalived's standby takes over only after that delay, so shorter failures move no
+ * VIP. */
 static void add_vrrp_delay(struct hf_vrrp_group *g)
 {
 	struct hf_vrrp_check *check = &g->check;

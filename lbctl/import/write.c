@@ -185,7 +185,8 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 {
 	fprintf(out, "    - name: \"%s\"\n      table_size: %u\n", server->name,
 		choose_table_size(server));
-	/* Only lbhost understands last chances. */
+	/* With GUE, `last_chance` is switched off: only lbhost understands that GUE option, and
+	 * imported backends may use the kernel's own tunnel. */
 	if (server->method.kind == HF_FORWARD_GUE)
 		fprintf(out,
 			"      encapsulation: gue\n      gue_port: %u\n      last_chance: false\n",
@@ -226,7 +227,8 @@ static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)
 	fputc('\n', out);
 }
 
-/* A command without anything for the shell runs without one. */
+/* Writes a check's command as a YAML list. It is wrapped in `bash -c`, unless it is short, has an
+ * absolute path, and has no special characters. */
 static void write_vrrp_command(const char *command, FILE *out)
 {
 	static const char plain[] =
