@@ -47,7 +47,8 @@ static void find_missing_addresses(struct hf_problems *problems, const struct hf
 		const char *consequence =
 			hf_describe_missing_address(missing->address, missing->is_vip, command);
 
-		/* The other node would be cut off from this one. */
+		/* Don't advise adding an address that another node has, too: making it local would
+		 * cut that node off from this one. */
 		if (!missing->is_vip && hf_find_node_sharing_address(c, n, missing->address))
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_ADDRESS_MISSING, HF_DOUBT, n,

@@ -41,7 +41,8 @@ static void find_lbbgp_problems(struct hf_problems *problems, const struct hf_no
 	}
 }
 
-/* A session that is down at the moment is reported as such. */
+/* Reports flapping BGP sessions that are up right now. One that is down is already reported as
+ * down. */
 static void find_flapping_sessions(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (s, n->lbbgp, sessions)
@@ -53,7 +54,8 @@ static void find_flapping_sessions(struct hf_problems *problems, const struct hf
 				s->name, s->resets);
 }
 
-/* BFD that has failed is a fault, which lbbgp reports. */
+/* Reports sessions whose BFD has never come up. BFD that was up and has failed is a fault, which
+ * lbbgp reports itself. */
 static void find_routers_without_bfd(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (s, n->lbbgp, sessions)
@@ -78,8 +80,8 @@ static void find_last_resort(struct hf_problems *problems, const struct hf_node 
 	}
 }
 
-/* Only a doubt: the other route may be meant as a last resort. If it does harm, other problems say
- * so. */
+/* Reports a VIP that lbbgp has withdrawn but another BIRD protocol still announces. This is a doubt
+ * and not a fault, since that route may be meant as a last resort. */
 static void find_other_route(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__VipState *v = hf_vips_find_other_route(n->lbbgp);
@@ -131,8 +133,8 @@ static void find_unattached_interfaces(struct hf_problems *problems, const struc
 	}
 }
 
-/* lbbgp does not report drains and hold-downs as problems, because they are intended. For the whole
- * cluster, they are listed. */
+/* Reports a node's BGP problems. That includes drained VIPs and VIPs in hold-down, which lbbgp
+ * itself does not report as problems because they are intended. */
 void hf_find_bgp_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	find_lbbgp_problems(problems, n);
@@ -172,7 +174,8 @@ static void find_vips_on_few_nodes(struct hf_problems *problems, const struct hf
 			       few > 1 ? HF_FORMAT(", and %u other VIPs by too few", few - 1) : "");
 }
 
-#define MAX_TIMED_VIPS 64 /* since each takes a search through all VIPs of all nodes */
+/* Limit of VIPs whose outage duration is computed: each needs a scan of all nodes' VIPs. */
+#define MAX_TIMED_VIPS 64
 
 /* Returns the time since the last node withdrew the VIP; 0: unknown. */
 static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
@@ -183,7 +186,9 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 		HF_EACH (v, n->lbbgp, vips) {
 			if (strcmp(v->address, address) != 0)
 				continue;
-			if (v->unsent) /* `since_ms` then counts from the announcement */
+			/* Not withdrawn, only unexported: `since_ms` is not the outage's
+			 * duration. */
+			if (v->unsent)
 				return 0;
 			if (!min_ms || v->since_ms < min_ms)
 				min_ms = v->since_ms;
@@ -191,7 +196,8 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 	return min_ms;
 }
 
-/* Nodes that do not answer may still announce the VIPs that are reported here. */
+/* Reports VIPs that no node announces, or too few. Only nodes that answer are considered, so a
+ * silent node may still announce such a VIP. */
 void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	struct hf_vip_nodes *vips;

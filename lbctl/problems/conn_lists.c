@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds backends whose connection lists (from lbhost) do not reach the nodes. Neither of the two
- * problems here is a fault yet. */
+/* Finds backends that fail to send the nodes their list of open connections, which their agent
+ * lbhost provides. This breaks no connection yet, so it is reported as a doubt and not as a
+ * fault. */
 #include "lbctl/problems/find.h"
 
 #include "lib/base/format.h"
 
-/* The units that may run the backend's lbhost. */
+/* Returns the systemd units to check for the backend's agent. On a backend that is also a node,
+ * lbnode may run it. */
 static const char *name_units(const struct hf_cluster *c, const Holdfast__BackendState *b)
 {
 	return hf_cluster_node_by_address(c, b->address) ? "lbhost lbnode" : "lbhost";

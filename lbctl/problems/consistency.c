@@ -14,8 +14,9 @@
 #define MAX_CLOCK_SKEW_S 5
 #define SETTLE_S	 5
 
-/* Writes the value that is compared for this problem, or nothing if it is unknown. Drained nodes
- * may have another configuration and other tables. */
+/* Writes the node's value of the property that problem `code` is about, such as the digest of its
+ * configuration. Writes nothing if that is unknown, or for the configuration and tables of a
+ * drained node, which may differ. */
 static void format_compared_value(const struct hf_node *n, Holdfast__Problem code,
 				  char value[VALUE_SIZE])
 {
@@ -53,7 +54,8 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 		for (uint32_t k = i + 1; k < c->count; k++)
 			if (strcmp(values[k], values[i]) == 0) {
 				hf_append_text(&text, ", %s", c->nodes[k].name);
-				values[k][0] = '\0'; /* it starts no group */
+				/* Node k is already listed, so the outer loop skips it. */
+				values[k][0] = '\0';
 			}
 	}
 	if (groups > 1)
@@ -130,7 +132,8 @@ static void compare_tables(struct hf_problems *problems, const struct hf_cluster
 	hf_free_backend_sums(sums, count);
 }
 
-/* Logs, certificates and --for need the right time. All nodes have answered within a second. */
+/* Reports clock skew between nodes: logs, certificates and --for need the right time. The clocks
+ * can be compared directly, since all nodes have answered within a second. */
 static void compare_clocks(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = NULL, *last = NULL;

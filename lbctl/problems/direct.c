@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Backends without a tunnel that are not set up for direct routing. */
+/* Finds backends with `encapsulation: none` (direct routing) whose network setup is wrong for
+ * it. */
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 

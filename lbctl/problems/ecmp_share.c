@@ -13,30 +13,37 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define QUIET_MS	60000
-#define GONE_MS		7000  /* a node that is silent for longer may be left out */
+#define QUIET_MS 60000
+/* A node without packets for this long may be one that routers skip. */
+#define GONE_MS		7000
 #define COUNTER_POLL_MS 5000  /* nodes read their counters this often, at different times */
 #define SETTLE_MS	15000 /* time for routers and clients to react to an announcement */
-/* New flows that a node must miss to rule out coincidence. */
-#define MIN_MISSED_FLOWS  30
-#define MIN_MISSED_ROUNDS 8   /* rounds of probes that a node must miss */
-#define MIN_SHARE_FLOWS	  100 /* new flows of each node in 10 s, to compare shares */
+/* To rule out coincidence, a node counts as skipped by routers only after its share would have been
+ * this many new flows. */
+#define MIN_MISSED_FLOWS 30
+/* Rounds of probes that a node must miss to count as skipped by routers. */
+#define MIN_MISSED_ROUNDS 8
+/* New flows per node in 10 s that are needed to compare the nodes' shares. */
+#define MIN_SHARE_FLOWS 100
 
 /* A VIP's packets at one node, for all of its services. */
 struct arrival {
 	uint32_t services; /* number of the node's services for the VIP; 0: it has reported none */
-	/* How long the node has announced the VIP; 0: it does not, or holds no next hop. */
+	/* How long the node has announced the VIP. 0: it does not, or the cluster uses virtual next
+	 * hops and the node holds none. */
 	uint64_t announced_ms;
 	uint64_t quiet_ms;     /* since the last packet for any of its services */
 	uint64_t recent_flows; /* new flows, in 10 s */
-	uint64_t busy_ms;      /* how long packets had come without a pause, for any service */
-	uint32_t probed;       /* services whose probes reach a node */
-	uint32_t skipped;      /* probed services whose probes no longer reach this node */
+	/* How long packets had arrived without a pause; the maximum over the services. */
+	uint64_t busy_ms;
+	/* Services whose probes, sent through the routers, reach at least one node. */
+	uint32_t probed;
+	uint32_t skipped; /* probed services whose probes no longer reach this node */
 };
 
 /* A VIP, and its packets at each node. */
 struct vip_arrivals {
-	const char *address; /* the key of the tree */
+	const char *address; /* the VIP; first member, because it is the key for tsearch(3) */
 	struct arrival *per_node;
 };
 
@@ -94,7 +101,9 @@ static uint64_t missing_ms(const struct hf_cluster *c, const struct arrival *lis
 	if (!list[node].services || list[node].announced_ms < SETTLE_MS)
 		return 0;
 	for (uint32_t i = 0; i < c->count; i++)
-		/* Packets for a service that the node lacks are not counted (services.c). */
+		/* Give up if this node lacks one of the VIP's services: it does not count packets
+		 * for that one, so it may only seem idle. services.c reports the missing
+		 * service. */
 		if (list[i].services > list[node].services)
 			return 0;
 	for (uint32_t i = 0; i < c->count; i++)
@@ -104,7 +113,8 @@ static uint64_t missing_ms(const struct hf_cluster *c, const struct arrival *lis
 	return MIN(busy_ms, MIN(list[node].quiet_ms, list[node].announced_ms));
 }
 
-/* A node whose drain was just undone has had its flows all along. */
+/* Whether routers have had time to send the node its share of the VIP: it has announced the VIP
+ * long enough, or its traffic never paused, as after a drain that was undone at once. */
 static bool is_in_use(const struct arrival *arrival)
 {
 	return arrival->announced_ms >= SETTLE_MS ||
@@ -132,8 +142,9 @@ static uint32_t weight_of(const struct hf_node *n)
 	return self ? self->weight : 0;
 }
 
-/* Whether the node has lost its share of the VIP's probes, which shows however few clients there
- * are. A node that has been given a small weight loses most of them anyway. */
+/* Whether routers have stopped delivering the VIP's probes to this node. Probes reveal that even if
+ * there are few clients. Returns false for a node with a small weight, which gets few probes
+ * anyway. */
 static bool misses_probes(const struct hf_cluster *c, const struct arrival *arrival, uint32_t node)
 {
 	for (uint32_t i = 0; arrival->skipped && i < c->count; i++)
@@ -143,7 +154,8 @@ static bool misses_probes(const struct hf_cluster *c, const struct arrival *arri
 	       arrival->announced_ms >= SETTLE_MS && arrival->quiet_ms >= GONE_MS;
 }
 
-/* Whether routers leave out the node, while the others get enough flows to be sure. */
+/* Whether routers send the node none of the VIP's packets, while the other nodes get enough new
+ * flows to rule out coincidence. */
 static bool is_skipped(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
 	uint64_t missing = missing_ms(c, list, node);
@@ -152,8 +164,8 @@ static bool is_skipped(const struct hf_cluster *c, const struct arrival *list, u
 	       others_flows(c, list, node) * missing >= MIN_MISSED_FLOWS * 10000;
 }
 
-/* Whether routers leave out the node for all VIPs that have packets at others. Together these have
- * enough flows to be sure sooner than each VIP alone. */
+/* Whether routers send the node no packets for any VIP that has traffic at other nodes. Adding up
+ * the flows of all VIPs rules out coincidence sooner than is_skipped() can for one. */
 static bool is_starved(const struct hf_cluster *c, const struct vip_arrivals *vips, size_t count,
 		       uint32_t node)
 {
@@ -225,9 +237,9 @@ static void find_skipped_node(struct hf_problems *problems, const struct hf_clus
 		       HF_DURATION_STR(first->per_node[node].quiet_ms / 1000));
 }
 
-/* Returns how many times its share of the VIP's new flows a node gets, or 0 if a node had
- * none, or they are too few to compare. Routers may not know the nodes' weights, so an equal share
- * is fair, too. */
+/* Returns the node's share of the VIP's new flows, divided by its fair share. Returns 0 if some
+ * node had none, or they are too few to compare. The fair share is the one by weight, or an equal
+ * share if that is larger, since routers may ignore the weights. */
 static double share_ratio(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
 	uint64_t flows = 0, weight = 0;

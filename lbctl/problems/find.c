@@ -6,8 +6,8 @@
 #include "lib/base/format.h"
 #include "lib/socket/program.h"
 
-/* Whether the node uses an unknown key. Others ignore its packets then, even if it is alive. The
- * syncd that detected the key reports it. */
+/* Whether some syncd has received packets from this node with an unknown cluster key. Such packets
+ * are ignored, so the node seems dead although it runs. That syncd already reports the key. */
 static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 {
 	if (!n->address.family)
@@ -44,14 +44,15 @@ static void find_dead(struct hf_problems *problems, const struct hf_cluster *c,
 			       "lbctl events", "the node has not answered for a moment");
 }
 
-/* Whether the node should run lbbgp. If its lbnode does not answer, this depends on other nodes. */
+/* Whether the node should run lbbgp. If its lbnode does not answer, assumes that it should if any
+ * node's lbbgp has answered. */
 static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 {
 	return n->lbnode ? n->lbnode->bgp : hf_cluster_first_with(c, HF_PART_BGP) != NULL;
 }
 
-/* Queries to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
- * `lbctl doctor` checks TCP. */
+/* Reports a remote node whose syncd, which relays all queries to that node, does not answer. If the
+ * node is alive, its UDP gossip arrives, so the remedy is `lbctl doctor`, which checks TCP. */
 static void report_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
 			       const struct hf_node *n)
 {
@@ -64,8 +65,8 @@ static void report_silent_node(struct hf_problems *problems, const struct hf_clu
 		       path ?: n->error[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
 }
 
-/* Whether the fault may lie between the nodes, and not with the program. A syncd that can't reach
- * a program of its node says so. */
+/* Whether a program's answer may have been lost on the network. That is ruled out if the program is
+ * local, or its node's syncd has reported that the program does not answer. */
 static bool may_be_lost_on_path(const struct hf_node *n, Holdfast__Program program)
 {
 	return !n->local && strcmp(n->error[program], HF_PROGRAM_SILENT) != 0;
@@ -113,7 +114,8 @@ static void find_silent_daemons(struct hf_problems *problems, const struct hf_cl
 	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAM_COUNT; i++) {
 		if (!n->error[i][0] || (i == HOLDFAST__PROGRAM__PROGRAM_LBBGP && !has_bgp(c, n)))
 			continue;
-		/* CLUSTER_UNKNOWN already reports this. */
+		/* Skip a silent local syncd and a lack of permission: the problem CLUSTER_UNKNOWN
+		 * covers both. */
 		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->members_error[0]) ||
 		    c->members_failure == HF_QUERY_DENIED)
 			continue;

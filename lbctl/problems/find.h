@@ -32,7 +32,7 @@ const char *hf_backend_remedy_text(const Holdfast__BackendState *backend,
 	hf_backend_remedy_text(backend, (char[HF_BACKEND_REMEDY_SIZE]){ "" })
 /* conn_lists.c: backends whose lists of connections fail. */
 void hf_find_conn_list_problems(struct hf_problems *problems, const struct hf_cluster *cluster);
-/* direct.c: a backend with `encapsulation: none`. */
+/* direct.c: a backend with `encapsulation: none` that is not set up for direct routing. */
 #define HF_OFF_LINK \
 	"gets no packets: encapsulation none needs another host on one of this node's links"
 #define HF_OFF_LINK_REMEDY \
@@ -51,7 +51,7 @@ const char *hf_describe_path_problem(const struct hf_cluster *cluster, const str
 				     char text[HF_QUERY_ERROR_SIZE]);
 /* seeds.c: nodes that would not find the others after a restart. */
 void hf_find_seed_problems(struct hf_problems *problems, const struct hf_cluster *cluster);
-/* unanswered.c: connections that get no answer, even if checks pass. */
+/* unanswered.c: clients' connections that get no answer, even though health checks may pass. */
 struct hf_backend_sum;
 struct hf_pool_sum;
 void hf_find_unanswered_connections(struct hf_problems *problems, const struct hf_cluster *cluster,

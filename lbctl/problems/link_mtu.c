@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds a node whose own link loses large packets: then all of its paths to backends lose them, but
- * not those of other nodes. Clients' packets are lost before they reach the node, so they get no
- * ICMP error. */
+/* Finds a node whose own link loses large packets. The sign is that all of its paths to backends
+ * have a low MTU, while those of other nodes do not. Clients' large packets are then lost before
+ * they reach the node, so it can't send them an ICMP error. */
 #include <sys/param.h>
 
 #include "lbctl/problems/find.h"
 
 #define CLIENT_MTU   1500 /* the largest packets that clients send */
-#define MIN_BACKENDS 2	  /* with fewer backends, the cause may be their own path */
+#define MIN_BACKENDS 2	  /* with a single backend, a low MTU may be that backend's fault */
 
 /* Returns the largest MTU of the node's paths to backends. 0: a path has no limit below CLIENT_MTU,
  * or there are too few backends. */

@@ -5,9 +5,10 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define LOSS_PERCENT 15 /* share of pings; a few late ones are usual */
+/* Share of lost pings from which a path is called lossy; a few late ones are usual. */
+#define LOSS_PERCENT 15
 #define NAMES_MAX    3
-#define IPV4_HEADERS 28 /* with that of UDP, or of ICMP, which has the same size */
+#define IPV4_HEADERS 28 /* bytes of the IP header plus a UDP or ICMP header */
 #define IPV6_HEADERS 48
 
 void hf_find_member_mtu_problems(struct hf_problems *problems, const struct hf_node *n)

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds virtual next hops and VIPs by ARP (docs/setup/static-routes.md) that no node holds, or
- * several hosts, and routers that still send packets to a previous holder. */
+/* Checks the addresses that one node at a time holds by ARP: virtual next hops and VIPs
+ * (docs/setup/static-routes.md). Finds those that no node holds, or several hosts, and routers that
+ * still send packets to a previous holder. */
 #include <string.h>
 
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 
-#define CHANGE_MS     5000  /* a next hop may be moving between nodes */
-#define LATE_REPLY_MS 1000  /* the previous holder's last answer may arrive late */
-#define RIVAL_MS      15000 /* each holder looks for rivals every 10 s */
-#define ROUTER_MS     15000 /* for routers to apply an announcement */
-#define PACKETS_MS    10000 /* longer than the 5 s to which quiet_ms is exact */
+/* For this long after a change, a next hop may still be moving between nodes. */
+#define CHANGE_MS 5000
+/* The previous holder's last ARP reply may arrive this long after a takeover. */
+#define LATE_REPLY_MS 1000
+#define RIVAL_MS      15000 /* a holder probes every 10 s for other hosts that have its address */
+#define ROUTER_MS     15000 /* time for routers to apply a gratuitous ARP */
+/* A packet within this time counts as recent; quiet_ms is only exact to 5 s. */
+#define PACKETS_MS 10000
 
 static bool is_a_node(const struct hf_cluster *c, const char *address, const char *mac)
 {
@@ -36,8 +40,10 @@ static bool has_rival(const Holdfast__NextHop *hop)
 
 struct holders {
 	const struct hf_node *first, *second;
-	const char *rival; /* MAC address of a host that has it, but is not a node */
-	bool is_stable;	   /* unchanged for so long that it is not being handed over */
+	/* MAC address of a host that answers for the address, but is not a node; NULL: none. */
+	const char *rival;
+	/* No node has gained or lost the address recently, so no handover is under way. */
+	bool is_stable;
 };
 
 static struct holders find_holders(const struct hf_cluster *c, const char *address)
@@ -88,7 +94,8 @@ static void evaluate_next_hop(struct hf_problems *problems, const struct hf_clus
 	const char *noun = is_vip ? "VIP" : "next hop";
 	const uint32_t old_count = problems->count;
 
-	/* A node that does not answer may hold it. */
+	/* Report nothing during a handover, or if a node that has not answered may be the
+	 * holder. */
 	if (!h.is_stable || (!h.first && !hf_cluster_all_answered(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)

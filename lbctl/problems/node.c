@@ -10,13 +10,15 @@
 #include "lib/system/groups.h"
 #include "lib/base/text.h"
 
-#define FULL_PERCENT	   80 /* share of the flow table */
-#define DROPPED_PERCENT	   1  /* share of a node's packets */
-#define MIN_DROPS_PER_S	   10
-#define MIN_MISSED_PACKETS 10 /* in 10 s */
+#define FULL_PERCENT	80 /* the flow table is reported as full above this usage */
+#define DROPPED_PERCENT 1  /* drops are reported from this share of a node's packets */
+#define MIN_DROPS_PER_S 10
+/* Packets lost to full NIC queues in 10 s, from which the loss is reported. */
+#define MIN_MISSED_PACKETS 10
 #define TUNNEL_OVERHEAD	   60 /* bytes, enough for any outer header */
 
-/* A command, as a format for the configuration's path. */
+/* Shell command that changes xdp_mode from `mode` to tc. It is a printf format that takes the
+ * configuration's path. */
 #define USE_TC_FOR(mode) \
 	"sed -i 's/xdp_mode: *" mode "/xdp_mode: tc/' %s && systemctl restart lbnode"
 
@@ -131,7 +133,8 @@ static void find_reported_problems(struct hf_problems *problems, const struct hf
 			       "lbnode can't keep its state on disk: %s", f->keep_error);
 }
 
-/* A flood fills any table, so a larger one does not help. */
+/* Reports a flood that fills the flow table. The remedy is not a larger table, since a flood fills
+ * any. */
 static void find_flood(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__Flood *flood = n->lbnode->flood;
@@ -161,7 +164,9 @@ static void find_full_table(struct hf_problems *problems, const struct hf_node *
 			       100.0 * (double)f->pins / (double)f->pins_room);
 }
 
-/* A tenant's mistake, or an API server that is away, harms no Service that is served. */
+/* Returns the severity of a setup problem that lbnode reports. Some are only doubts, because they
+ * harm no running service: for example a Kubernetes tenant's mistake, or an unreachable API
+ * server. */
 static enum hf_severity setup_problem_severity(Holdfast__Problem code)
 {
 	return code == HOLDFAST__PROBLEM__SETUP_MISSING ||
@@ -172,7 +177,8 @@ static enum hf_severity setup_problem_severity(Holdfast__Problem code)
 		       : HF_FAULT;
 }
 
-/* Reports settings in the kernel that other programs have changed. */
+/* Passes on the problems that lbnode has found in its environment, such as kernel settings that
+ * other programs have changed. */
 static void find_setup_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (setup, n->lbnode, setup_problems)
@@ -214,7 +220,8 @@ static void find_conflicts(struct hf_problems *problems, const Holdfast__Status 
 				       "the name %s is also claimed from %s", m->name, m->conflict);
 }
 
-/* This is only a doubt, because the group may have no members. */
+/* Reports a cluster key file that the group of lbctl's readers can read. This is a doubt and not a
+ * fault, because the group may have no members. */
 static void find_readable_key(struct hf_problems *problems, const struct hf_node *n)
 {
 	if (!n->syncd->shared_key[0])
@@ -258,7 +265,9 @@ static void find_syncd_problems(struct hf_problems *problems, const struct hf_no
 	}
 }
 
-/* If the backend answers pings, the path works, but not the tunnel. */
+/* Returns the remedy for a backend that this node finds down. If the backend answers pings, the
+ * network path works, so the remedy is about the backend's tunnel. Otherwise it is to check the
+ * route. */
 static const char *choose_remedy(const Holdfast__BackendState *b,
 				 char remedy[HF_BACKEND_REMEDY_SIZE])
 {
@@ -279,7 +288,9 @@ static void find_disputed_backends(struct hf_problems *problems, const struct hf
 	bool is_up;
 
 	HF_EACH (b, n->backends, backends) {
-		/* Missing answers and missing routes are reported separately. */
+		/* Count the backends on whose health this node disagrees with the cluster, except
+		 * those that don't answer clients or have no route, which are reported
+		 * separately. */
 		if (!b->dissents || b->mute || b->unreached)
 			continue;
 		last = b;
@@ -287,7 +298,9 @@ static void find_disputed_backends(struct hf_problems *problems, const struct hf
 	}
 	if (!count)
 		return;
-	is_up = !last->verdict_up; /* its check may pass while the backend fails its clients */
+	/* This node's view is the opposite of the cluster's verdict. Its check can't tell, since it
+	 * may pass while the backend fails its clients. */
+	is_up = !last->verdict_up;
 	problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKEND_DISPUTED, HF_FAULT, n,
 		is_up ? "lbctl backends" : choose_remedy(last, remedy),
@@ -307,7 +320,8 @@ static bool has_low_link_mtu(const struct hf_problems *problems, const struct hf
 	return false;
 }
 
-/* Clients get ICMP errors, but some ignore them, and then their large packets are lost. */
+/* Reports the backend with the lowest path MTU that the node has learnt. This is a fault although
+ * clients get ICMP errors, because some ignore those, and lose their large packets. */
 static void find_low_path_mtu(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *narrowest = NULL;
@@ -342,13 +356,15 @@ static void find_big_packets(struct hf_problems *problems, const struct hf_node 
 		longest);
 }
 
-/* Without a route to a backend, a node still announces the VIP if it reaches enough others. */
+/* Reports backends to which the node has no route. Their connections through this node hang,
+ * because it keeps announcing the VIP while it reaches enough other backends. */
 static void find_unreached(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (b, n->backends, backends) {
 		struct hf_problem *problem;
 
-		/* Without slots and flows, an operator has taken it out of service. */
+		/* Skip backends that are reachable or down, and those that get no packets anyway:
+		 * they have no weight, flows or connections, as after a drain. */
 		if (!b->unreached || !(b->weight || b->pins || b->connections) ||
 		    hf_backend_is(b, HF_USABLE_DOWN))
 			continue;
@@ -361,8 +377,8 @@ static void find_unreached(struct hf_problems *problems, const struct hf_node *n
 	}
 }
 
-/* Counters that do not grow on a healthy node. Others also count packets of clients and unknown
- * senders. */
+/* Counters that never grow on a healthy node. The other drop counters are not listed, because
+ * clients and unknown senders can make them grow. */
 static const char *const fault_counters[] = { "drop_no_backend", "drop_no_nexthop",
 					      "drop_redirect",	 "drop_too_big",
 					      "drop_internal",	 "drop_envelope_tag",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Problems of pools and backends. Verdicts are the same on all nodes, so they are taken from the
- * first one that has answered. */
+/* Finds problems of pools and backends. All nodes share the verdicts on backends' health, so these
+ * are taken from the first node that has answered. */
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -23,7 +23,8 @@ const char *hf_backend_remedy_text(const Holdfast__BackendState *b,
 	return out;
 }
 
-/* A pool without backends appears only in its services. */
+/* Reports pools without any backend. `pools` is built from the backends, so such a pool is found
+ * only through its services. */
 static void find_empty_pools(struct hf_problems *problems, const struct hf_node *first,
 			     const struct hf_pool_sum *pools, uint32_t count)
 {
@@ -40,7 +41,7 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 	}
 }
 
-/* Names the backend that went down last. */
+/* Reports a pool in which no backend takes new flows, and names the backend that went down last. */
 static void report_no_serving_backend(struct hf_problems *problems,
 				      const struct hf_backend_sum *backends, uint32_t count,
 				      const char *pool)
@@ -63,7 +64,8 @@ static void report_no_serving_backend(struct hf_problems *problems,
 	problem->lasted_ms = last && last->verdict_passed ? last->verdict_s * 1000ULL : 0;
 }
 
-/* If so many backends are down that all are used, this is one problem, not one for each backend. */
+/* Reports a pool that fails open: so many backends are down that traffic goes to them anyway. This
+ * is one problem for the pool, not one for each backend. */
 static void report_fail_open(struct hf_problems *problems, const struct hf_backend_sum *backends,
 			     uint32_t count, const struct hf_pool_sum *pool)
 {
@@ -114,7 +116,9 @@ static bool is_never_checked(const Holdfast__BackendState *b)
 	return hf_backend_is(b, HF_USABLE_PENDING) && !b->verdict_up && b->verdict_s >= PENDING_S;
 }
 
-/* After a start, backends count as up before they have passed a check. */
+/* Whether the backend passes the check for the primary, although another one is in use as the
+ * primary. Being up is not enough, because backends count as up after a start, before their first
+ * check. */
 static bool is_second_primary(const Holdfast__BackendState *b)
 {
 	return b->one_primary && !b->weight && b->verdict_up &&

@@ -40,7 +40,7 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 		hf_append_text(&p->remedy, "%s", HF_POD_REMEDY(remedy));
 	}
 	if (!node || (p->node_count && p->nodes[p->node_count - 1] == node))
-		return p; /* another program of the node has reported it */
+		return p; /* no node to add, or it is already listed */
 	p->nodes = hf_resize_array(p->nodes, p->node_count + 1, sizeof(struct hf_node *));
 	p->nodes[p->node_count++] = node;
 	return p;
@@ -50,7 +50,7 @@ void hf_problem_add_pool(struct hf_problem *p, const char *pool)
 {
 	const size_t length = strlen(pool);
 
-	/* Each node that has the problem names the pool again. */
+	/* Skip a pool that is already listed: each node that has the problem adds it again. */
 	for (const char *at = p->pools; at && (at = strstr(at, pool)); at++)
 		if ((at == p->pools || at[-1] == ' ') && (!at[length] || at[length] == ','))
 			return;
@@ -80,7 +80,8 @@ void hf_problem_set_backend(struct hf_problem *p, const Holdfast__BackendState *
 	p->backend = b->name;
 }
 
-/* Skips a word that is only a number, and the unit of a duration behind it. */
+/* If a standalone number is at `at`, returns the position after it and after any unit of time, so
+ * that counts and durations are not compared. Otherwise, and for a port number, returns `at`. */
 static const char *skip_amount(const char *text, const char *at)
 {
 	static const char *const units[] = { " s", " min", " h", " d" };

@@ -6,8 +6,8 @@
 #include "lbctl/client/cluster.h"
 #include "lib/base/format.h"
 
-/* The last two are not faults. HF_MAINTENANCE is what operators have requested, and HF_DOUBT may or
- * may not be a fault. */
+/* From worst to mildest. HF_MAINTENANCE is a state that an operator has requested, and HF_DOUBT may
+ * or may not be a fault. */
 enum hf_severity { HF_OUTAGE, HF_FAULT, HF_MAINTENANCE, HF_DOUBT };
 
 struct hf_problem {
@@ -23,14 +23,15 @@ struct hf_problem {
 	char *pools;
 	/* The objects that the problem is about. NULL: none. */
 	const char *pool, *backend, *vip;
-	const Holdfast__ServiceState **services; /* `text` names only the first service */
+	/* The affected services; `text` names only the first. */
+	const Holdfast__ServiceState **services;
 	uint32_t service_count;
 	uint64_t lasted_ms; /* duration so far; 0: unknown */
 };
 
-/* Returns the remedy for a node that has received packets with a key that is not in its key file. A
- * node that knows no other node may have the wrong key itself. No key must be exchanged with a
- * sender that is neither a member nor a seed. */
+/* Returns the remedy for a node that has received packets with a cluster key that is not in its key
+ * file. If the sender is neither a member nor a seed, the advice is to leave the keys alone. If the
+ * node knows no other node, its own key may be the wrong one. */
 const char *hf_remedy_for_unknown_key(const Holdfast__Status *status);
 
 /* Must be zeroed before use. Problems point into the cluster, which must outlive them. */
@@ -69,11 +70,12 @@ const char *hf_problem_format_nodes(const struct hf_problem *problem, char *out,
 #define HF_VIPS_TEXT (HF_ADDRESS_TEXT + 32)
 const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT]);
 #define HF_VIP_NAMES(first, count) hf_problem_name_vips(first, count, (char[HF_VIPS_TEXT]){ "" })
-/* Writes the command that helps if a program did not answer for this reason. Returns `out`. */
+/* Writes the shell command that an operator should try if `program` did not answer because of
+ * `failure`. Returns `out`. */
 const char *hf_remedy_for_query_failure(const char *program, enum hf_query_failure failure,
 					char out[64]);
-/* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the
- * command that adds it. */
+/* Returns a text on the consequences if a VIP, or one of node.addresses, is not configured as a
+ * local address on its node. Writes the shell command that adds it to `command`. */
 const char *hf_describe_missing_address(const char *address, bool is_vip, char command[80]);
 /* Returns another node that also has `address` in its node.addresses, or NULL. */
 const struct hf_node *hf_find_node_sharing_address(const struct hf_cluster *cluster,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds nodes that would lose the cluster at the next restart of their syncd. */
+/* Finds nodes that would not find the cluster again after a restart of their syncd, because none of
+ * their seeds (configured peers) runs. */
 #include "lbctl/problems/find.h"
 
 #define RESTART_MS 10000 /* a node that has been gone for less may be restarting */
@@ -17,8 +18,9 @@ static bool has_seed(const struct hf_node *n, const struct hf_node *seed)
 	return false;
 }
 
-/* A starting syncd contacts its seeds, and is contacted by the nodes that have it as a seed. A node
- * that has not reported its seeds may be one of those. */
+/* Whether the node would find the cluster after a restart. A starting syncd contacts its seeds, and
+ * is contacted by the nodes that have it as a seed. A node whose seeds are unknown is assumed to do
+ * so. */
 static bool can_rejoin(const struct hf_cluster *c, const struct hf_node *n)
 {
 	bool is_alone = true;

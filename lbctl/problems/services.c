@@ -6,7 +6,8 @@
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
 
-#define SETTLE_MS 15000 /* a reload of all nodes takes no longer */
+#define SETTLE_MS 15000 /* nodes may differ for this long after a reload, until all have reloaded \
+			 */
 
 static int compare_services(const void *left, const void *right)
 {
@@ -20,7 +21,8 @@ static int compare_services(const void *left, const void *right)
 				  : strcmp(a->protocol, b->protocol);
 }
 
-/* Drained nodes may have other services. */
+/* Whether the node's services can be compared with those of other nodes. A drained node is allowed
+ * to have different ones. */
 static bool is_comparable(const struct hf_node *n)
 {
 	return n->services && n->lbnode && !n->lbnode->draining;
@@ -34,7 +36,7 @@ static bool has_service(const struct hf_node *n, const Holdfast__ServiceState *s
 	return false;
 }
 
-/* Returns a service that half of the nodes have, and not all, or NULL. */
+/* Returns a service that at least half of the nodes have, but not all; or NULL. */
 static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 {
 	const Holdfast__ServiceState **all = hf_allocate(1, sizeof(void *)), *missing = NULL;

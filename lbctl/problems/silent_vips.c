@@ -11,27 +11,32 @@
 #include "lib/base/format.h"
 
 /* Time for routers to apply an announcement, and for probes to show it. */
-#define CONVERGENCE_MS	    7000
-#define QUIET_MS	    10000   /* nodes read their counters every 5 s */
-#define UNUSED_MS	    60000   /* for the first client */
-#define REPORT_MAX_MS	    3600000 /* after this, silence is not reported any more */
-#define MIN_MISSED_ROUNDS   3	    /* rounds of probes that a node may miss by chance */
-#define EXTRA_MISSED_ROUNDS 8	    /* further rounds that all nodes together must miss */
-#define MIN_PACKETS	    100	    /* in 10 s; with fewer, pauses are usual */
-#define BUSY_PACKETS	    100000
+#define CONVERGENCE_MS 7000
+/* A VIP without packets for this long is quiet; nodes read their counters every 5 s. */
+#define QUIET_MS 10000
+/* Time that a new VIP may wait for its first client before it is reported. */
+#define UNUSED_MS	  60000
+#define REPORT_MAX_MS	  3600000 /* after this, silence is not reported any more */
+#define MIN_MISSED_ROUNDS 3	  /* rounds of probes that a node may miss by chance */
+/* Further missed rounds needed to blame a router, divided among the reporting nodes. */
+#define EXTRA_MISSED_ROUNDS 8
+/* Packets in 10 s before a pause; with fewer, pauses are usual and not reported. */
+#define MIN_PACKETS  100
+#define BUSY_PACKETS 100000
 
 enum silence { NOT_SILENT, VIP_LOST, PORT_LOST, PORT_CLOSED, QUIET, NEVER_USED, SILENCE_COUNT };
 
 /* A VIP, at all nodes together. */
 struct silent_vip {
-	const char *address;   /* the key of the tree */
-	uint64_t announced_ms; /* the longest announcement */
-	uint64_t quiet_ms;     /* the shortest silence */
+	const char *address;   /* the VIP; first member, because it is the key for tsearch(3) */
+	uint64_t announced_ms; /* longest time for which any node has announced the VIP */
+	uint64_t quiet_ms;     /* time since any node last got a packet for the VIP */
 	bool is_by_arp;
-	bool is_held, has_rival; /* at any node that answers */
-	uint64_t packets_before; /* packets in the last 10 s with any */
-	/* One of its services whose probes arrive, are lost, have never arrived, or prove nothing.
-	 */
+	/* By ARP: a node holds the VIP; a node has seen another host claim it. */
+	bool is_held, has_rival;
+	uint64_t packets_before; /* packets in the last 10 s in which there were any */
+	/* For each result of the nodes' probes through the routers, one of the VIP's services with
+	 * that result, or NULL: probes arrive, are lost, have never arrived, or prove nothing. */
 	const Holdfast__ServiceState *arriving, *lost, *never_arrived, *unknown;
 	enum silence silence;
 };
@@ -66,7 +71,8 @@ static void add_node_state(void **tree, struct silent_vip *vips, size_t *count,
 		(*vip)->is_by_arp |= n->lbnode && !n->lbnode->bgp && hop;
 		(*vip)->is_held |= hop && hop->held;
 		(*vip)->has_rival |= hop && hop->rival[0];
-		/* Without BGP, routers have static routes. */
+		/* Without BGP, routers have static routes, so the VIP counts as announced since
+		 * lbnode started. */
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
 	}
@@ -86,13 +92,16 @@ static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__Servic
 	       strcmp(a->protocol, b->protocol) == 0;
 }
 
-/* `is_complete`: all nodes have reported their packets. */
+/* Decides whether and why the VIP gets no packets. `is_complete` means that all nodes have reported
+ * their packets. */
 static enum silence classify_silence(const struct silent_vip *vip, bool is_complete)
 {
-	/* A VIP that no node announces, or that another host has, is reported as that. */
+	/* Skip a VIP that is not announced or only just, or that a foreign host holds: other
+	 * detectors report those. */
 	if (vip->announced_ms < CONVERGENCE_MS || (vip->has_rival && !vip->is_held && is_complete))
 		return NOT_SILENT;
-	/* One node may learn a moment before another that probes arrive again. */
+	/* Lost probes count unless another node says that those for the same port arrive: nodes
+	 * learn of a recovery at slightly different times. */
 	if (vip->lost && !(vip->arriving && is_same_port(vip->arriving, vip->lost)))
 		return vip->arriving || vip->quiet_ms + QUIET_MS < vip->lost->lost_ms ? PORT_LOST
 										      : VIP_LOST;
@@ -101,8 +110,9 @@ static enum silence classify_silence(const struct silent_vip *vip, bool is_compl
 	if (!is_complete || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= REPORT_MAX_MS ||
 	    vip->announced_ms < QUIET_MS)
 		return NOT_SILENT;
-	/* If probes arrive, it only lacks visitors, unless it was too busy for that. So does a VIP
-	 * that a node holds, and that clients have reached: they may need no router. */
+	/* A quiet VIP only lacks clients if its probes arrive. The same holds if a node holds it by
+	 * ARP and clients have reached it before, since they may need no router. But a sudden stop
+	 * of heavy traffic is reported anyway. */
 	if ((vip->arriving || (vip->is_by_arp && vip->is_held && vip->packets_before)) &&
 	    vip->packets_before < BUSY_PACKETS)
 		return NOT_SILENT;
@@ -212,7 +222,8 @@ static void report_silence(struct hf_problems *problems, enum silence silence,
 		report_quiet(problems, first, names);
 }
 
-/* Returns the node's report on the same service, if it has one on the routers that deliver it. */
+/* Returns the node's state of the same service, if the service's probes reach that node and it
+ * names the router that loses most of them. Otherwise returns NULL. */
 static const Holdfast__ServiceState *find_router_report(const struct hf_node *n,
 							const Holdfast__ServiceState *service)
 {
@@ -225,8 +236,9 @@ static const Holdfast__ServiceState *find_router_report(const struct hf_node *n,
 	return NULL;
 }
 
-/* Whether all nodes that get the service's probes have lost those through a router. If only some
- * have, the router may just send the packets to other nodes. */
+/* Whether one router drops the service: all nodes that get its probes keep missing those sent
+ * through a router. If only some nodes miss them, that router may just send the packets to the
+ * others. */
 static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__ServiceState *service)
 {
 	uint32_t reporters = 0, min_missed = UINT32_MAX;
@@ -262,7 +274,8 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 		}
 }
 
-/* Adds the further services that a problem of lost probes stands for. */
+/* A problem about lost probes names one service. Adds all other services with the same kind of
+ * silence to it. */
 static void add_lost_services(struct hf_problem *problem, enum silence silence, void **tree,
 			      const struct hf_node *n)
 {

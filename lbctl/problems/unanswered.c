@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds connections that get no answer, even if checks pass. Where lbhost reports, nodes have a
- * finding with its cause (lbnode/passive/core/outlier_detection.h).
+ * Finds clients' connections that get no answer, even if health checks pass. If a backend runs the
+ * agent lbhost, the nodes already have a diagnosis, called a finding
+ * (lbnode/passive/core/outlier_detection.h).
  *
  * For other backends, a node sees only the client's packets: a client that repeats its SYN, or
  * falls silent, got no answer. SYN floods look the same, but affect all backends and all nodes
@@ -15,9 +16,10 @@
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
-#define MIN_CONNS	    10 /* fewer connections prove nothing */
-#define MIN_CONNS_IF_PROVED 3  /* enough connections if probes fail, too */
-#define OUTLIER_FACTOR	    4  /* how much worse than the others a backend must be */
+#define MIN_CONNS 10 /* fewer unanswered connections than this prove nothing */
+/* Replaces MIN_CONNS if the nodes' probes of the service fail, too. */
+#define MIN_CONNS_IF_PROVED 3
+#define OUTLIER_FACTOR	    4 /* how much worse than the others a backend must be */
 
 #define PROBES_FAIL  "; the nodes' own connections to its backends fail, too"
 #define MAY_BE_FLOOD " (if nobody uses the pool yet, it may be a SYN flood)"
@@ -30,15 +32,15 @@
 	"Check the path from the backend to clients: its default route, its firewall, " \
 	"stateful firewalls such as its hypervisor's, and routers that filter by source."
 
-/* Whether no backend of the pool answers. During a flood, the pool's real clients still get
- * answers, if it has any clients. */
+/* Whether no backend of the pool answers. One answered connection rules that out, so a SYN flood is
+ * not mistaken for it as long as the pool has real clients. */
 static bool is_mute_pool(const struct hf_pool_sum *pool)
 {
 	return pool->unanswered >= MIN_CONNS && pool->begun >= MIN_CONNS && !pool->answered;
 }
 
-/* Whether checks pass that go through the tunnel to the VIP, like clients' packets. Then only the
- * answers to clients are lost. */
+/* Whether the backend passes health checks that go through the tunnel to the VIP, like clients'
+ * packets. If clients still get no answer, the fault is on the return path. */
 static bool is_checked_like_clients(const Holdfast__BackendState *b)
 {
 	return b->tunnelled && b->verdict_up;
@@ -58,12 +60,15 @@ struct pool_view {
 	const struct hf_pool_sum *sum;
 	const struct hf_backend_sum *backends;
 	uint32_t count;
-	/* `reporting` and `explained` count only serving backends. */
+	/* Backends that get traffic; those of them whose agent lbhost sends reports; and those for
+	 * which the nodes have diagnosed a fault (`finding`). */
 	uint32_t serving, reporting, explained;
-	const Holdfast__BackendState *example; /* a backend that has a finding */
+	/* A backend with a diagnosed fault (`finding`), for the message. */
+	const Holdfast__BackendState *example;
 	bool had_answers;      /* one of its services has answered since the nodes started */
 	bool has_failed_probe; /* a probe of one of its silent services has failed */
-	/* Services that answer no client: those that are known to fail, if there are any. */
+	/* The pool's services that answer no client. If some of them are known to fail (they used
+	 * to answer, or a probe has failed), only those are listed, and `are_failing` is set. */
 	const struct hf_service_sum **silent;
 	uint32_t silent_count;
 	bool are_failing;
@@ -99,7 +104,8 @@ static void report_mute_pool(struct hf_problems *problems, const struct pool_vie
 						  : 0;
 }
 
-/* Reports a pool in which all serving backends have a finding. */
+/* Reports one problem for a pool in which the nodes have diagnosed a fault (`finding`) for every
+ * serving backend. */
 static void report_common_cause(struct hf_problems *problems, const struct pool_view *pool)
 {
 	const Holdfast__BackendState *b = pool->example;
@@ -112,8 +118,9 @@ static void report_common_cause(struct hf_problems *problems, const struct pool_
 		report_mute_pool(problems, pool, severity, BACKEND_REMEDY(b), suffix);
 }
 
-/* Without reports, silence is an outage only where there have been answers, or probes fail. Returns
- * whether the whole pool is silent. */
+/* Reports a pool or service that answers no client, going only by the clients' packets. That is an
+ * outage if it has answered before or probes fail, and otherwise a doubt, since it may be a flood.
+ * Returns whether the whole pool is silent. */
 static bool check_pool_silence(struct hf_problems *problems, const struct pool_view *pool)
 {
 	const Holdfast__BackendState *b = pool->backends[0].first;
@@ -140,7 +147,8 @@ static bool is_stale(const struct hf_backend_sum *b)
 static bool is_mute_backend(const struct hf_backend_sum *b, const struct hf_pool_sum *pool)
 {
 	double unanswered = (double)b->unanswered, weight = b->first->weight;
-	double share = weight / ((double)pool->weight - weight); /* relative to all others */
+	/* The backend's weight divided by that of all other backends. */
+	double share = weight / ((double)pool->weight - weight);
 	double others_unanswered = (double)pool->unanswered - unanswered;
 	double others_answered = (double)(pool->answered - b->answered);
 
@@ -151,8 +159,8 @@ static bool is_mute_backend(const struct hf_backend_sum *b, const struct hf_pool
 		(double)b->answered * OUTLIER_FACTOR < others_answered * share);
 }
 
-/* Reports a backend that does not answer clients, which is an outage until it is down. `node` is
- * NULL if this is so on all nodes. */
+/* Reports a backend that does not answer clients. That is an outage until the backend is marked
+ * down, and so gets no more clients. `node` is the only node that sees it, or NULL. */
 static void report_mute_backend(struct hf_problems *problems, const struct hf_node *node,
 				const Holdfast__BackendState *b)
 {
@@ -170,9 +178,10 @@ static void report_mute_backend(struct hf_problems *problems, const struct hf_no
 	hf_problem_add_pool(problem, b->pool);
 }
 
-/* Returns the node if only connections through a single one get no answer. Nodes count at different
- * times, so the one that detects a fault first must have had no answer for all of its 10 s, and the
- * others nearly all of theirs. */
+/* Returns the node if the backend fails to answer only the connections through that one node;
+ * otherwise NULL. Nodes count over different 10 s windows, so one may just be the first to see a
+ * general fault. To rule that out, the node must have had no answer at all, and the other nodes at
+ * least 90 %. */
 static const struct hf_node *find_cut_off_node(const struct hf_backend_sum *b)
 {
 	const struct hf_node *n = b->mute_nodes ? b->mute_example : b->unanswered_example;
@@ -201,8 +210,10 @@ static void report_broken_path(struct hf_problems *problems, const struct hf_nod
 /* Connections through one node, to all backends. */
 struct node_totals {
 	uint64_t begun, answered, unanswered;
-	bool returns;  /* a backend returns its probes, so its tunnels work */
-	bool dissents; /* its checks disagree with the verdict, which is already reported */
+	bool returns; /* some backend sends this node's probes back, so the node's tunnels work */
+	/* The node's health checks disagree with the cluster's verdict, which is already
+	 * reported. */
+	bool dissents;
 };
 
 static struct node_totals sum_node(const struct hf_node *n)
