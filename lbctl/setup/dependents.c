@@ -8,8 +8,9 @@
 #include "lbctl/import/vips.h"
 #include "lib/base/format.h"
 
-/* The kernel's own routes come from a VIP's prefix length, which import/vips.c checks. Real servers
- * for direct routing often have one to the loopback device, which never moves. */
+/* Reports a route or rule that mentions a VIP. Two kinds are ignored: the kernel's own subnet
+ * routes, which import/vips.c checks, and routes to `lo` for direct routing, which need not move
+ * with the VIP. */
 void hf_dependents_route(struct hf_import *import, const char *line)
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, line);
@@ -22,7 +23,7 @@ void hf_dependents_route(struct hf_import *import, const char *line)
 			line);
 }
 
-/* Returns a VIP in the subnet that the rule takes as its source, or NULL. */
+/* Returns a VIP that lies in the source prefix which this NAT rule matches, or NULL. */
 static const struct hf_listed_vip *find_vip_among_sources(const struct hf_import *import,
 							  const char *rule)
 {
@@ -97,7 +98,8 @@ static void check_client(struct hf_import *import, const char *program, const ch
 			program, peer);
 }
 
-/* Connections in TIME-WAIT count, since they reveal programs that connect only briefly. */
+/* Reports a socket that depends on keepalived's VIPs. Connections in TIME-WAIT count, too, since
+ * they reveal programs that connect only briefly. */
 void hf_dependents_socket(struct hf_import *import, const char *line)
 {
 	char state[16], own[80], peer[80], program[32] = "a program";
@@ -111,7 +113,8 @@ void hf_dependents_socket(struct hf_import *import, const char *line)
 		check_listener(import, program, own);
 }
 
-/* Container engines and libvirt turn forwarding on for their own networks. */
+/* Whether the interface belongs to containers or virtual machines. Their engines turn IP forwarding
+ * on, which does not make this host a router. */
 static bool is_for_guests(const char *interface)
 {
 	static const char *const patterns[] = {
@@ -130,8 +133,9 @@ static bool is_for_guests(const char *interface)
 	return false;
 }
 
-/* Many guides turn forwarding on without need, above all for directors. So a second sign is needed:
- * another network, or forwarded packets that no guests explain. */
+/* Whether other hosts may route through this VIP. IP forwarding alone proves little, since many
+ * guides turn it on needlessly. So a second sign is needed: another network, or forwarded packets
+ * on a host without containers or VMs. */
 static bool may_be_gateway(const struct hf_import *import, const struct hf_listed_vip *vip,
 			   bool has_forwarded)
 {

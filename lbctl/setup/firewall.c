@@ -37,7 +37,8 @@ static uint16_t find_gossip_port(const struct hf_config *config)
 	return config ? config->cluster.port : HF_CONFIG_GOSSIP_PORT;
 }
 
-/* Only a timeout or an ICMP error shows that a firewall closes the port. */
+/* Whether a firewall blocks the TCP port: connecting times out, or fails by an ICMP error. A
+ * refused connection counts as open, since nothing may listen yet. */
 static bool is_closed(const struct hf_address *host, uint16_t port)
 {
 	struct sockaddr_storage to;
@@ -92,7 +93,8 @@ static void add_rule(struct rules *all, struct rule new)
 		all->list[all->count++] = new;
 }
 
-/* A service on all ports gets no rule, since that would switch the firewall off. */
+/* Lists the ports that a node's firewall must open. A service on all ports gets no rule, since that
+ * would switch the firewall off. */
 static void list_rules(struct rules *all, const struct hf_config *config)
 {
 	const uint16_t gossip = find_gossip_port(config);
@@ -117,7 +119,8 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 	}
 }
 
-/* Writes this host's subnet that has the node, or "any". */
+/* Returns the subnet of this host that contains `node`, written to `text`, or "any" if there is
+ * none. */
 static const char *name_subnet(const struct hf_address *node, char text[HF_ADDRESS_TEXT])
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *all = NULL;

@@ -3,10 +3,11 @@
 
 #include <string.h>
 
-/* Each key encrypts one message. */
+/* A nonce of zeros is safe, since each key encrypts only one message. */
 static const uint8_t nonce[crypto_secretbox_NONCEBYTES];
 
-/* `use` has 16 characters. */
+/* BLAKE2b with the token as its key. `use` is the personalisation string, and must have 16
+ * characters. */
 static void hash_with_token(const struct hf_join_token *token, const char *use, const void *in,
 			    size_t length, uint8_t out[32])
 {

@@ -41,18 +41,19 @@ struct hf_join_request {
 	uint8_t proof[32];  /* authenticates all fields before it */
 };
 
-/* Fills in the proof. */
+/* Sets request->proof, a MAC of the request with the invitation's token as its key. */
 void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *request);
 
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request);
 
-/* Writes length + HF_JOIN_OVERHEAD bytes to `reply`. Returns false if the request's key is not safe
- * to use. */
+/* Encrypts `text` for the sender of `request`, and writes length + HF_JOIN_OVERHEAD bytes to
+ * `reply`. Returns false if the request's public key is not safe to use. */
 bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const struct hf_join_request *request, const char *text, size_t length,
 		  uint8_t *reply);
 
-/* Writes length - HF_JOIN_OVERHEAD bytes to `text`. Returns false if the reply is not authentic. */
+/* Decrypts a reply of hf_join_seal(), and writes length - HF_JOIN_OVERHEAD bytes to `text`. Returns
+ * false if the reply is not authentic. */
 bool hf_join_open(const struct hf_join_token *token, const struct hf_join_key_pair *own,
 		  const uint8_t *reply, size_t length, char *text);
 

@@ -18,7 +18,8 @@ struct node_nics {
 	uint32_t count;
 };
 
-/* Many routes lead to the same NIC, which gets one warning. */
+/* Adds the interface, or the NIC below it if it is a VLAN, to the set in `context`. Duplicates are
+ * skipped, so that each NIC gets one warning. */
 static void remember_nic(void *context, const char *interface)
 {
 	struct node_nics *nics = context;
@@ -33,7 +34,8 @@ static void remember_nic(void *context, const char *interface)
 		memcpy(nics->name[nics->count++], below, IF_NAMESIZE);
 }
 
-/* A node uses the interfaces that lead to its routers, its VIPs and its backends. */
+/* Collects the NICs that lbnode would choose if none is configured: those of the routes to the
+ * default gateways, the VIPs and the backends. */
 static void collect_routed_nics(const struct hf_config *c, struct node_nics *nics)
 {
 	for (uint32_t family = 4; family <= 6; family += 2) {

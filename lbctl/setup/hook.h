@@ -4,13 +4,14 @@
 #ifndef HF_LBCTL_HOOK_H
 #define HF_LBCTL_HOOK_H
 
-/* Warns if a link will go down when a node starts with this configuration. */
+/* Warns if a node that starts with this configuration will take a link down, because attaching XDP
+ * resets its NIC. */
 void hf_hook_warn(const char *config);
 
 /* Removes the `xdp_mode` that `lbctl init` of an older release has added. */
 void hf_hook_remove_xdp_mode(char *config);
 
-/* Prints which hook the running node uses, and why. */
+/* Prints for each interface of the running node whether it forwards by XDP or from tc, and why. */
 void hf_hook_show(const char *instance);
 
 #endif

@@ -81,7 +81,8 @@ bool hf_host_can_become_node(const char *config)
 	return is_free && is_root();
 }
 
-/* Leaves a file that exists as it is. Returns 1 if it has made one, 0, or -1. */
+/* Creates the file unless it exists. Returns 1 if it was created, 0 if it existed, or -1 after an
+ * error. */
 static int create_file(const char *path, const char *text, mode_t mode, gid_t group)
 {
 	int err;
@@ -154,7 +155,8 @@ static bool start_node(void)
 	return !status;
 }
 
-/* Returns the same as create_file(). Without `keys` it makes new ones. */
+/* Creates the cluster's key file from `keys`, or with new keys if that is NULL. Returns 1 if it was
+ * created, 0 if it existed, or -1 after an error. */
 static int create_keys(const char *keys)
 {
 	const struct group *group = getgrnam(HF_GROUP_KEY);
@@ -180,7 +182,7 @@ bool hf_file_is_private(const char *path)
 	return stat(path, &status) == 0 && S_ISREG(status.st_mode) && !(status.st_mode & S_IROTH);
 }
 
-/* The daemons read a private configuration through their group. */
+/* Creates the configuration file. If `is_private`, only root and the daemons' group may read it. */
 static int create_config(const char *text, bool is_private)
 {
 	const struct group *group = is_private ? getgrnam(HF_GROUP_READERS) : NULL;

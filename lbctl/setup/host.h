@@ -14,25 +14,28 @@
 /* Writes the first lines of a new node's file, with the section `cluster`. */
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 
-/* Whether this is root, and the host has no configuration, or else just this one. */
+/* Whether this host may be set up as a node: the user is root, and there is either no configuration
+ * file or one that equals `config`. Logs the reason if not. */
 bool hf_host_can_become_node(const char *config);
 
 /* This word follows the configuration in the reply to `lbctl join`, if the configuration's file is
  * private. */
 #define HF_JOIN_PRIVATE "private"
 
-/* This word comes next in that reply, if the new node is to replace keepalived, too. */
+/* In the reply to `lbctl join`, this word tells the new node that it is to replace its keepalived,
+ * too. */
 #define HF_JOIN_REPLACE "replace"
-/* Follows HF_NODE_SECTION while keepalived still runs. Native XDP may take the link down, and VRRP
- * would fail over. */
+/* A line for the section `node` while keepalived still runs. Attaching native XDP may take the link
+ * down, which would make VRRP fail over. */
 #define HF_NODE_BESIDE_KEEPALIVED "    xdp_mode: tc\n"
 
 /* Whether other users can't read the file. A configuration may have secrets, so its copies get the
  * same protection. */
 bool hf_file_is_private(const char *path);
 
-/* Writes the files that are missing, and starts the units. Without `keys` it makes new ones. If
- * that fails, nothing remains. */
+/* Makes this host a node: writes the key file and the configuration unless they exist, and starts
+ * the systemd units. If `keys` is NULL, it generates new ones. Returns false on failure, after
+ * removing the files that it wrote. */
 bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
 		    const char *keys);
 
@@ -42,13 +45,13 @@ bool hf_host_undo(void);
 /* Runs a command, and logs if it fails. */
 bool hf_host_run(const char *command);
 
-/* Writes a first node's file from a configuration, whose key is replaced (init.c). `node` is its
- * section of that name, unless it has one. */
+/* Writes the configuration of a cluster's first node: `config`, with the section `cluster`
+ * generated anew. `node` is the text of the section `node`, used if `config` has none. */
 void hf_host_write_first(FILE *out, const struct hf_config *config,
 			 const struct hf_config_cluster *cluster, const char *node);
 
-/* Ends the process that waits for a node to join, if there is one. Returns the locked file in which
- * the next such process stores its process ID, or -1. */
+/* Kills the background process of `lbctl invite`, if there is one. Returns the locked file in which
+ * the next such process records its PID, or -1. */
 int hf_invitation_cancel(void);
 
 #endif

@@ -15,7 +15,8 @@
 #include "lib/config/sections.h"
 #include "lib/kernel/subnet.h"
 
-/* The most that the smallest table holds. Most TCP connections need no place in it. */
+/* The largest number of flows that still gets the smallest flow table. That is enough, since most
+ * TCP connections need no entry. */
 #define SMALL_FLOW_TABLE "tables:\n    flows: 340000\n"
 
 #define ANNOUNCE \
@@ -64,7 +65,8 @@ static void write_port_pool(FILE *out, uint16_t port, const struct endpoint *bac
 	}
 }
 
-/* VIPs outside this host's subnets are on the segment of the first backend. */
+/* Writes `vip_ranges` for the VIPs that are in no subnet of this host. They are assumed to be on
+ * the interface that leads to the first backend. */
 static void write_outside_vips(FILE *out, const struct endpoint *vips, uint32_t count,
 			       const struct hf_address *backend)
 {
@@ -86,7 +88,8 @@ static void write_outside_vips(FILE *out, const struct endpoint *vips, uint32_t 
 	}
 }
 
-/* Each port has a pool, so that its backends are checked at that port. */
+/* Writes a configuration from --vip and --backend. Each port of a VIP gets a pool of its own, so
+ * that the backends are checked at that port. */
 static bool write_from_options(FILE *out, const struct hf_context *c,
 			       struct hf_config_cluster *cluster)
 {
@@ -98,7 +101,8 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 
 	if (!read_endpoints(&c->vips, true, vips) || !read_endpoints(&c->backends, false, backends))
 		return false;
-	/* The seed makes syncd use this segment, even if the default route leads elsewhere. */
+	/* Make this host's address in the VIP's subnet the seed. syncd then gossips on that
+	 * segment, even if the default route leads elsewhere. */
 	if (hf_prefix_parse(vips[0].text, &first) == 0 &&
 	    hf_subnet_find(&first, interface, &own) == 0)
 		hf_address_format(&own, cluster->seeds[cluster->seed_count++].host);
@@ -140,7 +144,8 @@ static bool write_from_file(FILE *out, const char *path)
 	return true;
 }
 
-/* If init has run before, the VIPs are in use by this cluster. */
+/* Whether no other host uses the configuration's VIPs. The test is skipped if `lbctl init` has run
+ * here before, since this cluster then has them itself. */
 static bool may_use_vips(const char *text)
 {
 	const struct hf_config *config =

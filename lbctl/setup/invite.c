@@ -26,9 +26,11 @@
 #include "lib/net/sockaddr.h"
 
 #define REQUEST_TIMEOUT_S 10
-#define SURVEY_S	  300 /* time for the other server to inspect its host */
+/* How long to wait for a joining server's objections to replacing its keepalived. */
+#define SURVEY_S 300
 
-/* This node comes first: the route to the first seed determines the new node's address. */
+/* Writes the start of the new node's configuration, with the present nodes as seeds. This node is
+ * listed first, since the route to the first seed determines the new node's address. */
 static void write_seeded_head(FILE *out, const struct hf_cluster *all,
 			      struct hf_config_cluster cluster)
 {
@@ -49,7 +51,8 @@ static bool is_name_in_use(const struct hf_cluster *all, const char *name)
 	return n && hf_node_can_query(n);
 }
 
-/* Cloned machines have the same host name, but nodes must not. The name of a dead node is free. */
+/* Gives the new node a numbered name if a living node already has its host name, as happens with
+ * cloned machines. */
 static void write_name(FILE *out, const struct hf_cluster *all, const char *host_name)
 {
 	char name[HF_CONFIG_NAME_MAX + 1];
@@ -120,8 +123,8 @@ static char *build_reply(const char *instance, const char *host_name,
 	return files;
 }
 
-/* A connection is accepted only when its request has arrived, so nobody can keep us waiting.
- */
+/* Opens the socket for `lbctl join`. With TCP_DEFER_ACCEPT a connection is accepted only once its
+ * request has arrived, so an idle client can't block the process. */
 static int open_listener(const struct hf_address *own)
 {
 	struct sockaddr_storage address;
@@ -129,7 +132,7 @@ static int open_listener(const struct hf_address *own)
 	const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0),
 		  wait = REQUEST_TIMEOUT_S;
 
-	/* The previous invitation's socket may not be closed yet. */
+	/* SO_REUSEPORT, because the socket of the previous invitation may still be open. */
 	setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &wait, sizeof(wait));
 	setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &wait, sizeof(wait));
 	if (bind(fd, (struct sockaddr *)&address, length) == 0 && listen(fd, SOMAXCONN) == 0)
@@ -238,7 +241,9 @@ int hf_command_invite(const struct hf_context *c)
 		hf_error("can't wait for a node to join: %s", strerror(errno));
 		return HF_EXIT_FAILED;
 	}
-	close(listener); /* `lbctl replace` goes on, and may have to cancel this invitation */
+	/* Only the child keeps these open: `lbctl replace` runs on, and may cancel the
+	 * invitation. */
+	close(listener);
 	close(lock);
 	printf("To add one node, run this on it within %s; `lbctl invite` makes a new token:\n"
 	       "    lbctl join %s %s\n",

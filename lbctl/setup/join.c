@@ -23,7 +23,7 @@
 #define TOTAL_MS  60000
 #define NEW_TOKEN "`lbctl invite` on that node makes a new one"
 
-/* Each ends with a 0 byte (handshake.h). */
+/* The parts of the inviting node's reply, in order. Each ends with a 0 byte (handshake.h). */
 enum reply_part { KEYS, CONFIG, ACCESS, PURPOSE, CLOSED_PORTS, OFFER, PARTS };
 
 static void explain_unreached(const char *host, const struct hf_address *address, int err)
@@ -71,13 +71,15 @@ static int connect_to_inviter(const char *host, struct hf_address *address)
 	return fd;
 }
 
-/* Returns the key file, followed by the configuration; or NULL, after an error. Sets the
- * public key of `inviter`. */
+/* Sends the join request, and returns the decrypted reply: the key file, the configuration and the
+ * other parts of enum reply_part. Returns NULL after an error. Stores the inviting node's public
+ * key in `inviter`. */
 static char *fetch_files(int fd, const char *host, const struct hf_join_token *token,
 			 struct hf_join_request *inviter)
 {
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
-	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1); /* missing parts are empty */
+	/* Extra zeros, so that parts which an older release omits read as "". */
+	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1);
 	const int64_t deadline = hf_now().ms + TOTAL_MS;
 	struct hf_join_request request = { .host_name = "" };
 	struct hf_join_key_pair pair;

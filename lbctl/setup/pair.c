@@ -8,7 +8,7 @@
 #include "lbctl/message.h"
 #include "lib/base/format.h"
 
-/* What decides which server is the master. */
+/* One server's settings that decide the VRRP election. */
 struct candidate {
 	int priority, weight, is_nopreempt, is_master;
 };
@@ -69,7 +69,9 @@ static struct candidate read_candidate(const json_t *summary)
 	};
 }
 
-/* Holdfast prefers the server that has the VIP now, and takes `nopreempt` from the first file. */
+/* Returns how Holdfast would choose the active server differently from VRRP, or NULL if it would
+ * not. Holdfast prefers the server that has the VIP now, and takes `nopreempt` from the first
+ * server's file. */
 static const char *find_election_difference(struct candidate first, struct candidate second,
 					    bool second_holds)
 {

@@ -12,10 +12,12 @@
 
 #include "lbctl/import/diagnostics.h"
 
-/* Returns a new object. */
+/* Returns a new JSON object with the settings of this server's keepalived.conf that are compared
+ * with the other server's. */
 json_t *hf_pair_summarise(const struct hf_import *import);
 
-/* Adds a diagnostic to the second server's import, of `file`, for each difference that matters. */
+/* Compares this server's keepalived.conf (`file`, parsed into `import`) with the other server's
+ * summary, `first`. Adds a diagnostic for each difference that matters. */
 void hf_pair_compare(struct hf_import *import, const char *file, json_t *first);
 
 #endif

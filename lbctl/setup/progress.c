@@ -40,7 +40,8 @@ static bool should_serve(const struct hf_cluster *cluster, const Holdfast__Backe
 	       !hf_backend_is(b, HF_USABLE_DISABLED);
 }
 
-/* Any other failure shows that the check has reached the service's port. */
+/* Whether the backend's health checks fail as they would behind a firewall: by a timeout or an ICMP
+ * rejection. Any other failure shows that they reach the service's port. */
 static bool is_check_blocked(const Holdfast__BackendState *b)
 {
 	return b->failed_checks && b->tunnelled &&
@@ -49,7 +50,8 @@ static bool is_check_blocked(const Holdfast__BackendState *b)
 		strstr(b->check_cause, "its firewall rejects"));
 }
 
-/* Only for TCP do nodes probe an lbhost, and fetch its lists. */
+/* Whether the backend's pool has a TCP service. Only then do nodes probe its lbhost, and fetch the
+ * list of its connections. */
 static bool has_tcp(const struct hf_node *n, const Holdfast__BackendState *b)
 {
 	HF_EACH (s, n->services, services)

@@ -8,17 +8,17 @@
 /* Whether a node holds this VIP by ARP. The cluster must have HF_PART_FACTS. */
 bool hf_vip_is_held(const struct hf_cluster *cluster, const char *vip);
 
-/* Returns what keeps the cluster from working, or NULL. The caller frees it. A service that is
- * stopped does not count, and neither does a backend that is not a living node. *is_blocked: the
+/* Returns a text that says what keeps a new cluster from working, which the caller frees; or NULL.
+ * Stopped services and backends that are not living nodes are ignored. Sets *is_blocked if the
  * cause may be a firewall. */
 char *hf_progress_find_obstacle(const struct hf_cluster *cluster, bool *is_blocked);
 
-/* Whether each backend that is a living node has been checked, lists its connections, and is up if
- * its checks pass. */
+/* Whether the health checks have settled for each backend that is also a living node: its state
+ * agrees with its latest check and, for TCP, its lbhost lists its connections. */
 bool hf_progress_has_verdicts(const struct hf_cluster *cluster);
 
-/* Whether the problem is a fault of living nodes or their own backends. Other backends may be
- * servers that have not joined yet. */
+/* Whether the problem is a fault of a living node, or of a backend on one. Faults of other backends
+ * are ignored, since those may be servers that have yet to join. */
 bool hf_progress_concerns_nodes(const struct hf_cluster *cluster, const struct hf_problem *problem);
 
 #endif

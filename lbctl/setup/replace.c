@@ -44,7 +44,8 @@ static bool may_replace(const struct hf_context *c, const struct hf_import *impo
 	return !import->count_of[HF_IMPORT_LOST] || c->force;
 }
 
-/* Prints the report. Returns the configuration, which the caller frees, or NULL after an error. */
+/* Prints the import's diagnostics, and converts keepalived's file to holdfast.yaml. Returns that
+ * text, which the caller frees, or NULL after an error. */
 static char *translate(const struct hf_context *c, struct hf_survey *survey)
 {
 	char *text = NULL;
@@ -83,7 +84,8 @@ static char *write_losses(struct hf_import *import)
 	return text;
 }
 
-/* An older release makes no offer, so it can't pass --force on, and is not refused. */
+/* If the first server runs an older release, `offer` is empty, and can't say whether --force was
+ * given. Losses are then only printed, and don't stop the takeover. */
 char *hf_replace_find_objections(const struct hf_address *first, const char *offer)
 {
 	const struct hf_option_values others = { .list = { HF_ADDRESS_STR(first) }, .count = 1 };
@@ -102,8 +104,8 @@ char *hf_replace_find_objections(const struct hf_address *first, const char *off
 	return NULL;
 }
 
-/* The seed makes syncd use the first backend's segment, even if the default route leads elsewhere.
- */
+/* Returns the first node's configuration. Its seed is this host's address in the first backend's
+ * subnet, so that syncd gossips there even if the default route leads elsewhere. */
 static char *write_first_file(const struct hf_config *imported)
 {
 	const struct hf_prefix backend = hf_prefix_of_host(&imported->pools[0].backends[0].address);

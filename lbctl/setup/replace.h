@@ -5,8 +5,9 @@
 
 #include "lib/net/address.h"
 
-/* Surveys this host, compares it with the first server's offer (handshake.h), and prints what is
- * lost. Returns NULL if the takeover may go on, or else that report, which the caller frees. */
+/* Runs on the second server of a keepalived pair. Inspects this host, compares its keepalived.conf
+ * with the first server's summary in `offer` (handshake.h), and prints the settings that would be
+ * lost. Returns NULL if keepalived may be replaced, or else that report, which the caller frees. */
 char *hf_replace_find_objections(const struct hf_address *first, const char *offer);
 
 #endif

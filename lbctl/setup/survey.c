@@ -19,7 +19,7 @@
 static const struct listing {
 	const char *command;
 	void (*check)(struct hf_import *import, const char *line);
-	bool is_optional; /* a host on which it fails has no such rules */
+	bool is_optional; /* a failure of the command means that the host has no such rules */
 } listings[] = {
 	{ "ip -o route show table all", hf_dependents_route, false },
 	{ "ip -4 rule", hf_dependents_route, true },
@@ -47,7 +47,8 @@ static void read_listing(struct hf_survey *survey, const struct listing *listing
 			listing->command);
 }
 
-/* In /proc/net/snmp, ForwDatagrams is the sixth number. */
+/* Whether the kernel has forwarded any packet of this family. For IPv4 that is ForwDatagrams, the
+ * sixth number of "Ip:" in /proc/net/snmp. */
 static bool has_forwarded(uint32_t family)
 {
 	HF_AUTO_FCLOSE FILE *file = fopen(family == 4 ? "/proc/net/snmp" : "/proc/net/snmp6", "re");

@@ -13,7 +13,9 @@ struct hf_survey {
 	uint32_t services;
 };
 
-/* Returns false after an error. In any case the caller frees survey->import. */
+/* Imports the running keepalived's configuration into survey->import, with diagnostics about what
+ * else depends on its VIPs. Returns false after an error. In any case the caller frees
+ * survey->import. */
 bool hf_survey_run(struct hf_survey *survey, const struct hf_option_values *other_servers);
 
 #endif

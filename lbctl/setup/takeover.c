@@ -22,11 +22,12 @@
 #include "lib/system/shadow_mode.h"
 
 #define STEP_TIMEOUT_S 60
-#define STABLE_MS      3000 /* how long the result must hold, since keepalived's end may harm it */
-#define PROBES	       4
-#define POLL_MS	       100
-#define EXPLAIN_MS     10000 /* after which a step says what it is waiting for */
-#define HANDSHAKE_MS   200   /* wait for TCP handshakes that are under way */
+/* How long nodes must hold the VIPs after keepalived stops, since its exit may remove them. */
+#define STABLE_MS    3000
+#define PROBES	     4
+#define POLL_MS	     100
+#define EXPLAIN_MS   10000 /* a step that takes longer than this prints what it is waiting for */
+#define HANDSHAKE_MS 200   /* wait for TCP handshakes that are under way */
 
 #define IPVS_CONNECTIONS "/proc/net/ip_vs_conn"
 #define NFT_TABLE	 "inet holdfast-replace"
@@ -51,7 +52,8 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 			"`lbctl init`");
 		return false;
 	}
-	mkdir(HF_RUN_DIRECTORY, 0755); /* no unit has made it yet */
+	/* Normally systemd creates it, but no unit has started yet. */
+	mkdir(HF_RUN_DIRECTORY, 0755);
 	unlink(HF_OBJECTIONS_FILE);
 	err = hf_replace_file(marker, &(struct hf_new_file){ offer, strlen(offer), .mode = 0600,
 							     .is_generated = true });
@@ -69,7 +71,8 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 	return false;
 }
 
-/* Returns false if the other server has sent none. */
+/* Prints the other server's reasons for refusing to replace its keepalived. Returns false if it has
+ * sent none. */
 static bool show_objections(void)
 {
 	HF_SCOPED char *report = hf_read_file(HF_OBJECTIONS_FILE, NULL);
@@ -87,13 +90,15 @@ static bool show_objections(void)
 	return true;
 }
 
-/* Waits until nothing has been missing for `stable_ms`. */
+/* Polls the cluster until find_missing() has returned NULL for `stable_ms`. Returns false if
+ * something is still missing after `seconds`, if the other server gives up, or on a signal. */
 static bool await_step(const struct hf_context *c, char *(*find_missing)(const struct hf_cluster *),
 		       uint32_t seconds, int64_t stable_ms)
 {
 	const int64_t deadline = hf_now().ms + seconds * 1000LL;
 	int64_t last_missing_at = hf_now().ms;
-	/* The first step waits for the operator, and has said so. */
+	/* Print no "waiting" message in the first step: it waits for the operator to run `lbctl
+	 * join`, and has already said so. */
 	int64_t explain_at =
 		find_missing == hf_takeover_lacks_node ? HF_NEVER : last_missing_at + EXPLAIN_MS;
 
@@ -121,7 +126,8 @@ static bool await_step(const struct hf_context *c, char *(*find_missing)(const s
 	return false;
 }
 
-/* A service on all ports is tried at the port that firewalls must open between nodes anyway. */
+/* Whether a backend answers a probe to this TCP service; other protocols pass. A service on all
+ * ports is probed at the gossip port, which firewalls must allow between nodes anyway. */
 static bool does_answer(const struct hf_context *c, const struct hf_cluster *cluster,
 			const Holdfast__ServiceState *s)
 {
@@ -141,7 +147,8 @@ static bool does_answer(const struct hf_context *c, const struct hf_cluster *clu
 	return false;
 }
 
-/* Each server probes for itself, since a node has only one run of probes at a time. */
+/* Whether all services answer probes from this node. The other server tests its own node, since a
+ * node runs only one set of probes at a time. */
 static bool do_vips_answer(const struct hf_context *c)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather_for_change(c->instance, HF_TAKEOVER_PARTS, HF_HERE);
@@ -174,8 +181,9 @@ static void write_syn_rule(FILE *nft, const char *vip)
 		is_ipv6 ? "ip6" : "ip", vip, is_ipv6 ? "ip6 hoplimit" : "ip ttl", HF_CHECK_TTL);
 }
 
-/* Drops SYNs, which clients repeat after a second, so that the list of IPVS is complete. The nodes'
- * checks pass. */
+/* Drops SYNs to the VIPs, so that no connection opens after IPVS's connection table has been
+ * copied. Clients retransmit them after a second. The nodes' health checks, recognised by their
+ * TTL, still pass. */
 static void delay_new_connections(const struct hf_context *c)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_SERVICES, HF_HERE);
@@ -194,7 +202,8 @@ static void delay_new_connections(const struct hf_context *c)
 	usleep(HANDSHAKE_MS * 1000);
 }
 
-/* Connections that can't be learnt are reported, and are no reason to go back. */
+/* Copies IPVS's connections into the nodes. Those that can't be copied are reported, but don't
+ * abort the takeover. */
 static void learn_from_ipvs(const struct hf_context *c)
 {
 	struct hf_context learning = *c;
@@ -205,8 +214,8 @@ static void learn_from_ipvs(const struct hf_context *c)
 	hf_command_learn(&learning);
 }
 
-/* New connections wait until IPVS has gone, since it would balance again what the nodes send to
- * this host's own backend. */
+/* Makes the node forward, and stops keepalived. SYNs are dropped until IPVS has gone, since IPVS
+ * would balance the connections that nodes send to this host's own backend a second time. */
 static bool switch_over(const struct hf_context *c)
 {
 	const bool has_ipvs = has_ipvs_connections();
@@ -222,7 +231,8 @@ static bool switch_over(const struct hf_context *c)
 	return is_done;
 }
 
-/* A node that has forwarded may have taken an address from keepalived, or removes one now. */
+/* If the node has already forwarded, keepalived is restarted: the node may have taken a VIP from
+ * it, or may remove one when it stops. */
 bool hf_takeover_abort(const struct hf_context *c)
 {
 	const bool has_forwarded = access(HF_SHADOW_MODE_FILE(c->instance), F_OK) != 0;

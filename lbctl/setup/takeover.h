@@ -18,20 +18,24 @@
 #include "lbctl/command.h"
 #include "lib/system/shadow_mode.h"
 
-/* The invitation's process leaves the second server's objections here, which end the takeover. */
+/* The background process of `lbctl invite` writes this file if the second server refuses to replace
+ * its keepalived. `lbctl replace` then prints the reasons in it, and gives up. */
 #define HF_OBJECTIONS_FILE HF_RUN_DIRECTORY "/replace.objections"
 
 #define HF_FORCE_ADVICE "if you can do without them, run `lbctl replace` again with --force"
 
-/* Like hf_host_set_up(), but the node starts in shadow mode. The marker file of that mode
- * (lib/system/shadow_mode.h) holds the offer for invitations (handshake.h). */
+/* Like hf_host_set_up(), but the node starts in shadow mode (lib/system/shadow_mode.h), in which
+ * keepalived keeps the traffic. `offer`, the summary of keepalived.conf for the second server, is
+ * stored in that mode's marker file. */
 bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
 			 const char *keys, const char *offer);
 
-/* Runs the remaining steps, after waiting up to `seconds` for the other server to join. */
+/* Moves the VIPs from keepalived to the nodes, and disables keepalived. First waits up to `seconds`
+ * for the other server to join. Returns false if a step fails. */
 bool hf_takeover_finish(const struct hf_context *context, uint32_t seconds);
 
-/* Undoes hf_takeover_prepare(). Returns false. */
+/* Undoes hf_takeover_prepare(), and puts keepalived back in charge. Always returns false, for the
+ * caller to pass on. */
 bool hf_takeover_abort(const struct hf_context *context);
 
 #endif

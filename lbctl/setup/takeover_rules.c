@@ -30,7 +30,8 @@ bool hf_takeover_is_abandoned(const struct hf_cluster *cluster)
 	return false;
 }
 
-/* A backend counts as up before its first check. */
+/* Whether a node has really seen the backend pass its health check, or it has no check. Its state
+ * can't show this, since a backend counts as up before its first check. */
 static bool has_passed(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
 	HF_EACH_NODE (n, cluster) {
@@ -47,14 +48,15 @@ static bool is_proven(const struct hf_cluster *cluster, const Holdfast__BackendS
 	return b->weight && !hf_backend_is(b, HF_USABLE_DOWN) && has_passed(cluster, b);
 }
 
-/* A node starts its lbhost only after it is ready. */
+/* Whether the backend needs an lbhost that has not yet answered through the tunnel. This can take a
+ * while, since a node starts its own lbhost only after it is ready. */
 static bool lacks_tunnel(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
 	return !b->returns && (b->one_active || hf_cluster_node_by_address(cluster, b->address));
 }
 
-/* Any backend of a pool will do. But if only one is active, that must be the first, which has
- * keepalived's connections. */
+/* Whether the pool that begins at index `first` has a backend that passes its checks. In an
+ * active/standby pool that must be the first backend, which has keepalived's connections. */
 static bool is_pool_ready(const struct hf_cluster *cluster, const Holdfast__Backends *list,
 			  size_t first)
 {

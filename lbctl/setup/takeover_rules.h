@@ -19,8 +19,8 @@ char *hf_takeover_lacks_holder(const struct hf_cluster *cluster);
 /* Whether the other server has gone back to keepalived. */
 bool hf_takeover_is_abandoned(const struct hf_cluster *cluster);
 
-/* Whether a backend that serves has answered the node's probe in this report (views/probe.h). For
- * a service on all ports, a refusal will do. */
+/* Whether this probe report (views/probe.h) shows that a backend in service has answered `node`.
+ * With `may_refuse`, meant for a service on all ports, a refused connection counts, too. */
 bool hf_takeover_is_answered(const json_t *report, const struct hf_node *node, bool may_refuse);
 
 #endif

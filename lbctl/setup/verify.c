@@ -15,9 +15,11 @@
 #include "lib/base/time.h"
 
 #define CONTACT_TIMEOUT_MS 20000
-#define TIMEOUT_MS	   30000 /* for obstacles, beyond the longest interval of a check */
-#define SETTLE_MS	   10000 /* for other faults, after the last obstacle */
-#define POLL_MS		   200
+/* Wait for the cluster to work, on top of the slowest health check. */
+#define TIMEOUT_MS 30000
+/* Once the cluster works, wait this long for lesser faults to clear. */
+#define SETTLE_MS 10000
+#define POLL_MS	  200
 
 static const struct hf_config *load_config(void)
 {
@@ -99,7 +101,7 @@ bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
 	return !closed && contact == UDP_AND_TCP;
 }
 
-/* Returns whether the nodes have faults. */
+/* Returns whether living nodes or their own backends have faults, and prints these if `warns`. */
 static bool find_faults(const struct hf_cluster *cluster, bool warns)
 {
 	struct hf_problems problems;
@@ -129,7 +131,8 @@ static int64_t find_timeout_ms(const struct hf_config *config)
 	return TIMEOUT_MS + (int64_t)longest;
 }
 
-/* Returns the cluster's last answers, which the caller frees. */
+/* Polls the cluster until it works or time runs out. Returns its last state, which the caller
+ * frees. */
 static struct hf_cluster *await_service(const char *instance, const struct hf_config *config)
 {
 	const int64_t deadline = hf_now().ms + find_timeout_ms(config);
@@ -150,7 +153,8 @@ static struct hf_cluster *await_service(const char *instance, const struct hf_co
 	}
 }
 
-/* The only node has nobody who could try its ports. */
+/* Warns if a firewall is active on a cluster's only node, where no other node can test whether the
+ * ports are open. */
 static void warn_of_firewall(const struct hf_cluster *cluster, const struct hf_config *config)
 {
 	const char *active = cluster->count == 1 ? hf_firewall_find_active() : NULL;

@@ -6,8 +6,9 @@
 
 #include "lib/net/address.h"
 
-/* Waits until this node has met the others, and tries their ports. `closed_here` names this host's
- * ports that the inviter has found closed (firewall.h). */
+/* Waits until this new node has gossip and TCP contact with another, and tests the other nodes'
+ * ports. `closed_here` names this host's ports that the inviting node has found blocked
+ * (firewall.h). */
 bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
 		       const char *closed_here);
 
