@@ -6,7 +6,8 @@
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 
-/* Why a backend that is up has the weight that it has; nothing if that is the configured one. */
+/* Appends the role that explains the weight of a backend that is up, such as "standby" or "backup,
+ * in use". Appends nothing for an ordinary backend. */
 static void append_role(char **text, const Holdfast__BackendState *b)
 {
 	if (b->backup)
@@ -125,7 +126,8 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 
 int hf_command_backends(const struct hf_context *context)
 {
-	/* Rates need a second answer, for which scripts should not have to wait. */
+	/* Rates need a second sample 200 ms later. Show them only on a terminal, so that scripts
+	 * don't wait. */
 	const bool shows_rates = !context->json && hf_screen_width();
 	const unsigned int parts = HF_PART_BACKENDS | (shows_rates ? HF_PART_FACTS : 0);
 	int status;

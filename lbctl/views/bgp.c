@@ -46,8 +46,8 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 						  : ""));
 }
 
-/* One entry for each address family. The lists should have the same length, but that depends on
- * lbbgp. */
+/* Lists how many VIPs the session exports, for each address family. The lengths of the parallel
+ * arrays come from lbbgp, so each is checked. */
 static struct hf_cell list_exports(const Holdfast__SessionState *s)
 {
 	struct hf_cell cell = hf_cell_text(HF_COLOUR_PLAIN, "%s", "");
@@ -121,8 +121,8 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 	hf_table_add(t, explain_vip(v));
 }
 
-/* Names the nodes that do or do not announce the VIP (`is_announcing`), and that should or should
- * not (`is_assigned`). */
+/* Lists the nodes of one kind: whether they announce the VIP equals `is_announcing`, and whether
+ * they should equals `is_assigned`. */
 static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip_nodes *v,
 				 bool is_announcing, bool is_assigned)
 {
@@ -219,7 +219,8 @@ int hf_command_vips(const struct hf_context *context)
 	return status;
 }
 
-/* If all nodes were queried, leaves out VIPs that only others should announce. */
+/* Adds the node's rows to the three tables. Unless `is_single_node`, leaves out the VIPs that are
+ * assigned only to other nodes. */
 static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct hf_table *vips,
 		     const struct hf_node *n, bool is_single_node)
 {
@@ -231,7 +232,8 @@ static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct h
 			add_vip_row(vips, n, v);
 }
 
-/* lbnode knows who holds virtual next hops, and is queried only if there are any. */
+/* Returns the parts of the nodes' state to query. HF_PART_FACTS, in which lbnode says which virtual
+ * next hops it holds, is included only if there are any. */
 static unsigned int find_parts(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *c = hf_gather(context->instance, HF_PART_BGP, context->node);

@@ -16,10 +16,11 @@
 #include "lib/base/time.h"
 
 #define SECONDS_DEFAULT 2
-#define SECONDS_MAX	60 /* other requests to the API wait for so long */
+#define SECONDS_MAX	60 /* limit of --for; in the API, other `clients` requests wait that long */
 #define COUNT_DEFAULT	10
 #define KEEPALIVE_MS	1000
-#define TIMEOUT_MS	2000 /* the other nodes' sessions must outlast the wait for a silent one */
+/* short, so that waiting for a silent node does not let the other nodes' sessions expire. */
+#define TIMEOUT_MS 2000
 
 struct measurement {
 	const struct hf_context *context;
@@ -29,7 +30,8 @@ struct measurement {
 	struct hf_clients_result result;
 };
 
-/* Makes `service NAME` and `backend NAME` the same as the options. */
+/* Treats the arguments `service NAME` and `backend NAME` like --service and --backend. Returns
+ * false after logging a usage error. */
 static bool parse_args(struct hf_context *c)
 {
 	const enum hf_subject_kind kind =
@@ -198,7 +200,8 @@ static int run_measurement(struct measurement *s)
 	return status;
 }
 
-/* The parts of the nodes' state in which the names are looked up. */
+/* Returns the parts of the nodes' state that are needed to resolve --pool, --service and
+ * --backend. */
 static unsigned int parts_for_names(const struct hf_context *c)
 {
 	return (c->pool || c->service ? HF_PART_SERVICES : 0) |

@@ -15,7 +15,7 @@
 struct hf_clients_scope {
 	const char *pool; /* NULL: any */
 	struct hf_subject *services, *backends;
-	uint32_t service_count, backend_count; /* 0: any */
+	uint32_t service_count, backend_count; /* 0: any service, or any backend */
 };
 
 /* Resolves --pool, --service and --backend. Returns an exit status, and logs any error. Free the
@@ -24,8 +24,8 @@ int hf_clients_scope_resolve(struct hf_clients_scope *scope, const struct hf_con
 			     const struct hf_cluster *cluster);
 void hf_clients_scope_free(struct hf_clients_scope *scope);
 
-/* Builds the first request of a counting session. Returns false, and logs an error, if the scope
- * does not fit into it. */
+/* Builds the request that makes a node start counting the clients in `scope`. Returns false, and
+ * logs an error, if the scope is too large for one request. */
 struct hf_daemon_query;
 bool hf_clients_scope_pack(const struct hf_clients_scope *scope, uint64_t session,
 			   struct hf_daemon_query *query);

@@ -25,8 +25,8 @@ static const char *pool_of(const struct hf_subject *s)
 	return s->kind == HF_SUBJECT_SERVICE ? s->service->pool : s->backend->pool;
 }
 
-/* Returns the subjects with this name that are in the scope's pool, and narrows the scope to their
- * pool if they have only one. Logs an error if there are none. */
+/* Returns the services or backends with this name, within the scope's pool if it has one. If all
+ * are in one pool, narrows the scope to that pool. Logs an error if there are none. */
 static struct hf_subject *find_subjects(struct hf_clients_scope *scope,
 					const struct hf_cluster *cluster, enum hf_subject_kind kind,
 					const char *name, uint32_t *count)
@@ -64,7 +64,8 @@ int hf_clients_scope_resolve(struct hf_clients_scope *scope, const struct hf_con
 						&scope->service_count);
 		if (!scope->service_count)
 			return HF_EXIT_USAGE;
-		/* The name of a pool stands for all of its services, which may be thousands. */
+		/* If --service names a pool, filter by the pool alone, instead of listing its
+		 * services, which may be thousands. */
 		if (scope->pool && strcmp(scope->pool, c->service) == 0)
 			scope->service_count = 0;
 	}
@@ -80,7 +81,8 @@ void hf_clients_scope_free(struct hf_clients_scope *scope)
 	free(scope->backends);
 }
 
-/* A backend of several pools usually has one address in all of them. */
+/* Adds the address unless it is already listed: a backend of several pools usually has the same
+ * address in all. */
 static void add_backend_address(Holdfast__ClientsAsk *request, char *address)
 {
 	HF_EACH (listed, request, backends)

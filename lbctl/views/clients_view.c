@@ -9,7 +9,7 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-#define NAMES_MAX 3 /* in the heading */
+#define NAMES_MAX 3 /* most service or backend names in the heading */
 
 const char *hf_measure_name(enum hf_measure measure)
 {

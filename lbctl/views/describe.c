@@ -14,7 +14,8 @@
 #define CHANGES_DEFAULT 10
 #define LABEL		"  %-17s"
 
-/* The printers of a field's value. `other` is the value of its companion field, or NULL. */
+/* Each print_*() function prints the value of one field of the description. `other` is a related
+ * field that is printed on the same line, as in "3 of 4", or NULL. */
 static void print_value(const json_t *value, const json_t *other)
 {
 	if (json_is_string(value))
@@ -86,7 +87,8 @@ static const struct {
 	{ "flows", "flows", "", print_value },
 };
 
-/* Omits the problem that the reason already describes. */
+/* Prints the subject's problems, except the one that was already printed as the reason for its
+ * state. */
 static void print_other_problems(const json_t *d)
 {
 	const char *reason = hf_json_text(d, "reason"), *heading = "also reported:\n";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
+/* Builds the JSON description of a backend, service or node for `lbctl describe`. The text output
+ * is printed from this JSON. No I/O. */
 #include "lbctl/client/exported_vips.h"
 #include "lbctl/client/override_text.h"
 #include "lbctl/views/status.h"
@@ -17,7 +18,7 @@ struct description {
 	json_t *object;
 	const struct hf_subject *subject;
 	const struct hf_status *status;
-	const struct hf_problem *problem; /* NULL: it has none */
+	const struct hf_problem *problem; /* the subject's worst problem; NULL: none */
 	const struct hf_events *logs;
 	int64_t now;
 };
@@ -102,7 +103,8 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 		put_text(d, "reason", "not checked");
 }
 
-/* Only some nodes check a backend, and get its reports. */
+/* Adds what the individual nodes know about the backend. All nodes are consulted, because only some
+ * of them check it and get its reports. */
 static void put_backend_views(struct description *d)
 {
 	const struct hf_cluster *c = d->status->cluster;
@@ -132,7 +134,8 @@ static void put_backend_views(struct description *d)
 	put_field(d, "checks", checks);
 }
 
-/* The end of a drain or of a slow start is no verdict, so only the logs have its time. */
+/* Returns the time since the backend was last logged as up, or NO_AGE. Only the logs have that time
+ * after a drain or a slow start, because their end does not change the health verdict. */
 static int64_t age_of_return(const struct description *d)
 {
 	for (uint32_t i = d->logs->count; i--;) {
@@ -162,7 +165,8 @@ static void describe_backend(struct description *d)
 	put_flag(d, "backup", b->backup);
 }
 
-/* Returns the time since the last verdict on a backend of the pool, or the last override. */
+/* Adds the backends of the service's pool. Returns the time since the last of them changed its
+ * state, by a health verdict or an override. */
 static int64_t put_service_backends(struct description *d)
 {
 	const struct hf_node *first = hf_cluster_first_with(d->status->cluster, HF_PART_BACKENDS);
@@ -183,7 +187,8 @@ static int64_t put_service_backends(struct description *d)
 	return age;
 }
 
-/* Returns the time since a node last began or ended announcing it. */
+/* Adds the nodes that announce the service's VIP. Returns the time since a node last announced or
+ * withdrew it. */
 static int64_t put_service_nodes(struct description *d)
 {
 	const struct hf_cluster *c = d->status->cluster;
@@ -219,7 +224,8 @@ static void describe_service(struct description *d)
 
 	put_text(d, "state", d->problem ? states[d->problem->severity] : "fine");
 	put_age(d, age_of_problem(d));
-	/* Other problems begin without a change of backends or announcements. */
+	/* Fall back on the last change of backends or announcements as the start of the state,
+	 * unless the service has a problem that is unrelated to both. */
 	if (!d->problem || d->problem->severity == HF_MAINTENANCE || s->usable < s->total ||
 	    !hf_pool_is(s->pool_state, HF_POOL_NORMAL) ||
 	    d->problem->code == HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED)
@@ -230,7 +236,8 @@ static void describe_service(struct description *d)
 	put_field(d, "total", json_integer(s->total));
 }
 
-/* Since it last started, joined, or began to announce VIPs. */
+/* Returns how long the node has been ready: since lbnode started, or since it began to announce
+ * VIPs if that was later. */
 static int64_t age_of_readiness(const struct hf_node *n)
 {
 	int64_t announced = -1;

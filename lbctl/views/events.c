@@ -16,9 +16,10 @@
 
 #define POLL_MS	       500
 #define COUNT_DEFAULT  30
-#define REFRESH_ROUNDS 10 /* rounds after which the list of nodes is updated */
-#define WAIT_ROUNDS    3  /* rounds that --follow waits for other nodes to report the same event */
-#define NAMES_MAX      4  /* node names on one line */
+#define REFRESH_ROUNDS 10 /* polls after which the list of nodes is updated */
+/* Polls for which --follow waits for other nodes to report the same event. */
+#define WAIT_ROUNDS 3
+#define NAMES_MAX   4 /* most node names on one line */
 
 static void print_line(int64_t at_ms, const char *nodes, Holdfast__Program program, uint32_t level,
 		       const char *text)
@@ -62,8 +63,8 @@ static void merge_events(struct hf_merged_events *merged, struct hf_events *even
 	hf_events_free(events);
 }
 
-/* Prints and removes the first events, up to one that has fewer than `nodes` reports and has not
- * waited long enough for more. */
+/* Prints and removes events, oldest first. Stops at one that fewer than `nodes` nodes have
+ * reported, unless it has waited WAIT_ROUNDS polls for the others. */
 static void flush_merged_events(struct hf_merged_events *merged, uint32_t nodes)
 {
 	uint32_t printed = 0;
@@ -140,7 +141,8 @@ static uint32_t count_nodes(const struct hf_event_feed *feed)
 	return count;
 }
 
-/* For programs: one entry for each message. Frees `first`. */
+/* Prints each log message separately, for --json and pipes. Starts with the messages in `first`,
+ * which it frees. */
 static void show_each(const struct hf_context *c, struct hf_event_feed *feed,
 		      struct hf_events *first, uint32_t max)
 {
@@ -151,7 +153,8 @@ static void show_each(const struct hf_context *c, struct hf_event_feed *feed,
 	}
 }
 
-/* For a terminal: one line for each event. Frees `first`. */
+/* Prints one line for each event, however many nodes report it, for a terminal. Starts with the
+ * messages in `first`, which it frees. */
 static void show_merged(const struct hf_context *c, struct hf_event_feed *feed,
 			struct hf_events *first, uint32_t max)
 {

@@ -15,7 +15,8 @@
 #include "lib/net/protocol.h"
 #include "lib/packet/quic_lb.h"
 
-#define TIMEOUT_MS 18000 /* a node loads a copy of its XDP program */
+/* long, because a node loads a copy of its XDP program to run the packet through. */
+#define TIMEOUT_MS 18000
 
 struct packet {
 	struct hf_address source, destination;
@@ -115,7 +116,9 @@ const struct hf_node *hf_node_by_address_bytes(const struct hf_cluster *c,
 	return NULL;
 }
 
-/* Uses the counters, because the address is ambiguous: a node may be a backend, too. */
+/* Whether the node sends the packet to a backend, and not to another node. The destination address
+ * can't tell, since a node may be a backend, too; so this uses the counters that the packet would
+ * increment. */
 static bool goes_to_backend(const Holdfast__Explanation *e)
 {
 	HF_EACH (counter, e, counters)

@@ -8,7 +8,7 @@
 
 #include "lbctl/client/cluster.h"
 
-#define HF_STEPS_MAX 3 /* more than any packet needs */
+#define HF_STEPS_MAX 3 /* most nodes on a packet's path; more than any packet needs */
 
 /* What one node would do with the packet. */
 struct hf_step {

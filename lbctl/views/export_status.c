@@ -12,8 +12,8 @@
 #include "lib/base/format.h"
 #include "lib/base/metrics.h"
 
-/* A status queries all nodes, so the cost would be quadratic if every node exported it. With two
- * exporters, an alert keeps firing when one of them fails. */
+/* Number of nodes that export the status. Computing it queries all nodes, so the cost would be
+ * quadratic if every node did. With two, an alert keeps firing when one exporter fails. */
 #define EXPORTERS  2
 #define SERIES_MAX 100
 #define OBJECT_MAX 200
@@ -21,12 +21,13 @@
 #define TIMEOUT_S  60
 
 struct series {
-	const struct hf_problem *problem; /* the first one with these labels */
+	const struct hf_problem *problem; /* the first problem with this series' labels */
 	char object[OBJECT_MAX];
 	uint32_t count;
 };
 
-/* Whether enough nodes that come before this one by name export the status. */
+/* Whether this node need not export the status, because EXPORTERS nodes that sort before it by name
+ * do. */
 static bool is_left_to_others(const char *instance)
 {
 	HF_SCOPED_CLUSTER *c = hf_gather(instance, HF_PART_FACTS, NULL);
@@ -37,7 +38,8 @@ static bool is_left_to_others(const char *instance)
 	return count >= EXPORTERS;
 }
 
-/* A problem's text has numbers that change, so it would make a poor label. */
+/* Writes the value of the label `object`: the service, VIP, backend, pool or nodes that the problem
+ * is about. The problem's text would be a poor label, since its numbers change. */
 static void name_object(const struct hf_problem *p, char object[OBJECT_MAX])
 {
 	if (p->service_count)
@@ -102,8 +104,9 @@ static void print_state(const struct hf_status *s)
 			      "outage", (char *)NULL);
 }
 
-/* A node whose uplinks have failed finds all other nodes and all backends dead. If no client's
- * packet reaches it, that need not be an outage, and the other nodes know better. */
+/* Whether this node may be cut off: some nodes are missing, and those that answer get no packets. A
+ * node whose uplinks have failed finds all other nodes and backends dead, so alerts should trust
+ * the other nodes' status instead. */
 static bool is_isolated(const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)
@@ -142,7 +145,8 @@ int hf_command_export_status(const struct hf_context *context)
 	struct hf_status s;
 	bool is_known;
 
-	/* lbnode has no right to kill a process of another user. */
+	/* End this process if it hangs: lbnode, which starts it, can't kill a process of another
+	 * user. */
 	alarm(TIMEOUT_S);
 	if (is_left_to_others(context->instance))
 		return HF_EXIT_OK;

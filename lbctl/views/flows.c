@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl flows: numbers of flows by state and by backend, from each node's last sweep. */
+/* lbctl flows: numbers of flows by state and by backend, as counted in each node's last scan of its
+ * flow table. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -67,7 +68,8 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 	hf_free_backend_sums(sums, count);
 }
 
-/* Flows are counted by backend and by state, but not by both together. */
+/* Prints flow counts by state, by backend, or both tables. Nodes don't count by both together, so
+ * --state can't be combined with --pool or --backend. */
 int hf_command_flows(const struct hf_context *context)
 {
 	bool by_backend = context->pool || context->backend;
@@ -79,7 +81,8 @@ int hf_command_flows(const struct hf_context *context)
 		hf_error("use either --state or a backend: flows are not counted by both");
 		return HF_EXIT_USAGE;
 	}
-	gather_context.state = NULL; /* it is the state of flows here, not of backends */
+	/* Here --state selects flows, so it must not filter the backends. */
+	gather_context.state = NULL;
 	c = hf_view_gather_or_print(&gather_context, HF_PART_FACTS | HF_PART_BACKENDS, &status);
 	if (!c)
 		return status;

@@ -17,7 +17,8 @@ static const struct hf_column columns[] = {
 	{ "summary", 0 },
 };
 
-/* The last entry stands for the configuration before all revisions that are kept. */
+/* Whether this is the history's oldest entry, which is no change but the configuration from before
+ * the oldest revision that is kept. */
 static bool is_initial(const Holdfast__History *h, const Holdfast__HistoryEntry *e)
 {
 	return e == h->entries[h->n_entries - 1];
@@ -49,7 +50,7 @@ static const char *name_state(const Holdfast__History *h, const Holdfast__Histor
 	return r->state == HF_REVISION_UNCONFIRMED ? "unconfirmed" : "current";
 }
 
-/* The caller frees the result. */
+/* Returns the text for the column "summary". The caller frees it. */
 static char *summarize(const Holdfast__History *h, const Holdfast__HistoryEntry *e)
 {
 	const Holdfast__HistoryEntry *target = hf_revision_for_rollback(h, e->target);

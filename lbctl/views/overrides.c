@@ -33,7 +33,8 @@ void hf_overrides_show(FILE *out, const Holdfast__Overrides *overrides)
 	hf_table_print(t, out);
 }
 
-/* All nodes have the same overrides, so others are queried only if this one does not answer. */
+/* Fetches the overrides. All nodes have the same ones, so the other nodes are queried only if the
+ * local one does not answer. */
 static struct hf_cluster *gather_overrides(const struct hf_context *c, int *status)
 {
 	struct hf_context local_context = *c;

@@ -16,7 +16,7 @@
 
 #define QUERY_TIMEOUT_MS 5000 /* a node may have to load the programs for its tunnels */
 #define POLL_MS		 100
-#define MAX_POLLS	 15 /* so that a lost SYN is sent again once */
+#define MAX_POLLS	 15 /* polls for 1.5 s, long enough for one retransmission of a lost SYN */
 #define DEFAULT_PORT	 443
 
 struct probe_run {
@@ -120,7 +120,8 @@ static void probe_service(struct probe_run *r, json_t *report)
 {
 	r->errors = json_object();
 	HF_JSON_ADD(report, "{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors);
-	/* The data plane of a node that has left may still get probes. */
+	/* List unreachable nodes as errors: their data planes may still receive probes, which then
+	 * seem lost. */
 	HF_EACH_NODE (n, r->cluster)
 		if (!hf_node_can_query(n))
 			json_object_set_new(r->errors, n->name,
@@ -138,7 +139,8 @@ static void probe_service(struct probe_run *r, json_t *report)
 	while (r->request.from);
 }
 
-/* Returns the port of the service to probe; 0: it is not meant. `port` is 0 if none was named. */
+/* Returns the port on which to probe the service, or 0 if the service does not match the operator's
+ * VIP and port. `port` is 0 if the operator gave none. */
 static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_address *vip,
 			    uint16_t port)
 {
@@ -151,7 +153,8 @@ static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_add
 	return !s->port || port == s->port || (port > s->port && port <= s->last_port) ? port : 0;
 }
 
-/* Adds a report with port and protocol for each service that is meant, unless there is one. */
+/* Adds an empty report for each TCP or UDP service that matches the VIP and port, unless there is
+ * already one for that port and protocol. */
 static void add_reports(json_t *reports, const Holdfast__Services *all,
 			const struct hf_address *vip, uint16_t port)
 {
@@ -198,7 +201,8 @@ json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster 
 	return report;
 }
 
-/* Returns the exit status: a failure counts more than what is unknown. */
+/* Probes each service, and prints the reports. Returns the worst exit status; a failure is worse
+ * than an unknown result. */
 static int probe_services(struct probe_run *r, json_t *reports)
 {
 	int status = HF_EXIT_OK;

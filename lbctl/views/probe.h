@@ -9,13 +9,14 @@
 #include "lbctl/client/cluster.h"
 #include "lbctl/message.h"
 
-/* Build the parts of a service's report, which is the JSON that docs/operation/outages.md
- * describes. `answers` has an entry for each node of the cluster, which may be NULL. No I/O
- * (probe_report.c). */
+/* Build the lists "routers" and "backends" of a service's JSON report (docs/operation/outages.md).
+ * `answers` has an entry for each node of the cluster, which is NULL if the node has not answered.
+ * No I/O (probe_report.c). */
 json_t *hf_probe_list_routers(const struct hf_cluster *cluster, Holdfast__Probed *const *answers);
 void hf_probe_add_backends(json_t *backends, const struct hf_cluster *cluster,
 			   Holdfast__Probed *const *answers);
-/* Adds "ends", "text" and "remedy" to the report. Returns the exit status. */
+/* Adds the conclusion to a probe report: where packets end ("ends"), "text" and "remedy". Returns
+ * the exit status. */
 int hf_probe_conclude(json_t *report);
 
 /* Probes one TCP port of a VIP. Returns the report, without a conclusion (probe.c). */

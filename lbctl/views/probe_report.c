@@ -55,7 +55,8 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 	return strcmp(hf_json_text(object, key), text) == 0;
 }
 
-/* Returns the exit status. */
+/* Stores the conclusion in the report: `where` packets end, with a text and a remedy. Returns the
+ * matching exit status. */
 static int set_conclusion(json_t *report, const char *where, const char *text, const char *remedy)
 {
 	HF_JSON_ADD(report, "{s:s, s:s, s:s}", "ends", where, "text", text, "remedy", remedy);
@@ -64,7 +65,8 @@ static int set_conclusion(json_t *report, const char *where, const char *text, c
 	return strcmp(where, "service") == 0 ? HF_EXIT_OK : HF_EXIT_DEGRADED;
 }
 
-/* Returns the router that loses most probes, or NULL. Those that fail the control come last. */
+/* Returns the router that loses most probes, or NULL. A router that also loses the control probe,
+ * to the node's own address, ranks last, since its losses say nothing about the VIP. */
 static const json_t *find_lossiest_router(const json_t *report)
 {
 	const json_t *worst = NULL, *r;

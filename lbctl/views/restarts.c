@@ -9,10 +9,10 @@
 #include "lib/base/time.h"
 #include "lib/socket/last_error.h"
 
-#define AWAY_MS	    4000 /* from the end of a program until the next one listens */
-#define START_MS    8000 /* until the next one answers, on a busy machine */
+#define AWAY_MS	    4000 /* longest time from a daemon's exit until its new process listens */
+#define START_MS    8000 /* longest time until a restarted daemon answers, on a busy machine */
 #define RETRY_MS    300
-#define AWAITED_MAX 12 /* restarts that follow each other without a pause */
+#define AWAITED_MAX 12 /* most consecutive restarts that `lbctl status` waits for */
 
 /* Whether the problem may disappear when a program has finished its restart. */
 static bool may_come_from_restart(const struct hf_problem *p)
@@ -44,8 +44,8 @@ static bool may_all_come_from_restarts(const struct hf_status *s)
 	return may;
 }
 
-/* A daemon logs when another daemon of its node exits, even by a crash. The last two prefixes are
- * those of release 0.1.0. */
+/* Whether this is the message that a daemon logs when another daemon of its node exits or crashes.
+ * The last two prefixes are those of release 0.1.0. */
 static bool is_exit_message(const char *text)
 {
 	static const char *const prefixes[] = { "lost the connection to ",
@@ -57,14 +57,15 @@ static bool is_exit_message(const char *text)
 	return false;
 }
 
-/* lbnode stops listening before it leaves syncd. */
+/* Whether lbnode is shutting down: it has closed its socket, but is still connected to syncd. */
 static bool is_lbnode_ending(const struct hf_node *n)
 {
 	return n->syncd && n->syncd->lbnode && !n->lbnode &&
 	       n->failure[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_QUERY_TIMED_OUT;
 }
 
-/* The list of members is older than the queries to them, so a syncd may have left in between. */
+/* Whether a remote node's syncd may have just exited: the list of members, which was fetched first,
+ * has it as alive, but the later query to it failed. */
 static bool may_syncd_be_ending(const struct hf_node *n)
 {
 	return !n->local && n->liveness == HF_NODE_ALIVE &&
@@ -107,7 +108,8 @@ static bool has_problem(const struct hf_status *s, const struct hf_node *n)
 	return false;
 }
 
-/* Identifies a restart by the node, and by its first program that is away. */
+/* Returns an ID for a restart, made from the node's ID and its first daemon that does not
+ * answer. */
 static uint64_t restart_id(const struct hf_node *n)
 {
 	int program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
@@ -117,8 +119,8 @@ static uint64_t restart_id(const struct hf_node *n)
 	return n->id + program;
 }
 
-/* Each restart extends the deadline, but only once, so that a program that keeps crashing is
- * reported. */
+/* The daemon restarts that `lbctl status` has waited for. Each extends the deadline only once, so
+ * that a daemon that keeps crashing is reported. */
 struct awaited_restarts {
 	uint64_t restart[AWAITED_MAX];
 	uint32_t count;
@@ -137,9 +139,9 @@ static void record_restart(struct awaited_restarts *a, uint64_t restart)
 	a->deadline = HF_MS(hf_now().ms + START_MS);
 }
 
-/* While other nodes restart, a problem without such a cause is checked once more: its node may be
- * the next one, or only busy. The same holds if a daemon has just exited, and its log is gone with
- * it. */
+/* Whether to collect the status again. Returns true until the deadline if a node with a problem is
+ * restarting. If there are only other signs of restarts, returns true for one more try: the node
+ * with the problem may be restarting next, or be busy, or have lost its log with its daemon. */
 static bool is_worth_waiting(const struct hf_status *s, const char *instance,
 			     struct awaited_restarts *a)
 {

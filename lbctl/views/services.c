@@ -7,7 +7,8 @@
 #include "lbctl/views/view.h"
 #include "lbctl/memory.h"
 
-/* The number decreases if lbnode was restarted on a node, because its counters begin at 0 again. */
+/* Returns the rate between two readings of a counter. It is unknown if the counter has decreased,
+ * which happens when a restart of lbnode resets it. */
 static struct hf_cell make_rate_cell(uint64_t before, uint64_t later, double seconds,
 				     bool is_complete)
 {

@@ -59,7 +59,8 @@ uint64_t hf_status_outage_ms(const struct hf_status *s)
 	return longest;
 }
 
-/* `rate_parts` are the parts that are fetched twice. */
+/* Queries the nodes for `parts`, and finds their problems. `rate_parts` are fetched a second time,
+ * to compute rates. */
 static void collect_status(struct hf_status *s, const struct hf_context *context,
 			   unsigned int parts, unsigned int rate_parts)
 {
@@ -72,7 +73,7 @@ static void collect_status(struct hf_status *s, const struct hf_context *context
 
 void hf_status_collect(struct hf_status *s, const struct hf_context *context)
 {
-	/* Scripts read the tables in a pipe, so only a terminal gets that of the overrides. */
+	/* Only a terminal gets the table of overrides, since scripts parse the tables in a pipe. */
 	const unsigned int overrides = hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0;
 
 	collect_status(s, context, HF_PROBLEMS_PARTS | overrides, HF_PART_FACTS | HF_PART_BACKENDS);
@@ -280,7 +281,8 @@ int hf_command_status(const struct hf_context *context)
 	struct hf_status s;
 
 	hf_status_collect(&s, context);
-	/* The status page polls anyway, and --here is for nodes that lack programs. */
+	/* Wait for restarting daemons, except for the status page, which polls anyway, and with
+	 * --node or --here, which must work on nodes whose daemons are stopped. */
 	if (context->out == stdout && !context->node)
 		hf_status_await_restarts(&s, context);
 	if (context->node && !s.cluster->count)

@@ -37,19 +37,21 @@ void hf_status_collect(struct hf_status *status, const struct hf_context *contex
  * work. */
 void hf_status_collect_problems(struct hf_status *status, const struct hf_context *context);
 void hf_status_free(struct hf_status *status);
-/* Return whether the cluster is degraded so that clients fail, and for how long (0: unknown). */
+/* hf_status_is_outage() returns whether a problem makes clients fail. hf_status_outage_ms() returns
+ * how long that has lasted (0: unknown). */
 bool hf_status_is_outage(const struct hf_status *status);
 uint64_t hf_status_outage_ms(const struct hf_status *status);
 /* Prints tables (status_view.c). */
 void hf_status_show(FILE *out, const struct hf_status *status);
 
-/* Collects the status again while its only problems may come from a program that went away within
- * the last seconds. Returns at once if a program has been stopped for longer, or hangs. */
+/* Waits out restarts of daemons: collects the status again as long as all its problems may come
+ * from a daemon that exited within the last seconds. Returns at once if a daemon has been stopped
+ * for longer, or hangs. */
 void hf_status_await_restarts(struct hf_status *status, const struct hf_context *context);
 
-/* Describes a subject as a JSON object, without the fields that are empty or unknown
- * (docs/reference/commands.md). It has the last `changes` lines of the logs that are about the
- * subject. `now` is in ms since 1970. */
+/* Describes a backend, service or node as a JSON object, without the fields that are empty or
+ * unknown (docs/reference/commands.md). Includes the last `changes` log messages about it. `now` is
+ * in ms since 1970. */
 json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *status,
 		    const struct hf_events *logs, uint32_t changes, int64_t now);
 

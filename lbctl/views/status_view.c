@@ -26,7 +26,8 @@ static struct hf_cell make_service_cell(const Holdfast__NodeFacts *f, bool loses
 			    f->ready ? "ready" : "not ready");
 }
 
-/* What a node without BGP holds on its segments. */
+/* Returns the column "vips" for a node without BGP: how many of the VIPs, or else of the virtual
+ * next hops, it holds by ARP. */
 static struct hf_cell make_held_cell(const Holdfast__NodeFacts *f)
 {
 	if (f->n_arp_vips)
@@ -38,8 +39,9 @@ static struct hf_cell make_held_cell(const Holdfast__NodeFacts *f)
 			      : HF_CELL_UNKNOWN;
 }
 
-/* A pipe has two columns for the state: whether the node lives, and whether it serves. A screen has
- * only the first, and there it says whichever matters. */
+/* Returns the column "state". In a pipe, that is the node's liveness, and a second column says
+ * whether it serves. A terminal has only this column, which for a live node says whether it
+ * serves. */
 static struct hf_cell make_state_cell(const struct hf_node *n, bool loses_packets)
 {
 	const char *liveness = hf_node_liveness_name(n->liveness);

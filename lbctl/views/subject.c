@@ -140,7 +140,9 @@ bool hf_service_is_announced_by(const struct hf_node *n, const Holdfast__Service
 	return v && (hf_vip_is_exported(n->lbbgp, v) || hf_vip_has_other_route(v));
 }
 
-/* A dot or colon belongs to a name only if the name goes on, as in an address. */
+/* Whether the character `at`, next to a match, makes the match part of a longer name. `step` is -1
+ * before the match, and 1 after it. A dot or colon after it counts only if a letter or digit
+ * follows, as in an address. */
 static bool continues_name(const char *at, int step)
 {
 	if (*at == '.' || *at == ':')
@@ -226,6 +228,7 @@ bool hf_subject_is_in_log(const struct hf_subject *s, const char *node, const ch
 		return mentions(text, s->service->address) || mentions_pool(text, s->service->pool);
 	if (s->kind == HF_SUBJECT_BACKEND)
 		return mentions_backend(text, s);
-	/* All nodes log the same about pools. */
+	/* A message is about a node if it names the node, or comes from it. Messages about pools
+	 * don't count then, since all nodes log the same ones. */
 	return mentions(text, s->name) || (strcmp(node, s->name) == 0 && !mentions(text, "pool"));
 }

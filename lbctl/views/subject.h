@@ -30,7 +30,8 @@ enum hf_subject_kind hf_subject_kind_parse(const char *text);
  */
 struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_subject_kind kind,
 				    const char *name, uint32_t *count);
-/* Returns a node that has answered and knows all subjects of the kind, or NULL. */
+/* Returns a node whose answer lists the backends, services or nodes, according to `kind`. Returns
+ * NULL if no node has sent that list. */
 const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster,
 					   enum hf_subject_kind kind);
 
@@ -38,7 +39,7 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster,
 bool hf_service_is_announced_by(const struct hf_node *node, const Holdfast__ServiceState *service);
 
 bool hf_subject_has_problem(const struct hf_subject *subject, const struct hf_problem *problem);
-/* Returns the subject's worst problem that is more than a doubt, or NULL. */
+/* Returns the subject's worst problem, or NULL. Ignores problems of severity HF_DOUBT. */
 const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *subject,
 						  const struct hf_problems *problems);
 /* Whether a log line, from the node called `node`, is about the subject. */

@@ -5,7 +5,7 @@
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 
-/* The IDs of the keys. The first one is in use. */
+/* Lists the IDs of the cluster keys that syncd has. The first key is in use. */
 static struct hf_cell list_keys(const Holdfast__Status *s)
 {
 	const ProtobufCBinaryData *ids = &s->key_ids;
@@ -133,7 +133,8 @@ int hf_command_sync(const struct hf_context *context)
 		add_syncd_row(t, n);
 		if (!n->syncd)
 			continue;
-		/* All nodes report the same problems of other members, so these are left out. */
+		/* Unless a single node was selected, show only syncd's own problems, which come
+		 * first. The rest are about other members, and every node would repeat them. */
 		hf_show_daemon_problems(n, n->syncd->problems,
 					context->node || n->syncd->own_problems >
 								 n->syncd->n_problems

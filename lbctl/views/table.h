@@ -43,9 +43,9 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 
 enum {
 	HF_COL_RIGHT = 1 << 0,	    /* aligned to the right, for numbers */
-	HF_COL_OPTIONAL = 1 << 1,   /* left out if the screen is too narrow */
-	HF_COL_PIPE_ONLY = 1 << 2,  /* left out on any screen */
-	HF_COL_SCREEN_ONLY = 1 << 3 /* left out in a pipe */
+	HF_COL_OPTIONAL = 1 << 1,   /* left out if the terminal is too narrow */
+	HF_COL_PIPE_ONLY = 1 << 2,  /* shown only if the output is not a terminal */
+	HF_COL_SCREEN_ONLY = 1 << 3 /* shown only on a terminal */
 };
 
 struct hf_column {

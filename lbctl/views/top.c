@@ -85,7 +85,8 @@ int hf_command_top(const struct hf_context *context)
 		return HF_EXIT_USAGE;
 	}
 	raw = before;
-	raw.c_lflag &= ~(ICANON | ECHO | ISIG); /* Ctrl-C is a key, so the screen is restored */
+	/* Read Ctrl-C as a key, so that the screen is restored on exit. */
+	raw.c_lflag &= ~(ICANON | ECHO | ISIG);
 	tcsetattr(STDIN_FILENO, TCSANOW, &raw);
 	fputs(SCREEN_BEGIN, stdout);
 	do

@@ -17,7 +17,7 @@
 #include "lib/base/time.h"
 
 #define POLL_MS	   100
-#define TIMEOUT_MS 5000 /* for the first answer, a node loads a program */
+#define TIMEOUT_MS 5000 /* long, because a node loads a BPF program before its first answer */
 
 enum step { TRACE_BEGIN, TRACE_CONTINUE, TRACE_END };
 
@@ -27,7 +27,7 @@ struct endpoint_filter {
 	uint16_t port;		   /* 0: any */
 };
 
-/* A packet, which belongs to its node's answer. */
+/* A traced packet, and the node that saw it. `packet` points into that node's answer. */
 struct seen_packet {
 	const struct hf_node *node;
 	const Holdfast__TracedPacket *packet;
@@ -264,7 +264,7 @@ void *hf_trace_feed_open(const struct hf_context *context)
 	return w;
 }
 
-/* The nodes stop by themselves when they are not polled any more. */
+/* Frees the feed. It need not tell the nodes, which stop tracing when they are no longer polled. */
 void hf_trace_feed_close(void *feed)
 {
 	struct trace_session *w = feed;

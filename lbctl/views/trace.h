@@ -16,15 +16,15 @@ char *hf_trace_line(const struct hf_cluster *cluster, const struct hf_node *node
 json_t *hf_json_of_traced(const struct hf_cluster *cluster, const struct hf_node *node,
 			  const Holdfast__TracedPacket *packet);
 
-/* Prepares a trace on all nodes, for an HTTP event stream (web/event_stream.c). The context must
- * outlive the returned feed. */
+/* Prepares a packet trace on all nodes, for an HTTP event stream (web/event_stream.c). Returns a
+ * handle for the hf_trace_feed_*() functions. The context must outlive it. */
 void *hf_trace_feed_open(const struct hf_context *context);
 /* Prints the packets since the last call, each as an object on a line. If a node can't trace,
  * prints the reason once. */
 void hf_trace_feed_print(void *feed);
 void hf_trace_feed_close(void *feed);
 
-/* Prints the packets that are dropped within a second. Returns an exit status, like commands. */
+/* Traces for one second, and prints the packets that the nodes drop. Returns an exit status. */
 int hf_drops_print(const struct hf_context *context);
 
 /* Writes the header of a pcapng file for Wireshark (pcapng.c). */

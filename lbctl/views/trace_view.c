@@ -37,7 +37,7 @@ char *hf_trace_line(const struct hf_cluster *c, const struct hf_node *n,
 		hf_append_text(&line, "%s: %s", p->verdict, p->reason);
 	else if (p->to_backend[0])
 		hf_append_text(&line, "--> %s (%s), %s", p->to_backend, to, p->reason);
-	else /* a node, or an address that is neither a node nor a backend any more */
+	else /* sent to another node, or to an address that is no longer known */
 		hf_append_text(&line, "--> %s, %s", next ? next->name : to, p->reason);
 	for (size_t i = 0; i < p->connection_id.len; i++)
 		hf_append_text(&line, "%s%02x", i ? "" : ", QUIC ID ", p->connection_id.data[i]);

@@ -206,7 +206,8 @@ static size_t filter_services(const struct hf_context *context, Holdfast__Servic
 	return list->n_services = count;
 }
 
-/* Returns how many are left. */
+/* Removes the backends that --pool, --backend and --state do not select from the list. Returns how
+ * many are left. */
 static size_t filter_states(const struct hf_context *context, Holdfast__BackendState **list,
 			    size_t count)
 {
@@ -225,8 +226,9 @@ static size_t filter_states(const struct hf_context *context, Holdfast__BackendS
 	return kept;
 }
 
-/* Returns how many match. Scripts take no match of `--backend NAME` to mean that it has left its
- * pool. So removed ones count only with --state; else they are added to *removed. */
+/* Filters a node's backends by the options, and returns how many match. Removed backends count only
+ * with --state, because scripts take no match for `--backend NAME` to mean that it has left its
+ * pool. Otherwise their number is added to *removed. */
 static size_t filter_backends(const struct hf_context *context, Holdfast__Backends *list,
 			      size_t *removed)
 {

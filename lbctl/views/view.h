@@ -15,8 +15,8 @@
 struct hf_cell hf_cell_plain(const char *text);
 struct hf_cell hf_cell_number(double number); /* "12.3k" */
 struct hf_cell hf_cell_count(uint64_t count); /* "12345" */
-/* A sum, which is prefixed with ">=" unless `is_complete`, that is, if a live node is missing from
- * it. */
+/* A sum over nodes. It is prefixed with ">=" if `is_complete` is false, which means that a live
+ * node has not answered. */
 struct hf_cell hf_cell_sum(double sum, bool is_complete);
 /* Like hf_cell_sum(), but with all digits. */
 struct hf_cell hf_cell_exact_sum(uint64_t sum, bool is_complete);
