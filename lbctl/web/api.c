@@ -15,9 +15,10 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define CACHE_TTL_MS	   1000 /* many clients cost the cluster no more than one */
+/* Responses are cached, so that many clients cause no more load than one. */
+#define CACHE_TTL_MS	   1000
 #define ARGS_MAX	   3
-#define COMMANDS_MAX	   24 /* in the API */
+#define COMMANDS_MAX	   24 /* most commands that the API can have */
 #define STATUS_OK	   200
 #define STATUS_BAD_REQUEST 400
 #define STATUS_UNAVAILABLE 503

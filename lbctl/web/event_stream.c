@@ -14,20 +14,22 @@
 #define INITIAL_EVENTS	100
 #define POLL_S		1
 #define READ_BLOCK_SIZE 16384 /* bytes that libmicrohttpd reads at once */
-#define STREAMS_MAX	32    /* the server's other connections are for short requests */
+#define STREAMS_MAX	32    /* leaves the server's other connections for short requests */
 
 static atomic_int streams;
 
 struct stream {
 	struct hf_context context;
 	struct hf_event_feed events;
-	void *drops; /* NULL: the stream has `events` */
-	char *text;  /* to be sent, from malloc(3); NULL: nothing */
+	/* The trace feed if this streams dropped packets; NULL: it streams log `events`. */
+	void *drops;
+	char *text; /* to be sent, from malloc(3); NULL: nothing */
 	size_t size, sent;
 	bool is_open; /* the first events have been read */
 };
 
-/* Makes each line an event. Without any, sends a comment, to detect clients that are gone. */
+/* Formats each line as a server-sent event. If there are no lines, writes an SSE comment as a
+ * keepalive, to detect clients that are gone. */
 static void write_events(struct stream *s, char *lines)
 {
 	FILE *out = open_memstream(&s->text, &s->size);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Access control of `lbctl serve`. Any page in a browser on this machine can send requests to the
- * machine's own addresses. Such requests have another Origin, or if the page's name now resolves to
- * this machine (DNS rebinding), another Host.
+ * Access control of `lbctl serve`. Any web page that is open in a browser on this machine can send
+ * requests to localhost. Such a request is recognised by a foreign Origin header or, with DNS
+ * rebinding, by a foreign Host header.
  */
 #ifndef HF_LBCTL_GUARD_H
 #define HF_LBCTL_GUARD_H

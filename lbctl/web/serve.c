@@ -18,9 +18,10 @@
 
 #define CONNECTIONS_PER_IP 96U /* connections of one address: idle ones, streams and answers */
 #define CONNECTIONS_MAX	   (2 * CONNECTIONS_PER_IP) /* so that one address can't block others */
-#define TIMEOUT_S	   60U /* the first `explain` of a node takes seconds */
-#define BACKLOG		   16
-#define FILE_MAX	   65536
+/* Timeout of idle connections; long, since a node's first `explain` takes seconds. */
+#define TIMEOUT_S 60U
+#define BACKLOG	  16
+#define FILE_MAX  65536
 
 /* Where the server listens: a Unix socket or an address. */
 struct listen_address {
@@ -151,7 +152,8 @@ static char *read_pem(const char *path)
 	return NULL;
 }
 
-/* `tls` has further options, and may be empty. */
+/* Starts the HTTP server on the listening socket `fd`, with TLS if a certificate is given. Returns
+ * false after logging an error. */
 static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 {
 	HF_SCOPED char *certificate = c->tls_cert ? read_pem(c->tls_cert) : NULL;

@@ -169,8 +169,9 @@ static enum MHD_Result handle_api_request(const struct hf_web *w, struct MHD_Con
 		    : MHD_NO;
 }
 
-/* Connections that have not sent a complete request. One more than IDLE_MAX closes the one that has
- * been idle longest. So clients that send no request, or an endless header, don't block others. */
+/* Connections that have not sent a complete request yet. When there are more than IDLE_MAX, the one
+ * that has been idle longest is closed, so that clients that send no request, or an endless header,
+ * can't block others. */
 static pthread_mutex_t idle_lock = PTHREAD_MUTEX_INITIALIZER;
 static int idle[IDLE_MAX]; /* sockets, the one that has been idle longest first */
 static int idle_count;
@@ -192,7 +193,8 @@ static void set_idle(struct MHD_Connection *connection, bool is_idle)
 		if (idle[i] == fd)
 			remove_idle(i);
 	if (is_idle && idle_count == IDLE_MAX) {
-		shutdown(idle[0], SHUT_RDWR); /* its thread detects that, and closes it */
+		/* The connection's thread detects this, and closes the socket. */
+		shutdown(idle[0], SHUT_RDWR);
 		remove_idle(0);
 	}
 	if (is_idle)
@@ -233,7 +235,8 @@ enum MHD_Result hf_web_handle_request(void *context, struct MHD_Connection *conn
 	if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
 		return refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
 			      "only GET and HEAD are allowed");
-	/* The first call is after the headers. An answer then would close the connection. */
+	/* libmicrohttpd first calls this handler right after the headers. Answer only in the second
+	 * call, since an earlier answer would close the connection. */
 	if (!*state) {
 		*state = context;
 		return MHD_YES;

@@ -43,8 +43,9 @@ bool hf_event_stream_supports(const struct hf_command *command);
  * pointer to `instance`. Returns NULL if there are already too many streams. */
 struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_command *command);
 
-/* Embeds a file, whose path begins at the top folder, as name_begin to name_end. The assembler
- * reads it. The symbols are global, since arm64's linker confuses local ones in the GOT. */
+/* Embeds a file in the program with the assembler's .incbin, between the symbols NAME_begin and
+ * NAME_end. The path is relative to the top of the source tree. The symbols are global, since
+ * arm64's linker confuses local ones in the GOT. */
 #define HF_EMBED(name, file)                                                                   \
 	__asm__(".section .rodata\n.globl " #name "_begin, " #name "_end\n" #name              \
 		"_begin: .incbin \"" HF_SOURCE_DIR "/" file "\"\n" #name "_end: .previous\n"); \
