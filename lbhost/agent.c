@@ -39,8 +39,8 @@
 struct agent {
 	struct hf_host host;
 	int netlink;	  /* a netlink socket: changes of addresses, routes, and tc's filters */
-	bool has_changed; /* the socket has reported a change since the last tick */
-	bool has_hiding_routes; /* there are new routes that may hide the VIPs' local ones */
+	bool has_changed; /* netlink has reported a change since the last tick */
+	bool has_hiding_routes; /* new routes may take precedence over the VIPs' local routes */
 	uv_loop_t loop;
 	struct hf_signals signals;
 	uv_poll_t netlink_poll, claims_poll;
@@ -70,7 +70,8 @@ static int open_netlink_monitor(void)
 	return fd;
 }
 
-/* Returns whether addresses have changed. */
+/* Parses a batch of netlink notifications, and sets a->has_hiding_routes if a new route may
+ * override a VIP's local route. Returns whether an address was added or removed. */
 static bool parse_changes(struct agent *a, const struct nlmsghdr *message, int length)
 {
 	const struct hf_host_settings *s = a->host.settings;
@@ -87,8 +88,8 @@ static bool parse_changes(struct agent *a, const struct nlmsghdr *message, int l
 	return has_addresses;
 }
 
-/* Reads all addresses again, whichever has changed. If the kernel had to drop reports, the socket
- * is in error and libuv has stopped polling it. */
+/* Handles netlink notifications. After any address change, all addresses are read again. The same
+ * happens if the socket has overflowed; libuv then stops polling it, so polling is restarted. */
 static void on_network(uv_poll_t *handle, int status, int events)
 {
 	HF_TIMED_STEP("following changes of the network");
@@ -116,8 +117,9 @@ static void maintain_settings(const struct hf_host_settings *settings, bool has_
 	hf_manual_setup_check(settings);
 }
 
-/* Restores what others have changed, but only once a second, so that lbhost does not race with a
- * program that undoes it at once. */
+/* Does the periodic work, which includes restoring programs and settings that other software has
+ * removed. Restoring only once a second avoids a busy loop with software that removes them again at
+ * once. */
 static void on_tick(uv_timer_t *handle)
 {
 	HF_TIMED_STEP("doing periodic work");
@@ -141,7 +143,8 @@ static void on_settings(uv_timer_t *handle)
 	maintain_settings(((struct agent *)handle->data)->host.settings, false);
 }
 
-/* The data plane limits the rate of claims (bpf/claim.h). */
+/* Sends the claims (reports to nodes that this host has a connection) that the BPF programs have
+ * queued. Those programs already limit the rate (bpf/claim.h). */
 static void on_claims(uv_poll_t *handle, int status, int events)
 {
 	struct agent *a = handle->data;
@@ -198,7 +201,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	return 0;
 }
 
-/* One interface is enough: others may have been removed, or appear later. */
+/* Fails unless at least one of the configured interfaces exists. The others may appear later. */
 static int require_interface(const struct hf_host_settings *s)
 {
 	for (uint32_t i = 0; i < s->interface_count; i++)
@@ -221,7 +224,8 @@ static int try_start(struct hf_host *host, const struct hf_host_settings *settin
 	return err ? err : hf_host_attach(host);
 }
 
-/* Drivers are probed last. If one refuses XDP, the programs are loaded again, for tc. */
+/* Loads and attaches the programs. Whether a driver accepts native XDP shows only after loading; if
+ * one refuses (-ERESTART), the programs are loaded again, for tc. */
 static int start_host(struct hf_host *host, const struct hf_host_settings *settings)
 {
 	struct hf_xdp_attempt attempt = { .count = 0 };
@@ -242,7 +246,8 @@ static int start_host(struct hf_host *host, const struct hf_host_settings *setti
 
 static int serve(struct agent *a, const struct hf_host_settings *settings)
 {
-	/* Opened before the addresses are listed, so that no change is missed in between. */
+	/* Subscribe to netlink before start_host() lists the addresses, so that no change is missed
+	 * in between. */
 	HF_AUTO_CLOSE int network = open_netlink_monitor();
 	int err = network < 0 ? network : require_interface(settings);
 
@@ -250,8 +255,8 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 		return err;
 	a->netlink = network;
 	err = start_host(&a->host, settings);
-	/* The agent keeps more rights if it has to open namespaces, or sockets of other
-	 * processes. */
+	/* Drop privileges, but fewer of them if lbhost must still open other namespaces, or copy
+	 * sockets of other processes. */
 	if (!err)
 		err = settings->namespace_count || hf_service_sockets_are_needed(a->host.bpf)
 			      ? hf_preflight_drop_admin()

@@ -19,8 +19,9 @@ int hf_host_run(const struct hf_host_settings *settings);
  * errno, logged. */
 int hf_host_clean(const char *instance);
 
-/* Returns the path of the file in which the instance's lbhost logs what other programs keep
- * removing (lib/kernel/repairs.h). The next call overwrites it. */
+/* Returns the path of the file in which lbhost records the settings and programs that it had to
+ * restore after other software removed them (lib/kernel/repairs.h). The result is a static
+ * buffer. */
 const char *hf_host_repairs_path(const char *instance);
 
 #endif

@@ -14,7 +14,8 @@
 
 #define LEAVING_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbhost-%s.leaving", instance)
 
-/* Until the report has it, a probe has come, and the nodes' tables follow. */
+/* Seconds for a drain request to take effect: lbhost sees the file, a node's probe fetches the
+ * request, and the nodes update their tables. */
 #define PROPAGATION_S 3
 #define TIMEOUT_S     10
 #define DRAIN_S	      60

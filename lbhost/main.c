@@ -17,15 +17,17 @@
 #include "lib/net/address.h"
 #include "lib/packet/base.h"
 
-#define METRICS_PORT 9163 /* follows the ports of a node's programs */
+#define METRICS_PORT 9163 /* the next port after those of the daemons on a node */
 
 struct settings {
 	struct hf_host_settings host;
 	bool json;
-	const char *vip_with_host_bits; /* a --vip such as 203.0.113.10/24 */
-	struct hf_address client;	/* for the doctor; family 0: none */
+	/* A --vip whose address has bits beyond its prefix, such as 203.0.113.10/24. */
+	const char *vip_with_host_bits;
+	/* --from: source of the doctor's test connections; family 0: not given. */
+	struct hf_address client;
 	enum { RUN, ENABLE, DISABLE } command;
-	char *const *arguments; /* as they were typed, without the program's name */
+	char *const *arguments; /* the command line's arguments, without the program's name */
 };
 
 static void parse_interface(void *context, const char *name, struct argp_state *state)
@@ -121,7 +123,8 @@ static uint8_t cut_protocol(char *text)
 	return slash[1] == 't' ? IPPROTO_TCP : IPPROTO_UDP;
 }
 
-/* PORT, or ADDRESS:PORT of the VIP's family. */
+/* Parses the part of --port after the `=` into `m`: PORT, or ADDRESS:PORT with an address of the
+ * VIP's family. */
 static bool read_service(const char *text, struct hf_host_mapping *m, struct argp_state *state)
 {
 	if (text[strspn(text, "0123456789")]) {

@@ -23,7 +23,8 @@ const struct hf_address *hf_vips_default_client(uint32_t family)
 	return &address[family == 6];
 }
 
-/* A local address that no interface has is local by a route, as VIPs are with --set-up. */
+/* Whether a socket's local address is a VIP: it is on the loopback device, or on no interface at
+ * all. In the second case it is local by a route, as --set-up makes VIPs. */
 static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *address)
 {
 	struct hf_address vip;

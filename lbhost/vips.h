@@ -29,9 +29,10 @@ static inline struct hf_host_address hf_key_of_address(const struct hf_address *
 					 .family = a->family };
 }
 
-#define HF_HOST_TRANSLATES 2 /* the values of the map `allowed` with --translated */
+/* With --translated, the value of each entry in the BPF map `allowed`; else it is 1. */
+#define HF_HOST_TRANSLATES 2
 
-/* The key of a prefix in the map `allowed`. */
+/* Returns the key for a prefix of nodes, VIPs or backends (`role`) in the BPF trie `allowed`. */
 static inline struct hf_host_prefix hf_key_of_prefix(const struct hf_prefix *prefix,
 						     enum hf_host_role role)
 {
@@ -60,7 +61,8 @@ struct hf_proc_socket {
 	struct hf_address local, peer;
 	uint16_t port;
 	unsigned int state; /* TCP_LISTEN and so on; a UDP socket without a peer has TCP_CLOSE */
-	/* Length of the receive queue; number of retransmissions. */
+	/* `queued` is the length of the receive queue, `retransmits` the number of
+	 * retransmissions. */
 	unsigned int queued, retransmits;
 };
 
@@ -70,9 +72,9 @@ bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *socket);
 /* Whether this is the wildcard address, 0.0.0.0 or ::. */
 bool hf_address_is_wildcard(const struct hf_address *address);
 
-/* Finds the client of an open TCP connection between these VIPs and another host, in this network
- * namespace. If `vips` is NULL, any VIP counts, and the function also returns true if that can't be
- * found out. */
+/* Looks for an open TCP connection from another host to `vips`, in this network namespace. If there
+ * is one, writes its client's address and returns true. With `vips` NULL, any VIP counts, and the
+ * result is also true if the host's addresses can't be listed. */
 bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client);
 
 #endif

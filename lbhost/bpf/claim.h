@@ -18,13 +18,16 @@
 
 #define HF_CLAIM_INTERVAL_NS (1ULL << 28)
 
-/* Applies the rate limit of the cell that the node's token selects. */
+/* Whether a claim may be sent now, and if so, records the time. `token`, from the node's request,
+ * selects a cell of the rate limit map `claimed`; each cell allows one claim per
+ * HF_CLAIM_INTERVAL_NS. */
 HF_INLINE bool hf_may_claim(const __u32 token[2])
 {
 	__u32 key = token[0] & (HF_HOST_CLAIM_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&claimed, &key), now = bpf_ktime_get_ns();
 
-	/* Two CPUs may race here and allow one claim each, which does no harm. */
+	/* The check and the update are not atomic. Two CPUs may both pass and send a claim each,
+	 * which does no harm. */
 	if (!last ||
 	    (*(volatile __u64 *)last && now - *(volatile __u64 *)last < HF_CLAIM_INTERVAL_NS))
 		return false;
@@ -32,7 +35,8 @@ HF_INLINE bool hf_may_claim(const __u32 token[2])
 	return true;
 }
 
-/* Returns this CPU's scratch space for the claim that the current packet may need. */
+/* Returns this CPU's scratch space for a claim: the message that tells a node that this host has
+ * the current packet's connection. */
 HF_INLINE struct hf_host_claim *hf_current_claim(void)
 {
 	__u32 zero = 0;
@@ -40,7 +44,8 @@ HF_INLINE struct hf_host_claim *hf_current_claim(void)
 	return bpf_map_lookup_elem(&scratch, &zero);
 }
 
-/* Passes the claim to the agent, unless its cell has allowed one less than 268 ms ago. */
+/* Passes the claim ("this host has the connection") to lbhost's daemon, which sends it to the node.
+ * Drops the claim if it exceeds the rate limit. */
 HF_INLINE void hf_enqueue_claim(struct hf_host_claim *claim)
 {
 	if (hf_may_claim(claim->token) &&

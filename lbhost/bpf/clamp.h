@@ -12,7 +12,7 @@
 #include "lib/packet/tcp_options.h"
 
 #define HF_MSS_BYTES 4	 /* size of the MSS option */
-#define HF_MSS_MIN   536 /* RFC 9293's default for IPv4; a lower MSS helps nobody */
+#define HF_MSS_MIN   536 /* the default MSS of IPv4 (RFC 9293); never clamp below it */
 
 HF_INLINE __u32 hf_path_mtu(struct __sk_buff *skb)
 {
@@ -29,7 +29,8 @@ HF_INLINE void hf_set_mss(struct __sk_buff *skb, __u32 offset, __u32 checksum_of
 			  __u16 mss)
 {
 	__be16 new = bpf_htons(mss);
-	/* An option may start at an odd offset: then the checksum has its bytes swapped. */
+	/* An option may start at an odd offset. The MSS then straddles two 16-bit words of the
+	 * checksum, so its bytes are swapped for the update. */
 	bool odd = (offset ^ checksum_offset) & 1;
 
 	if (bpf_skb_store_bytes(skb, offset, &new, sizeof(new), 0))
@@ -76,8 +77,8 @@ __attribute__((noinline)) int hf_parse_outgoing(struct __sk_buff *skb, struct hf
 		 : HF_PARSED_NOT_IP;
 }
 
-/* Handles an outgoing SYN-ACK or reset of a VIP: drops it if it replies to the doctor's self-test,
- * and else clamps the MSS of a SYN-ACK. Returns tc's verdict. */
+/* Handles an outgoing SYN-ACK or reset from a VIP. A reply to a test connection of `lbhost
+ * --doctor` is dropped. Any other SYN-ACK has its MSS clamped. Returns tc's verdict. */
 HF_INLINE int hf_handle_syn_reply(struct __sk_buff *skb)
 {
 	struct hf_host_address vip;

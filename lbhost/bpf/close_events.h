@@ -11,17 +11,18 @@
 #include "lbhost/bpf/skb_parse.h"
 #include "lib/packet/icmp.h"
 
-#define HF_CLOSE_RING_BYTES (1 << 20) /* about 20,000 events */
+#define HF_CLOSE_RING_BYTES (1 << 20) /* room for about 20,000 events */
 
 HF_RING(HF_CLOSE_RING_BYTES) close_events SEC(".maps");
 
-/* True once NAT has forwarded a connection elsewhere. The initialiser gives this variable the same
- * offset in the XDP and the tc object file. */
+/* True once this host's NAT has forwarded a connection, such as to a container. The explicit
+ * initialiser gives this variable the same offset in the XDP and the tc object file, which share
+ * one skeleton. */
 bool has_nat_connections = false;
 
-/* Queues a close event for the flow of `p`, whose source must be the client. The agent reads the
- * ring before it makes each connection list, and is woken only when a quarter of the ring is
- * full. */
+/* Tells lbhost's daemon that the connection of `p` has closed. The source of `p` must be the
+ * client. The daemon reads the ring anyway whenever it lists this host's connections, so it is
+ * woken only when a quarter of the ring is full. */
 HF_INLINE void hf_report_close(const struct hf_packet *p)
 {
 	struct hf_host_close_event *event =

@@ -14,7 +14,8 @@
 
 struct hf_sample_table samples;
 
-/* Returns the hash that identifies a connection in the table. It is never 0. */
+/* Returns a connection's tag: the hash that identifies it in the table of sampled connections. A
+ * tag is never 0, which marks a free cell. */
 HF_INLINE __u32 hf_sample_tag(const __u32 client[4], __be16 client_port, __be16 port)
 {
 	const __u64 sum = ((__u64)client_port << 48 | (__u64)port << 32 | (client[0] ^ client[3])) +
@@ -31,7 +32,7 @@ HF_INLINE __u64 hf_sample_index(__u32 tag)
 	return index % HF_SAMPLE_CELLS;
 }
 
-/* Returns the current time in ms, which is never 0. */
+/* Returns the current time in ms. It is never 0, which in a sample means "has not happened yet". */
 HF_INLINE __u32 hf_sample_time(void)
 {
 	return bpf_ktime_get_coarse_ns() / 1000000 | 1;
@@ -44,8 +45,8 @@ HF_INLINE bool hf_has_payload(const struct hf_packet *p, void *data, void *end)
 	return tcp && p->length != p->l4_offset + tcp->doff * 4;
 }
 
-/* Starts to sample the connection of the SYN `p`, if its cell is free. Not static, so that the
- * verifier checks it once. */
+/* Starts to sample the connection of the SYN `p`, unless another connection occupies the table cell
+ * that `tag` selects. Not static, so that the verifier checks it once. */
 __attribute__((noinline)) int hf_start_sample(hf_context *ctx, const struct hf_packet *p, __u32 tag)
 {
 	const __u64 i = hf_sample_index(tag);
@@ -65,7 +66,8 @@ __attribute__((noinline)) int hf_start_sample(hf_context *ctx, const struct hf_p
 	sample->is_health_check =
 		(p->family == 4 ? ip[offsetof(struct iphdr, ttl)]
 				: ip[offsetof(struct ipv6hdr, hop_limit)]) == HF_CHECK_TTL;
-	/* A barrier: all CPUs see the cell's contents before its tag. */
+	/* The atomic exchange is a memory barrier: whoever sees the new tag also sees the sample
+	 * that was written above. */
 	__sync_lock_test_and_set(&samples.tag[i], tag);
 	return 0;
 }
@@ -96,9 +98,9 @@ __attribute__((noinline)) int hf_sample_client_packet(hf_context *ctx, const str
 	return 0;
 }
 
-/* Whether hf_sample_client_packet() may learn anything from a packet without SYN, FIN or RST.
- * `is_same_jiffy` is true if the flow's last packet came in the same jiffy, so that the time has
- * not changed. */
+/* Whether a client's packet without SYN, FIN or RST could change the sample of the connection with
+ * this `tag`. If not, hf_sample_client_packet() can be skipped. `is_same_jiffy` is true if the
+ * flow's previous packet came in the same jiffy, so that the stored time is still current. */
 HF_INLINE bool hf_sample_needs_update(__u32 tag, bool is_same_jiffy)
 {
 	const __u64 i = hf_sample_index(tag);
@@ -111,7 +113,8 @@ HF_INLINE bool hf_sample_needs_update(__u32 tag, bool is_same_jiffy)
 				    : !sample->request_at || !is_same_jiffy);
 }
 
-/* Starts or updates the sample for `p`, a client's TCP packet that is still in its tunnel. */
+/* Starts or updates the sample (the record of a connection's first exchanges) for `p`, a client's
+ * TCP packet that is still in its tunnel. */
 HF_INLINE void hf_sample_incoming(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u32 tag = hf_sample_tag(p->source, p->source_port, p->destination_port);
@@ -122,7 +125,8 @@ HF_INLINE void hf_sample_incoming(hf_context *ctx, const struct hf_packet *p)
 		hf_start_sample(ctx, p, tag);
 }
 
-/* Updates a sample with the payload of an outgoing segment, which begins at `offset`. */
+/* Records in a connection's sample that the server has sent data: the time and first byte of its
+ * first answer, or later the size of its second one. The segment's payload begins at `offset`. */
 HF_INLINE void hf_sample_server_data(struct __sk_buff *skb, struct hf_conn_sample *sample,
 				     __u32 offset)
 {
@@ -136,8 +140,8 @@ HF_INLINE void hf_sample_server_data(struct __sk_buff *skb, struct hf_conn_sampl
 	}
 }
 
-/* Updates the sample, if any, with an outgoing segment to `client`, whose header `tcp` is at
- * `offset`. Returns the TCP flags. */
+/* If the connection to `client` is being sampled, updates its sample with this outgoing segment,
+ * whose header `tcp` is at `offset`. Returns the segment's TCP flags. */
 HF_INLINE __u8 hf_sample_server_segment(struct __sk_buff *skb, const __u32 client[4],
 					const struct tcphdr *tcp, __u32 offset)
 {
@@ -157,7 +161,8 @@ HF_INLINE __u8 hf_sample_server_segment(struct __sk_buff *skb, const __u32 clien
 	return flags;
 }
 
-/* The general case of hf_sample_outgoing(). Not static, so that the verifier checks it once. */
+/* The slow path of hf_sample_outgoing(), for packets other than plain TCP over IPv4. Not static, so
+ * that the verifier checks it once. */
 __attribute__((noinline)) int hf_sample_outgoing_generic(struct __sk_buff *skb)
 {
 	const struct tcphdr *tcp;
@@ -171,8 +176,8 @@ __attribute__((noinline)) int hf_sample_outgoing_generic(struct __sk_buff *skb)
 		   : 0;
 }
 
-/* Updates the samples with any packet that leaves the host. Returns its flags if it is TCP, or else
- * 0. */
+/* If an outgoing packet belongs to a sampled connection, updates that sample. Returns the packet's
+ * TCP flags, or 0 if it is not TCP. */
 HF_INLINE int hf_sample_outgoing(struct __sk_buff *skb)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;

@@ -51,8 +51,9 @@ extern struct nf_conn *bpf_skb_ct_lookup(struct __sk_buff *ctx, struct bpf_sock_
 					 __u32 options_size) __ksym __weak;
 extern void bpf_ct_release(struct nf_conn *ct) __ksym __weak;
 
-/* Whether the entry translates the packet's destination. IPVS sets no status bit, so the source
- * address of replies is compared, too. */
+/* Whether the conntrack entry applies DNAT to the packet. IPVS translates without setting
+ * IPS_DST_NAT, so it also counts if replies come from another address than the packet's
+ * destination. */
 HF_INLINE bool hf_is_translated(const struct nf_conn *ct, const struct hf_packet *p)
 {
 	return ct->status & IPS_DST_NAT ||
@@ -75,7 +76,8 @@ HF_INLINE struct nf_conn *hf_lookup_nat_entry(void *ctx, bool is_tc, const struc
 		tuple.ipv4.sport = p->source_port;
 		tuple.ipv4.dport = p->destination_port;
 	} else {
-		/* struct hf_packet begins like an IPv6 tuple. */
+		/* struct hf_packet begins with the same fields as the IPv6 form of struct
+		 * bpf_sock_tuple, so one copy fills the tuple. */
 		__builtin_memcpy(&tuple, p, sizeof(tuple));
 	}
 	ct = is_tc ? bpf_skb_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options))

@@ -26,8 +26,8 @@ struct hf_ct_state {
 	__u8 state;   /* TCP_CONNTRACK_* */
 };
 
-/* Whether the entry's windows are valid. The kernel tracks no windows while a netfilter flow table
- * forwards the connection, and does not know them for a while afterwards. */
+/* Whether the conntrack entry's TCP windows are valid. The kernel stops tracking them while the
+ * connection is offloaded to a netfilter flowtable, and they are 0 for a while afterwards. */
 HF_INLINE bool hf_ct_has_windows(const struct hf_ct_state *ct)
 {
 	return !(ct->status & IPS_OFFLOAD) && ct->client.window && ct->server.window;
@@ -47,13 +47,15 @@ HF_INLINE bool hf_ct_has_unacked_data(const struct hf_ct_state *ct)
 	       !hf_ct_missed_handshake(ct);
 }
 
-/* Returns the connection's phase, which does not depend on the entry's sequence numbers. */
+/* Maps the TCP state of a conntrack entry to the phase (half open, open, closed...) that the socket
+ * behind NAT is presumably in. */
 HF_INLINE enum hf_tcp_phase hf_ct_tcp_phase(const struct hf_ct_state *ct)
 {
 	switch (ct->state) {
 	case TCP_CONNTRACK_SYN_SENT:
-		/* The SYN was dropped, or has hit an old socket. Until the client has reset that
-		 * socket, each of its SYNs hits it again (RFC 9293 section 3.5.1). */
+		/* The SYN has had no SYN-ACK: it was dropped, or has reached the socket of an
+		 * earlier connection with the same ports. Such a socket remains until the client
+		 * resets it (RFC 9293 section 3.5.1). */
 		return HF_TCP_UNCERTAIN;
 	case TCP_CONNTRACK_SYN_RECV:
 		return HF_TCP_HALF_OPEN;
@@ -63,11 +65,12 @@ HF_INLINE enum hf_tcp_phase hf_ct_tcp_phase(const struct hf_ct_state *ct)
 	case TCP_CONNTRACK_LAST_ACK:
 		return HF_TCP_OPEN;
 	case TCP_CONNTRACK_TIME_WAIT:
-		/* Conntrack enters TIME_WAIT on any ACK after two FINs, even if data are still
-		 * missing. */
+		/* Conntrack enters TIME_WAIT on any ACK after two FINs. If data are still
+		 * unacknowledged, the socket is in fact still open. */
 		return hf_ct_has_unacked_data(ct) ? HF_TCP_OPEN : HF_TCP_CLOSED;
 	case TCP_CONNTRACK_CLOSE:
-		/* Sockets ignore some resets that close an entry (RFC 5961 section 3.2). */
+		/* A reset has closed the entry. The socket may still be open, since sockets ignore
+		 * resets with an inexact sequence number (RFC 5961 section 3.2). */
 		return HF_TCP_UNCERTAIN;
 	default:
 		return HF_TCP_ABSENT;
@@ -86,7 +89,8 @@ HF_INLINE struct hf_tcp_state hf_ct_to_tcp_state(const struct hf_ct_state *ct)
 		.send_next = ct->server.next_sequence,
 		.max_unacked = HF_WINDOW_UNSCALED_MAX +
 			       (phase == HF_TCP_HALF_OPEN ? 0 : ct->client.window),
-		/* A SYN proxy shifts the server's sequence numbers (IPS_SEQ_ADJUST). */
+		/* A strict check needs exact sequence numbers. They are not exact behind a SYN
+		 * proxy, which shifts those of the server (IPS_SEQ_ADJUST). */
 		.is_strict = has_windows && !hf_ct_missed_handshake(ct) &&
 			     !(ct->status & IPS_SEQ_ADJUST),
 		.may_be_stale = hf_ct_missed_handshake(ct),

@@ -21,13 +21,15 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/load_options.h"
 
-/* Pacing can put a timestamp into the future, by less than HF_CLOCK_AHEAD_MS. Echoes older than
- * HF_CLOCK_PAST_MS are left alone: the kernel does not compare them with anything. */
+/* The range around the current time in which a TCP timestamp counts as a value of the kernel's
+ * clock. Pacing can put a timestamp up to HF_CLOCK_AHEAD_MS into the future. An echo older than
+ * HF_CLOCK_PAST_MS needs no correction, since the kernel no longer compares it with anything. */
 #define HF_CLOCK_AHEAD_MS (1U << 14)
 #define HF_CLOCK_PAST_MS  (1U << 17)
 
-/* Whether the timestamp is the kernel's plain clock, now or a while ago. `p` is a client's packet
- * of the connection, by which the socket and its offset are found. */
+/* Whether a TCP timestamp is a recent value of the kernel's clock, without a random per-connection
+ * offset. Only such timestamps carry cookies. `p` is a client's packet of the connection, used to
+ * look up the socket and its offset. */
 HF_INLINE bool hf_is_plain_clock(void *ctx, const struct hf_packet *p, __u32 timestamp)
 {
 	__u32 now = bpf_ktime_get_ns() / 1000000;
@@ -36,7 +38,8 @@ HF_INLINE bool hf_is_plain_clock(void *ctx, const struct hf_packet *p, __u32 tim
 	       hf_find_ts_offset_anywhere(ctx, p) <= 0;
 }
 
-/* Returns the value that is added to a connection's timestamps. `p` is a packet from its client. */
+/* Returns a connection's cookie: the value that is added to its TCP timestamps to encode this
+ * backend's ID. `p` is a packet from the client. */
 HF_INLINE __u32 hf_cookie_of(const struct hf_packet *p)
 {
 	return cookie.constant +
@@ -55,8 +58,9 @@ HF_INLINE struct hf_tcp_options *hf_zeroed_options(void)
 	return options;
 }
 
-/* Subtracts the cookie from the echoed timestamp of the packet at `at`. Not static, so that the
- * verifier checks it separately. */
+/* Restores the echoed TCP timestamp (TSecr) of a client's packet, by subtracting the cookie that
+ * hf_add_cookie() has added on the way out. `at` locates the packet in the frame. Not static, so
+ * that the verifier checks it separately. */
 __attribute__((noinline)) int hf_subtract_cookie(hf_context *ctx,
 						 const struct hf_tunnel_offsets *at)
 {
@@ -116,13 +120,14 @@ HF_INLINE void hf_set_timestamp(struct __sk_buff *skb, __u32 l4, __u32 ts_offset
 		old = __builtin_bswap32(old);
 		new = __builtin_bswap32(new);
 	}
-	/* This helper leaves the checksum alone if the device has yet to compute it. */
+	/* bpf_l4_csum_replace() is safe with checksum offload: it changes nothing if the device has
+	 * yet to compute the checksum. */
 	bpf_l4_csum_replace(skb, l4 + offsetof(struct tcphdr, check), old, new, sizeof(new));
 	hf_count(HF_HOST_COOKIES);
 }
 
-/* Adds the cookie to an outgoing segment's timestamp. Not static, so that the verifier checks it
- * separately. */
+/* Adds the cookie, a value that encodes this backend's ID, to the TCP timestamp of an outgoing
+ * segment from a VIP. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_add_cookie(struct __sk_buff *skb)
 {
 	struct hf_tcp_options *options = hf_zeroed_options();

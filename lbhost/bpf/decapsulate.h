@@ -157,8 +157,8 @@ HF_INLINE bool hf_combine_ecn(const struct hf_tunnel_offsets *at, const struct h
 	return true;
 }
 
-/* Stores the VIP of a SYN with the bytes that its tunnel adds, so that the MSS of the SYN-ACK can
- * be clamped (clamp.h). */
+/* Stores in the map `vips` how many bytes the tunnel of this SYN adds. The egress program needs
+ * that number to clamp the MSS of the VIP's SYN-ACK (clamp.h). */
 HF_INLINE void hf_store_tunnel_overhead(const struct hf_tunnel_offsets *at,
 					const struct hf_packet *inner)
 {
@@ -166,12 +166,13 @@ HF_INLINE void hf_store_tunnel_overhead(const struct hf_tunnel_offsets *at,
 	__u32 overhead = at->inner - at->outer;
 	const __u32 *known = bpf_map_lookup_elem(&vips, &vip);
 
-	if (!known || *known != overhead) /* an update takes locks that all CPUs share */
+	/* Update only on a change, since that takes locks that all CPUs share. */
+	if (!known || *known != overhead)
 		bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
 }
 
-/* Whether the inner packet is itself a tunnel packet. Nodes don't forward such packets of clients,
- * so it must be forged. */
+/* Whether the inner packet is itself IPIP or GUE. Nodes never forward a client's tunnel packets, so
+ * such a packet must be forged. */
 HF_INLINE bool hf_is_nested(const struct hf_packet *inner, enum hf_parsed parsed)
 {
 	if (parsed == HF_PARSED_FLOW)
@@ -190,10 +191,10 @@ HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 	       !bpf_map_lookup_elem(&local_addresses, &key);
 }
 
-/* Whether the packet is for a VIP. A sender that forges a node's address must not reach what
- * clients can't reach: the loopback addresses, or hosts behind this one. Without --vip, any other
- * address of this host may be a VIP, on any device; with `strict`, only addresses on the loopback
- * device count. */
+/* Whether the inner packet's destination is a VIP. The test keeps a sender that forges a node's
+ * address from reaching 127.0.0.1, or hosts behind this one. With --vip, the VIPs are those listed.
+ * Without it, every address of this host counts or, if `strict`, every address on the loopback
+ * device. */
 HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 {
 	struct hf_host_address key = hf_host_address(inner->destination, inner->family);
@@ -218,9 +219,9 @@ HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_pac
 
 enum hf_inner_target { HF_TARGET_UNREADABLE, HF_TARGET_VIP, HF_TARGET_OTHER };
 
-/* Returns whether the inner packet is for a VIP, as an enum hf_inner_target. Reads only the inner
- * addresses, since the tunnel may belong to other software. Not static, so that the verifier checks
- * it once. */
+/* Returns an enum hf_inner_target: whether the inner packet is for a VIP. Only its addresses are
+ * read, since the tunnel may belong to other software. Not static, so that the verifier checks it
+ * once. */
 __attribute__((noinline)) int hf_classify_target(hf_context *ctx, const struct hf_tunnel *t,
 						 __u32 strict)
 {
@@ -313,7 +314,8 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		return HF_HOST_DROP_ECN;
 	if (inner.protocol == IPPROTO_TCP && inner.tcp_flags & HF_TCP_SYN) {
 		hf_store_tunnel_overhead(at, &inner);
-		/* A SYN-ACK goes to a port from which this host has connected, not to a service. */
+		/* Record only a plain SYN as a client's request for a service. A SYN-ACK answers a
+		 * connection that this host has opened itself. */
 		if (!(inner.tcp_flags & HF_TCP_ACK))
 			hf_update_last_syn(&inner);
 	}
@@ -330,7 +332,8 @@ HF_INLINE int hf_drop(enum hf_host_counter reason)
 	return XDP_DROP;
 }
 
-/* BPF_F_ADJ_ROOM_DECAP_*, which Debian's headers lack. */
+/* The kernel's BPF_F_ADJ_ROOM_DECAP_* flags for bpf_skb_adjust_room(), which Debian's headers
+ * lack. */
 #define HF_DECAP_L3_IPV4 (1 << 7)
 #define HF_DECAP_L3_IPV6 (1 << 8)
 #define HF_DECAP_L4_UDP	 (1 << 10)

@@ -19,38 +19,43 @@
 
 #define HF_FLOW_CACHE_ENTRIES	512
 #define HF_TUNNEL_CACHE_ENTRIES 64
-#define HF_USE_SLOW_PATH	XDP_ABORTED /* returned in place of a verdict */
+/* Returned in place of an XDP verdict: the fast path can't handle the packet. */
+#define HF_USE_SLOW_PATH XDP_ABORTED
 
-/* An entry of the per-CPU flow cache: a flow that has passed all lookups. */
+/* An entry of the per-CPU flow cache: a flow whose packets passed all checks in this jiffy, so that
+ * its next packets can skip the map lookups. */
 struct hf_cached_flow {
 	__u64 outer[4], inner[4]; /* source and destination address of each header */
-	/* The ports, protocol and families, and whether the node wants unknown packets returned. */
+	/* The flow's ports, protocol and address families, packed into one word with the flag
+	 * `wants_return` (the node wants the packet back if this host lacks its connection). */
 	__u64 other_fields;
-	__u64 jiffy;	     /* time of the lookups; 0: they have failed */
+	__u64 jiffy;	     /* when the flow was checked; 0: the checks failed */
 	__u32 next_sequence; /* TCP sequence number at which the last packet ended */
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_cached_flow, HF_FLOW_CACHE_ENTRIES) flow_cache SEC(".maps");
 
-/* An entry of a second per-CPU cache, for a result that many flows share: this node may use this
- * tunnel for this VIP. */
+/* An entry of the per-CPU tunnel cache. It records that the outer addresses lead from an allowed
+ * node to this host, and that `vip` is a VIP. Many flows share this result. */
 struct hf_cached_tunnel {
 	__u64 outer[4], vip[2];
 	__u64 families;
-	__u64 jiffy; /* time of the lookups; 0: they have failed */
+	__u64 jiffy; /* when the addresses were checked; 0: the checks failed */
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_cached_tunnel, HF_TUNNEL_CACHE_ENTRIES) tunnel_cache SEC(".maps");
 
-/* Copies of the parsed headers. Global BPF functions get pointers to these, so that the originals
- * can stay in registers. The copies live in a map because the stack is too small for them. */
+/* Copies of the parsed headers, to pass by pointer to functions that are not inlined. Passing the
+ * originals would force them out of registers. The copies live in a map because the BPF stack is
+ * too small for them. */
 struct hf_header_copies {
 	struct hf_packet outer __attribute__((aligned(8))), inner __attribute__((aligned(8)));
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_header_copies, 1) copies SEC(".maps");
 
-/* Parses the packet in a tunnel if its headers are plain, and nothing in it needs to be changed. */
+/* Parses the inner packet, and returns whether the fast path can handle it: its headers are plain,
+ * its ECN field equals the outer one, and it is no SYN, FIN or reset. */
 HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
 				    struct hf_packet *inner)
 {
@@ -86,8 +91,9 @@ HF_INLINE __u64 hf_store_and_diff_addresses(__u64 word[4], const struct hf_packe
 	       hf_store_and_diff(&word[3], hf_get_word_pair(p->destination + 2));
 }
 
-/* Overwrites the cache entry with the packet's flow. Returns true on a hit: the entry had this flow
- * already in this jiffy and, if `wants_return`, the segment begins where the last one ended. */
+/* Overwrites the cache entry with the packet's flow. Returns true on a hit: the entry already had
+ * this flow in this jiffy. If the node wants packets of unknown connections back (`wants_return`),
+ * a hit also needs the segment to begin where the last one ended. */
 HF_INLINE bool hf_update_flow_cache(hf_context *ctx, struct hf_cached_flow *cached,
 				    const struct hf_packet *outer, const struct hf_packet *inner,
 				    bool wants_return)
@@ -134,8 +140,8 @@ HF_INLINE bool hf_is_tunnel_allowed(const struct hf_packet *outer, const struct 
 	return false;
 }
 
-/* Whether the packet comes from a client, by a node's tunnel, for a VIP. Not static, so that the
- * verifier checks it once. */
+/* Whether this is a valid client packet for a VIP, in a tunnel from an allowed node. Not static, so
+ * that the verifier checks it once. */
 __attribute__((noinline)) int hf_is_client_traffic(const struct hf_packet *outer,
 						   const struct hf_packet *inner)
 {
@@ -157,11 +163,13 @@ HF_INLINE bool hf_has_local_connection(hf_context *ctx, struct hf_packet *inner)
 /* The work that a packet still needs after the flow cache was consulted. */
 struct hf_pending_work {
 	bool check_addresses, check_socket;
-	/* The connection's tag if its sample must be updated (conn_sampling.h), or 0. */
+	/* The connection's hash in the table of sampled connections (conn_sampling.h), if its
+	 * sample needs an update; else 0. */
 	__u32 sample_tag;
 };
 
-/* Returns false if a check fails, so that the packet must take the slow path. */
+/* Runs the checks and the sample update that `work` selects. Returns false if a check fails, so
+ * that the packet must take the slow path. */
 HF_INLINE bool hf_do_pending_work(hf_context *ctx, const struct hf_packet *outer,
 				  struct hf_packet *inner, struct hf_pending_work work)
 {
@@ -187,8 +195,9 @@ HF_INLINE bool hf_do_pending_work_on_copies(hf_context *ctx, const struct hf_pac
 	return hf_do_pending_work(ctx, &c->outer, &c->inner, work);
 }
 
-/* Whether the packet needs nothing but decapsulation. `is_ipv4` is a compile-time constant, and
- * true if both headers are IPv4, so that they fit into registers. */
+/* Whether the tunnel packet has passed all checks and needs nothing but decapsulation. `is_ipv4` is
+ * a compile-time constant: true if both headers are IPv4, so that their parsed fields can stay in
+ * registers. */
 HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t, bool is_ipv4)
 {
 	struct hf_packet inner = { .l4_offset = 0 };

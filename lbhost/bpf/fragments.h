@@ -13,8 +13,8 @@
 
 #define HF_GOLDEN_RATIO 0x9e3779b97f4a7c15ULL
 
-/* The hf_datagram_tag() of datagrams whose first fragment was returned, indexed by some bits of the
- * tag. */
+/* The hashes (hf_datagram_tag()) of fragmented datagrams whose first fragment was sent back to the
+ * node, so that their other fragments are sent back, too. Some bits of the hash are the index. */
 HF_MAP(ARRAY, __u64, HF_HOST_DATAGRAM_CELLS) returned_datagrams SEC(".maps");
 
 /* A hash of the fields that identify a datagram (RFC 791 section 3.2). It is never 0. */
@@ -29,7 +29,8 @@ HF_INLINE __u64 hf_datagram_tag(const struct hf_packet *p)
 	return hash * HF_GOLDEN_RATIO | 1;
 }
 
-/* A quick test of the inner header, which saves unfragmented TCP packets a second parse. */
+/* Whether the inner packet may be a fragment. This quick test of its IP header spares unfragmented
+ * TCP packets a second parse. */
 HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	const struct iphdr *ip = hf_bytes_at(hf_bounded_offset((void *)(long)ctx->data, at->inner),
@@ -42,9 +43,9 @@ HF_INLINE bool hf_may_be_fragment(hf_context *ctx, const struct hf_tunnel_offset
 		       : ((const struct ipv6hdr *)ip)->nexthdr != IPPROTO_TCP;
 }
 
-/* Whether the inner packet must be returned to the node. `is_unknown` is true if its ports show a
- * connection that this host lacks; a later fragment shares the fate of the first. Not static, so
- * that it has a stack frame of its own. */
+/* Whether the inner packet must be sent back to the node. `is_unknown` is true if its ports belong
+ * to no connection of this host. Later fragments have no ports, so they are sent back if their
+ * first fragment was. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int
 hf_should_return_datagram(hf_context *ctx, const struct hf_tunnel_offsets *at, __u32 is_unknown)
 {

@@ -22,20 +22,22 @@
 #define HF_AF_INET	    2
 #define HF_AF_INET6	    10
 
-/* Values of skb->tc_index, which survives the detour through the loopback device. They differ from
- * the values that a node uses. */
+/* Values of skb->tc_index that show how far a GRO packet is on its detour through the loopback
+ * device, where the kernel splits it into segments. They differ from the values that lbnode
+ * uses. */
 enum hf_split_stage {
 	HF_SPLIT_STARTED = 0x4811, /* skb->mark holds the ifindex on which the packet arrived */
 	HF_SPLIT_DONE,
 };
 
-/* Few hosts need the detour, so the agent attaches holdfast_split only after `wants_split` is set,
- * and then sets `can_split`. The initialisers give these variables the same offsets in the XDP and
- * the tc object file (programs.c). */
+/* Few hosts need GRO packets split, so the program holdfast_split is attached on demand: the data
+ * plane sets `wants_split`, and lbhost's daemon attaches the program and sets `can_split`. The
+ * explicit initialisers give both the same offsets in the XDP and the tc object file
+ * (programs.c). */
 bool wants_split = false, can_split = false;
 
-/* Runs on the loopback device, and sends a split segment back to the interface on which it
- * arrived. */
+/* Runs on the loopback device, where the kernel has split a GRO packet into segments. Sends each
+ * segment back to the ingress of the interface on which the packet arrived. */
 HF_INLINE int hf_finish_gro_split(struct __sk_buff *skb)
 {
 	const __u32 ifindex = skb->mark;
@@ -48,7 +50,8 @@ HF_INLINE int hf_finish_gro_split(struct __sk_buff *skb)
 }
 
 #ifdef HF_IN_TC
-/* Whether the route to `server` has a gateway, or leads back out of the packet's interface. */
+/* Whether `server`, the destination after NAT, is on another host rather than in a local container:
+ * its route has a gateway, or leads back out of the packet's interface. */
 HF_INLINE bool hf_is_on_other_host(struct __sk_buff *skb, const struct hf_packet *p,
 				   const __u32 server[4])
 {
@@ -86,8 +89,9 @@ __attribute__((noinline)) int hf_is_nat_to_other_host(struct __sk_buff *skb,
 	return hf_is_on_other_host(skb, p, server);
 }
 
-/* Whether this is a client's TCP packet in a node's tunnel that NAT forwards to another host. Not
- * static, so that it has a stack frame of its own. */
+/* Whether a GRO packet must be split before decapsulation: it is a client's TCP packet in a node's
+ * tunnel, and NAT will forward it to another host. Not static, so that it has a stack frame of its
+ * own. */
 __attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 {
 	struct hf_tunnel t = { .is_gue = false };
@@ -105,14 +109,14 @@ __attribute__((noinline)) int hf_needs_gro_split(struct __sk_buff *skb)
 	return hf_is_nat_to_other_host(skb, &inner) && hf_is_client_traffic(&t.outer, &inner);
 }
 
-/* Redirects the packet to the loopback device if it must be split there, and returns whether it
- * did. No packet takes this detour twice. */
+/* Redirects a GRO packet to the loopback device, if it must be split into segments there. Returns
+ * true if it was redirected. No packet takes this detour twice. */
 HF_INLINE bool hf_start_gro_split(struct __sk_buff *skb)
 {
 	if (kernel_clears_tunnel_mark || (!has_conntrack && !vips_are_translated))
 		return false;
-	/* A bridge also accepts frames for the MAC addresses of its ports, but not after a
-	 * redirect. So the packet is marked as being for this host. */
+	/* The segment is back from being split. A bridge normally accepts frames for its ports' MAC
+	 * addresses, but not after a redirect, so mark the segment as being for this host. */
 	if (skb->tc_index == HF_SPLIT_DONE) {
 		bpf_skb_change_type(skb, PACKET_HOST);
 		return false;

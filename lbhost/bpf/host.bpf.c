@@ -32,9 +32,9 @@ HF_INLINE bool hf_needs_delivery_setup(__u8 protocol)
 	return protocol != IPPROTO_TCP || has_seen_gue || has_steered_services;
 }
 
-/* Prepares a decapsulated packet for the host's stack: has its checksum verified again, steers it
- * to its socket, and remembers a UDP client. Not static, so that the verifier checks it
- * separately. */
+/* Prepares a decapsulated packet for the host's stack. Makes the kernel verify the inner checksum,
+ * steers the packet to its service's socket if needed, and for UDP stores the VIP that the reply
+ * must come from. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 {
 	const struct hf_host_listener *listener;
@@ -56,9 +56,9 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 	return 0;
 }
 
-/* The ifindex of HF_HOST_LINK, the veth to a node on this same host; 0 if this host is not a node.
- * The initialiser gives this variable the same offset in the XDP and the tc object file, although
- * only one uses it (programs.c). */
+/* The ifindex of HF_HOST_LINK, the veth to an lbnode on this same host; 0 if there is none. Only
+ * the tc object file uses this variable, but the explicit initialiser gives it the same offset in
+ * the XDP one (programs.c). */
 __u32 host_link_ifindex = 0;
 
 /* Enough bytes for an ICMP error with the headers that it quotes. */
@@ -78,8 +78,9 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 {
 	int verdict;
 
-	/* A frame from this host's own node is addressed to the MAC of the interface that has the
-	 * backend's address, so it must be marked as being for this host. */
+	/* A frame from an lbnode on this same host is addressed to the MAC of the interface that
+	 * has the backend's address, which need not be this one. Mark it as being for this host, or
+	 * the stack would drop it. */
 	if (host_link_ifindex &&
 	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
 		bpf_skb_change_type(skb, PACKET_HOST);
@@ -92,7 +93,8 @@ HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
 	return hf_run_slow_path(skb);
 }
 
-/* Sends a frame back to where it came from, which may be this host's own node. */
+/* Emulates XDP_TX in tc: sends the frame out of the interface on which it arrived, or into the veth
+ * if it is for an lbnode on this same host. */
 HF_INLINE int hf_redirect_to_sender(struct __sk_buff *skb)
 {
 	__u32 ifindex = skb->ifindex;
@@ -167,8 +169,9 @@ int holdfast_socket(struct bpf_sk_lookup *ctx)
 	return hf_select_socket(ctx, bpf_map_lookup_elem(&sockets, &key));
 }
 
-/* The agent's listening socket, from which nodes fetch connection lists. holdfast_list steers their
- * connections to it, so it need not bind `list_port`, which stays free for the host's services. */
+/* The listening socket of lbhost's daemon, from which nodes fetch the list of this host's
+ * connections. The program holdfast_list steers nodes that connect to `list_port` here. So the
+ * socket need not bind that port, which stays free for the host's services. */
 HF_MAP(SOCKMAP, __u64, 1) list_socket SEC(".maps");
 
 SEC("sk_lookup")
@@ -184,8 +187,9 @@ int holdfast_list(struct bpf_sk_lookup *ctx)
 	own = HF_LOOKUP_ADDRESS(ctx, local);
 	p.family = own.family;
 	__builtin_memcpy(p.destination, own.word, sizeof(own.word));
-	/* Only a node's connection to an address that is no VIP is steered. Tunnels may end at an
-	 * address on the loopback device, so only --vip shows for certain what a VIP is. */
+	/* Steer only connections from a node, and none to a VIP. Without --vip, VIPs are not
+	 * excluded: any address on the loopback device would count as one, but the backend's own
+	 * address may be there, too. */
 	if (!hf_is_allowed(HF_HOST_NODE, node.word, node.family) ||
 	    (has_vip_list && hf_is_for_vip(&p, true)))
 		return SK_PASS;

@@ -21,8 +21,8 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
-/* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. Such an ACK
- * opens a connection that has no socket of its own yet. */
+/* Whether the packet is an ACK with a valid SYN cookie, from a listener, TPROXY or a SYN proxy on
+ * this host. Such an ACK belongs here although its connection has no socket yet. */
 HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -33,7 +33,8 @@ HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 	if (!has_syn_cookies || !header)
 		return false;
 	copy = *header;
-	/* The service's port, from which the cookie was computed. */
+	/* The SYN cookie was computed from the port that the service listens on, which may differ
+	 * from the VIP's port in the packet. */
 	copy.dest = p->destination_port;
 	if (p->family == 4) {
 		ip = hf_bytes_at(hf_l3_header(p, data), sizeof(struct iphdr), end);
@@ -46,8 +47,8 @@ HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 /* What this host knows of a packet's connection. */
 enum hf_conn_presence {
 	HF_CONN_ABSENT,
-	/* The packet stays here without a claim: its connection is opening or closed, or it is not
-	 * TCP. */
+	/* The host keeps the packet, but does not claim the connection (report it to the node): the
+	 * connection is opening or closed, or the packet is not TCP. */
 	HF_CONN_UNCLAIMABLE,
 	HF_CONN_ESTABLISHED, /* established on this host */
 	HF_CONN_NOT_A_FLOW,  /* not a packet of a flow, but perhaps an ICMP error about one */
@@ -108,7 +109,8 @@ __attribute__((noinline)) int hf_check_conntrack(hf_context *ctx, const struct h
 	return state.phase == HF_TCP_OPEN ? HF_CONN_ESTABLISHED : HF_CONN_UNCLAIMABLE;
 }
 
-/* Copies the addresses and ports of the packet's connection into the claim. */
+/* Copies the packet's addresses and ports into the claim, the message that tells a node that this
+ * host has the connection. */
 HF_INLINE void hf_set_claim_flow(struct hf_host_claim *claim, const struct hf_packet *inner)
 {
 	claim->family = inner->family;
@@ -143,8 +145,9 @@ __attribute__((noinline)) int hf_check_quoted_connection(hf_context *ctx,
 	struct hf_packet inner = { .l4_offset = 0 }, quoted = { .l4_offset = 0 };
 	const struct hf_icmp *icmp;
 
-	/* The limit is lower here because two more walks of extension headers follow, and packet
-	 * offsets must stay within 64 KB. */
+	/* This limit on the offset is lower than elsewhere, because two more chains of IPv6
+	 * extension headers may follow, and the verifier needs packet offsets to stay within 64
+	 * KB. */
 	if (!at || at->inner > HF_INNER_OFFSET_MAX / 16 ||
 	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
 		return HF_CONN_UNCLAIMABLE;
@@ -160,8 +163,9 @@ __attribute__((noinline)) int hf_check_quoted_connection(hf_context *ctx,
 								   : HF_CONN_UNCLAIMABLE;
 }
 
-/* Looks for the connection of the inner packet, and stores its flow in the current claim. Returns
- * an enum hf_conn_presence. Not static, so that the verifier checks it separately. */
+/* Looks for the inner packet's connection on this host, and returns an enum hf_conn_presence. Also
+ * stores the packet's flow in hf_current_claim(), in case the connection is to be reported to the
+ * node. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
 							const struct hf_tunnel_offsets *at)
 {
@@ -183,18 +187,20 @@ __attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
 	presence = hf_check_connection(ctx, &inner);
 	if (presence == HF_CONN_ABSENT && hf_is_syn_cookie_ack(ctx, &inner))
 		return HF_CONN_UNCLAIMABLE;
-	/* A reset ends the connection, so there is nothing to claim. */
+	/* A reset ends the connection, so the connection is not reported to the node as established
+	 * here. */
 	return presence == HF_CONN_ESTABLISHED && inner.tcp_flags & HF_TCP_RST ? HF_CONN_UNCLAIMABLE
 									       : presence;
 }
 
-/* The headers of the new tunnel in which a packet is forwarded to another backend. The tunnel's
- * source is the node's address, in the family of that backend's address. */
+/* The tunnel in which a packet is sent on: to another backend, or back to the node. Towards another
+ * backend, the tunnel's source is the node's address. */
 struct hf_new_tunnel {
 	struct hf_last_chance6 to; /* IPv4 addresses use only the first word */
-	struct hf_token token;	   /* valid if the node requests a claim */
+	/* Identifies the node's request for a claim; valid if `request_kind` is set. */
+	struct hf_token token;
 	bool is_ipv4;
-	__u8 request_kind; /* enum hf_envelope_kind of the claim request; 0: no request */
+	__u8 request_kind; /* enum hf_envelope_kind of the GUE option to write; 0: none */
 	__be16 source_port;
 };
 
@@ -214,13 +220,18 @@ HF_INLINE struct hf_new_tunnel *hf_zeroed_new_tunnel(void)
 /* What the option after a GUE header asks of this host. */
 enum hf_option_kind {
 	HF_OPTION_NONE,		 /* no option, or none that this version understands */
-	HF_OPTION_CLAIM_REQUEST, /* send a claim if the connection is here */
-	HF_OPTION_LAST_CHANCE,	 /* names another backend to forward to, and may request a claim */
-	/* The packet's timestamp cookie names this backend; also requests a claim. */
+	HF_OPTION_CLAIM_REQUEST, /* tell the node (send a claim) if the connection is here */
+	/* If the connection is not here, forward the packet to another backend; may also request a
+	 * claim. */
+	HF_OPTION_LAST_CHANCE,
+	/* The node has chosen this backend by the ID in the packet's TCP timestamp. Send a claim if
+	 * the connection is here, and else return the packet. */
 	HF_OPTION_COOKIE,
 };
 
-/* Reads the token of a claim request, which follows the other backend's address in the option. */
+/* Reads the token at `at`, by which a node requests a claim (a report that a backend has the
+ * connection). In a last-chance option it follows the other backend's address. Returns false if the
+ * packet is too short. */
 HF_INLINE bool hf_read_token(struct hf_new_tunnel *tunnel, const void *at, void *end)
 {
 	const struct hf_token *token = hf_bytes_at(at, sizeof(*token), end);
@@ -269,7 +280,8 @@ HF_INLINE enum hf_option_kind hf_parse_gue_option(hf_context *ctx, const struct 
 {
 	void *option = hf_l4_header(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
 	void *end = (void *)(long)ctx->data_end;
-	/* A claim request is the shortest option that this version understands. */
+	/* Every option that this version understands is at least as long as struct hf_query_option,
+	 * and begins with its version and kind. */
 	const struct hf_query_option *request = hf_bytes_at(option, sizeof(*request), end);
 
 	if (!t->is_gue || !request || request->version != HF_ENVELOPE_VERSION ||
@@ -293,8 +305,9 @@ HF_INLINE enum hf_option_kind hf_parse_gue_option(hf_context *ctx, const struct 
 	}
 }
 
-/* Writes the node's claim request after the GUE header. The other backend sends its claim straight
- * to the node. If the packet is returned instead, the node gets its own request back. */
+/* Copies the node's request for a claim into the new tunnel's GUE option, so that the next backend
+ * can tell the node directly that it has the connection. In a packet that goes back to the node,
+ * the option gives the node its own token back. */
 HF_INLINE bool hf_write_claim_request(void *start, void *end, const struct hf_new_tunnel *tunnel)
 {
 	struct hf_query_option *request = hf_bytes_at(start, sizeof(*request), end);
@@ -363,8 +376,9 @@ HF_INLINE bool hf_reencapsulate(hf_context *ctx, const struct hf_tunnel_offsets 
 	       hf_swap_macs(ctx);
 }
 
-/* Forwards a packet without a socket on this host to the backend that its envelope names. Not
- * static, so that the verifier checks it separately, and it has a stack frame of its own. */
+/* Gives a packet its last chance: this host has no socket for it, so it is forwarded to the backend
+ * that the node has named in the GUE option. Not static, so that the verifier checks it separately,
+ * and it has a stack frame of its own. */
 __attribute__((noinline)) int hf_forward_last_chance(hf_context *ctx,
 						     const struct hf_tunnel_offsets *at,
 						     const struct hf_new_tunnel *tunnel)
@@ -385,9 +399,9 @@ __attribute__((noinline)) int hf_forward_last_chance(hf_context *ctx,
 	return XDP_TX;
 }
 
-/* Returns a packet to the node, because its timestamp cookie names this host, but there is no
- * socket for it. Not static, so that the verifier checks it separately, and it has a stack frame of
- * its own. */
+/* Sends a packet back to the node, which chose this backend by the ID in the packet's TCP
+ * timestamp, because this host has no socket for it. Not static, so that the verifier checks it
+ * separately, and it has a stack frame of its own. */
 __attribute__((noinline)) int hf_return_cookie_packet(hf_context *ctx,
 						      const struct hf_tunnel_offsets *at,
 						      struct hf_new_tunnel *tunnel)

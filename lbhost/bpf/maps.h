@@ -13,19 +13,23 @@ const volatile __u16 gue_port = HF_GUE_PORT; /* in host byte order */
 const volatile __u16 tunnel_mtu;	     /* 0: use the interface's MTU */
 
 const volatile bool has_vip_list; /* --vip is given; else any address of this host may be a VIP */
-/* --backend is given; else last chances are forwarded to any host. */
+/* Whether --backend is given. It limits the hosts to which packets of unknown connections may be
+ * forwarded; without it, a node can name any host. */
 const volatile bool has_backend_list;
 const volatile bool has_syn_cookies; /* the kernel has the helpers that check SYN cookies */
 
-/* These variables need initialisers. Otherwise the compiler orders them by their first use, which
- * differs between the XDP and the tc object file (programs.c). */
-const volatile bool has_conntrack = false;	       /* the kernel has the conntrack kfuncs */
-const volatile bool kernel_clears_tunnel_mark = false; /* see gro.h */
+/* The next variables need explicit initialisers to get the same offsets in the XDP and the tc
+ * object file (programs.c). Without one, the compiler orders a variable by its first use, which
+ * differs between the two. */
+const volatile bool has_conntrack = false; /* the kernel has the conntrack kfuncs */
+/* Decapsulation in tc also clears a GRO packet's tunnel flags (gro.h). */
+const volatile bool kernel_clears_tunnel_mark = false;
 const volatile bool vips_are_translated = false;
 
 const volatile struct hf_host_cookie cookie;
 
-/* The prefixes of nodes, VIPs and backends, by role. */
+/* The prefixes that --allow, --vip and --backend name. Each key includes its role (enum
+ * hf_host_role), so one trie holds all three sets. */
 struct {
 	__uint(type, BPF_MAP_TYPE_LPM_TRIE);
 	__uint(map_flags, BPF_F_NO_PREALLOC);
@@ -45,18 +49,18 @@ HF_MAP(ARRAY, struct hf_host_namespace, HF_HOST_NAMESPACES_MAX) namespaces SEC("
 /* VIPs for which SYNs have arrived in tunnels, with the bytes that the tunnel adds to a packet. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_address, __u32, HF_HOST_VIPS_MAX) vips SEC(".maps");
 
-/* Claims for the agent to send. */
+/* Claims for lbhost's daemon to send. Each tells a node that this host has a connection. */
 HF_RING(1 << 17) claims SEC(".maps");
 
-/* Scratch space for the claim that the current packet may need, which is too large for the
- * stack. */
+/* Scratch space for a claim, the message that tells a node that this host has the current packet's
+ * connection. It is too large for the BPF stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) scratch SEC(".maps");
 
 /* Scratch space for the TCP options of the current packet, which are too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_scratch SEC(".maps");
 
-/* The rate limit of claims: the time of the last claim, indexed by some bits of the node's token
- * (claim.h). */
+/* Limits the rate of claims (messages to nodes, claim.h). Each cell has the time of its last claim,
+ * and is selected by some bits of the token in the node's request. */
 HF_MAP(ARRAY, __u64, HF_HOST_CLAIM_CELLS) claimed SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_HOST_COUNTER_END) counters SEC(".maps");

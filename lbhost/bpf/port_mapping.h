@@ -19,7 +19,8 @@ const volatile bool ports_are_mapped;
 
 HF_KEYED_MAP(HASH, struct hf_host_port, __be16, 4 * HF_HOST_PORTS_MAX) ports SEC(".maps");
 
-/* Returns the port that replaces `port`, or NULL if it is not mapped. */
+/* Returns the port that replaces `port` according to --port, or NULL if it is not mapped. Incoming
+ * packets get the service's port; outgoing ones (`outward`) get the VIP's. */
 HF_INLINE const __be16 *hf_lookup_mapped_port(const __u32 *vip, const struct hf_packet *p,
 					      __be16 port, bool outward)
 {
@@ -46,15 +47,17 @@ HF_INLINE void hf_use_service_port(struct hf_packet *p)
 		p->destination_port = *port;
 }
 
-/* Where a packet has the VIP's port, and the checksum that covers it. */
+/* The location of a port that is to be rewritten in a packet, and of the checksum that covers
+ * it. */
 struct hf_port_location {
 	const __u32 *vip;
 	__u32 port, checksum; /* offsets from the start of the frame */
 	__u64 flags;	      /* flags for bpf_l4_csum_replace() */
 };
 
-/* Returns the VIP's port that a UDP reply must come from, if several ports lead to its service;
- * else NULL. */
+/* Several ports of a VIP may lead to one UDP service. In that case, returns the port to which the
+ * client has sent its last datagram, which the reply `p` must come from; else NULL. The map
+ * `askers` has each UDP client's last destination. */
 HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 {
 	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),
@@ -85,8 +88,8 @@ HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_locat
 		bpf_l4_csum_replace(skb, at->checksum, old, new, at->flags | sizeof(new));
 }
 
-/* Rewrites the port in the packet that an ICMP error quotes, which went in the opposite direction.
- * The error's checksum covers the quoted packet. */
+/* Applies the port mapping to the packet that an ICMP error quotes. That packet went in the
+ * opposite direction to the error. The checksum to update is the ICMP checksum. */
 HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p, bool outward)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
@@ -127,7 +130,7 @@ __attribute__((noinline)) int hf_map_port(struct __sk_buff *skb, __u32 outward)
 	at.port = l4 + (outward ? 0 : sizeof(__be16));
 	at.checksum = l4 + (p.protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
 						      : offsetof(struct udphdr, check));
-	/* A UDP packet without a checksum stays without one. */
+	/* With this flag, a UDP checksum of 0 ("none") stays 0. */
 	at.flags = p.protocol == IPPROTO_UDP ? BPF_F_MARK_MANGLED_0 : 0;
 	hf_replace_port(skb, &at, &p, outward,
 			outward && p.protocol == IPPROTO_UDP && hf_read_skb_ports(skb, &p)

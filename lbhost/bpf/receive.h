@@ -9,9 +9,9 @@
 #include "lbhost/bpf/last_chance.h"
 #include "lbhost/bpf/returns.h"
 
-/* Handles a node's GUE option: looks for the packet's connection, and queues a claim (claim.h) if
- * one is due. Returns an enum hf_conn_presence, which is HF_CONN_UNCLAIMABLE if there is no
- * option. */
+/* Handles a node's GUE option: looks for the packet's connection and, if it is here and the node
+ * has asked, queues a claim that tells the node so (claim.h). Returns an enum hf_conn_presence;
+ * without an option, HF_CONN_UNCLAIMABLE. */
 HF_INLINE int hf_handle_gue_option(hf_context *ctx, const struct hf_tunnel *t,
 				   const struct hf_tunnel_offsets *at, enum hf_option_kind option,
 				   const struct hf_new_tunnel *new_tunnel)
@@ -26,8 +26,8 @@ HF_INLINE int hf_handle_gue_option(hf_context *ctx, const struct hf_tunnel *t,
 	claim->token[0] = new_tunnel->token.word[0];
 	claim->token[1] = new_tunnel->token.word[1];
 	claim->port = t->outer.destination_port;
-	/* The node has not requested a claim. Sending one anyway shows the node that this host
-	 * understands such requests. */
+	/* The node has not requested a claim (a report of a connection). Send one anyway: it shows
+	 * the node that this host understands such requests. */
 	if (!new_tunnel->request_kind)
 		hf_enqueue_claim(claim);
 	presence = hf_check_inner_connection(ctx, at);
@@ -62,8 +62,9 @@ HF_INLINE int hf_return_unknown_packet(hf_context *ctx, const struct hf_tunnel *
 	return hf_return_to_node(ctx, &t->outer);
 }
 
-/* Whether the outer header is as nodes write it. The kernel's own tunnels count IPv4's id up, and
- * give IPv6 an option that limits nesting (RFC 2473 section 4.1.1). */
+/* Whether the tunnel looks like one from lbnode, rather than from a Linux tunnel device. Linux
+ * increments the IPv4 id, and in IPv6 adds the encapsulation limit option (RFC 2473 section 4.1.1);
+ * lbnode does neither. */
 HF_INLINE bool hf_is_node_tunnel(hf_context *ctx, const struct hf_tunnel *t)
 {
 	const struct iphdr *ip = hf_bytes_at(hf_l3_header(&t->outer, (void *)(long)ctx->data),
@@ -113,8 +114,9 @@ HF_INLINE int hf_handle_inner(hf_context *ctx, const struct hf_tunnel *t)
 	if (return_mode == HF_RETURN_PROBE)
 		return hf_return_probe_reply(ctx, &t->outer);
 	result = hf_classify_target(ctx, t, false);
-	/* A node that searches for a connection also tries hosts that have left the pool, and may
-	 * have other VIPs by now. Such a host must return the packet, too. */
+	/* A node that has lost track of a connection tries one backend after another, and relies on
+	 * getting the packet back. It also tries hosts that have left the pool and no longer have
+	 * this VIP, so return the packet even then. */
 	if (result == HF_TARGET_OTHER && return_mode == HF_RETURN_IF_UNKNOWN &&
 	    hf_is_node_tunnel(ctx, t) && hf_lacks_connection(ctx, &at))
 		return hf_return_unknown_packet(ctx, t);
@@ -139,8 +141,9 @@ HF_INLINE int hf_handle_inner(hf_context *ctx, const struct hf_tunnel *t)
 	return hf_strip_tunnel(ctx, t);
 }
 
-/* Handles a packet without a tunnel. A connection to a VIP has timestamp cookies (cookie.h) even if
- * its packets arrive without a tunnel. */
+/* Passes a packet that is not in a tunnel to the host. If cookies are on, this host adds one to the
+ * TCP timestamps of all connections to a VIP (cookie.h), so the cookie must be subtracted from this
+ * packet's echo, too. */
 HF_INLINE int hf_handle_untunnelled(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_tunnel_offsets at = {

@@ -11,26 +11,29 @@
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 
-/* The agent (lbhost's daemon) writes these for the replies to probes: the time until which it
- * counts as running, in ns of CLOCK_MONOTONIC; the random ticket that a node must show to get a
- * connection list; and the TCP port that serves these lists. */
+/* lbhost's daemon writes these for the replies to nodes' probes. `agent_alive_until` is the time
+ * until which the daemon counts as running, in ns of CLOCK_MONOTONIC. `ticket` is a random secret
+ * that a node must present to fetch the list of this host's connections. `list_port` is the TCP
+ * port that serves that list. */
 __u64 agent_alive_until;
 __u32 ticket;
 __be16 list_port;
-__u8 report_bits; /* enum hf_report_bits */
+__u8 report_bits; /* enum hf_report_bits: the host's health, sent in replies to probes */
 
-/* For each VIP and port: whether the service's SYN-ACKs came from sockets that these programs can
- * find (visible) or not (hidden), as bits of enum hf_socket_visibility. */
+/* For each VIP and port: whether a BPF socket lookup can find the service's connections (visible)
+ * or not (hidden), as bits of enum hf_socket_visibility. This is learnt from outgoing SYN-ACKs. */
 HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
-__u32 overall_visibility; /* the union of those bits over all services */
+__u32 overall_visibility; /* the visibility bits of all entries in `services`, ORed together */
 __u8 service_changes;
-bool all_sockets_hidden; /* set with --netns, or if the map is too full to add a hidden service */
+/* Report all services as invisible to socket lookups: set with --netns, or if a hidden one does not
+ * fit into `services`. */
+bool all_sockets_hidden;
 
-/* Returns whether later packets will find the connection that `syn_ack` opens, as an enum
- * hf_socket_visibility. The connection is hidden if its socket is bound to a device, or is
- * elsewhere without the host's NAT forwarding to it. The result is unknown for a SYN cookie, which
- * has no socket yet. Not static, so that it has a stack frame of its own. */
+/* Returns an enum hf_socket_visibility: whether a socket lookup for later packets will find the
+ * connection that `syn_ack` opens. It won't (hidden) if the socket is bound to a device, or if the
+ * SYN-ACK was forwarded from elsewhere without NAT. A SYN cookie has no socket yet, so its result
+ * is unknown. Not static, so that it has a stack frame of its own. */
 __attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
 						     const struct hf_packet *syn_ack)
 {
@@ -62,7 +65,8 @@ __attribute__((noinline)) int hf_classify_visibility(struct __sk_buff *skb,
 		       : HF_SOCKETS_VISIBLE;
 }
 
-/* Adds what the SYN-ACK `p` shows to its service's entry in the map `services`. */
+/* Records in the map `services` whether a socket lookup can find the connection that the outgoing
+ * SYN-ACK `p` opens. */
 HF_INLINE void hf_update_visibility(struct __sk_buff *skb, const struct hf_packet *p)
 {
 	const struct hf_host_port key = { .vip = hf_host_address(p->source, p->family),
@@ -82,7 +86,8 @@ HF_INLINE void hf_update_visibility(struct __sk_buff *skb, const struct hf_packe
 	service_changes++;
 }
 
-/* If the inner packet is a probe, writes the reply into it and returns true. */
+/* If the inner packet is a node's probe, which asks what this backend supports, overwrites it with
+ * the reply and returns true. */
 HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offsets *at)
 {
 	struct hf_return_probe *probe =
@@ -93,8 +98,9 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 
 	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
-	/* A node of version 1 does not support tickets. It is offered no connection list, so it
-	 * keeps a pin (flow table entry) for each connection. */
+	/* Offer the port of the connection list only while lbhost's daemon runs, and only if
+	 * `node_version` is set. Older nodes leave it 0: they can't present the secret (`ticket`)
+	 * that the list requires, and keep a flow table entry for each connection instead. */
 	probe->list_port =
 		probe->node_version && bpf_ktime_get_ns() < agent_alive_until ? list_port : 0;
 	probe->sockets = all_sockets_hidden || overall_visibility & HF_SOCKETS_HIDDEN
@@ -111,8 +117,9 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 
 enum hf_return_mode { HF_RETURN_NEVER, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 
-/* Returns what the node requests by the outer TTL, as an enum hf_return_mode, and fills in the
- * reply to a probe. Not static, so that the verifier checks it separately. */
+/* Returns an enum hf_return_mode: whether the node, by a special outer TTL, asks for the packet
+ * back if its connection is unknown here. If the packet is a probe, also writes the reply into it.
+ * Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_read_return_mode(hf_context *ctx,
 						  const struct hf_tunnel_offsets *at, __u32 family)
 {
@@ -161,10 +168,10 @@ __attribute__((noinline)) int hf_return_to_node(hf_context *ctx, const struct hf
 }
 
 /*
- * Sends the reply to a probe, and hides the ticket from unprivileged users. Any user can send a
- * probe by GUE from an unprivileged port, but so do nodes of older releases. For such a port, the
- * reply's UDP length ends before the ticket, which is the packet's last field. A node's data plane
- * still reads the ticket, while the kernel cuts it off before a UDP socket gets the rest.
+ * Sends the reply to a node's probe. Its last field is `ticket`, the secret for fetching this
+ * host's connection list. Any local user of a node can send a GUE probe from an unprivileged port,
+ * and so do older releases of lbnode. For such a port, the UDP length is shortened to exclude the
+ * ticket: a node's data plane still reads it, but a UDP socket never gets it.
  */
 HF_INLINE int hf_return_probe_reply(hf_context *ctx, const struct hf_packet *outer)
 {

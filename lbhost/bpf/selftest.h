@@ -6,13 +6,15 @@
 
 #include "lbhost/bpf/maps.h"
 
-/* The doctor's test connections, each with the TCP flags of the host's reply. */
+/* The test connections that `lbhost --doctor` has injected, each with the TCP flags of the host's
+ * reply; 0: no reply yet. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_client_key, __u32, HF_HOST_SELFTESTS_MAX) trials SEC(".maps");
 
 /* For each VIP and port: the time of a client's last SYN, in ns of CLOCK_MONOTONIC. */
 HF_KEYED_MAP(LRU_HASH, struct hf_host_port, __u64, HF_HOST_SERVICES_MAX) last_syns SEC(".maps");
 
-/* Minimum time between updates, so that CPUs seldom write to the same cache line. */
+/* Minimum time between updates of an entry in `last_syns`, so that CPUs seldom write to the same
+ * cache line. */
 #define HF_LAST_SYN_STEP_NS 1000000000
 
 HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
@@ -30,8 +32,8 @@ HF_INLINE void hf_update_last_syn(const struct hf_packet *p)
 		bpf_map_update_elem(&last_syns, &key, &now, BPF_ANY);
 }
 
-/* If the outgoing SYN-ACK or reset replies to a test connection, stores its flags and returns true.
- * The packet must then not leave the host. */
+/* If the outgoing SYN-ACK or reset replies to a test connection of `lbhost --doctor`, stores its
+ * flags in the map `trials` and returns true. The caller must then drop the packet. */
 HF_INLINE bool hf_capture_selftest_reply(const struct hf_packet *p)
 {
 	const struct hf_host_client_key key = { hf_host_address(p->destination, p->family),

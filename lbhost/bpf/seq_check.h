@@ -21,7 +21,8 @@ enum hf_tcp_phase {
 	HF_TCP_ABSENT,	  /* there is no socket */
 	HF_TCP_HALF_OPEN, /* the client has not acknowledged the SYN-ACK */
 	HF_TCP_OPEN,
-	HF_TCP_CLOSED, /* the host only waits for the client's FIN, or for its retransmission */
+	/* Closed here; the socket only waits for the client's FIN, or its retransmission. */
+	HF_TCP_CLOSED,
 	/* Behind NAT: the conntrack entry shows no connection, but a socket may remain. */
 	HF_TCP_UNCERTAIN,
 };
@@ -31,11 +32,12 @@ struct hf_tcp_state {
 	enum hf_tcp_phase phase;
 	__u32 receive_next, receive_window;
 	__u32 send_next;
-	/* Upper bound on sent bytes that are not acknowledged; while half open, those of Fast Open
-	 * (RFC 7413). */
+	/* Upper bound on the bytes that this host has sent and the client has not acknowledged. A
+	 * half-open connection has such bytes only with TCP Fast Open (RFC 7413). */
 	__u32 max_unacked;
-	bool is_strict;	   /* both windows are known, and a segment outside them causes a reset */
-	bool may_be_stale; /* the numbers may date from an earlier time */
+	/* A segment must fit both the send and the receive window, or the host would reset it. */
+	bool is_strict;
+	bool may_be_stale; /* `receive_next` and `send_next` may lag behind the connection */
 };
 
 struct hf_tcp_numbers {
@@ -43,7 +45,8 @@ struct hf_tcp_numbers {
 	bool has_ack, is_reset;
 };
 
-/* Whether a connection in this phase appears in the connection lists that nodes fetch. */
+/* Whether a connection in this phase belongs in the list of this host's connections that nodes
+ * fetch. */
 HF_INLINE bool hf_is_listed_phase(enum hf_tcp_phase phase)
 {
 	return phase == HF_TCP_HALF_OPEN || phase == HF_TCP_OPEN;
@@ -65,10 +68,10 @@ HF_INLINE bool hf_is_in_window(const struct hf_tcp_state *tcp, __u32 sequence)
 }
 
 /*
- * Whether the segment is a delayed one of this connection. It may lie many windows behind, but its
- * sequence and acknowledgement numbers together still identify the connection. Each backend chooses
- * its own initial sequence number at random (RFC 6528), so another connection's segment passes with
- * a probability of about 1 in 20,000.
+ * Whether the segment is a delayed one of this connection, even many windows behind. The test
+ * bounds the product of how far its sequence and its acknowledgement number lag. Initial sequence
+ * numbers are random (RFC 6528), so another connection's segment passes with a probability of about
+ * 1 in 20,000.
  */
 HF_INLINE bool hf_is_late_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
 {
@@ -84,8 +87,9 @@ HF_INLINE __u64 hf_sequence_distance(__u32 a, __u32 b)
 	return a - b < 1U << 31 ? a - b : b - a;
 }
 
-/* Like hf_is_late_segment(), but for a stale state: the segment's numbers may be ahead of it or
- * behind it. */
+/* Whether the segment's sequence and acknowledgement numbers are close to the connection's, ahead
+ * or behind. This is for a `tcp` whose numbers may be stale; hf_is_late_segment() only looks
+ * behind. */
 HF_INLINE bool hf_is_near_segment(const struct hf_tcp_state *tcp, struct hf_tcp_numbers segment)
 {
 	const __u64 received = hf_sequence_distance(tcp->receive_next, segment.sequence);

@@ -28,7 +28,8 @@ const volatile bool tc_can_store_sockets;
 HF_KEYED_MAP(HASH, struct hf_host_steering_key, struct hf_host_listener, 2 * HF_HOST_PORTS_MAX)
 bound SEC(".maps");
 
-/* The listening socket for each key of the map `bound`, until that socket is closed. */
+/* Caches the listening socket for each VIP and port whose packets are steered to a socket (the keys
+ * of the map `bound`). The kernel removes an entry when its socket is closed. */
 HF_KEYED_MAP(SOCKHASH, struct hf_host_steering_key, __u64, 2 * HF_HOST_PORTS_MAX)
 sockets SEC(".maps");
 
@@ -86,9 +87,9 @@ HF_INLINE void hf_steer_to_listener(struct __sk_buff *skb, const struct hf_packe
 	bpf_sk_release(sk);
 }
 
-/* Steers the packet to its service's socket, if the map `bound` has an entry for it. The
- * destination port of `p` must already be the service's. Returns where the service listens, or NULL
- * if the kernel's own lookup applies. */
+/* Steers the packet to its service's socket, if the kernel's own lookup would miss that socket; the
+ * map `bound` lists such services. The destination port of `p` must already be mapped to the
+ * service's. Returns where the service listens, or NULL if the packet needs no steering. */
 HF_INLINE const struct hf_host_listener *hf_steer_packet(struct __sk_buff *skb,
 							 const struct hf_packet *p)
 {
@@ -119,7 +120,8 @@ HF_INLINE __u32 hf_opaque_word(__u32 word)
 	return word;
 }
 
-/* Selects `sk`, which may be NULL, and releases it. */
+/* Makes `sk`, unless it is NULL, the result of the kernel's socket lookup, and releases the
+ * reference to it. */
 HF_INLINE int hf_select_socket(struct bpf_sk_lookup *ctx, struct bpf_sock *sk)
 {
 	if (sk) {

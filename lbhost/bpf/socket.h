@@ -21,9 +21,8 @@ struct sock_common {
 	__u32 skc_tw_rcv_nxt, skc_tw_snd_nxt;
 } __attribute__((preserve_access_index));
 
-/* Iterates over the namespaces in which connections are looked up: writes the ID of namespace
- * `number` to *netns. 0 is the host's own, and HF_HOST_NAMESPACES_MAX the last. Returns false if
- * there is none with this number. */
+/* Writes the ID of the network namespace with this `number` to *netns. Number 0 is the host's own,
+ * and 1 to HF_HOST_NAMESPACES_MAX are those of --netns. Returns false if the number is unused. */
 HF_INLINE bool hf_get_namespace(__u32 number, __u64 *netns)
 {
 	__u32 key = number - 1;
@@ -43,7 +42,8 @@ HF_INLINE bool hf_get_namespace(__u32 number, __u64 *netns)
  * the XDP or tc program, `netns` comes from hf_get_namespace(). */
 HF_INLINE struct bpf_sock *hf_find_socket(void *ctx, const struct hf_packet *p, __u64 netns)
 {
-	/* struct hf_packet begins like an IPv6 tuple. */
+	/* struct hf_packet begins with the same fields as the IPv6 form of struct bpf_sock_tuple,
+	 * so it can be passed as one. */
 	struct bpf_sock_tuple *ipv6 = (struct bpf_sock_tuple *)p;
 	struct {
 		__u32 source, destination;
@@ -73,8 +73,8 @@ HF_INLINE struct hf_tcp_numbers hf_read_tcp_numbers(const struct tcphdr *segment
 					segment->ack, segment->rst };
 }
 
-/* Reads the state of a full socket. With Fast Open, a half-open connection has a full socket,
- * too. */
+/* Reads the TCP state of a full socket, as opposed to a request or timewait socket. With TCP Fast
+ * Open, even a half-open connection has a full socket. */
 HF_INLINE struct hf_tcp_state hf_read_full_socket(const struct tcp_sock *tcp)
 {
 	return (struct hf_tcp_state){
@@ -87,7 +87,8 @@ HF_INLINE struct hf_tcp_state hf_read_full_socket(const struct tcp_sock *tcp)
 	};
 }
 
-/* Whether a segment belongs to the socket's connection (seq_check.h). */
+/* Whether the segment's sequence and acknowledgement numbers fit the socket's connection
+ * (seq_check.h). */
 HF_INLINE bool hf_segment_matches_socket(struct bpf_sock *sk, const struct tcphdr *segment)
 {
 	struct tcp_request_sock *request;
@@ -100,7 +101,8 @@ HF_INLINE bool hf_segment_matches_socket(struct bpf_sock *sk, const struct tcphd
 	else if ((request = bpf_skc_to_tcp_request_sock(sk)))
 		state = (struct hf_tcp_state){ HF_TCP_HALF_OPEN, .receive_next = request->rcv_nxt,
 					       .send_next = request->snt_isn + 1 };
-	/* An MPTCP subflow in its handshake, whose numbers the kernel does not expose. */
+	/* What remains besides TIME_WAIT is an MPTCP subflow in its handshake. The kernel does not
+	 * expose its sequence numbers, so any segment matches. */
 	else if (sk->state != BPF_TCP_TIME_WAIT)
 		return true;
 	else if ((timewait = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))

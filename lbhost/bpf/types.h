@@ -5,8 +5,9 @@
 
 #include <linux/types.h>
 
-/* X(NAME, "explanation"). Every tunnel packet from a node, except probes, raises exactly one of
- * DECAPSULATED_*, LAST_CHANCES, RETURNED, DROP_* and OTHER_TUNNELS. */
+/* The data plane's counters, as X(NAME, "explanation"). Every tunnel packet from a node, except
+ * probes, increments exactly one of DECAPSULATED_*, LAST_CHANCES, RETURNED, DROP_* and
+ * OTHER_TUNNELS. */
 #define HF_HOST_COUNTERS(X)                                                                       \
 	X(DECAPSULATED_IPIP, "IPIP packets decapsulated and passed to the host")                  \
 	X(DECAPSULATED_GUE, "GUE packets decapsulated and passed to the host")                    \
@@ -37,7 +38,8 @@ struct hf_host_address {
 	__u32 word[4]; /* an IPv4 address in word 0, the others 0 */
 };
 
-/* The role in which the addresses of a prefix are allowed. */
+/* What the addresses of a prefix are to this host: nodes (--allow), VIPs (--vip), or other backends
+ * (--backend). */
 enum hf_host_role {
 	HF_HOST_NODE, /* may send tunnel packets to this host */
 	HF_HOST_VIP,
@@ -50,12 +52,13 @@ enum hf_host_role {
 enum hf_host_device { HF_HOST_ON_OTHER = 1, HF_HOST_ON_LOOPBACK };
 
 struct hf_host_prefix {
-	__u32 length;			/* in bits, including the 32 of the family */
-	struct hf_host_address address; /* with the `family` that hf_host_role_family() returns */
+	__u32 length; /* prefix length in bits, plus 32 for the `family` field before the address */
+	/* `address.family` also encodes the role: see hf_host_role_family(). */
+	struct hf_host_address address;
 };
 
-/* Returns the `family` of a prefix key. It includes the role, so that each role has its own
- * prefixes. */
+/* Returns the `family` field for a key of the prefix trie `allowed`: the address family, with the
+ * role in the second byte. So one trie keeps the prefixes of each role apart. */
 static inline __attribute__((always_inline)) __u32 hf_host_role_family(__u32 family,
 								       enum hf_host_role role)
 {
@@ -76,19 +79,20 @@ struct hf_host_port {
 	__u8 outward, protocol;
 };
 
-/* The key for packets that must be steered to a socket which the kernel would not find
- * (sk_lookup.h): their VIP, their port after port mapping, and their protocol. */
+/* Identifies a service whose socket the kernel's own lookup would miss, so that BPF steers packets
+ * to it (sk_lookup.h): its VIP, its port after port mapping, and its protocol. */
 struct hf_host_steering_key {
 	struct hf_host_address vip;
 	__be16 port;
 	__u16 protocol;
 };
 
-/* Where the service of steered packets listens. */
+/* The address and port of a service's listening socket, to which BPF steers packets for a VIP
+ * (sk_lookup.h). */
 struct hf_host_listener {
 	struct hf_host_address address;
 	__be16 port;
-	__u16 is_bound_elsewhere; /* the address is not the VIP */
+	__u16 is_bound_elsewhere; /* boolean: `address` is not the VIP, but for example 127.0.0.1 */
 };
 
 /* A client's address and port, and the port of the service that it uses. */
@@ -97,19 +101,19 @@ struct hf_host_client_key {
 	__be16 client_port, service_port;
 };
 
-/* The cookie in the timestamps of this host's connections (lib/packet/cookie.h). It is pinned in
- * bpffs, because it must not change while such connections live: their clients would drop the
- * packets. */
+/* The parameters of the cookie that encodes this backend's ID in its TCP timestamps
+ * (lib/packet/cookie.h). They are pinned in bpffs to survive restarts: if they changed, timestamps
+ * would jump, and clients would drop the packets of open connections. */
 struct hf_host_cookie {
 	__u64 key[2];
-	__u32 constant; /* added to each timestamp, besides the connection's hash */
+	__u32 constant; /* added to each timestamp, along with a keyed hash of the connection */
 	__u32 mark;	/* the part of `constant` that encodes the backend's ID */
 	__u32 bits;	/* width of the backend's ID; 0: there are no cookies */
 	__u32 reserved;
 };
 
-/* A claim: this host has a connection, and the agent reports it to the node that asked
- * (lbhost/claims/claim.h). */
+/* A claim: this backend's message to a node that it has a connection. BPF queues it when a node
+ * asks, and lbhost's daemon sends it (lbhost/claims/claim.h). */
 struct hf_host_claim {
 	struct hf_host_address node, own; /* the tunnel's source and destination */
 	__u32 token[2];			  /* copied from the node's request */
@@ -131,19 +135,20 @@ struct hf_host_close_event {
 	__u32 family;
 };
 
-/* A sampled new connection (conn_sampling.h). Times are in ms of CLOCK_MONOTONIC, and 0 until the
- * event happens. Each field has one writer, so that both directions can run at once. */
+/* The first exchanges of a sampled new connection, from which lbhost learns whether its service
+ * answers (conn_sampling.h). Times are in ms of CLOCK_MONOTONIC, and 0 until the event happens.
+ * Each field is written by either ingress or egress, so no lock is needed. */
 struct hf_conn_sample {
 	struct hf_host_address client, vip;
 	__u32 syn_at;
-	__u32 request_at;  /* time of the client's last data before the answer */
+	__u32 request_at;  /* time of the client's last data before the host's first data */
 	__u32 answered_at; /* time of the host's first data, the answer */
 	/* Time of the client's FIN or reset, if that came before the host's. */
 	__u32 client_closed_at;
 	__be16 port; /* the VIP's port */
 	__u8 is_health_check, is_syn_repeated,
-		is_confirmed; /* is_confirmed: the client has sent more than SYNs and resets */
-	/* The host has sent a SYN-ACK; the host has sent a FIN or reset. */
+		is_confirmed; /* is_confirmed: the client has completed the handshake */
+	/* is_accepted: the host has sent a SYN-ACK. is_closed: the host has sent a FIN or reset. */
 	__u8 is_accepted, is_closed;
 	__u8 first_byte;	 /* first byte of the host's answer */
 	__u32 second_request_at; /* time of the client's first data after the answer */
@@ -157,12 +162,13 @@ struct hf_sample_table {
 	struct hf_conn_sample cell[HF_SAMPLE_CELLS];
 };
 
-/* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
+/* The skb mark of the test frames that `lbhost --doctor` sends. The egress program redirects them
+ * to the interface's ingress, as if they had arrived from the wire. */
 #define HF_HOST_SELFTEST_MARK 0x48545249 /* differs from lbnode's marks, 0x4846xxxx */
 
 #define HF_HOST_FAMILY_BITS 32
 
-#define HF_HOST_PREFIXES_MAX	256 /* per role */
+#define HF_HOST_PREFIXES_MAX	256 /* limit for each of --allow, --vip and --backend */
 #define HF_HOST_ADDRESSES_MAX	4096
 #define HF_HOST_VIPS_MAX	4096
 #define HF_HOST_NAMESPACES_MAX	8

@@ -13,18 +13,19 @@
 
 const volatile __u64 own_netns_cookie; /* the kernel's cookie (ID) of lbhost's network namespace */
 
-/* Where a client has sent its last datagram. */
+/* The VIP to which a UDP client has sent its last datagram, and from which replies must therefore
+ * come. */
 struct hf_udp_destination {
 	struct hf_host_address vip;
-	__be16 port;		  /* the VIP's port, if several lead to the service; else 0 */
+	__be16 port; /* the VIP's port, if several ports lead to the same service; else 0 */
 	__u16 is_bound_elsewhere; /* the service listens only on an address other than the VIP */
 };
 
 HF_GROWING_MAP(askers, LRU_HASH, 0, struct hf_host_client_key, struct hf_udp_destination, 4096);
 
-/* Stores the destination of the client's datagram `p`. `listener` is the address to which the
- * datagram is steered (sk_lookup.h), or NULL. Most datagrams change nothing, and so take no
- * lock. */
+/* Stores the VIP to which a client has sent the datagram `p` in the map `askers`, so that replies
+ * can come from that VIP. `listener` is where the datagram is steered (sk_lookup.h), or NULL. The
+ * map is written only on a change, since that takes a lock. */
 HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip,
 				      const struct hf_host_listener *listener)
 {
@@ -38,7 +39,8 @@ HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip
 		listener ? listener->is_bound_elsewhere : 0,
 	};
 
-	if (!is_for_vip && stored) /* the client now sends to the host's own address */
+	/* The client now sends to a non-VIP address, so forget its VIP. */
+	if (!is_for_vip && stored)
 		hf_growing_delete(askers, &key);
 	else if (is_for_vip && (!stored || stored->port != current.port ||
 				!hf_is_same_address(stored->vip.word, current.vip.word)))

@@ -19,7 +19,7 @@ struct hf_claim_sender {
 void hf_claim_sender_open(struct hf_claim_sender *sender);
 void hf_claim_sender_close(struct hf_claim_sender *sender);
 
-/* Sends one claim, and never blocks. */
+/* Sends a claim, which tells a node that this host has a connection. Never blocks. */
 void hf_claim_sender_send(struct hf_claim_sender *sender, const struct hf_host_claim *claim);
 
 #endif

@@ -80,8 +80,9 @@ static bool is_same(const struct hf_host_cookie *a, const struct hf_host_cookie 
 	       sodium_memcmp(a->key, b->key, sizeof(a->key)) == 0;
 }
 
-/* Called when cookies are used for the first time. Connections that began with tcp_timestamps=2
- * look like those with a cookie: they would get one, and stall. */
+/* Checks whether timestamp cookies can be switched on. Connections that are already open with
+ * tcp_timestamps=2 would suddenly get a cookie added to their timestamps, and stall. Returns
+ * -EINVAL if there are any. */
 static int check_first_use(void)
 {
 	struct hf_address client;
@@ -95,7 +96,8 @@ static int check_first_use(void)
 	hf_error("connections are open that began with tcp_timestamps=2, and would stall: `sysctl "
 		 "-w net.ipv4.tcp_timestamps=1`, start again when they have ended, and then set it "
 		 "to 2");
-	/* With this error systemd does not restart lbhost: an operator has to act. */
+	/* systemd does not restart lbhost after -EINVAL, which is right here: an operator has to
+	 * act. */
 	return -EINVAL;
 }
 

@@ -23,23 +23,25 @@ struct hf_cookie_settings {
 /* Reads "ID/BITS", as `lbctl cookie` prints it. Returns false if the text is invalid. */
 bool hf_cookie_parse(const char *text, struct hf_cookie_settings *settings);
 
-/* Finds the cookie that this instance uses already or, if there is none, makes one from the
- * settings. Writes what the BPF programs need to *cookie. Returns 0 or a negative errno, logged. */
+/* Writes the parameters of the TCP timestamp cookie to *cookie: those that this instance already
+ * has in bpffs, or else new ones from the settings. Returns 0 or a negative errno, logged. */
 int hf_cookie_open(const char *instance, const struct hf_cookie_settings *settings,
 		   struct hf_host_cookie *cookie);
 
-/* Stores a new cookie in the kernel, once the programs that use it are loaded. Returns 0 or a
- * negative errno, logged. */
+/* Pins the parameters of the TCP timestamp cookie in bpffs, unless the instance has some already.
+ * Call it once the programs are loaded. Returns 0 or a negative errno, logged. */
 int hf_cookie_store(const char *instance, const struct hf_host_cookie *cookie);
 
-/* Reads the cookie that this instance uses. Returns false if it has none. */
+/* Reads the parameters of this instance's TCP timestamp cookie from bpffs. Returns false if it has
+ * none. */
 bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie);
 
 /* Returns the sysctl tcp_timestamps of this network namespace, or -1 if it can't be read. New
  * connections have cookies only if it is 2. */
 int hf_read_tcp_timestamps(void);
 
-/* Returns how far the time of day in cookies is behind the host's clock, in milliseconds. */
+/* Timestamp cookies encode the time of day, by an offset that was fixed at their first use. Returns
+ * by how many milliseconds the host's wall clock has since moved ahead of that time. */
 int32_t hf_cookie_lag(const struct hf_host_cookie *cookie);
 
 #endif

@@ -29,8 +29,9 @@
 #include "lib/packet/returns.h"
 #include "lib/kernel/subnet.h"
 
-#define RETRY_MS       60000 /* delay after a failed attempt to attach; each failure is logged */
-#define AGENT_ALIVE_MS 3000  /* how long the agent counts as running after its last update */
+#define RETRY_MS 60000 /* delay after a failed attempt to attach; each failure is logged */
+/* How long replies to probes report the daemon as running after its last update. */
+#define AGENT_ALIVE_MS 3000
 
 static int store_allowed_prefixes(struct hf_host *host)
 {
@@ -65,7 +66,8 @@ static int store_port_mapping(struct hf_host *host, const struct hf_host_mapping
 				    BPF_ANY);
 }
 
-/* Stores where the service listens to which packets for `port` are steered. */
+/* Stores in the BPF map `bound` that packets for this VIP and `port` are steered to the socket of
+ * the mapping's service. */
 static int store_listener(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
 			  uint16_t port)
 {
@@ -139,7 +141,8 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->kernel_clears_tunnel_mark = is_in_tc && hf_kernel_can_clear_tunnel_flags();
 	bpf->rodata->vips_are_translated = s->vips_are_translated;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
-	/* Listing the connections of other namespaces would need CAP_SYS_ADMIN. */
+	/* With --netns, tell the nodes that this host's connection list is incomplete: listing the
+	 * sockets of other namespaces would need CAP_SYS_ADMIN. */
 	bpf->bss->all_sockets_hidden = s->namespace_count;
 	bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
@@ -327,8 +330,8 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	return err;
 }
 
-/* Pins the maps that other lbhost processes read, and the program, by which they see that this
- * instance exists. */
+/* Pins in bpffs the maps that `lbhost --stats` and `--doctor` read. Also pins the main program,
+ * whose presence shows that this instance exists. */
 static int pin_in_bpffs(const struct hf_host *host)
 {
 	const struct host_bpf *b = host->bpf;

@@ -56,7 +56,8 @@ struct hf_host_settings {
 	struct hf_config_metrics metrics; /* where metrics are served */
 };
 
-/* Whether the options name the address in this role. */
+/* Whether the address is in one of the prefixes that the options give for `role`: nodes, VIPs or
+ * backends. */
 static inline bool hf_host_allows(const struct hf_host_settings *s, enum hf_host_role role,
 				  const struct hf_address *address)
 {
@@ -84,8 +85,9 @@ static inline uint16_t hf_host_vip_port(const struct hf_host_settings *s,
 	return port;
 }
 
-/* Whether an earlier --port leads to the same service. Replies would then not show which port to
- * restore, so packets keep their port, and are steered to the service's socket instead. */
+/* Whether an earlier --port maps another port of this VIP to the same service port as `m`. If both
+ * were rewritten, a reply would not show which port to restore. So packets for `m` keep their port,
+ * and are steered to the service's socket instead. */
 static inline bool hf_mapping_shares_service(const struct hf_host_settings *s,
 					     const struct hf_host_mapping *m, uint8_t protocol)
 {
@@ -103,17 +105,20 @@ struct hf_host {
 	const struct hf_host_settings *settings;
 	struct host_bpf *bpf;
 	struct hf_growing_map askers;
-	/* Consuming this ring sends the claims to the nodes that requested them. */
+	/* The BPF ring of claims, which tell nodes that this host has a connection. Consuming the
+	 * ring sends them. */
 	struct ring_buffer *claims;
 	struct hf_claim_sender sender;
 	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];
-	struct hf_ms retry_at;	  /* nothing is attached again before this time */
+	/* After a failure, programs are not attached again before this time. */
+	struct hf_ms retry_at;
 	bool has_socket_programs; /* the programs of socket_programs.h could be attached */
-	int list_link;		  /* BPF link of holdfast_list; negative: none */
+	/* BPF link of the program that steers nodes to the list server; negative: none. */
+	int list_link;
 };
 
-/* Starts the attempt to attach native XDP, loads the programs and fills their maps. Attaches
- * nothing yet. The host must be closed even if this fails. */
+/* Chooses between native XDP and tc, loads the programs and fills their maps. Attaches nothing yet;
+ * `attempt` holds the state of the XDP checks. Call hf_host_close() even if this fails. */
 int hf_host_open(struct hf_host *host, const struct hf_host_settings *settings,
 		 struct hf_xdp_attempt *attempt);
 void hf_host_close(struct hf_host *host);
@@ -127,25 +132,28 @@ int hf_host_attach(struct hf_host *host);
  * is true if the kernel has reported a possible change of tc's filters. */
 void hf_host_restore(struct hf_host *host, bool filters_changed);
 
-/* Makes the replies to nodes' probes say that this agent runs, and serves connection lists on
- * `port`; 0 means that it serves none. Call it about once a second. */
+/* Makes the replies to nodes' probes say that lbhost's daemon runs, and that the list of this
+ * host's connections is served on `port` (0: not served). This expires, so call it about once a
+ * second. */
 void hf_host_advertise_list_port(struct hf_host *host, uint16_t port);
 
-/* Whether the request has the ticket, the random number that the replies to probes carry. */
+/* Whether a node's request for the connection list has the right ticket. The ticket is a random
+ * secret, which nodes learn from the replies to their probes. */
 bool hf_host_is_ticket_valid(const struct hf_host *host,
 			     const struct hf_conn_list_request *request);
-/* Writes a connection list's entries for the services that have opened connections since this agent
- * started. */
+/* Writes an entry of the connection list for each VIP and port that has accepted connections since
+ * lbhost started. The entry tells nodes whether lbhost can see that service's sockets. */
 void hf_host_list_services(const struct hf_host *host, FILE *out);
 
-/* Steers nodes that connect to the port of hf_host_advertise_list_port() to this listening socket,
- * as long as the agent runs. */
+/* Makes BPF steer nodes that connect to the advertised list port (hf_host_advertise_list_port()) to
+ * this listening socket, as long as lbhost runs. */
 int hf_host_set_list_socket(struct hf_host *host, int socket);
 
-/* Returns a counter's sum since the programs were loaded. */
+/* Returns a counter's sum over all CPUs, since the programs were loaded. */
 uint64_t hf_host_read_counter(const struct hf_host *host, enum hf_host_counter counter);
 
-/* True if programs of an earlier agent are still attached. */
+/* Whether the instance's program is pinned in bpffs: an lbhost has attached it, and may have
+ * stopped since. */
 bool hf_host_is_pinned(const char *instance);
 
 #endif

@@ -6,12 +6,13 @@
 
 struct host_bpf;
 
-/* Call this before the other programs are attached in tc. The splitter is wanted at once if VIPs
- * are translated, or if a previous agent had it. */
+/* Attaches the program that splits GRO packets, if it is needed from the start: with --translated,
+ * or if a previous lbhost had attached it. Call this before the other programs are attached in
+ * tc. */
 void hf_gro_splitter_start(const char *instance, struct host_bpf *bpf);
 
-/* Attaches the splitter once it is wanted, and again if it was removed. Call this about once a
- * second. */
+/* Attaches the program that splits GRO packets once the data plane has asked for it
+ * (`wants_split`), and again if it was removed. Call this about once a second. */
 void hf_gro_splitter_update(const char *instance, struct host_bpf *bpf);
 
 void hf_gro_splitter_detach(const char *instance);

@@ -17,12 +17,13 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/kernel/repairs.h"
 
-/* Without XDP, the program is pinned under the name that the link would have, with this in front.
- */
+/* In tc there is no XDP link to pin in bpffs. The program is pinned instead, under the link's name
+ * with this prefix. */
 #define TC_PREFIX      "tc-"
 #define BPFFS_PIN_SIZE (sizeof(TC_PREFIX) + HF_XDP_LINK_NAME_SIZE)
 
-/* At a boot, lbnode may start after lbhost. */
+/* This file exists if lbnode is enabled on this host. Looking for its programs is not enough, since
+ * at boot it may start after lbhost. */
 #define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
 
 static const struct hf_tc_filter egress_filter = { "holdfast_out", "the MSS clamp",
@@ -133,7 +134,8 @@ static int attach_decapsulation(const struct hf_host_settings *s, const struct h
 	return err;
 }
 
-/* In this order no tunnel is missed when XDP and tc take over from each other. */
+/* Attaches all programs to an interface. The bpffs pin of the other hook (XDP or tc) is removed
+ * last, so that no packet misses decapsulation during a change of hooks. */
 static int attach_programs(const struct hf_host_settings *s, const struct host_bpf *bpf,
 			   const char *interface)
 {
@@ -152,8 +154,8 @@ static int attach_programs(const struct hf_host_settings *s, const struct host_b
 	return err;
 }
 
-/* Tests the hooks other than XDP, which can fail, too. Where a previous agent runs, they have
- * worked before. */
+/* Tests that the tc and socket programs can be attached, before attaching XDP may reset a NIC.
+ * Returns 0 or a negative errno. */
 static int try_other_hooks(const struct hf_host_settings *s, const struct host_bpf *bpf)
 {
 	int err =

@@ -15,23 +15,26 @@
 
 struct host_bpf;
 
-/* Returns the interfaces that would get a native XDP program. */
+/* Returns a request for native XDP on the configured interfaces. With --generic it has no
+ * interfaces. */
 struct hf_xdp_request hf_hooks_xdp_request(const struct hf_host_settings *settings);
 
-/* Returns the reason why lbhost must work from tc alone, or NULL if it need not. This resets no
- * NIC. The caller closes `attempt`. */
+/* Returns the reason why lbhost must decapsulate in tc rather than XDP, or NULL if it need not.
+ * Runs only checks that can't reset a NIC. The caller closes `attempt`. */
 const char *hf_hooks_tc_reason(const struct hf_host_settings *settings,
 			       struct hf_xdp_attempt *attempt);
 
-/* Finishes the attempt to attach native XDP, just before the real attachment. Returns -ERESTART,
- * not logged, if a driver refuses. */
+/* Tests whether the NICs' drivers accept native XDP. Call it just before hf_hooks_attach(). Returns
+ * -ERESTART, not logged, if a driver refuses. */
 int hf_hooks_probe_drivers(const struct hf_host_settings *settings, const struct host_bpf *bpf,
 			   struct hf_xdp_attempt *attempt);
 
-/* Replaces the programs of a previous agent, and detaches them from other interfaces. */
+/* Attaches the programs to the configured interfaces, replacing those of a previous lbhost, and
+ * detaches those from all other interfaces. */
 int hf_hooks_attach(const struct hf_host_settings *settings, struct host_bpf *bpf);
 
-/* Attaches programs again whose links are gone, or whose interface is a new one. */
+/* Attaches the programs again to each interface that has lost its BPF link, or was deleted and
+ * recreated. */
 int hf_hooks_restore_links(const struct hf_host_settings *settings, const struct host_bpf *bpf);
 /* Attaches the tc programs again if they are gone, or if other programs have got in front of
  * them. */
@@ -40,11 +43,12 @@ void hf_hooks_restore_filters(const struct hf_host_settings *settings, const str
 /* Detaches an instance's programs, whoever attached them, and removes its bpffs pins. */
 int hf_hooks_detach(const char *instance);
 
-/* Parses the name of the bpffs pin that each interface has. Returns false for other bpffs pins. */
+/* Each interface with lbhost's programs has a file in bpffs. Parses such a file's name into the
+ * interface and its hook (tc or XDP). Returns false for other names. */
 bool hf_hooks_parse_bpffs_pin(const char *bpffs_pin, char interface[IF_NAMESIZE], bool *is_in_tc);
 
-/* Returns the position of the interface's two tc programs in their chains; if they differ, the
- * worse one. */
+/* Returns whether lbhost's ingress and egress tc programs on the interface are missing, behind
+ * other programs, or first. If the two differ, returns the worse position. */
 enum hf_tc_position hf_hooks_find_filters(const char *instance, const char *interface);
 
 #endif

@@ -43,7 +43,7 @@ static int request_nsid(uint16_t type, int fd, int32_t *id)
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct rtgenmsg));
 	mnl_attr_put_u32(request, NETNSA_FD, fd);
-	/* The kernel chooses the id. */
+	/* An id of -1 lets the kernel choose one. */
 	if (type == RTM_NEWNSID)
 		mnl_attr_put_u32(request, NETNSA_NSID, (uint32_t)-1);
 	return hf_netlink_request(NETLINK_ROUTE, request, parse_nsid_reply, id);

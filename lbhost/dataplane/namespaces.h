@@ -18,8 +18,8 @@ struct hf_namespace {
 	bool is_initialized;
 };
 
-/* Finds the namespace that has this name now. If it has changed or gone, writes that to element `i`
- * of the map and logs it. */
+/* Looks up the network namespace that is named ns->name now. If it has changed or gone since the
+ * last call, updates element `i` of the BPF map, and logs the change. */
 void hf_namespace_refresh(struct hf_namespace *ns, uint32_t i, int map);
 
 #endif

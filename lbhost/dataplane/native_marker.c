@@ -20,7 +20,8 @@ void hf_native_marker_set(const char *instance, bool stays_native)
 		unlink(path);
 		return;
 	}
-	/* systemd or a volume provides the directory wherever it outlasts a container. */
+	/* systemd or a container's volume normally provides the directory. If it has to be created
+	 * here, it will probably vanish with the container, so warn. */
 	if (mkdir(DIRECTORY, 0755) == 0)
 		hf_warning("after a reboot lbhost will work from tc, unless " DIRECTORY " is kept; "
 			   "in a container, add `-v holdfast-host:" DIRECTORY "`");

@@ -9,7 +9,8 @@
 
 void hf_native_marker_set(const char *instance, bool stays_native);
 
-/* Whether the marker file exists. This is the callback for hf_xdp_request.tolerates. */
+/* Whether the marker file exists that keeps this instance in native XDP despite a drawback of its
+ * NIC. This is the callback for hf_xdp_request.tolerates. */
 bool hf_native_marker_exists(const char *instance, const char *interface);
 
 /* Removes the marker file and its directory, which systemd makes for the service. */

@@ -17,8 +17,9 @@ static void use_tc_object(struct host_bpf *bpf)
 	hf_skeleton_omit_map(s, &bpf->maps.kconfig);
 }
 
-/* Linux 5.15 refuses a call of a function that it lacks even in dead code, but not a call of an
- * unknown helper. From version 1.2 on, libbpf makes this change itself. */
+/* Turns calls of kfuncs that the kernel lacks into calls of an unknown helper. Linux 5.15 refuses
+ * the former even in dead code, but accepts the latter there. libbpf 1.2 and later do this
+ * themselves. */
 static int hide_missing_calls(struct bpf_program *program, struct bpf_prog_load_opts *options,
 			      long cookie)
 {

@@ -17,14 +17,16 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-/* Searched in each process; servers open their listening sockets first. */
+/* Only this many descriptors of each process are searched, since servers open their listening
+ * sockets first. */
 #define DESCRIPTORS_MAX 1024
 #define FAILURES_MAX	64
 
 struct listener_search {
 	const struct hf_host_listener *listener;
 	uint32_t inode;
-	int rank; /* the kernel prefers the address itself, then the wildcard of its family */
+	/* Rank of the best socket so far: 3 exact address, 2 wildcard, 1 IPv6 wildcard for IPv4. */
+	int rank;
 };
 
 static bool rank_listener(void *context, const struct hf_socket *socket)
@@ -42,7 +44,7 @@ static bool rank_listener(void *context, const struct hf_socket *socket)
 	return true;
 }
 
-/* Returns the inode of the socket that listens there, or 0. */
+/* Returns the inode of the socket that listens on the address and port of `listener`, or 0. */
 static uint32_t find_listener(const struct hf_host_listener *listener, uint8_t protocol)
 {
 	struct listener_search search = { .listener = listener };
@@ -51,7 +53,8 @@ static uint32_t find_listener(const struct hf_host_listener *listener, uint8_t p
 	return search.inode;
 }
 
-/* Other files may have the same inode. Unlike fd/, fdinfo/ needs no further capability. */
+/* Whether descriptor `number` of the process has this inode number. That may still be a file of
+ * another file system. Reads /proc/PID/fdinfo, since /proc/PID/fd would need another capability. */
 static bool is_descriptor_of(int pid, int number, uint32_t inode)
 {
 	HF_AUTO_FCLOSE FILE *file = fopen(HF_FORMAT("/proc/%d/fdinfo/%d", pid, number), "re");
@@ -108,7 +111,8 @@ static int copy_socket(uint32_t inode)
 	return copy;
 }
 
-/* Each socket is tried once, since the search reads the descriptors of all processes. */
+/* Copies the socket with this inode from its process into the BPF map. A socket that has failed is
+ * not tried again, since each search reads the descriptors of all processes. */
 static void store_socket(int map, const struct hf_host_steering_key *key, uint32_t inode)
 {
 	static uint32_t failed[FAILURES_MAX], failures;

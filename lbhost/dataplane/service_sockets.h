@@ -9,10 +9,12 @@
 
 #include "lbhost/dataplane/programs.h"
 
-/* Whether the agent must store the sockets, because the tc program can't. */
+/* Whether lbhost's daemon must put the services' listening sockets into the BPF map `sockets`,
+ * because this kernel does not let the tc program do so. */
 bool hf_service_sockets_are_needed(const struct host_bpf *bpf);
 
-/* Adds the sockets that the map lacks. Call it about once a second. */
+/* Adds the services' listening sockets that the BPF map `sockets` lacks. Call it about once a
+ * second. */
 void hf_service_sockets_update(const struct host_bpf *bpf);
 
 #endif

@@ -22,7 +22,8 @@
 #define SENDMSG4_LINK  "answer4"
 #define SENDMSG6_LINK  "answer6"
 
-/* Returns 0 if the kernel has no such cookies. Then no socket matches. */
+/* Returns the kernel's cookie (ID) of this network namespace. Returns 0 on kernels without
+ * SO_NETNS_COOKIE; the BPF programs then match no socket. */
 static uint64_t read_netns_cookie(void)
 {
 	HF_AUTO_CLOSE int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -132,7 +133,8 @@ int hf_socket_programs_attach(const char *instance, const struct host_bpf *bpf)
 	return err;
 }
 
-/* After somebody has detached it, a link still exists, but has no target. */
+/* Whether the pinned link is still attached. A link that was detached still exists, but has no
+ * namespace or cgroup. */
 static bool is_attached(const char *instance, const char *bpffs_pin)
 {
 	struct bpf_link_info info = { 0 };

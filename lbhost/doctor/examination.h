@@ -19,14 +19,14 @@ struct hf_examined_port {
 	bool has_listener;
 	/* Packets are steered to the service's socket, which the kernel would not find. */
 	bool is_steered;
-	/* A failed TCP test counts as a fault: a TCP service listens, or nothing else serves the
-	 * port. */
+	/* Whether a failed TCP test of this port is a fault. It is, unless only UDP or a container
+	 * serves the port. */
 	bool is_needed;
 };
 
 struct examination {
 	FILE *out;		    /* NULL: nothing is printed */
-	struct hf_host_fault fault; /* the first fault found on an interface */
+	struct hf_host_fault fault; /* the first bad finding about an interface */
 	const char *instance;
 	/* Source address of test connections; family 0: chosen automatically. */
 	struct hf_address client;
@@ -37,12 +37,15 @@ struct examination {
 	struct hf_examined_port port[2 * HF_HOST_PORTS_MAX];
 	uint32_t port_count;
 	struct hf_ruleset rules;
-	int allowed_map;       /* descriptor of the BPF map `allowed`; negative: there is none */
-	bool lacks_tc_program; /* an interface lacks one, so that no connection can be tested */
-	bool is_in_tc;	       /* lbhost decapsulates in tc, and not in XDP */
-	bool has_vip_list;     /* lbhost was started with --vip */
-	bool lacks_vip;	       /* a VIP that --vip names is missing on this host */
-	bool has_quic;	       /* a service listens on UDP port 443 of a VIP */
+	/* Descriptor of the BPF map with the prefixes of nodes, VIPs and backends; negative:
+	 * none. */
+	int allowed_map;
+	/* An interface lacks lbhost's tc programs, so no connection can be tested. */
+	bool lacks_tc_program;
+	bool is_in_tc;	   /* lbhost decapsulates in tc, and not in XDP */
+	bool has_vip_list; /* lbhost was started with --vip */
+	bool lacks_vip;	   /* a VIP that --vip names is missing on this host */
+	bool has_quic;	   /* a service listens on UDP port 443 of a VIP */
 	bool has_service, has_idle_prefix;
 	bool has_passed_selftest; /* the host has accepted a test connection */
 	bool is_bad;

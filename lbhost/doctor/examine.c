@@ -35,8 +35,9 @@
 #include "lib/backend/options_file.h"
 #include "lib/base/text.h"
 
-#define BACKLOG_MIN	 3 /* fewer waiting connections are not reported */
-#define COOKIE_LAG_MAX_S 5 /* nodes tolerate more lag if cookies have few bits */
+#define BACKLOG_MIN 3 /* fewer waiting connections are not reported */
+/* Tolerated clock error of timestamp cookies; nodes tolerate more if IDs have few bits. */
+#define COOKIE_LAG_MAX_S 5
 
 void add_finding(struct examination *e, enum severity severity, const char *subject,
 		 const char *remedy, const char *format, ...)
@@ -77,7 +78,8 @@ static bool is_vip(const struct examination *e, const struct ifaddrs *a, struct 
 			       : hf_vip_read(a, vip) || hf_ifaddr_has_no_subnet(a);
 }
 
-/* A short backlog is normal, so it is only reported if it is still there after 200 ms. */
+/* Reports connections to the VIPs that wait for accept() or for the client's ACK. A brief accept
+ * backlog is normal, so it counts only if it is still there after 200 ms. */
 static void check_backlog(struct examination *e, const struct hf_prefix *vips, const char *text)
 {
 	struct hf_backlog backlog = hf_backlog_find(vips);
@@ -118,7 +120,7 @@ static void check_vip(struct examination *e, const struct hf_prefix *vips, const
 
 static void check_vips(struct examination *e)
 {
-	uint32_t others[2] = { 0 }; /* number of other IPv4 and IPv6 addresses */
+	uint32_t others[2] = { 0 }; /* number of addresses that are not VIPs: [0] IPv4, [1] IPv6 */
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
 	struct hf_address address;
 
@@ -143,7 +145,8 @@ static void check_vips(struct examination *e)
 			    "this host has none: clients get no answer");
 }
 
-/* Checks whether another route hides the VIPs' local route, as it may without --set-up. */
+/* Reports a more specific route that overrides the VIPs' local route, so that their packets leave
+ * this host. --set-up would correct that by itself. */
 static void check_routes(struct examination *e, const struct hf_prefix *vips)
 {
 	char text[HF_ADDRESS_TEXT];
@@ -190,7 +193,9 @@ static void check_listed_vip(struct examination *e, const struct hf_prefix *vip)
 				    HF_VIPS_LOCAL_WARNING);
 		return;
 	}
-	/* The host may have single addresses of a prefix, or a route may hide just the first. */
+	/* The prefix's first address is not local. That need not be a fault: the host may serve
+	 * only single addresses of the prefix, or a more specific route may cover just that
+	 * address. */
 	if (!hf_prefix_is_host(vip)) {
 		if (hf_local_route_exists(vip))
 			check_routes(e, vip);
@@ -202,7 +207,8 @@ static void check_listed_vip(struct examination *e, const struct hf_prefix *vip)
 		    "--vip names it, and this host does not have it: its clients get no answer");
 }
 
-/* Writes the prefixes of a role, with commas, as many as fit. */
+/* Writes the prefixes of nodes, VIPs or backends (`role`) to `text`, with commas, as many as fit.
+ * Also stores a node's address in `e`, and checks each VIP. */
 static void list_allowed(struct examination *e, enum hf_host_role role, char *text, size_t size)
 {
 	struct hf_host_prefix key;
@@ -277,7 +283,8 @@ static bool has_mptcp(void)
 	return all > 0;
 }
 
-/* Says to which address clients open more subflows: docs/setup/named-connections.md. */
+/* If MPTCP is in use, reports whether clients open further subflows to the VIP or to this host's
+ * own addresses (docs/setup/named-connections.md). */
 static void check_mptcp(struct examination *e)
 {
 	const int by_vip = hf_sysctl_read("/proc/sys/net/mptcp/allow_join_initial_addr_port", -1);
@@ -291,9 +298,9 @@ static void check_mptcp(struct examination *e)
 			by_vip ? "the VIP" : "other addresses of this host");
 }
 
-/* Reports chains that drop packets. They are only doubtful, because the rules may well be meant to
- * drop these packets. A firewall such as ufw has many such chains, so they get one line.
- * `next_command` is the result of hf_ruleset_find(). */
+/* Reports firewall chains that drop packets, in one finding, since a firewall such as ufw has many.
+ * They are only doubtful, because the drops may be intended. `next_command` is NULL, or a command
+ * to suggest because some rules could not be read. */
 static void check_firewall(struct examination *e, const char *next_command)
 {
 	const uint32_t count = e->rules.dropping_count;
@@ -319,8 +326,8 @@ static void check_firewall(struct examination *e, const char *next_command)
 		add_finding(e, GOOD, "filters", "", "no rule of this host drops packets");
 }
 
-/* Prints the server ID for a QUIC server that puts it into its connection IDs:
- * docs/setup/named-connections.md. */
+/* If a QUIC server runs here, prints the server ID that it should put into its connection IDs, so
+ * that nodes can route by them (docs/setup/named-connections.md). */
 static void report_server_id(struct examination *e)
 {
 	char name[HF_CONFIG_NAME_MAX + 1] = "", text[2 * HF_CONFIG_SERVER_ID_MAX + 1];
@@ -392,7 +399,8 @@ static void check_repairs(struct examination *e)
 		if (hf_repair_recurs(repair, hf_now()))
 			add_finding(e, BAD, "other programs", HF_REPAIR_REMEDY, HF_REPAIR_RECURS,
 				    repair->name, "lbhost");
-	/* systemd-networkd leaves lbhost's routes alone unless it manages the loopback device. */
+	/* Warn of systemd-networkd only if lbhost has had to restore something: it removes lbhost's
+	 * routes only if it manages the loopback device. */
 	if (hf_repair_get(0) && hf_networkd_removes_routes())
 		add_finding(e, DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY,
 			    HF_NETWORKD_PROBLEM);

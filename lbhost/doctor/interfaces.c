@@ -29,7 +29,8 @@ static void report_fault(struct examination *e, enum severity severity,
 		    hf_host_fault_text(&fault));
 }
 
-/* Checks a physical NIC, since a bond reports LRO even if none of its members has it. */
+/* Reports large receive offload (LRO) on a physical NIC. A bond can't be asked instead, since it
+ * reports LRO even if none of its members has it. */
 static void check_lro(void *context, const char *nic)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
@@ -77,8 +78,8 @@ static void check_nic(void *context, const char *name)
 		report_fault(context, BAD, HF_HOST_VETH_CANNOT_SEND, name);
 }
 
-/* With br_netfilter, a bridge applies NAT to the outer packet, and then no more to the inner one.
- */
+/* Reports a bridge with br_netfilter loaded. The bridge runs NAT on the outer packet, so the
+ * decapsulated packet skips NAT and misses containers' published ports. */
 static void check_bridge(struct examination *e, const char *interface)
 {
 	struct hf_nic nic;
@@ -96,7 +97,8 @@ static void check_sysctls(struct examination *e, const char *interface)
 
 	hf_upper_devices_find(&uppers, interface);
 	for (uint32_t i = 0; i < uppers.count; i++) {
-		/* The kernel would drop packets whose answers leave by another interface. */
+		/* With a strict rp_filter, the kernel drops a client's packets if the replies leave
+		 * by another interface. */
 		if (hf_ipv4_sysctl_read(uppers.name[i], "rp_filter") == 1)
 			report_fault(e, BAD, HF_HOST_STRICT_RP_FILTER, uppers.name[i]);
 		if (!hf_arp_is_quiet(uppers.name[i]))
@@ -128,7 +130,7 @@ static void check_interface(void *context, const char *bpffs_pin)
 		hf_nic_for_each(name, check_nic, e);
 	check_bridge(e, name);
 	check_tc(e, name);
-	if (!is_in_tc) /* tc can handle merged segments */
+	if (!is_in_tc) /* LRO harms only XDP; tc can handle merged segments */
 		hf_nic_for_each(name, check_lro, e);
 	check_sysctls(e, name);
 	check_mtu(e, name);

@@ -11,8 +11,9 @@
 
 static const struct protocol {
 	const char *name, *files[2];
-	unsigned int state; /* state of sockets without a peer */
-	/* Ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN. */
+	unsigned int state; /* the state that /proc/net shows for a listening socket */
+	/* Ports that belong to the host itself, and are not reported as services. TCP: SSH, BGP.
+	 * UDP: DHCP clients, NTP, BFD, VXLAN. */
 	uint16_t host_ports[8];
 } protocols[] = {
 	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTEN, { 22, 179 } },
@@ -45,7 +46,8 @@ static void add_port(void *context, const struct hf_address *address, uint16_t p
 		ports->port[ports->count++] = port;
 }
 
-/* A socket on :: may accept IPv4, but one on 0.0.0.0 accepts no IPv6. */
+/* Calls visit() for each socket of the protocol that listens for the VIPs. For IPv4 VIPs the IPv6
+ * sockets are read, too, since one on :: may accept IPv4. */
 static void read_listeners(const struct protocol *p, const struct hf_prefix *vips,
 			   hf_listener_visitor visit, void *context)
 {
@@ -116,7 +118,8 @@ bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *addres
 	return false;
 }
 
-/* A listening socket's receive queue is the connections that wait for accept(2). */
+/* For a listening socket, /proc/net/tcp shows the length of the accept queue in place of the
+ * receive queue. */
 void hf_backlog_read(struct hf_backlog *b, const struct hf_prefix *vips, FILE *file)
 {
 	struct hf_proc_socket s;

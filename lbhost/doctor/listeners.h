@@ -24,7 +24,8 @@ void hf_listeners_each(const struct hf_prefix *vips, hf_listener_visitor visit, 
 /* Whether a service listens for the VIPs on this TCP or UDP port. */
 bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp);
 
-/* Finds a service that listens on this port of one address only. */
+/* Whether a socket listens on this port of a specific address of this family, not the wildcard. If
+ * so, writes that address. */
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address);
 
 /* TCP connections to a VIP that wait for the service to accept them, or for the client's ACK. */
@@ -35,9 +36,11 @@ struct hf_backlog {
 	uint32_t unconfirmed; /* half-open connections whose SYN-ACK has been retransmitted */
 };
 
-/* Counts the connections of this network namespace to addresses in the prefix. */
+/* Counts the TCP connections to `vips` in this network namespace that wait for accept(), or for the
+ * client's ACK. */
 struct hf_backlog hf_backlog_find(const struct hf_prefix *vips);
-/* Adds the connections in a file in the format of /proc/net/tcp. */
+/* Adds to `backlog` the waiting connections to `vips` that `file` lists, in the format of
+ * /proc/net/tcp. */
 void hf_backlog_read(struct hf_backlog *backlog, const struct hf_prefix *vips, FILE *file);
 
 #endif

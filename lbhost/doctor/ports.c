@@ -14,7 +14,8 @@ struct port_maps {
 	int ports, bound;
 };
 
-/* Finds where the service of the VIP's port listens. False: no --port names it. */
+/* Looks up in the BPF maps where the service for the VIP's port in `key` listens. Returns false if
+ * no --port names that port. */
 static bool find_listener(const struct port_maps *maps, struct hf_host_steering_key key,
 			  struct hf_host_listener *listener)
 {
@@ -83,7 +84,7 @@ static void check_port(struct examination *e, const struct port_maps *maps,
 	if (key.protocol == IPPROTO_UDP &&
 	    find_listener(maps, (struct hf_host_steering_key){ key.vip, key.port, IPPROTO_TCP },
 			  &other))
-		return; /* one line of output is enough for TCP and UDP */
+		return; /* the port is mapped for TCP, too, and is reported once, there */
 	address = hf_address_of_key(&listener.address);
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
@@ -112,8 +113,9 @@ void hf_examine_ports(struct examination *e)
 			check_port(
 				e, &maps,
 				(struct hf_host_steering_key){ key.vip, key.port, key.protocol });
-	/* Further ports that lead to the same service are steered and not replaced, so only the map
-	 * `bound` has them. */
+	/* If several ports of a VIP lead to one service, only the first is in the map `ports`. The
+	 * others are steered to its socket without being rewritten, and are only in the map
+	 * `bound`. */
 	for (int err = bpf_map_get_next_key(maps.bound, NULL, &steered); !err;
 	     err = bpf_map_get_next_key(maps.bound, &steered, &steered))
 		if (bpf_map_lookup_elem(maps.bound, &steered, &listener) == 0 &&

@@ -16,7 +16,8 @@ static const char *text_at(const json_t *object, const char *key)
 	return json_string_value(json_object_get(object, key)) ?: "";
 }
 
-/* Whether the statement is one of nftables with this name, or else this target of iptables. */
+/* Whether a rule's statement is the nftables statement `name`, or the iptables-nft target
+ * `target`. */
 static bool is_statement(const json_t *statement, const char *name, const char *target)
 {
 	return json_object_get(statement, name) ||
@@ -134,7 +135,7 @@ static bool has_legacy_tables(const char *path)
 
 const char *hf_ruleset_find(struct hf_ruleset *r)
 {
-	/* Without the elements of named sets, of which there may be millions. */
+	/* --terse omits the elements of named sets, of which there may be millions. */
 	FILE *json = popen("nft --json --terse list ruleset 2>/dev/null", "re");
 	const bool is_read = json && hf_ruleset_read(r, json);
 	const int status = json ? pclose(json) : -1;

@@ -28,8 +28,8 @@ struct hf_ruleset {
 /* Reads the output of `nft -j list ruleset`. Returns false if the input is something else. */
 bool hf_ruleset_read(struct hf_ruleset *ruleset, FILE *json);
 
-/* Runs nft. Returns NULL or, if there may be rules that could not be read, the command that the
- * operator should try next. */
+/* Fills `ruleset` by running nft. Returns NULL or, if there may be rules that could not be read,
+ * the command that the operator should try next. */
 const char *hf_ruleset_find(struct hf_ruleset *ruleset);
 
 bool hf_published_has(const struct hf_published *published, uint16_t port);

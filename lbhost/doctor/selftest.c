@@ -21,11 +21,13 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/tunnel.h"
 
-/* The gateway's address may have to be resolved, at the second attempt. */
+/* How long to wait for a SYN-ACK. It can't leave until the gateway's MAC address is resolved, which
+ * may take a second ARP request. */
 #define REPLY_TIMEOUT_MS 1500
 #define POLL_US		 10000
 
-/* Clients don't use ports this low, so no real connection is mistaken for a test. */
+/* Test connections use source ports from PORT_FIRST on. Real clients don't use ports this low, so
+ * none is mistaken for a test. */
 #define PORT_FIRST 2
 #define PORTS	   250
 
@@ -57,7 +59,7 @@ static int write_ethernet(struct sender *s)
 	}
 	*word++ = htons(s->path->node.family == 4 ? ETH_P_IP : ETH_P_IPV6);
 	memcpy(s->ethernet, request.ifr_hwaddr.sa_data, ETH_ALEN);
-	s->ethernet[ETH_ALEN] = 2; /* from 02:00:00:00:00:00, which is nobody's */
+	s->ethernet[ETH_ALEN] = 2; /* the source MAC becomes 02:00:00:00:00:00, which no host has */
 	s->l2_length = 2 * ETH_ALEN + (word - words) * sizeof(*word);
 	memcpy(s->ethernet + 2 * ETH_ALEN, words, s->l2_length - 2 * ETH_ALEN);
 	return 0;
@@ -94,8 +96,9 @@ static void write_segment(const struct sender *s, const struct hf_selftest *t, u
 	memcpy(&tcp[4], &(uint16_t){ hf_checksum_fold(sum) }, sizeof(uint16_t));
 }
 
-/* Runs lbhost's XDP program on the frame, and sends the result. holdfast_out redirects it to the
- * interface's ingress. */
+/* Makes the frame arrive as if from the wire. If lbhost uses XDP, its program is first run on the
+ * frame by a test run. The frame is then sent with a mark, by which lbhost's egress program
+ * redirects it to the interface's ingress. */
 static int inject_frame(const struct sender *s, const void *frame, uint32_t length)
 {
 	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
@@ -108,7 +111,7 @@ static int inject_frame(const struct sender *s, const void *frame, uint32_t leng
 		const int err = bpf_prog_test_run_opts(s->program, &run);
 
 		if (err || run.retval != XDP_PASS)
-			return err; /* there will be no answer */
+			return err; /* if XDP has dropped the frame, the test gets no reply */
 		frame = decapsulated;
 		length = run.data_size_out;
 	}
@@ -165,7 +168,8 @@ static void finish_test(struct sender *s, const struct hf_selftest *t, uint32_t 
 	bpf_map_delete_elem(s->test_map, &key);
 }
 
-/* Returns whether all tests have had a reply. */
+/* Sets each test's result from the reply that BPF has recorded for it. Returns whether all tests
+ * have had a reply. */
 static bool read_results(const struct sender *s, struct hf_selftest *tests, uint32_t count)
 {
 	bool has_all = true;

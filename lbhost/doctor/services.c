@@ -25,7 +25,8 @@ struct candidates {
 	const struct examination *e;
 	const struct hf_prefix *vips;
 	struct hf_selftest test[SELFTESTS_MAX];
-	bool is_needed[SELFTESTS_MAX]; /* clients connect to the port, or --port names it */
+	/* A failed test is a fault: clients connect to the port, or --port names it. */
+	bool is_needed[SELFTESTS_MAX];
 	uint32_t count;
 	bool has_udp;
 };
@@ -44,7 +45,8 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 	c->is_needed[i] |= is_needed;
 }
 
-/* Adds the ports that clients have sent SYNs to: within RECENT_MS if `recent`, or else earlier. */
+/* Adds the ports that clients have sent SYNs to as candidates for a test. With `recent`, adds those
+ * with a SYN within RECENT_MS, and else the others. */
 static void add_requested_ports(const struct examination *e, struct candidates *c, bool recent)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
@@ -135,7 +137,8 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 	path->node = e->node[path->own.family == 6];
 }
 
-/* Tunnels arrive where the route to the nodes leads. `hop` gets that route. */
+/* Fills in `path`: the interface and addresses for a test packet. Tunnels are assumed to arrive on
+ * the interface of the route to the nodes, which is stored in `hop`. */
 static int find_path(const struct examination *e, const struct hf_prefix *vips,
 		     struct hf_next_hop *hop, struct hf_selftest_path *path)
 {
@@ -153,7 +156,8 @@ static int find_path(const struct examination *e, const struct hf_prefix *vips,
 	return path->own.family ? 0 : -EADDRNOTAVAIL;
 }
 
-/* Returns false if lbhost can't see the VIPs' replies, so that self-tests would show nothing. */
+/* Checks the route from the VIPs back to `client`. Returns false if there is none, or if it leaves
+ * by an interface without lbhost's programs, where a test's reply can't be seen. */
 static bool check_return_route(struct examination *e, const struct hf_prefix *vips,
 			       const char *name, const struct hf_address *client)
 {
@@ -191,7 +195,8 @@ static bool is_steered_to_socket(const struct examination *e, const struct hf_se
 	return false;
 }
 
-/* The listener of a published port is in another network namespace, where lbhost can't see it. */
+/* Reports a test connection without a reply, to a port that NAT forwards to a container. lbhost
+ * can't see the container's listener, so it can only name the possible causes. */
 static void report_silent_container(struct examination *e, enum severity severity,
 				    const struct hf_selftest *t, const struct hf_address *client)
 {
@@ -260,7 +265,8 @@ static void report_results(struct examination *e, const struct candidates *c, co
 	if (used)
 		add_finding(e, GOOD, name, "",
 			    "connections through a tunnel are accepted on ports %s", ports);
-	/* Not every port that is open is meant for clients, but one of them must be. */
+	/* Report the failed tests. A failure is bad if clients use that port, or if no port works
+	 * at all. Other open ports may not be meant for clients. */
 	for (uint32_t i = 0; i < c->count; i++) {
 		const bool is_bad = c->is_needed[i] || (!used && !c->has_udp);
 
@@ -270,7 +276,9 @@ static void report_results(struct examination *e, const struct candidates *c, co
 		report_failure(e, is_bad ? BAD : DOUBTFUL, &c->test[i], client);
 		is_reported |= is_bad;
 	}
-	/* A prefix may be named for later, and NAT may serve another of its addresses. */
+	/* A prefix of VIPs without a service is no fault by itself: it may be reserved for later,
+	 * or NAT may serve an address that was not tested. It is one only if no VIP at all has a
+	 * service. */
 	e->has_service |= used || c->has_udp || e->rules.published.count;
 	e->has_idle_prefix |= !used && !c->has_udp && !is_reported && !hf_prefix_is_host(c->vips);
 	if (!used && !c->has_udp && !is_reported)

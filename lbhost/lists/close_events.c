@@ -7,8 +7,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* A flood of resets must neither use up memory, nor keep the agent reading. An event that is lost
- * only lets its connection stay in the list. */
+/* Limit of queued close events, so that a flood of resets neither uses up memory nor keeps lbhost
+ * reading. If an event is lost, its connection merely stays listed for longer. */
 #define PENDING_MAX (1 << 20)
 
 static bool grow_queue(struct hf_close_events *e)
@@ -29,7 +29,7 @@ static int on_close_event(void *context, void *data, size_t size)
 	struct hf_close_events *e = context;
 
 	if (e->count == e->capacity && !grow_queue(e))
-		return -ENOMEM; /* only stops this read of the ring */
+		return -ENOMEM; /* ends this pass over the ring; later ones go on */
 	memcpy(&e->pending[e->count++], data, size);
 	return 0;
 }

@@ -8,7 +8,8 @@
 #include "lbhost/bpf/types.h"
 #include "lbhost/lists/nat_connections.h"
 
-/* This struct must not be moved while it is open. */
+/* The ring of closed connections from BPF, and the events read from it but not yet applied. The
+ * ring points to this struct, so it must not be moved while it is open. */
 struct hf_close_events {
 	struct ring_buffer *ring;
 	struct hf_host_close_event *pending;

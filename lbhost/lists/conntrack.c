@@ -15,7 +15,7 @@
 struct conntrack_dump {
 	hf_socket_visitor visit;
 	void *context;
-	uint32_t established_s, unacknowledged_s; /* timeouts */
+	uint32_t established_s, unacknowledged_s; /* conntrack's timeouts for these TCP states */
 };
 
 static const struct nlattr *find_attribute(const void *first, const void *end, uint16_t type)
@@ -33,7 +33,7 @@ static const struct nlattr *find_top_level(const struct nlmsghdr *message, uint1
 			      mnl_nlmsg_get_payload_tail(message), type);
 }
 
-/* `nest` may be NULL. */
+/* Returns the attribute of this type inside `nest`, or NULL. `nest` may be NULL. */
 static const struct nlattr *find_nested(const struct nlattr *nest, uint16_t type)
 {
 	const void *first = nest ? mnl_attr_get_payload(nest) : NULL;
@@ -63,7 +63,9 @@ static struct hf_address read_tuple_address(const struct nlattr *addresses, uint
 	return address;
 }
 
-/* Each packet starts the timeout again, a shorter one while data are not acknowledged. */
+/* Estimates how long a connection has been idle, from the time that remains until its conntrack
+ * entry expires. Each packet restarts that timeout, with a shorter value while data are
+ * unacknowledged. */
 static uint32_t estimate_idle_ms(const struct conntrack_dump *dump, uint8_t state,
 				 uint32_t remaining_s)
 {
@@ -85,14 +87,15 @@ static enum hf_nat_state classify_entry(const struct hf_ct_state *ct)
 	return hf_ct_has_unacked_data(ct) ? HF_NAT_UNACKNOWLEDGED : HF_NAT_ESTABLISHED;
 }
 
-/* The first byte of a struct nf_ct_tcp_flags. */
+/* Returns the IP_CT_TCP_FLAG_* of one direction. They are the first of the attribute's two bytes
+ * (struct nf_ct_tcp_flags). */
 static uint8_t read_side_flags(const struct nlattr *tcp, uint16_t type)
 {
 	return read_big_endian(find_nested(tcp, type)) >> 8;
 }
 
-/* Reads an entry's state, without its sequence numbers. The kernel reports a connection in a
- * netfilter flow table without its state and timeout. */
+/* Reads a conntrack entry's TCP state, without sequence numbers. An entry that is offloaded to a
+ * flowtable has no TCP attributes (`tcp` is NULL), and counts as established. */
 static struct hf_ct_state read_ct_state(const struct nlmsghdr *message, const struct nlattr *tcp)
 {
 	return (struct hf_ct_state){

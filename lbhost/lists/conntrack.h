@@ -6,12 +6,13 @@
 
 #include "lbhost/lists/sockets.h"
 
-/* The idle time that is reported for a closed connection, whose real one is not known. It is the
- * longest time for which such a connection waits for a FIN. */
+/* The idle time that is reported for a closed connection, since the kernel does not tell its real
+ * one. It is the longest time for which such a connection waits for the client's FIN. */
 #define HF_CLOSED_IDLE_MS 60000
 
-/* Like hf_sockets_each_at_vips(), but for connections behind NAT, closed ones included. Each has
- * the addresses and ports that its client sees, and `idle_ms`. */
+/* Calls visit() for each TCP connection that this host's NAT forwards, closed ones included. Each
+ * has the addresses and ports that its client sees, and `idle_ms`. Returns 0 or a negative
+ * errno. */
 int hf_conntrack_list(hf_socket_visitor visit, void *context);
 
 /* Whether conntrack entries can be listed. The call makes the kernel load the modules for that. */

@@ -14,7 +14,7 @@
 #include "lib/net/sockaddr.h"
 
 #define REQUESTS_MAX	      256 /* 64 nodes, each by two kinds of tunnel over two families */
-#define REQUESTS_PER_PEER_MAX 16  /* from one address */
+#define REQUESTS_PER_PEER_MAX 16  /* open requests from one address */
 #define REQUEST_TIMEOUT_MS    30000
 
 struct shared_list {
@@ -25,17 +25,20 @@ struct shared_list {
 };
 
 struct list_request {
-	uv_tcp_t tcp; /* first, since callbacks get it */
+	uv_tcp_t tcp; /* must be first: callbacks cast this handle to the request */
 	uv_write_t write;
 	struct hf_list_server *server;
 	struct hf_address peer;
 	uint8_t bytes[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
 	struct hf_conn_list_request parsed;
-	/* The request needs a list that was started at `min_started_at` or later. */
+	/* `min_started_at`: the node accepts only a connection list that was started at this time
+	 * or later. */
 	struct hf_ms accepted_at, min_started_at;
 	struct shared_list *list; /* the list that is being sent */
-	uv_buf_t head;		  /* the list's age and the services; or a report */
+	/* What is sent before the connections: the list's age and the services; or a whole
+	 * report. */
+	uv_buf_t head;
 	LIST_ENTRY(list_request) link;
 };
 
@@ -69,7 +72,8 @@ static void on_list_sent(uv_write_t *write, int status)
 	close_request((struct list_request *)write->handle);
 }
 
-/* False: there is no memory. */
+/* Writes the entries that precede the connections in a reply to r->head: the list's age, its CPU
+ * cost if requested, and the services. Returns false if there is no memory. */
 static bool write_head(struct list_request *r)
 {
 	const struct hf_conn_list_entry age = {
@@ -94,7 +98,8 @@ static bool write_head(struct list_request *r)
 	return fclose(out) == 0 && !has_failed;
 }
 
-/* `list` is NULL if only services are asked for. */
+/* Sends the reply to a node's request, and then closes the connection. `list` is NULL if the node
+ * wants only the services, not the connections. */
 static void send_list(struct list_request *r, struct shared_list *list)
 {
 	static char end = HF_CONN_LIST_END;
@@ -155,7 +160,7 @@ static void on_list_made(uv_work_t *work, int status)
 			"tcp_diag`",
 			strerror(-list->err));
 	s->last_error = list->err;
-	if (s->nat.known.count) /* connections behind NAT may be older than the BPF programs */
+	if (s->nat.known.count) /* BPF misses NAT connections that opened before it was loaded */
 		s->host->bpf->bss->has_nat_connections = true;
 	release_list(s->latest);
 	s->latest = list;
@@ -266,7 +271,7 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *bu
 		serve_requests(r->server);
 }
 
-/* Sets r->peer. */
+/* Whether the connection comes from an allowed node. Also stores its address in r->peer. */
 static bool is_from_node(struct list_request *r)
 {
 	struct sockaddr_storage from;
@@ -280,9 +285,9 @@ static bool is_from_node(struct list_request *r)
 	return hf_host_allows(r->server->host->settings, HF_HOST_NODE, &r->peer);
 }
 
-/* If `peer`, or all peers if that is NULL, have more than `max` connections, ends the oldest one
- * whose request is incomplete. That may be the newest. A node sends its request at once, so idle
- * connections never keep it out, not even those from its own address. */
+/* Enforces a limit of `max` connections from `peer`, or from all peers if that is NULL, by closing
+ * the oldest one whose request is incomplete. A real node sends its request at once, so idle
+ * connections can't lock it out, even from its own address. */
 static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t max)
 {
 	struct list_request *oldest = NULL;

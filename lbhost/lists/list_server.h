@@ -28,22 +28,23 @@ struct hf_list_server {
 	uv_tcp_t listener;
 	uv_timer_t pause_timer;
 	uv_work_t work;
-	struct shared_list *latest, *next; /* the last finished list, and the one being made */
-	struct hf_nat_table nat;	   /* used by the thread that makes `next` */
+	/* The last finished connection list, and the one being made. */
+	struct shared_list *latest, *next;
+	struct hf_nat_table nat; /* connections behind NAT; used by the thread that makes `next` */
 	struct hf_close_events close_events;
 	uv_poll_t close_poll;
 	LIST_HEAD(, list_request) requests; /* the newest first */
 	int last_error;
 };
 
-/* Starts the server, whose fields other than `reporter` must be zero. It listens on the loopback
- * address. Nodes are steered there from HF_CONN_LIST_PORT or, if a service uses that, from another
- * port. Failures are logged. */
+/* Starts the server, whose fields other than `reporter` must be zero. It listens on a free port of
+ * the loopback address, and BPF steers nodes' connections to it. Nodes connect to HF_CONN_LIST_PORT
+ * or, if a service uses that, to the server's own port. Failures are logged. */
 void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host);
 /* Ends all requests. The caller then closes the loop's other handles, and runs it once more. */
 void hf_list_server_stop(struct hf_list_server *server);
 
-/* Closes connections that take too long. Call it about once a second. */
+/* Closes nodes' connections whose request or reply takes too long. Call it about once a second. */
 void hf_list_server_expire(struct hf_list_server *server);
 
 #endif

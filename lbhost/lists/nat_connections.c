@@ -7,8 +7,9 @@
 
 #include "lib/base/mix.h"
 
-/* A server may vanish without a FIN. So untracked connections are limited to this many more than
- * were ever tracked at once. The oldest go first. */
+/* Connections whose conntrack entry has vanished are remembered until their FIN, which may never
+ * come. So their number is limited to the peak number of entries plus this margin. The oldest are
+ * forgotten first. */
 #define UNTRACKED_SPARE 4096
 
 struct nat_flow {
@@ -19,7 +20,7 @@ enum { TO_VIP, TO_SERVER, FLOW_FORMS };
 
 struct hf_nat_connection {
 	struct nat_flow flow[FLOW_FORMS];
-	struct hf_ms tracked_at; /* when a dump last had the connection */
+	struct hf_ms tracked_at; /* when a conntrack dump last had the connection */
 	uint32_t idle_ms;	 /* the connection's idle time at `tracked_at` */
 	bool is_in_dump, is_closed;
 };
@@ -61,7 +62,8 @@ static struct hf_nat_connection *find_known(const struct hf_nat_table *t,
 	return number ? &t->known.all[number - 1] : NULL;
 }
 
-/* Replaces `known` by `next`. False: there is no memory. */
+/* Makes the connections of the finished dump (`next`) the `known` ones, and rebuilds their hash
+ * index. Returns false if there is no memory. */
 static bool commit_dump(struct hf_nat_table *t)
 {
 	const uint32_t size = 2 * FLOW_FORMS * t->next.count + 1;
@@ -79,7 +81,8 @@ static bool commit_dump(struct hf_nat_table *t)
 		struct hf_nat_connection *connection = &t->known.all[i];
 		uint32_t *bucket = find_bucket(t, &connection->flow[TO_VIP]);
 
-		connection->is_closed = *bucket; /* a dump may name an entry twice */
+		/* A dump may list an entry twice; disable the duplicate. */
+		connection->is_closed = *bucket;
 		if (connection->is_closed)
 			continue;
 		*bucket = i + 1;

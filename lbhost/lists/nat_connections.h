@@ -15,14 +15,14 @@
 #include "lib/base/time.h"
 #include "lib/net/address.h"
 
-#define HF_UNTRACKED_MS 7200000 /* the nodes' default for timeouts.tcp_established */
+/* How long a connection stays listed without a conntrack entry: the nodes' default TCP timeout. */
+#define HF_UNTRACKED_MS 7200000
 
 enum hf_nat_state {
 	HF_NAT_OTHER, /* the connection is being opened or closed */
 	HF_NAT_ESTABLISHED,
-	/* Established, with data in flight. A reset that follows such data leaves the entry
-	 * established, so the connection may have closed before any dump has shown it. If it has
-	 * not, its next packet is due soon. */
+	/* Established, with unacknowledged data. Conntrack keeps this state even after a reset, so
+	 * the connection may in fact be closed. If it is alive, its next packet is due soon. */
 	HF_NAT_UNACKNOWLEDGED,
 };
 
@@ -46,7 +46,8 @@ struct hf_nat_table {
 	 * `known` plus 1. */
 	uint32_t *index;
 	uint32_t index_size;
-	/* The most entries that one dump has had; limits the number of untracked connections. */
+	/* The most entries that one conntrack dump has had. It limits how many connections are
+	 * remembered after their entry has vanished. */
 	uint32_t max_tracked;
 	struct hf_ms now;
 };
@@ -57,13 +58,15 @@ struct hf_nat_table {
 void hf_nat_table_start_dump(struct hf_nat_table *table, struct hf_ms now);
 bool hf_nat_table_add(struct hf_nat_table *table, const struct hf_conn_list_entry *entry,
 		      const struct hf_nat_info *info);
-/* Calls visit() for each connection that the dump lacked, and that may still live. */
+/* Ends a dump of the conntrack table. Calls visit() for each remembered connection whose entry has
+ * vanished, but which may still be alive. */
 bool hf_nat_table_finish_dump(struct hf_nat_table *table,
 			      bool (*visit)(void *context, const struct hf_conn_list_entry *entry),
 			      void *context);
 
-/* Marks a connection as closed. Call this between dumps. `flow` leads from the client to the VIP
- * or, if NAT has lost its entry, to the server. */
+/* Marks a remembered connection as closed. Call this between dumps of the conntrack table. The
+ * source of `flow` is the client. Its destination is the VIP or, if conntrack has lost the entry,
+ * the server behind NAT. */
 void hf_nat_table_mark_closed(struct hf_nat_table *table, const struct hf_packet *flow);
 
 void hf_nat_table_clear(struct hf_nat_table *table);

@@ -28,7 +28,8 @@ static const uint32_t states_of[] = {
 struct socket_dump {
 	const struct hf_host_settings *settings;
 	FILE *out;
-	struct hf_nat_table *nat; /* NULL: sockets are being read */
+	/* Set while conntrack entries are listed; NULL while sockets are. */
+	struct hf_nat_table *nat;
 };
 
 struct socket_visitor {
@@ -36,7 +37,8 @@ struct socket_visitor {
 	void *context;
 };
 
-/* Two instructions of sock_diag's filters. The first has a struct inet_diag_hostcond. */
+/* One prefix in a sock_diag bytecode filter: an instruction that tests the local address, its
+ * operand (the layout of struct inet_diag_hostcond), and a jump that accepts the socket. */
 struct filter_step {
 	struct inet_diag_bc_op test;
 	uint8_t family, prefix_length;
@@ -81,7 +83,8 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 		.inode = m->idiag_inode,
 		.queued = m->idiag_rqueue,
 		.queue_max = m->idiag_wqueue,
-		/* The other sockets without times are the remains of closed ones. */
+		/* A default for sockets without TCP info, which are either half open or closed.
+		 * read_tcp_info() overwrites it for all others. */
 		.idle_ms = m->idiag_state == TCP_SYN_RECV ? 0 : HF_CLOSED_IDLE_MS,
 		.sent_ms = UINT32_MAX,
 	};
@@ -98,8 +101,9 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 	return visitor->visit(visitor->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-/* Writes a program by which the kernel leaves out sockets whose address is in none of the prefixes.
- * It accepts a socket by going to its own end, and rejects it by going one instruction further. */
+/* Adds a sock_diag bytecode filter that passes only sockets whose local address is in one of the
+ * prefixes. In this bytecode, a jump to the exact end accepts a socket, and a jump past the end
+ * rejects it. */
 static void put_filter(struct nlmsghdr *request, const struct hf_prefix *prefixes, uint32_t count)
 {
 	struct filter_step steps[HF_HOST_PREFIXES_MAX];
@@ -122,7 +126,8 @@ static void put_filter(struct nlmsghdr *request, const struct hf_prefix *prefixe
 	mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*steps), steps);
 }
 
-/* With a `count` of 0, dumps the sockets of all addresses. */
+/* Calls the visitor for each socket in these states whose local address is in one of the prefixes.
+ * With a `count` of 0, any address matches. */
 static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
 			const struct hf_prefix *prefixes, uint32_t count,
 			struct socket_visitor visitor)

@@ -18,14 +18,15 @@ struct hf_socket {
 	struct hf_address local, peer;
 	uint16_t port, peer_port;
 	bool is_half_open, is_ipv6_only;
-	bool is_unlisted; /* only behind NAT: the connection's phase keeps it out of the list */
+	/* Only behind NAT: closed or not yet accepted, so not reported to nodes. */
+	bool is_unlisted;
 	struct hf_nat_info nat; /* only behind NAT: the conntrack entry's details */
 	uint32_t queued;	/* unread bytes; for a listener, connections waiting for accept() */
 	uint32_t queue_max;	/* for a listener, the limit of `queued` */
-	/* Time since the client's last packet, since its last data, and since the host's last data;
-	 * UINT32_MAX: never. */
+	/* Milliseconds since the client's last packet (`idle_ms`), the client's last data
+	 * (`received_ms`), and the host's last data (`sent_ms`; UINT32_MAX: never). */
 	uint32_t idle_ms, received_ms, sent_ms;
-	uint32_t inode; /* 0: no process has accepted it */
+	uint32_t inode; /* 0: no process has accepted the connection yet */
 	uint64_t cgroup;
 };
 

@@ -3,18 +3,23 @@
 
 #include <sys/param.h>
 
-#define LEARNING_RUNS	4  /* runs that must end before there is a baseline */
+/* Successes in different seconds that are needed before the baseline is trusted. */
+#define LEARNING_RUNS	4
 #define AVERAGE_SAMPLES 16 /* samples in a moving average */
-/* Only one run in 20,000 randomly exceeds the usual length by this factor. */
+/* A run of failures is unusual if it is this many times longer than the average run. By chance,
+ * that happens to only one run in 20,000. */
 #define UNUSUAL_FACTOR	10
 #define UNUSUAL_RUN_MIN 5
-#define USUAL_S		300  /* time after which slower answers have become usual */
-#define RELEARN_S	3600 /* time after which shorter TLS replies have become usual */
-#define RECENT_S	15
-#define CLIENTS_MS	600000 /* a small site may have no visitor for minutes */
-#define SLOWER_MS	500
-#define PROMPT_MS	1000
-#define REPLY_MIN	40 /* bytes: a TLS record with the shortest HTTP response */
+/* Time constant of the usual latency: slower answers become usual after this long. */
+#define USUAL_S 300
+/* After this long without a normal TLS reply, its usual size is learnt again. */
+#define RELEARN_S 3600
+#define RECENT_S  15
+/* How long a service counts as having several clients; small sites are idle for minutes. */
+#define CLIENTS_MS 600000
+#define SLOWER_MS  500
+#define PROMPT_MS  1000
+#define REPLY_MIN  40 /* bytes: a TLS record with the shortest HTTP response */
 
 static void update_average(float *average, float sample, float samples)
 {
@@ -32,7 +37,8 @@ static bool is_unusual(const struct hf_failure_run *run)
 	       run->length >= UNUSUAL_RUN_MIN + UNUSUAL_FACTOR * run->usual_length;
 }
 
-/* An outage must not make the next one look usual, so its length counts only in part. */
+/* Ends the current run of failures, and adds its length to the average. An unusually long run is
+ * capped, so that one outage does not make the next look usual. */
 static void end_run(struct hf_failure_run *run, struct hf_ms now)
 {
 	const float length = is_unusual(run) ? UNUSUAL_RUN_MIN + UNUSUAL_FACTOR * run->usual_length
@@ -71,8 +77,9 @@ void hf_baseline_add_failure(struct hf_baseline *b, uint64_t client)
 	b->lost_clients |= client;
 }
 
-/* Session tickets can't be told from a reply. But a service that hangs sends nothing else, and so
- * less than it usually does. */
+/* TLS is encrypted, so session tickets can't be told from a real reply, except by size. A service
+ * that hangs sends only tickets. So a reply counts as stalled if it is shorter than usual and the
+ * client kept waiting. */
 void hf_baseline_add_tls_reply(struct hf_baseline *b, uint32_t bytes, bool is_waiting,
 			       struct hf_ms now)
 {
@@ -86,8 +93,9 @@ void hf_baseline_add_tls_reply(struct hf_baseline *b, uint32_t bytes, bool is_wa
 	}
 }
 
-/* Whether the service usually answers quickly. The limit is stricter while learning, since the
- * first long polls may happen to end soon. */
+/* Whether the service usually answers quickly. With few samples the limit is ten times stricter,
+ * because a long-polling service may answer its first requests soon by chance, and would then be
+ * mistaken for a quick one. */
 static bool is_prompt(const struct hf_baseline *b)
 {
 	return b->unanswered.ended_count > 1 &&

@@ -10,17 +10,19 @@
 #include "lbhost/vips.h"
 
 #define UNREAD_MS 3000
-/* How long a count is kept, since the half-open connections of health checks come and go. */
+/* How long a nonzero count of half-open connections stays in the report. Those of health checks
+ * exist only briefly, so most scans would miss them. */
 #define HALF_OPEN_MS 15000
 #define SENT_MS	     2500
 
-/* Instances of a template are in a slice of their own. */
+/* A glob for the cgroups of systemd's services. Instances of a template unit are one level deeper,
+ * in a slice of their own. */
 #define SERVICES "/sys/fs/cgroup/system.slice/{,*.slice/}*.service"
 
-/* What the host has for a service. */
+/* What the kernel's listening sockets show about one service. */
 struct listener_state {
 	struct hf_service_history *service;
-	struct hf_address address; /* where it must listen */
+	struct hf_address address; /* the address on which the service is expected to listen */
 	struct hf_address elsewhere;
 	bool is_listening, is_full;
 	uint32_t queued;
@@ -57,7 +59,8 @@ static bool accepts_address(const struct hf_socket *socket, const struct hf_addr
 	       (socket->local.family == 6 && !socket->is_ipv6_only);
 }
 
-/* How well an address shows an operator where a service listens, if not on the wanted one. */
+/* A service may listen on other addresses than the `wanted` one. Ranks such an address as a hint
+ * for the operator: routable ones are best, then those of the same family. */
 static int score_other_address(const struct hf_address *address, const struct hf_address *wanted)
 {
 	if (!address->family)

@@ -22,7 +22,8 @@ struct hf_queues {
 	} service[HF_RESULTS_SERVICES];
 };
 
-/* Reads all connections of the host. May run in any thread. */
+/* Scans all TCP connections of the host, and counts for each service in queues->key the unread
+ * requests, half-open connections and recently served clients. May run in any thread. */
 void hf_queues_read(struct hf_queues *queues);
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now);
 

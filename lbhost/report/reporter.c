@@ -15,13 +15,14 @@
 #include "lib/packet/returns.h"
 #include "lib/base/step.h"
 
-/* packaging/container/watch-kube-proxy maintains this file. */
+/* This file exists while kube-proxy is down; packaging/container/watch-kube-proxy maintains it. */
 #define PROXY_DOWN_FILE HF_RUN_DIRECTORY "/kube-proxy.down"
 
 #define TICK_MS	       500
 #define FAULT_CHECK_MS 3000
 #define OTHER_VIPS_MS  12000
-/* Reading all connections takes a hundredth of the time, at most. */
+/* The pause between scans of all connections: at least QUEUES_MS, and QUEUES_SHARE times as long as
+ * the last scan took. */
 #define QUEUES_MS    2000
 #define QUEUES_SHARE 100
 
@@ -31,10 +32,10 @@ struct hf_reporter {
 	uv_work_t work;
 	struct hf_results results;
 	struct hf_queues queues; /* owned by the worker thread while it runs */
-	struct hf_ms queues_due; /* HF_NEVER while the worker runs */
+	struct hf_ms queues_due; /* time of the next scan of connections; HF_NEVER during one */
 	struct hf_ms queues_started_at, examined_at, other_vips_until;
 	uint64_t other_vips;
-	struct hf_host_report report; /* last, since its services follow */
+	struct hf_host_report report; /* must be last: it ends with a flexible array of services */
 };
 
 static void scan_queues(uv_work_t *work)
@@ -89,7 +90,8 @@ static void on_report_tick(uv_timer_t *timer)
 		is_troubled |= r->results.key[i].vip.family &&
 			       hf_service_seems_failing(&r->results.service[i].report);
 	}
-	/* The nodes' probes learn that there are reports, and whether to fetch one. */
+	/* The data plane puts these bits into its replies to nodes' probes. They tell the nodes
+	 * that this host offers reports, and whether something is wrong. */
 	r->host->bpf->bss->report_bits =
 		HF_HOST_REPORTS | (is_troubled ? HF_HOST_SEEMS_FAILING : 0) |
 		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_SHUTS_DOWN : 0) |
@@ -118,7 +120,8 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 	return found;
 }
 
-/* Routes are looked up only for a report. */
+/* Adds a service to the report, unless it is full or has the service. The service's VIP and routes
+ * are checked only here, when a node asks for a report. */
 static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 {
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
@@ -128,8 +131,9 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 	r->report.service[r->report.count++] = s->report;
 }
 
-/* Adds the services with problems. Those that have had clients are added first, since a port scan
- * makes any number of ports look faulty. */
+/* Adds the services that seem to fail: with `has_opened` those that have ever had a client, else
+ * the others. Callers add the former first, since a port scan can fill the report with ports that
+ * only look faulty. */
 static void add_troubled(struct hf_reporter *r, bool has_opened)
 {
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
@@ -149,7 +153,8 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *requ
 	const uint32_t count = request->service_count;
 	bool has_new = false;
 
-	/* Nodes compare the reports of several backends, so all must be of the same moment. */
+	/* Bring the counts up to date first: nodes compare the reports of several backends, so all
+	 * must describe the same moment. */
 	hf_results_update(&r->results, &r->host->bpf->bss->samples, now);
 	for (uint32_t i = 0; i < count; i++) {
 		has_new |= hf_results_find(r->results.key, &requested[i]) < 0;

@@ -16,7 +16,8 @@
 
 struct hf_reporter;
 
-/* Returns NULL without memory. The caller frees it when all handles of the loop are closed. */
+/* Starts to collect the health reports of this host's services. Returns NULL without memory. The
+ * caller frees the result when all handles of the loop are closed. */
 struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host);
 
 /* Writes a report on the requested services, and on all that have problems. Returns its length. */

@@ -7,20 +7,24 @@
 
 #include "lbhost/vips.h"
 
-#define OPENING_MS 1500	  /* the client's second SYN comes after a second */
-#define FLOOD_MS   2500	  /* by then a real client has retransmitted its SYN */
-#define WAITED_MS  200	  /* a client that leaves sooner has not waited for an answer */
-#define WAITING_MS 11000  /* any service may be this slow, or twice as slow as it has been */
+/* A handshake may take this long, since a lost SYN is repeated after a second. */
+#define OPENING_MS 1500
+/* A SYN that is neither repeated nor followed by an ACK within this time may be forged. */
+#define FLOOD_MS  2500
+#define WAITED_MS 200 /* a client that leaves sooner has not waited for an answer */
+/* A request is overdue after this time, or twice the service's highest latency if that is more. */
+#define WAITING_MS 11000
 #define SLOWEST_MS 600000 /* how long a slow answer is remembered */
-#define SAMPLE_MS  20000  /* a later answer is not seen */
+#define SAMPLE_MS  20000  /* a connection is observed for this long at most */
 #define CHECK_MS   60000  /* how long a health check's result is reported */
 #define QUEUED_MS  3000
-#define STALLED_MS 900 /* after a TLS handshake; many clients give up after a second */
+/* A reply after a TLS handshake is late after this time; many clients give up at 1 s. */
+#define STALLED_MS 900
 
 #define TLS_HANDSHAKE 22   /* the TLS record type (RFC 8446 section 5.1) */
-#define TLS_REPLY     2000 /* bytes: more than session tickets need */
+#define TLS_REPLY     2000 /* bytes after a TLS handshake that can't be just session tickets */
 
-#define SET_SIZE 8 /* a service can be in any of this many consecutive entries */
+#define SET_SIZE 8 /* the service table is set-associative, with this many entries in a set */
 
 static uint32_t first_index(const struct hf_report_key *key)
 {
@@ -65,7 +69,8 @@ struct hf_service_history *hf_results_get(struct hf_results *r, const struct hf_
 	return &r->service[victim];
 }
 
-/* The data plane's clock has 32 bits, and may be a tick ahead. */
+/* Returns the milliseconds since `time`, a 32-bit timestamp from the data plane. That clock may be
+ * a tick ahead of `now`, so negative ages become 0. */
 static int64_t age_of(uint32_t time, struct hf_ms now)
 {
 	return MAX((int32_t)((uint32_t)now.ms - time), 0);
@@ -78,13 +83,15 @@ static enum hf_conn_result classify_handshake(const struct hf_conn_sample *w,
 		return HF_RESULT_REFUSED;
 	if (age_of(w->syn_at, now) < OPENING_MS)
 		return HF_RESULT_OPENING;
-	/* A reset, as of a scanner, shows neither a fault nor a client. */
+	/* The client has reset the connection after the SYN-ACK, as port scanners do. That says
+	 * nothing about the service. */
 	if (w->client_closed_at && w->is_accepted)
 		return HF_RESULT_NONE;
 	return w->is_accepted || has_unseen_answers ? HF_RESULT_UNCONFIRMED : HF_RESULT_DROPPED;
 }
 
-/* A client that closes its side along with its request still waits for the answer. */
+/* Whether the client had given up before the answer came. A FIN within WAITED_MS of the request
+ * does not count: such a client only closes its sending side, and still waits. */
 static bool is_answer_too_late(const struct hf_conn_sample *w)
 {
 	return w->request_at && w->client_closed_at &&
@@ -128,7 +135,9 @@ static bool awaits_tls_reply(const struct hf_conn_sample *w, struct hf_ms now)
 		       STALLED_MS;
 }
 
-/* A client that repeats its SYN keeps its cell, or it would be counted several times. */
+/* Whether a sampled connection has nothing more to show, so that its cell can be freed. A client
+ * that retransmits its SYN keeps the cell for longer, or each SYN would count as a new
+ * connection. */
 static bool is_sample_complete(const struct hf_conn_sample *w, enum hf_conn_result result,
 			       struct hf_ms now)
 {
@@ -208,7 +217,9 @@ static void add_client(struct hf_service_history *s, const struct hf_conn_sample
 		s->report.second[ago].unconnected |= hf_client_bit(&client);
 }
 
-/* Servers close on unwanted clients, so that counts only for clients that they have served. */
+/* Updates the service's baseline with a connection's result. Servers close the connections of
+ * unwanted clients on purpose, so a close without an answer marks a client as lost only if it was
+ * served before. */
 static void learn_from_result(struct hf_results *r, struct hf_service_history *s,
 			      const struct hf_conn_sample *w, enum hf_conn_result result,
 			      struct hf_ms now)
@@ -300,7 +311,8 @@ void hf_results_update(struct hf_results *r, struct hf_sample_table *samples, st
 			process_sample(r, samples, i, now);
 }
 
-/* Failures that an obstacle has caused would be put down to something else once it has gone. */
+/* When an obstacle such as a missing listener disappears, the refused and dropped connections are
+ * forgotten. Otherwise they would be blamed on another cause. */
 void hf_results_set_obstacles(struct hf_service_history *s, uint16_t checked, uint16_t found,
 			      struct hf_ms now)
 {
@@ -318,7 +330,8 @@ void hf_results_set_obstacles(struct hf_service_history *s, uint16_t checked, ui
 	}
 }
 
-/* For how long a queue may stand still: a service with one worker reads nothing during a job. */
+/* Returns how long a service may leave its queues unread before that is reported. A service with
+ * one worker reads nothing while it handles a request, so the limit grows with its latency. */
 static int64_t longest_job_ms(const struct hf_service_history *s)
 {
 	const int64_t slowest = s->report.facts & HF_HAS_ANSWERED ? 2 * s->slowest.ms : WAITING_MS;

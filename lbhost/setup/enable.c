@@ -27,7 +27,8 @@
 #define SET_UP	    "--set-up"
 #define NODE_WAIT_S 5
 
-/* Characters that need no quotes, neither in the file nor where systemd splits it into words. */
+/* Characters that need no quotes, neither in /etc/default/lbhost nor when systemd splits the
+ * options into words. */
 #define UNQUOTED_CHARACTERS \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
 
@@ -71,7 +72,8 @@ static bool is_uplink(const char *interface)
 	hf_nic_read(&nic, interface);
 	return access(HF_FORMAT("/sys/class/net/%s/device", interface), F_OK) == 0 ||
 	       strcmp(nic.driver, "bonding") == 0 ||
-	       strcmp(nic.driver, "veth") == 0; /* this host is a container itself */
+	       strcmp(nic.driver, "veth") ==
+		       0; /* a veth is the uplink if this host is itself a container */
 }
 
 /* Adds the uplinks with a subnet: tunnels may arrive on each, and neighbours there may send ARP
@@ -143,7 +145,8 @@ static bool write_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_
 	return add_instance(options, s->instance) && append_argument(options, SET_UP);
 }
 
-/* Reads the options that are in force. They are those of an enabled host, or none. */
+/* Reads the options in /etc/default/lbhost. Fails with -EEXIST if it has options that `lbhost
+ * enable` did not write, as shown by the lack of --set-up. */
 static int read_old_options(char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	hf_lbhost_options_read(HF_LBHOST_OPTIONS_FILE, options);
@@ -177,7 +180,7 @@ static int stop_service(const char *instance)
 {
 	int err = run("systemctl disable --quiet --now lbhost");
 
-	hf_preflight_block_signals(); /* a host that is half restored is worse than either state */
+	hf_preflight_block_signals(); /* don't let a signal leave the host half restored */
 	if (!err)
 		err = hf_host_clean(instance);
 	return err ? err : hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, "");
@@ -188,7 +191,8 @@ static int start_service(const char *options, const char *old_options, const cha
 {
 	int err = hf_lbhost_options_write(HF_LBHOST_OPTIONS_FILE, options);
 
-	/* A node ends its own lbhost when it sees these options. */
+	/* An lbnode on this host may run an lbhost of its own, and stops it on seeing the new
+	 * options. Wait for that one to release its lock. */
 	for (int i = 0;
 	     i < NODE_WAIT_S && !old_options[0] && hf_preflight_is_locked("lbhost", instance); i++)
 		sleep(1);

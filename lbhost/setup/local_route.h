@@ -18,14 +18,15 @@
  * for the VIPs leave this host. Hosts that speak BGP learn such routes from their routers.
  */
 
-/* Whether the netlink message adds a route that may hide the VIPs' local route. If so, its prefix
- * is written to *route. */
+/* Whether the netlink message adds an IPv4 route inside `vips` with a longer prefix, which may
+ * override ("hide") their local route. If so, its prefix is written to *route. */
 bool hf_local_route_may_hide(const struct hf_prefix *vips, const struct nlmsghdr *message,
 			     struct hf_prefix *route);
-/* Whether a route hides the VIPs' local route. If so, its prefix is written to *route. */
+/* Whether a more specific route overrides the VIPs' local route, so that their packets leave this
+ * host. If so, its prefix is written to *route. */
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route);
 
-/* Whether a prefix of IPv4 has a local route, hidden or not. */
+/* Whether this IPv4 prefix has a local route, even if a more specific route overrides it. */
 bool hf_local_route_exists(const struct hf_prefix *vips);
 
 #endif

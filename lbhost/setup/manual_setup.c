@@ -9,10 +9,10 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/repairs.h"
 
-#define RP_FILTER_STRICT 1 /* rp_filter */
+#define RP_FILTER_STRICT 1 /* the sysctl's value for strict reverse path filtering */
 
-/* From ip-sysctl.rst: answer only for addresses of the interface that the request came by, and send
- * requests only from such addresses. */
+/* Values of the sysctls (ip-sysctl.rst). arp_ignore=1 answers ARP requests only for the interface's
+ * own addresses. arp_announce=2 uses only those as the source of requests. */
 #define ARP_IGNORE   1
 #define ARP_ANNOUNCE 2
 
@@ -28,8 +28,8 @@ static bool is_newly_missing(const char *name, bool is_missing)
 	return hf_repair_record(name, is_missing ? HF_REPAIR_MISSING : HF_REPAIR_INTACT, hf_now());
 }
 
-/* A prefix that was never local is not reported, because the host may have single addresses of
- * it. */
+/* Warns if VIPs are no longer local. A prefix that was never local as a whole is not reported,
+ * because the host may serve only single addresses of it. */
 static void check_vips(const struct hf_prefix *vips, bool *was_local)
 {
 	const struct hf_address sample = hf_vips_sample(vips);
@@ -60,8 +60,8 @@ static void check_interface(const char *interface)
 			   interface, interface);
 }
 
-/* Warns only after the setting has been 2 once, because lbhost is started before cookies are
- * switched on. */
+/* Warns if tcp_timestamps has changed from 2, the value that timestamp cookies need. Another value
+ * at the start is normal, because operators set it after starting lbhost. */
 static void check_cookies(void)
 {
 	static bool was_on;

@@ -7,8 +7,9 @@
 
 #include "lbhost/dataplane/dataplane.h"
 
-/* Logs what has gone missing since the last call, with the command that restores it. Call this when
- * addresses or routes have changed, and every few seconds for sysctls. */
+/* Warns of each manual setting (local VIPs, ARP sysctls, rp_filter, tcp_timestamps) that was lost
+ * since the last call, with the command that restores it. Call this when addresses or routes have
+ * changed, and every few seconds. */
 void hf_manual_setup_check(const struct hf_host_settings *settings);
 
 /* Whether the interface uses only its own addresses in ARP. By default, Linux answers requests for

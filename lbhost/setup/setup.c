@@ -26,17 +26,18 @@
 #include "lib/base/replace_file.h"
 #include "lib/kernel/subnet.h"
 
-/* IPv4 settings of each interface. The kernel uses the larger of the interface's value and that of
- * conf/all, so a single interface can only be given a larger value. */
+/* The IPv4 sysctls that each interface needs. The kernel uses the larger of the interface's value
+ * and that of conf/all, so a rule can only raise a value. */
 static const struct sysctl_rule {
 	const char *name;
 	uint32_t bad_values; /* bit n is set if the value n must be replaced */
 	int good_value;
 } rules[] = {
-	{ "arp_ignore", 1 << 0, 1 }, /* answers for the interface's own addresses only */
+	/* Answer ARP requests for the interface's own addresses only. */
+	{ "arp_ignore", 1 << 0, 1 },
 	/* Sends ARP requests from the interface's own addresses only. */
 	{ "arp_announce", 1 << 0 | 1 << 1, 2 },
-	{ "rp_filter", 1 << 1, 2 }, /* loose, if it was strict */
+	{ "rp_filter", 1 << 1, 2 }, /* change strict to loose */
 };
 
 #define RULES		  (sizeof(rules) / sizeof(rules[0]))
@@ -51,8 +52,9 @@ static const struct sysctl_rule {
 
 #define NONLOCAL_BIND SYSCTL "ipv6/ip_nonlocal_bind"
 
-/* A setting that was changed: a sysctl, named by its path below /proc/sys; or an interface's clsact
- * or the local route of VIPs, which is there (1) or not (0). */
+/* An entry of the undo log: a setting that was changed. `name` is a sysctl's path below /proc/sys,
+ * "clsact/INTERFACE" for that qdisc, or a prefix for its local route. For the last two, the values
+ * are 1 (present) and 0 (absent). */
 struct change {
 	char name[NAME_SIZE];
 	int old_value, new_value;
@@ -65,7 +67,8 @@ struct undo {
 	uint32_t count;
 };
 
-/* The result is valid until the next call. */
+/* Reads the instance's log of changed settings from /run. The result is static, and valid until the
+ * next call. */
 static struct undo *load_undo_log(const char *instance)
 {
 	static struct undo undo;
@@ -111,7 +114,8 @@ static struct change *find_change(struct undo *r, const char *name)
 	return NULL;
 }
 
-/* Returns the previous value, or a negative errno. */
+/* Sets the sysctl with this path below /proc/sys. Returns its previous value, or a negative
+ * errno. */
 static int set_sysctl(const char *name, int value)
 {
 	HF_AUTO_CLOSE int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
@@ -173,7 +177,8 @@ static int apply_value(struct undo *r, const char *name, int value)
 	int old_value = set_value(name, value);
 	char repair_name[HF_REPAIR_NAME_SIZE];
 
-	/* An interface that is gone has no settings. */
+	/* Nothing to record if the value was right already, or if its interface is gone
+	 * (-ENOENT). */
 	if (old_value == value || old_value == -ENOENT)
 		return 0;
 	if (old_value < 0) {
@@ -209,8 +214,8 @@ static int apply_sysctl_rule(struct undo *r, const char *interface, const struct
 	return apply_value(r, name, rule->good_value);
 }
 
-/* Adds clsact only once: if it is removed later, so are its filters, and attaching those adds it
- * again. */
+/* Adds the clsact qdisc, unless the kernel has tcx or the undo log has it already. If somebody
+ * removes it later, lbhost's tc filters go with it, and restoring them adds it again. */
 static int add_clsact(struct undo *r, const char *interface)
 {
 	const char *name = HF_FORMAT(CLSACT "%s", interface);
@@ -219,7 +224,8 @@ static int add_clsact(struct undo *r, const char *interface)
 	return hf_tc_has_tcx() || find_change(r, name) ? 0 : apply_value(r, name, true);
 }
 
-/* Devices such as VLANs and bridges have settings of their own. */
+/* Applies the sysctl rules to the interface and to the devices on top of it, such as VLANs and
+ * bridges, which have sysctls of their own. */
 static int apply_to_upper_devices(struct undo *r, const char *interface)
 {
 	struct hf_upper_devices uppers;
@@ -232,8 +238,8 @@ static int apply_to_upper_devices(struct undo *r, const char *interface)
 	return err;
 }
 
-/* For IPv6 a local route is not enough: without this, services can neither bind a VIP nor answer
- * datagrams from it. */
+/* Sets ip_nonlocal_bind for IPv6 VIPs. With only a local route, services could neither bind such a
+ * VIP nor send datagrams from it. */
 static int allow_nonlocal_bind(struct undo *r, const struct hf_prefix *vips)
 {
 	if (vips->address.family != 6)
@@ -251,8 +257,9 @@ static int apply_local_route(struct undo *r, const struct hf_prefix *vips)
 	return apply_value(r, name, true);
 }
 
-/* Makes VIPs local by routes of their own where another one hides that of their prefix, and keeps
- * those that were made before. */
+/* Where a more specific route overrides the local route of `vips`, adds a local route for that more
+ * specific prefix, too. Renews those that were added earlier, and looks for new cases only if
+ * `has_new`. */
 static int override_hiding_routes(struct undo *r, const struct hf_prefix *vips, bool has_new)
 {
 	struct hf_prefix route;
@@ -270,14 +277,16 @@ static int override_hiding_routes(struct undo *r, const struct hf_prefix *vips, 
 	return err;
 }
 
-/* Restores the previous value, and checks that the kernel has accepted it. */
+/* Restores a setting's previous value. It is set twice, because the second call returns the value
+ * that the kernel now has. */
 static int undo_change(const struct change *c)
 {
 	int result = set_value(c->name, c->old_value);
 
 	if (result >= 0)
 		result = set_value(c->name, c->old_value);
-	/* Others use clsact now. */
+	/* -ENOENT and -EBUSY are no failures: the interface is gone, or other programs now have
+	 * filters on its clsact qdisc, which must stay. */
 	if (result == c->old_value || result == -ENOENT || result == -EBUSY)
 		return 0;
 	hf_error("can't set %s back to %d: %s", c->name, c->old_value,
@@ -285,8 +294,8 @@ static int undo_change(const struct change *c)
 	return -EIO;
 }
 
-/* Undoes the last change first, so that VIPs are only local while interfaces don't answer ARP
- * requests for them. */
+/* Undoes the logged changes that are not marked `is_wanted`, the newest first. So VIPs stop being
+ * local before interfaces answer ARP requests for them again. */
 static int undo_unwanted(struct undo *r)
 {
 	uint32_t before = r->count;
@@ -363,7 +372,8 @@ static int reject_vips(const struct hf_prefix *vips, const struct hf_address *ad
 	return -EINVAL;
 }
 
-/* An address without a subnet may be a VIP that was set up by hand. */
+/* Refuses `vips` if they contain an address of one of this host's interfaces. An address without a
+ * subnet (/32 or /128) is allowed, since it may be a VIP that was added by hand. */
 static int check_own_addresses(const struct hf_prefix *vips)
 {
 	struct hf_address own;
@@ -427,7 +437,8 @@ int hf_setup_check(const struct hf_host_settings *s)
 	return err;
 }
 
-/* keepalived may still have a VIP on an interface. Making it local then changes nothing. */
+/* Unlike hf_setup_check(), this allows a single VIP that is on an interface: keepalived may still
+ * hold it, and making it local then changes nothing. */
 int hf_setup_omit_bad_vips(struct hf_host_settings *s)
 {
 	struct hf_prefix *vips = s->allowed[HF_HOST_VIP];

@@ -13,7 +13,8 @@
 
 #include "lbhost/dataplane/dataplane.h"
 
-/* Refuses VIPs that would cut this host off. Returns 0 or -EINVAL, logged. */
+/* Refuses a --vip that would cut this host off if it were made local, because it contains the
+ * address of this host, a gateway, a node or a backend. Returns 0 or -EINVAL, logged. */
 int hf_setup_check(const struct hf_host_settings *settings);
 /* Logs and removes the VIPs that hf_setup_check() would refuse, so that the others are served.
  * Returns -EINVAL if none is left. */
@@ -32,7 +33,8 @@ int hf_setup_early(const char *instance);
 /* Writes a line for each setting that --set-up has changed. */
 void hf_setup_show(FILE *out, const char *instance);
 
-/* Restores the previous values. Returns 0, or -EIO if one could not be restored, logged. */
+/* Restores the settings that --set-up has changed. Returns 0, or -EIO if one could not be restored,
+ * logged. */
 int hf_setup_undo(const char *instance);
 
 #endif
