@@ -5,7 +5,7 @@
 
 #include "lib/net/address.h"
 
-#define FLAG_ONLY_SERVICES 1 /* a request's flags */
+#define FLAG_ONLY_SERVICES 1 /* the FLAG_* bits are in a request's second byte */
 #define FLAG_REPORT	   2
 #define FLAG_CLIENTS	   4
 #define FLAG_COST	   8

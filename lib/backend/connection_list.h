@@ -36,24 +36,29 @@
 struct hf_conn_list_request {
 	uint8_t version;
 	bool only_services;
-	bool wants_cost;    /* an older lbhost ignores this flag */
-	bool wants_report;  /* asks for a report (lib/backend/service_report.h) instead of a list */
-	bool wants_clients; /* asks for sets of clients in the report, which then has format 2 */
-	/* Number of service keys after the request; sent in place of max_age. */
+	bool wants_cost; /* an older lbhost ignores this flag */
+	/* Asks for a report on the backend's services (service_report.h) instead of a list. */
+	bool wants_report;
+	/* Asks that the report also show which clients were served or failed (its format 2). */
+	bool wants_clients;
+	/* With wants_report: the number of service keys that follow the request. It is sent in the
+	 * place of max_age. */
 	uint16_t service_count;
 	struct hf_ms max_age;
-	uint32_t ticket; /* the same ticket as in a probe (packet/returns.h) */
+	/* Grants access to the list: a random number that lbhost chooses at its start, and gives to
+	 * nodes in its replies to their probes (lib/packet/returns.h). */
+	uint32_t ticket;
 };
 
 void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 				const struct hf_conn_list_request *r);
-/* Returns false if the request is not of version 2. Version 1 has no ticket, so it is no longer
- * served. */
+/* Returns false if the request is not of version 2. Requests of version 1 are refused because they
+ * lack the ticket, the secret that grants access to the list. */
 bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 			       struct hf_conn_list_request *r);
 
 enum hf_conn_entry_kind {
-	HF_CONN_ENTRY_V1 = 0, /* a connection without a value */
+	HF_CONN_ENTRY_V1 = 0, /* a connection in version 1's format, which lacks the idle time */
 	HF_CONN_ENTRY_AGE = 2,
 	HF_CONN_ENTRY_COST = 3,
 	HF_CONN_ENTRY_CONNECTION = 0x10,

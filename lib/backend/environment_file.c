@@ -24,7 +24,8 @@ static const char *read_quoted(const char *at, char **out)
 	return *at ? at + 1 : at;
 }
 
-/* Quotes are ordinary characters here, and blanks at the end are dropped. */
+/* Reads an unquoted value up to the end of its line. Quotes inside it are ordinary characters, and
+ * trailing blanks are dropped. */
 static const char *read_unquoted(const char *at, char **out)
 {
 	char *next = *out;
@@ -52,7 +53,7 @@ static const char *read_value(const char *at, char *out)
 	return at + (*at == '\n');
 }
 
-/* A backslash does not continue a comment, as from systemd 254 on. */
+/* A comment ends with its line even if a backslash comes last, as in systemd 254 and later. */
 bool hf_env_file_next_assignment(const char *text, struct hf_env_assignment *a)
 {
 	for (; *(text += strspn(text, NEWLINES)); text += strcspn(text, NEWLINES)) {

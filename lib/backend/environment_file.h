@@ -10,7 +10,8 @@ struct hf_env_assignment {
 	const char *begin, *end; /* the assignment's lines, including the last newline */
 	const char *name;
 	size_t name_length;
-	char *value; /* the caller's buffer: as many bytes as the text has, and one for the 0 */
+	/* Receives the value. The caller provides this buffer, of strlen(text) + 1 bytes. */
+	char *value;
 };
 
 /* Finds the next assignment in `text`. Returns false if there is none. */

@@ -5,7 +5,8 @@
 
 #include "lib/base/text.h"
 
-/* If a remedy has a second part, the interface stands between the two. */
+/* Each fault's description and remedy. If the remedy has two strings, the interface's name is
+ * printed between them. */
 static const struct {
 	const char *text, *remedy[2];
 } host_faults[HF_HOST_FAULT_CODES] = {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Faults of a backend's interfaces. lbhost finds them, and its report has only their codes. The
- * program that prints a fault gets the text from here, so a backend can't choose what an operator
- * is told to type.
+ * Faults of a backend's interfaces. lbhost finds them, and reports only their codes to nodes. The
+ * program that prints a fault gets the text from this file. So a compromised backend can't make it
+ * suggest a harmful command to an operator.
  */
 #ifndef HF_HOST_FAULT_H
 #define HF_HOST_FAULT_H
@@ -35,7 +35,8 @@ struct hf_host_fault {
 	char interface[IF_NAMESIZE];
 };
 
-/* Remedies for causes that lbhost can't see. Nodes and lbhost's doctor both print them. */
+/* Advice for faults that lbhost can't detect itself. Both the nodes and lbhost's doctor (its
+ * self-diagnosis) print it. */
 #define HF_REMEDY_CONTAINER_QUEUE "lsns -t net -no PID | xargs -I{} nsenter -t {} -n ss -ltnp"
 #define HF_REMEDY_LOST_ANSWERS                                                                    \
 	"If `conntrack -S` on the hypervisor or firewall counts invalid packets, allow them "     \

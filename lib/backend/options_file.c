@@ -43,7 +43,8 @@ static bool find_options(const char *text, struct hf_env_assignment *a)
 	return false;
 }
 
-/* systemd splits the value at any white space, so one space can stand for it. */
+/* Copies the value, and collapses each run of white space into one space. That changes no option,
+ * since systemd splits the value at any white space. */
 static void copy_words(const char *value, char options[HF_LBHOST_OPTIONS_SIZE])
 {
 	size_t length = 0;
@@ -75,7 +76,8 @@ const char *hf_lbhost_options_instance(char options[HF_LBHOST_OPTIONS_SIZE])
 	for (char *word = strtok(options, " "); word; word = strtok(NULL, " ")) {
 		const size_t length = strcspn(word, "=");
 
-		/* Options may be abbreviated; others begin with "--in", too. */
+		/* Options may be abbreviated. "--ins" is the shortest form of --instance, because
+		 * other options begin with "--in", too. */
 		if (length >= strlen("--ins") && strncmp(word, name, length) == 0)
 			instance = word[length] ? word + length + 1 : strtok(NULL, " ");
 		else if (strncmp(word, "-i", 2) == 0)
@@ -117,8 +119,9 @@ void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const c
 	}
 }
 
-/* The new line replaces the old LBHOST_OPTIONS lines. If there are none it comes last, after an
- * empty line if the text ends in a continued line. */
+/* Prints the file with a new LBHOST_OPTIONS line in place of the old ones. If the file has none,
+ * the new line is appended. If the file ends in a backslash, an empty line comes first, so that the
+ * new line is not read as a continuation. */
 static void print_with_options(FILE *out, const void *context)
 {
 	const struct options_text *file = context;

@@ -13,8 +13,8 @@
 /* Reads the options; "" if there are none, or no file. */
 void hf_lbhost_options_read(const char *path, char options[HF_LBHOST_OPTIONS_SIZE]);
 
-/* Returns the instance name that the options give, or NULL if they give none. Splits `options` in
- * place, and the result points into it. */
+/* Returns the argument of --instance (or -i) in `options`, or NULL if there is no such option.
+ * Splits `options` in place, and the result points into it. */
 const char *hf_lbhost_options_instance(char options[HF_LBHOST_OPTIONS_SIZE]);
 
 /* Replaces the options, and nothing else in the file. Creates the file if there is none.

@@ -15,7 +15,8 @@
 #define FAILURE_WINDOW_S      16
 
 static const struct {
-	/* The results that fail the step; later results have passed it. */
+	/* For each step of a connection: the results from `first` to `last` mean that the step has
+	 * failed. Results after `last` mean that the connection got past it. */
 	enum hf_conn_result first, last;
 	enum hf_conn_result pending;
 } steps[HF_CONN_STEPS] = {
@@ -101,10 +102,11 @@ const struct hf_service_report *hf_report_find(const struct hf_host_report *repo
 	return NULL;
 }
 
-/* The same functions write and read, so the format stands in one place. Numbers are in network
- * order, and texts are padded with zeros. */
+/* State for writing or reading a report. Each code_*() function does both, so the wire format is
+ * defined in one place. Numbers are in network order, and texts are padded with zeros. */
 struct report_coder {
-	const uint8_t *in; /* NULL: the coder writes, and changes no field */
+	/* The bytes to read. NULL: the coder writes to `out` instead, and changes no field. */
+	const uint8_t *in;
 	uint8_t *out;
 	size_t at;
 	bool has_clients;
@@ -208,7 +210,8 @@ static void code_service(struct report_coder *c, struct hf_service_report *s)
 	c->is_invalid |= s->check >= HF_RESULTS;
 }
 
-/* Older nodes print the fault and its remedy as they come. The remedy is never read here. */
+/* Writes or reads the fault in format 1: as two texts, a description and a remedy, which older
+ * nodes print unchanged. This release discards a remedy that it reads. */
 static void code_legacy_fault_text(struct report_coder *c, struct hf_host_report *report)
 {
 	char text[HF_HOST_FAULT_TEXT] = "", remedy[HF_HOST_FAULT_TEXT] = "";

@@ -19,33 +19,42 @@
 #define HF_REPORT_KEY_SIZE	20
 #define HF_REPORT_UNIT_SIZE	64
 #define HF_REPORT_SIZE_MAX	131072
-#define HF_REPORT_FORMAT	2 /* format 1 lacks the sets of clients, and has a fault as text */
+/* The report's wire format. The older format 1 lacks the bitmaps of clients, and has the host's
+ * fault as a text instead of a code. */
+#define HF_REPORT_FORMAT 2
 
 /* What has become of a connection so far. */
 enum hf_conn_result {
 	HF_RESULT_NONE,
-	HF_RESULT_OPENING,     /* the connection is too young to classify */
-	HF_RESULT_REFUSED,     /* the host has answered the SYN with a reset */
-	HF_RESULT_DROPPED,     /* no answer to the SYN has left the host */
-	HF_RESULT_UNCONFIRMED, /* an answer has left, but the handshake is not complete */
-	HF_RESULT_PENDING, /* the handshake is complete, here and below; an answer may still come */
-	HF_RESULT_OPENED,  /* the client waited for no answer, or answers can't be seen */
-	HF_RESULT_IDLE,	   /* neither side has sent anything */
-	HF_RESULT_CUT, /* the service has closed the connection instead of answering a request */
+	HF_RESULT_OPENING, /* the connection is too young to classify */
+	HF_RESULT_REFUSED, /* the host has answered the SYN with a reset */
+	HF_RESULT_DROPPED, /* no answer to the SYN has left the host */
+	/* The host has sent its SYN-ACK, but the handshake was not completed. */
+	HF_RESULT_UNCONFIRMED,
+	/* The handshake is complete, as in all later results. The service may still answer. */
+	HF_RESULT_PENDING,
+	/* Established, and no answer is expected: the client did not wait for one, or lbhost can't
+	 * see this service's answers. */
+	HF_RESULT_OPENED,
+	HF_RESULT_IDLE, /* neither side has sent anything */
+	HF_RESULT_CUT,	/* the service has closed the connection instead of answering a request */
 	HF_RESULT_ABANDONED, /* the client has given up waiting for an answer */
 	HF_RESULT_WAITING,   /* the client has waited for a long time, and still does */
 	HF_RESULT_ANSWERED,  /* the service has sent data */
 	HF_RESULTS,
 };
 
-/* Statistics of the connections that began in one second. An abandoned connection counts in the
- * second in which its client left: time-outs keep coming, while clients that are stopped leave all
- * at once. */
+/* Statistics of the connections that began in one second. As an exception, an abandoned connection
+ * counts in the second in which its client left. That separates clients that time out, one after
+ * another, from clients that were stopped, which all leave at once. */
 struct hf_second_stats {
 	uint16_t count[HF_RESULTS];
-	uint16_t syn_retries; /* failed handshakes whose SYN came again, unlike that of a flood */
-	/* Sets of clients, as bitmaps of hf_client_bit(). `served` has the clients that got data in
-	 * this second, on any connection. */
+	/* Failed handshakes whose SYN was retransmitted. Real clients retransmit, but a SYN flood
+	 * does not. */
+	uint16_t syn_retries;
+	/* Sets of clients, as bitmaps of hf_client_bit(): those whose handshake failed, whose
+	 * handshake succeeded, who got no answer, and who got data in this second on any
+	 * connection. */
 	uint64_t unconnected, connected, unanswered, served;
 };
 
@@ -57,21 +66,25 @@ struct hf_report_key {
 
 enum hf_service_fact {
 	HF_VIP_NOT_LOCAL = 1 << 0,
-	HF_VIP_NOT_IN_OPTIONS = 1 << 1, /* no --vip option covers the VIP */
-	/* No listener in the host's own namespace; NAT may lead elsewhere. */
+	HF_VIP_NOT_IN_OPTIONS = 1 << 1, /* none of lbhost's --vip options covers the VIP */
+	/* No socket listens on the service's port in the host's own network namespace. The service
+	 * may still be reachable through NAT. */
 	HF_NO_LISTENER = 1 << 2,
-	HF_NO_ROUTE = 1 << 3, /* the host has no route to `client` */
+	HF_NO_ROUTE = 1 << 3, /* the host has no route to hf_service_report.client */
 	HF_QUEUE_FULL = 1 << 4,
 	HF_HAS_OPENED = 1 << 5,	  /* a client has opened a connection since lbhost started */
 	HF_HAS_ANSWERED = 1 << 6, /* the service has answered a client since lbhost started */
-	/* A listener existed, and no connection was accepted without one since. */
+	/* The service has had a listening socket on this host, and no connection was accepted while
+	 * it had none (as happens behind NAT). */
 	HF_HAD_LISTENER = 1 << 7,
 	HF_IS_SLOW = 1 << 8,	   /* the service's answers take much longer than usual */
-	HF_LOSES_CLIENTS = 1 << 9, /* far more requests in a row than usual have got no answer */
-	/* Far more TLS handshakes in a row than usual were not followed by the usual amount of
-	 * data. */
+	HF_LOSES_CLIENTS = 1 << 9, /* An unusually long run of requests has got no answer. */
+	/* An unusually long run of TLS connections has carried less data after the handshake than
+	 * this service normally does. */
 	HF_TLS_STALLS = 1 << 10,
-	HF_TLS_REPLIES = 1 << 11,     /* the last TLS client has got the usual amount of data */
+	/* The last TLS connection has carried as much data after the handshake as this service
+	 * normally does. */
+	HF_TLS_REPLIES = 1 << 11,
 	HF_ANSWERS_QUICKLY = 1 << 12, /* the service usually answers within a second */
 	/* The service has answered more than one client in the last minutes. */
 	HF_HAS_MANY_CLIENTS = 1 << 13,
@@ -80,17 +93,21 @@ enum hf_service_fact {
 struct hf_service_report {
 	struct hf_report_key key;
 	uint16_t facts;
-	uint16_t check;	     /* the result of the nodes' last check through the tunnel */
-	uint16_t own_port;   /* the port on which the service must listen */
-	uint16_t unaccepted; /* connections in a queue that has not shrunk for seconds */
-	uint16_t unread;     /* connections with a request that has not been read for seconds */
+	/* An enum hf_conn_result: what became of the last health check that a node sent through the
+	 * tunnel. */
+	uint16_t check;
+	uint16_t own_port; /* the port on which the service must listen on this host */
+	/* Connections that wait in an accept queue which has not shrunk for seconds. */
+	uint16_t unaccepted;
+	uint16_t unread; /* connections with a request that has not been read for seconds */
 	uint16_t half_open;
 	uint16_t failing_s; /* for how long hf_service_seems_failing() has been true */
 	uint16_t silent_s;  /* time since the service last sent data to a client */
-	/* HF_NO_LISTENER: the port is open on this address only. */
+	/* With HF_NO_LISTENER: another address of the host, on which the service listens
+	 * instead. */
 	struct hf_address other_listen_address;
 	struct hf_address client; /* the last client whose SYN was dropped */
-	/* The systemd unit that listens, or last did; may be empty. */
+	/* The systemd unit that listens on the service's port, or last did; may be empty. */
 	char unit[HF_REPORT_UNIT_SIZE];
 	struct hf_second_stats second[HF_REPORT_SECONDS]; /* the current second comes first */
 };
@@ -100,8 +117,9 @@ struct hf_host_report {
 	uint16_t count;
 	/* Nodes have recently sent packets for VIPs that the host lacks. */
 	uint16_t gets_other_vips;
-	struct hf_host_fault fault; /* the first fault that lbhost's doctor finds */
-	/* The fault as text from an older lbhost; may be empty. Show it only as a quotation. */
+	struct hf_host_fault fault; /* the first fault that lbhost's self-diagnosis finds */
+	/* The fault as free text, from an older lbhost; may be empty. The text is untrusted: show
+	 * it only as a quotation, never as advice. */
 	char legacy_fault_text[HF_HOST_FAULT_TEXT];
 	struct hf_service_report service[];
 };
@@ -126,15 +144,18 @@ bool hf_result_fails_step(enum hf_conn_result result, enum hf_conn_step step);
 /* A client is identified by its address. In a set of clients, one of 64 bits represents it. */
 uint64_t hf_client_hash(const struct hf_address *client);
 uint64_t hf_client_bit(const struct hf_address *client);
-/* Whether the failing clients are evidence against the service. One failing client is not, unless
- * the service has no other, as behind a proxy. */
+/* Whether the service is to blame for the failing clients; both arguments are bitmaps of clients.
+ * It takes two failing clients, since a single one may be at fault itself. One is enough if the
+ * service has no other client, as behind a proxy. */
 bool hf_clients_are_evidence(uint64_t failing, uint64_t all);
 
-/* Whether an unanswered request counts as a failure of this service. A long poll does not. */
+/* Whether a request that waits long for its answer counts as a failure. It does not for a service
+ * that normally answers late, such as one with long polls. */
 bool hf_service_wait_is_failure(const struct hf_service_report *service);
 /* Whether connections wait for a service that has stopped sending. */
 bool hf_service_is_stuck(const struct hf_service_report *service);
-/* Whether nodes should examine the report. They need not act on it. */
+/* Whether the service shows enough signs of failure that nodes should fetch and examine its report.
+ * The nodes then decide whether it has really failed. */
 bool hf_service_seems_failing(const struct hf_service_report *service);
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b);

@@ -16,20 +16,21 @@
 
 #include "lib/base/time.h"
 
-/* A timer counts as late after this time; on an idle machine timers are late by a millisecond or
- * two. A process also gets this time to read answers: it is longer than one iteration of any event
- * loop. */
+/* A timer counts as late if it runs this long after it was due; on an idle machine the delay is a
+ * millisecond or two. An extended deadline is also at least this far ahead, so that the event loop
+ * can read waiting answers first. */
 #define HF_TIMER_LATE_MS 20
 
-/* The maximum by which a deadline is extended at a time. So even a process that hardly runs
- * eventually finds out which peers are really gone. */
+/* The maximum by which one late timer extends a deadline. With this limit, even a process that is
+ * starved of CPU eventually detects peers that are really gone. */
 #define HF_DEADLINE_EXTENSION_MAX_MS 5000
 
 /* Whether a timer that was due at `due` runs so late that this process can't have been running. */
 bool hf_timer_is_late(struct hf_ms due, struct hf_ms now);
 
-/* Returns `deadline`, extended if a timer that was due at `due` is late. HF_NEVER is returned
- * unchanged. */
+/* Returns `deadline`, postponed by as long as this process was stalled: from `due`, when its timer
+ * should have run, until `now`. If the timer was on time, or the deadline is HF_NEVER, it is
+ * returned unchanged. */
 struct hf_ms hf_deadline_extend_if_late(struct hf_ms deadline, struct hf_ms due, struct hf_ms now);
 
 #endif

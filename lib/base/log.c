@@ -28,7 +28,8 @@ static struct hf_log_line history[HISTORY_LINES];
 static uint64_t last, started;
 static _Thread_local char thread_error[HF_LOG_TEXT];
 
-/* A process whose output is redirected still inherits the variable (systemd.exec(5)). */
+/* Whether standard error goes to systemd's journal. JOURNAL_STREAM is inherited even if the output
+ * was redirected, so its device and inode must be compared (systemd.exec(5)). */
 static bool is_stderr_journal(void)
 {
 	const char *stream = getenv("JOURNAL_STREAM");

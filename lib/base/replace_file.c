@@ -13,8 +13,9 @@
 
 #include "lib/base/cleanup.h"
 
-/* Few processes may change a file's owner. The file is still usable without its owner, and also
- * without its group if that has no more rights than others. */
+/* Gives the new file the owner, group and mode of the file that it replaces, or else those in
+ * `file`. Most processes lack the right to set the owner, so that failure is ignored. Failing to
+ * set the group is an error only if the group can read the file and others can't. */
 static int set_access(int fd, const char *path, const struct hf_new_file *file)
 {
 	struct stat wanted, actual;
@@ -89,7 +90,8 @@ int hf_replace_file(const char *path, const struct hf_new_file *file)
 		path = target;
 	slash = strrchr(path, '/');
 	name = slash ? slash + 1 : path;
-	/* The temporary file is hidden from programs that include all files of a directory. */
+	/* The temporary name begins with a dot, so programs that include all files of a directory
+	 * skip it. */
 	if (snprintf(temp_path, sizeof(temp_path), "%.*s.%s.new", (int)(name - path), path, name) >=
 	    (int)sizeof(temp_path))
 		return -ENAMETOOLONG;

@@ -15,7 +15,8 @@ struct hf_new_file {
 	 * mode stay. */
 	mode_t mode;
 	gid_t group; /* 0: the group of this process */
-	/* No user edits the file: `mode` and `group` always apply, and a link is not followed. */
+	/* The file is generated, and no user edits it. Then `mode` and `group` apply even to an
+	 * existing file, and a symbolic link is replaced instead of followed. */
 	bool is_generated;
 	bool is_volatile; /* the file need not survive a power cut, so it is not synced */
 };

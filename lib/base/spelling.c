@@ -37,7 +37,8 @@ void hf_spelling_consider(struct hf_spelling *s, const char *candidate)
 {
 	const uint32_t edits = count_edits(candidate, s->word);
 
-	/* If half of a word is wrong, it was meant to be another one. */
+	/* A candidate that differs in half of the word or more is another word, and not a
+	 * misspelling. */
 	if (edits > EDITS_MAX || 2 * edits >= strlen(s->word))
 		return;
 	if (s->nearest && edits >= s->edits)

@@ -21,7 +21,8 @@ struct hf_slow_step {
 	struct hf_ms duration;
 };
 
-/* `name` is a string literal that continues "... while". */
+/* Marks the rest of the block as a step, which is named in the log if it stalls the event loop.
+ * `name` is a string literal that fits after "while", such as "collecting metrics". */
 #define HF_TIMED_STEP(name)                                                                        \
 	__attribute__((cleanup(hf_timed_step_end), unused)) const struct hf_timed_step this_step = \
 		hf_timed_step_begin(name)

@@ -9,7 +9,7 @@
 
 #define HF_DURATION_TEXT 24
 
-/* "90 s", "5 min", "3 h": writes to and returns `text`. */
+/* Formats a duration as "90 s", "5 min" or "3 h". Writes to and returns `text`. */
 const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT]);
 
 /* Makes untrusted text safe to print as one line of a terminal, in place. Control characters (C0
@@ -32,8 +32,8 @@ size_t hf_text_fitting_length(const char *text, size_t columns);
 /* Whether the text has only letters, digits and "._-", and at least one of them. */
 bool hf_text_is_name(const char *text, size_t length);
 
-/* A remedy is a command to type, or a sentence. Returns whether it is a sentence: it begins with a
- * capital letter. */
+/* Returns whether the text begins with a capital letter. That distinguishes advice that is a
+ * sentence from advice that is a command to type. */
 bool hf_text_is_sentence(const char *text);
 
 #endif

@@ -31,8 +31,10 @@ struct hf_ms hf_now(void)
 
 uint32_t hf_jiffy_us(void)
 {
-	struct timespec resolution = { .tv_nsec = 4000000 }; /* on most kernels */
+	/* The fallback: 4 ms, as on most kernels. */
+	struct timespec resolution = { .tv_nsec = 4000000 };
 
-	clock_getres(CLOCK_MONOTONIC_COARSE, &resolution); /* a clock that advances with the tick */
+	/* This clock's resolution is one jiffy. */
+	clock_getres(CLOCK_MONOTONIC_COARSE, &resolution);
 	return resolution.tv_nsec / 1000;
 }

@@ -7,7 +7,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-/* Faster than a batch, but maps of older releases can't be mapped. */
+/* Copies the map through mmap(), which is faster than a batch lookup. Returns NULL if that fails,
+ * as it does for maps that older releases have created. */
 static void *copy_mapped(int map, size_t bytes)
 {
 	void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, map, 0), *values;

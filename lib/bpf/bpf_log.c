@@ -15,7 +15,8 @@ log_libbpf_message(enum libbpf_print_level level, const char *format, va_list ar
 
 	if (vasprintf(&text, format, arguments) < 0)
 		return 0;
-	/* The verifier's log is one message, and its last lines have the reason. */
+	/* Log each line separately. The verifier's log arrives as one long message, and truncating
+	 * it would lose the reason, which is in the last lines. */
 	for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
 		hf_debug("libbpf: %s%s", level == LIBBPF_WARN && line == text ? "warning: " : "",
 			 line);

@@ -67,8 +67,8 @@ int hf_bpffs_pin(const char *instance, const char *bpffs_pin, int fd)
 	return err;
 }
 
-/* A prefix and not a suffix, because links are named after interfaces, which may end in
- * anything. */
+/* Marks a pin that is staged, but not yet committed. It is a prefix because the pins of links end
+ * in an interface's name, which could look like any suffix. */
 #define STAGED_PREFIX "new-"
 
 int hf_bpffs_stage(const char *instance, const char *bpffs_pin, int fd)
@@ -176,7 +176,7 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 		if (entry->d_name[0] == '.' || !remove(context, entry->d_name))
 			continue;
 		hf_bpffs_path(instance, entry->d_name, path);
-		/* remove() may have removed other bpffs pins. */
+		/* ENOENT is no error: the `remove` callback may have unlinked this pin itself. */
 		if (unlink(path) < 0 && errno != ENOENT) {
 			err = -errno;
 			hf_error("can't remove %s: %s", path, strerror(errno));

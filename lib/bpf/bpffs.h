@@ -20,8 +20,8 @@
 const char *hf_bpffs_path(const char *instance, const char *bpffs_pin,
 			  char path[HF_BPFFS_PATH_SIZE]);
 
-/* Creates the instance's directory. Returns 0 or a negative errno, logged: bpffs may not be
- * mounted. */
+/* Creates the instance's directory in bpffs. Returns 0 or a negative errno, logged; -ENODEV if
+ * bpffs is not mounted. */
 int hf_bpffs_make_dir(const char *instance);
 
 /* Pins a descriptor, and replaces what was pinned under this name. Returns 0 or a negative errno,

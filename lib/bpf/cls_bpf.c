@@ -21,11 +21,12 @@
 #include "lib/kernel/interface_changes.h"
 #include "lib/kernel/netlink.h"
 
-/* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
+/* The tc filter handle that most programs use, such as Cilium. Holdfast 0.1.0 used it, too. */
 #define COMMON_HANDLE 1
 
-/* A daemon that has dropped its privileges can't inspect programs, which needs CAP_SYS_ADMIN. It
- * then trusts the handle, which nobody else uses. */
+/* Whether the program with this id, which was found under our filter handle, is ours. Inspecting it
+ * needs CAP_SYS_ADMIN. A daemon that has dropped that assumes so, since nobody else uses our
+ * handles. */
 static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id)
 {
 	struct bpf_prog_info info = { 0 };
@@ -68,8 +69,9 @@ static enum bpf_tc_attach_point attach_point_of(const struct hf_tc_filter *filte
 	return filter->is_egress ? BPF_TC_EGRESS : BPF_TC_INGRESS;
 }
 
-/* All filters of one priority are of the same kind. If that is not bpf, the next priority is
- * tried. */
+/* Attaches the program at the first priority that accepts it, and removes our filters from the
+ * others. A priority refuses it if it has filters of another kind than bpf, since the kernel allows
+ * one kind per priority. */
 static int attach_at_first_priority(const struct hf_tc_filter *filter,
 				    const struct bpf_tc_hook *hook, int program)
 {
@@ -113,7 +115,8 @@ static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t on_message, struct t
 	return hf_netlink_request(NETLINK_ROUTE, request, on_message, dump);
 }
 
-/* The kind is the first attribute. */
+/* Whether a netlink message is about a qdisc or filter of this kind. TCA_KIND is its first
+ * attribute. */
 static bool is_of_kind(const struct nlmsghdr *message, const char *kind)
 {
 	const struct nlattr *first = mnl_nlmsg_get_payload_offset(message, sizeof(struct tcmsg));
@@ -131,7 +134,9 @@ static int parse_qdisc(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* Filters come in the order in which they run. Holdfast's handles differ in their last bits. */
+/* Handles one filter of a dump, and records whether another filter runs before ours. The dump lists
+ * filters in the order in which they run. All of Holdfast's handles are HF_TC_HANDLE_BASE plus 0 to
+ * 15. */
 static int parse_filter(const struct nlmsghdr *message, void *context)
 {
 	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
@@ -160,7 +165,8 @@ static int dump_filters(bool is_egress, struct tc_dump *dump)
 	return dump_tc(RTM_GETTFILTER, parent_of(is_egress), parse_filter, dump);
 }
 
-/* libbpf names a filter PROGRAM:[ID], and reading that name needs no capability. */
+/* Records the priority of a filter if it runs dump->program. The program is recognised by the
+ * filter's name, which libbpf sets to PROGRAM:[ID], because reading that needs no capability. */
 static int parse_filter_name(const struct nlmsghdr *message, void *context)
 {
 	const struct nlattr *a[TCA_MAX + 1] = { 0 }, *options[TCA_BPF_MAX + 1] = { 0 };
@@ -180,7 +186,8 @@ static int parse_filter_name(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* Removes our program's filters with a handle that others use, too. */
+/* Removes the filters with this handle that run our program. Other programs use the same handle, so
+ * ours are recognised by name. */
 static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex,
@@ -201,13 +208,14 @@ static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 static void remove_legacy_filters(const struct hf_tc_hook *h)
 {
 	remove_by_name(h, COMMON_HANDLE);
-	/* The checks' filter shared this handle up to 0.2.0+20261229. */
+	/* In releases up to 0.2.0+20261229, the filter for health checks had lbhost's handle. */
 	if (h->filter->handle == HF_TC_HANDLE_CHECKS)
 		remove_by_name(h, HF_TC_HANDLE_LBHOST);
 }
 
-/* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the record that
- * Holdfast has added it belongs to the network namespace, and not to an instance. */
+/* Returns a name for this network namespace, under which Holdfast records that it has added a
+ * clsact qdisc. An instance's name would not do: lbnode and lbhost share the qdisc, and whichever
+ * detaches last removes it. */
 static const char *netns_name(void)
 {
 	static char name[32];
@@ -223,8 +231,10 @@ void hf_clsact_forget(uint32_t ifindex)
 	hf_interface_change_forget(netns_name(), "clsact", ifindex);
 }
 
-/* If the filters can't be listed, the qdisc counts as used. The record is written first, so that a
- * program that leaves at the same time either finds it, or has already removed its filters. */
+/* Removes the clsact qdisc unless it has filters, or they can't be listed (-EBUSY). The marker
+ * "added by Holdfast" is written before the filters are listed. So if another of our daemons
+ * detaches at the same time, either its filters are gone by then, or it finds the marker and
+ * removes the qdisc. */
 static int remove_clsact_if_unused(int interface)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = interface,
@@ -252,7 +262,8 @@ int hf_clsact_set(const char *interface, bool wanted)
 	return err ? err : !wanted;
 }
 
-/* The qdisc `ingress` accepts filters for outgoing packets, too, and runs them on incoming ones. */
+/* Whether an egress filter would be attached to the qdisc `ingress` instead of clsact. That qdisc
+ * accepts the filter, but runs it on incoming packets. */
 static bool is_egress_on_ingress_qdisc(const struct hf_tc_hook *h)
 {
 	struct tc_dump dump = { .ifindex = h->ifindex };
@@ -292,8 +303,10 @@ int hf_cls_bpf_open_node_program(uint32_t interface)
 	return -ENOENT;
 }
 
-/* Within a priority the newest filter runs first, and one that gets another program keeps its
- * place. So the new filter runs the node's program until the node's own is in front of it again. */
+/* Adds a filter, without getting ahead of lbnode's data plane, which must run first. Within a
+ * priority the newest filter runs first, but replacing a filter's program keeps its place. So the
+ * new filter first runs lbnode's program. Then lbnode's filter is added again in front of it, and
+ * only then does the new filter get its own program. */
 static int attach_new_filter(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
 			     int program)
 {

@@ -39,7 +39,8 @@ bool hf_kernel_has_feature(const char *feature)
 	return loads;
 }
 
-/* The verifier does not check a helper's flags, so this looks for the flag's name. */
+/* Searches the kernel's BTF for the name of the flag. Loading a test program would prove nothing,
+ * because the verifier does not check a helper's flags. */
 bool hf_kernel_can_clear_tunnel_flags(void)
 {
 	struct btf *types = btf__parse_raw(HF_KERNEL_BTF);

@@ -10,7 +10,8 @@
 
 /* Whether the kernel has a feature. `feature` is the name of a program in features.bpf.c. */
 bool hf_kernel_has_feature(const char *feature);
-/* Whether bpf_skb_adjust_room() can remove the marks that a tunnel leaves on a packet. */
+/* Whether bpf_skb_adjust_room() can clear a packet's tunnel offload (GSO) flags when it removes the
+ * outer header. */
 bool hf_kernel_can_clear_tunnel_flags(void);
 /* Checks the rights, BTF, and the features that lbnode or lbhost can't do without. Returns 0, or
  * logs the first that is missing and returns a negative errno. */

@@ -61,7 +61,8 @@ void hf_growing_map_grow_if_used(struct hf_growing_map *map)
 		hf_growing_map_grow(map);
 }
 
-/* No key is ever in both maps. */
+/* Updates the key in the extension if it is there. Otherwise stores it in the base map or, if that
+ * is full, in the extension. So no key is ever in both maps. */
 int hf_growing_map_put(struct hf_growing_map *map, const void *key, const void *value)
 {
 	int err = map->extension ? bpf_map_update_elem(map->extension, key, value, BPF_EXIST)

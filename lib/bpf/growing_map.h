@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The daemon's side of a hash map that grows (lib/packet/growing.h). It grows once, to its full
- * size, which waits in the kernel for an RCU grace period. Functions return 0 or a negative errno.
+ * The daemon's side of a BPF hash map that grows (lib/packet/growing.h). The map starts small, and
+ * grows once, by getting an extension map of the full size. That blocks the caller for an RCU grace
+ * period. Functions return 0 or a negative errno.
  */
 #ifndef HF_BPF_GROWING_MAP_H
 #define HF_BPF_GROWING_MAP_H
@@ -13,7 +14,8 @@
 struct hf_growing_map {
 	const struct bpf_map *base, *outer;
 	uint32_t full_size;
-	/* Descriptor of the extension map; 0, which libbpf never returns: the map has not grown. */
+	/* Descriptor of the extension map, or 0 if the map has not grown. libbpf never returns
+	 * descriptor 0. */
 	int extension;
 	bool has_failed; /* growing has failed, which is logged once */
 };
@@ -30,7 +32,8 @@ void hf_growing_map_prepare_lru(struct bpf_map *base);
 /* Adds the extension map. Does nothing if the map has grown already. */
 int hf_growing_map_grow(struct hf_growing_map *map);
 
-/* For maps that packets fill, which may happen fast: grows as soon as there is any entry. */
+/* Grows the map as soon as it has any entry. This is for maps that the BPF program fills, since
+ * traffic could fill them before the daemon notices. */
 void hf_growing_map_grow_if_used(struct hf_growing_map *map);
 
 /* For maps that only the daemon fills: stores the entry, and grows the map if it is full. */

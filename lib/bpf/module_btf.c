@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * libbpf looks in the kernel's modules for an optional function that the kernel itself lacks, which
- * takes CAP_SYS_ADMIN. Without that capability, versions before 1.3 refuse the whole program. This
- * replaces the function by which they list modules, so that they find none instead.
+ * A workaround for libbpf before 1.3. If the kernel lacks an optional kfunc, libbpf searches the
+ * kernel's modules for it, which needs CAP_SYS_ADMIN. Without that capability it refuses to load
+ * the whole program. So this file overrides the function by which libbpf lists modules, and reports
+ * "no modules" instead of EPERM.
  */
 #include <bpf/bpf.h>
 #include <bpf/libbpf_version.h>

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-/* A skeleton's entries may be shorter than libbpf's structures. */
+/* Returns an entry of a skeleton's array of maps or programs. The entry size comes from the
+ * skeleton, since it may be smaller than libbpf's struct. */
 static void *skeleton_entry(void *first, int size, int number)
 {
 	return first + (size_t)size * number;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Attaches BPF programs to tc's hooks, where they outlive their daemon. Foreign programs are not
- * touched. Ours run first, because others may end the chain, and ours do not.
+ * Attaches BPF programs to tc's hooks, where they outlive their daemon. Other software's programs
+ * are not touched. Ours are put in front of them: a foreign program may end the chain and so hide
+ * packets from ours, while ours pass on the packets that they don't consume.
  */
 #ifndef HF_TC_FILTER_H
 #define HF_TC_FILTER_H
@@ -9,20 +10,22 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Before Linux 6.6, a daemon knows its filters by their handles alone. lbnode and lbhost may share
- * an interface, so each purpose has its own. */
+/* The handles of Holdfast's tc filters. Without tcx (before Linux 6.6), a daemon recognises its
+ * filters only by their handles. lbnode and lbhost may share an interface, so each filter has its
+ * own handle. */
 enum hf_tc_handle {
 	HF_TC_HANDLE_BASE = 0x4840, /* Holdfast uses this handle and the next 15 */
 	HF_TC_HANDLE_LBHOST = 0x4846,
 	HF_TC_HANDLE_SENDER = 0x4847,
 	HF_TC_HANDLE_CHECKS = 0x4848,
-	HF_TC_HANDLE_NODE = 0x4849, /* runs before the others (tc_node.h) */
+	/* lbnode's data plane, which runs before our other filters (tc_node.h). */
+	HF_TC_HANDLE_NODE = 0x4849,
 	HF_TC_HANDLE_SPLITTER = 0x484a,
 };
 
 struct hf_tc_filter {
 	const char *program; /* the program's name, of at most 15 characters */
-	const char *purpose; /* for messages: "the MSS clamp" */
+	const char *purpose; /* what log messages call the filter, such as "the MSS clamp" */
 	enum hf_tc_handle handle;
 	bool is_egress;
 };
@@ -56,8 +59,8 @@ void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instanc
 void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
 			 const char *interface);
 
-/* Like hf_tc_filter_detach(), for an interface that was deleted, or has moved to another network
- * namespace. */
+/* Cleans up the bpffs pin and the marker file of a filter whose interface was deleted, or has moved
+ * to another network namespace. */
 void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance, uint32_t ifindex);
 
 /* Returns the id of the data plane program that a node, of any instance, runs in tc on the

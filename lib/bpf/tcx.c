@@ -14,10 +14,10 @@
 #include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
 
-/* Debian 12's headers lack these. */
+/* Constants of tcx from linux/bpf.h, which Debian 12's headers lack. */
 #define TCX_INGRESS  46
 #define TCX_EGRESS   47
-#define TCX_FIRST    (1U << 3) /* BPF_F_BEFORE, without a program to be before */
+#define TCX_FIRST    (1U << 3) /* BPF_F_BEFORE; without a reference program it means "first" */
 #define TCX_AFTER    (1U << 4)
 #define PROGRAMS_MAX 64
 
@@ -45,11 +45,12 @@ static uint32_t read_program_id_and_close(int link)
 	struct bpf_link_info info = { 0 };
 
 	hf_bpf_get_info_and_close(link, &info, sizeof(info));
-	/* A tcx link has its ifindex at the same offset. */
+	/* Old headers lack info.tcx.ifindex, but info.xdp.ifindex is at the same offset. */
 	return info.xdp.ifindex ? info.prog_id : 0;
 }
 
-/* Programs of all instances count, since none of them ends the chain for another's packets. */
+/* Whether the program belongs to any instance of Holdfast. Such a program may run before ours,
+ * because it passes on all packets that are not its own. */
 static bool is_holdfast_program(uint32_t id, uint32_t ifindex)
 {
 	char pattern[HF_BPFFS_PATH_SIZE];
@@ -114,7 +115,8 @@ static int create_link(const struct hf_tc_hook *hook, int program)
 	return bpf_link_create(program, (int)hook->ifindex, attach_type(hook), &options);
 }
 
-/* A link can't move, and a program can't be attached twice. So the old link is detached first. */
+/* Attaches the program by a new link, and pins that. A link can't change its position in the chain,
+ * and a program can't be attached twice, so the old link is detached first. */
 static int replace_link(const struct hf_tc_hook *hook, const char *bpffs_pin, int old_link,
 			int program)
 {

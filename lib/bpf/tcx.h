@@ -15,7 +15,8 @@ enum hf_tc_position hf_tcx_position(const struct hf_tc_hook *hook);
 
 void hf_tcx_detach(const struct hf_tc_hook *hook);
 
-/* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */
+/* Opens lbnode's data plane program, if it runs in tcx on the interface (tc_node.h). Returns its
+ * descriptor, or -ENOENT. */
 int hf_tcx_open_node_program(uint32_t ifindex);
 
 #endif

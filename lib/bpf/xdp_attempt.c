@@ -11,9 +11,8 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/kernel/interface_changes.h"
 
-#define REFUSED_RECORD                                                            \
-	"refused-xdp" /* marks an interface that is tried first at the next start \
-		       */
+/* Marks an interface that is tried first at the next start. */
+#define REFUSED_RECORD "refused-xdp"
 
 static int load_passing_program(void)
 {
@@ -52,7 +51,7 @@ static void try_attach(struct hf_xdp_attempt *attempt, const char *interface)
 	int link;
 
 	if (program < 0)
-		return; /* the real program will fail, too, and log why */
+		return; /* loading the real program will fail, too, and log why */
 	link = hf_xdp_link_create(ifindex, program, false);
 	if (link < 0) {
 		set_obstacle(attempt, interface,
@@ -109,7 +108,9 @@ void hf_xdp_attempt_precheck(struct hf_xdp_attempt *attempt, const struct hf_xdp
 	for (uint32_t i = 0; i < request->count && !attempt->obstacle[0]; i++)
 		if (if_nametoindex(names[i]))
 			check_interface(attempt, request, names[i]);
-	/* A refusal in the second step makes the daemon load its programs twice. */
+	/* Try at once the drivers that often refuse, and that a try does not disturb. If they
+	 * refused only in hf_xdp_attempt_finish(), the daemon would have to load its programs
+	 * again, for tc. */
 	for (uint32_t i = 0; i < request->count && !attempt->obstacle[0]; i++)
 		if (has_no_program(names[i]) && !hf_nic_any_of(names[i], hf_nic_should_attach_late))
 			try_attach(attempt, names[i]);

@@ -27,14 +27,16 @@ struct hf_xdp_request {
 	const char *const *interfaces;
 	uint32_t count;
 	bool redirects; /* the program sends packets from one of the interfaces to another */
-	/* The interfaces are added to a program that runs natively, so a drawback is no
-	 * obstacle. */
+	/* The daemon already runs in native XDP, and adds these interfaces. Drawbacks of their
+	 * drivers are then tolerated. */
 	bool is_addition;
-	/* Whether an interface that has no program yet gets one despite a drawback; NULL: no. */
+	/* Returns whether to use native XDP on an interface that has no program yet, although its
+	 * driver has a drawback. May be NULL, which means no. */
 	bool (*tolerates)(const char *instance, const char *interface);
 };
 
-/* Must be zeroed before use. After an obstacle, all interfaces are left as they were. */
+/* The state and result of an attempt to use native XDP. Must be zeroed before use. If the attempt
+ * meets an obstacle, all interfaces are left as they were. */
 struct hf_xdp_attempt {
 	struct {
 		char interface[IF_NAMESIZE];
@@ -45,24 +47,26 @@ struct hf_xdp_attempt {
 	char drawback[HF_NIC_TEXT_SIZE]; /* a drawback despite which native XDP is used; "": none */
 };
 
-/* The first step. A drawback is no obstacle where the instance runs in native XDP already,
- * unless it fails to send there. */
+/* The first of the attempt's two steps: checks the interfaces' drivers, without disturbing a NIC. A
+ * driver's drawback rules native XDP out, unless the instance already runs natively on that
+ * interface and can send there. */
 void hf_xdp_attempt_precheck(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request);
 
-/* Ends the attempt for a reason of the caller's. `obstacle` continues a sentence that begins with
- * the interface. */
+/* Gives up native XDP for a reason that the caller has found. The reason is recorded as "interface
+ * INTERFACE OBSTACLE". */
 void hf_xdp_attempt_abort(struct hf_xdp_attempt *attempt, const char *interface,
 			  const char *obstacle);
 
-/* The second step. Pins the links for hf_xdp_attach() to take over. Returns false if there is an
- * obstacle. */
+/* The second of the attempt's two steps: attaches a test program to each interface, and pins its
+ * link for hf_xdp_attach() to take over. Returns false if native XDP can't be used. */
 bool hf_xdp_attempt_finish(struct hf_xdp_attempt *attempt, const struct hf_xdp_request *request);
 
 /* Detaches the programs that were not pinned. */
 void hf_xdp_attempt_close(struct hf_xdp_attempt *attempt);
 
 /* Writes the indexes of the interfaces, in the order in which they should get a native program.
- * NICs that restart for it come last, since another interface may make that unnecessary. */
+ * NICs that restart for it come last: if an earlier interface refuses, native XDP is given up, and
+ * they are spared the restart. */
 void hf_xdp_attempt_order(const struct hf_xdp_request *request,
 			  uint32_t order[HF_XDP_INTERFACES_MAX]);
 

@@ -18,8 +18,8 @@
 
 #define PATH_OF(instance) HF_FORMAT(HF_RUN_DIRECTORY "/%s.failed-starts", instance)
 
-/* Pauses, indexed by the number of failures. One failure may be bad luck, and a link needs some
- * seconds to come back. */
+/* How long to leave the NICs alone, indexed by the number of failed starts. The first retry has no
+ * pause. Later pauses are long enough for a link to come back. */
 static const uint32_t pause_s[] = { 0, 0, 30, 60, 120, 300 };
 
 #define FAILURES_MAX (sizeof(pause_s) / sizeof(pause_s[0]) - 1)
@@ -40,7 +40,8 @@ static struct failed_starts read_failed_starts(const struct hf_xdp_request *requ
 	if (!file || fscanf(file, "%" SCNx64 " %u %" SCNd64, &stored.interfaces, &stored.count,
 			    &stored.last.ms) != 3)
 		return none;
-	/* A container's /run may outlast a reboot, which restarts the clock. */
+	/* Ignore a count that is for other interfaces, or whose time is in the future. The latter
+	 * happens if a container's /run survives a reboot, which resets the monotonic clock. */
 	return stored.interfaces == none.interfaces && stored.last.ms <= hf_now().ms ? stored
 										     : none;
 }
@@ -52,7 +53,8 @@ static void print_failed_starts(FILE *out, const void *context)
 	fprintf(out, "%" PRIx64 " %u %" PRId64 "\n", f->interfaces, f->count, f->last.ms);
 }
 
-/* An interface whose driver would do more than exchange one program for another, or NULL. */
+/* Returns an interface whose NIC may restart when it gets our native program, or NULL if there is
+ * none. */
 static const char *find_disrupted_interface(const struct hf_xdp_request *request)
 {
 	for (uint32_t i = 0; i < request->count; i++) {
@@ -82,7 +84,8 @@ int hf_xdp_backoff_check(const struct hf_xdp_request *request)
 	return -EAGAIN;
 }
 
-/* What is written to the file if this start disturbs a NIC. A process makes only one start. */
+/* The count of failed starts, which is increased and saved if this start disturbs a NIC. It can be
+ * static, since a process starts only once. */
 static struct failed_starts pending;
 static const char *pending_instance; /* NULL: nothing is pending */
 

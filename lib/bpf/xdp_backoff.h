@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A daemon's start can fail after it has restarted a NIC for native XDP, and service managers retry
- * each second. So failed starts are counted in a file, and later starts leave the NICs alone for
- * longer and longer. Other interfaces, or another hook, can be tried at once.
+ * Backoff for starts that restart a NIC. Attaching native XDP can take a link down, and a daemon
+ * may fail after that. Its service manager then retries each second, so the link would never stay
+ * up. Therefore failed starts are counted in a file, and the pause before the next attach grows
+ * with their number. The pause does not apply to another set of interfaces, or to tc.
  */
 #ifndef HF_XDP_BACKOFF_H
 #define HF_XDP_BACKOFF_H
@@ -12,7 +13,8 @@
 /* Returns 0, or -EAGAIN, logged, if it is too early to disturb the NICs again. */
 int hf_xdp_backoff_check(const struct hf_xdp_request *request);
 
-/* Call this before attaching. */
+/* Call this before attaching XDP programs. It checks whether that would disturb a NIC; only then
+ * can this start count as failed. */
 void hf_xdp_backoff_begin(const struct hf_xdp_request *request);
 /* Call this when a driver has accepted a program. The start then counts as failed until
  * hf_xdp_backoff_clear(). */

@@ -56,10 +56,10 @@ bool hf_xdp_is_generic(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_SKB;
 }
 
-/* Replaces the program of a previous daemon's link with ours. Returns 0; or -ENOENT if there is no
- * link that can run it. A link of the other mode is detached, and *old_program is then its program,
- * which the caller closes. That descriptor comes from bpffs, since finding a program by id needs
- * CAP_SYS_ADMIN. */
+/* Replaces the program of a previous daemon's link with ours. Returns 0, or -ENOENT if there is no
+ * usable link. A link in the wrong mode (native or generic) is detached. *old_program is then its
+ * program, so that the caller can restore it; the caller closes it. It is opened from bpffs, since
+ * opening a program by id needs CAP_SYS_ADMIN. */
 static int take_over_link(const char *instance, const char *bpffs_pin, uint32_t ifindex,
 			  int program, bool generic, int *old_program)
 {
@@ -67,8 +67,8 @@ static int take_over_link(const char *instance, const char *bpffs_pin, uint32_t 
 
 	if (link < 0)
 		return -ENOENT;
-	/* A link outlives its interface, but is not attached to anything then. It can't change its
-	 * mode. */
+	/* The link can be reused only if it is still attached, which it is not once its interface
+	 * was deleted, and if it has the wanted mode, which can't be changed. */
 	if (hf_xdp_link_is_attached_to(link, ifindex) && hf_xdp_is_generic(ifindex) == generic)
 		return bpf_link_update(link, program, NULL);
 	if (hf_xdp_link_is_attached_to(link, ifindex))
@@ -142,7 +142,8 @@ static void log_native_refusal(const char *interface, uint32_t ifindex, int prog
 			 interface, reason);
 }
 
-/* Without this message, a node that forwards nothing would look healthy. */
+/* Logs an error if the NIC's driver puts packets where XDP can't read them. Otherwise the node
+ * would look healthy while it forwards nothing. */
 static void warn_of_hidden_packets(void *context, const char *name)
 {
 	char command[HF_NIC_TEXT_SIZE];
@@ -270,7 +271,9 @@ int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 	if (!generic && if_indextoname(ifindex, interface))
 		hf_nic_warn_of_reset(interface);
 	link = bpf_link_create(program, (int)ifindex, BPF_XDP, &options);
-	/* Before a bond refuses, some of its NICs may have accepted the program. */
+	/* Count this start for the backoff if a NIC may have restarted. With a bond that is so even
+	 * after a failure: some of its NICs may have accepted the program before another
+	 * refused. */
 	if (!generic && (link >= 0 || hf_nic_any_of(interface, hf_nic_is_in_bond)))
 		hf_xdp_backoff_record_attach();
 	return link;

@@ -10,10 +10,11 @@
 #include <stdint.h>
 
 #define HF_PROGRAM_BPFFS_PIN "program" /* the bpffs pin of the program that the links run */
-/* Followed by the interface's name: the bpffs pin of its link. */
+/* The bpffs pin of an interface's XDP link is this prefix, followed by the interface's name. */
 #define HF_XDP_LINK_PREFIX "link-"
-/* The bpffs pins of tcx links have the same prefix. So an older release, which can't take them
- * over, removes them as links of interfaces that it does not use. */
+/* The bpffs pins of tcx links begin with the prefix of XDP links, too. So after a downgrade, an
+ * older release without tcx cleans them up: it mistakes them for XDP links of interfaces that it
+ * does not use. */
 #define HF_TCX_LINK_PREFIX    HF_XDP_LINK_PREFIX "+"
 #define HF_XDP_LINK_NAME_SIZE (sizeof(HF_XDP_LINK_PREFIX) + 16)
 
@@ -30,7 +31,8 @@ bool hf_xdp_link_interface(const char *bpffs_pin, char interface[16]);
  */
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic);
 
-/* Logs an error that names the program which the interface has, and how to remove it. */
+/* Logs that the interface already has an XDP program, with that program's name and how to remove
+ * it. */
 void hf_xdp_log_occupied(const char *interface);
 
 /* Removes the instance's link from the interface, if it has one. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The id of a revision of the configuration: a serial number and 16 random bits. The serial number
- * is the time as a stamp, raised above those of all revisions that the author knew. So a revision
- * follows all that its author knew, and clocks only order the others. No revision has the id 0.
+ * The id of a revision of the configuration: a serial number, followed by 16 random bits. The
+ * serial number is the time by the cluster's clock (stamp.h), raised if necessary above those of
+ * all revisions that the author knew. So a revision always sorts after those that its author knew,
+ * even if clocks are wrong. Clocks only order concurrent revisions. No revision has the id 0.
  */
 #ifndef HF_CHANGE_ID_H
 #define HF_CHANGE_ID_H

@@ -36,12 +36,16 @@ struct hf_key_ring {
 
 /* Names of the derived keys: crypto_kdf's subkey ids. Never renumber. */
 enum hf_key_use {
-	HF_KEY_FLOW = 1,   /* 16 bytes: SipHash of 5-tuples, from the ring's flow key */
+	HF_KEY_FLOW = 1, /* 16 bytes: the SipHash key for 5-tuples; derived from hf_key_ring.flow */
 	HF_KEY_GOSSIP = 2, /* 32 bytes: XChaCha20-Poly1305 of datagrams and streams */
-	HF_KEY_ID = 3,	   /* 16 bytes, of which the first identifies a ring's key on the wire */
-	HF_KEY_HOP = 4,	   /* 16 bytes: SipHash of what nodes pass to each other */
-	HF_KEY_MARK =
-		5, /* 16 bytes, of which 10 mark frames that the data plane gives the kernel */
+	/* 16 bytes; the first one tells a receiver which key of the ring a message uses. */
+	HF_KEY_ID = 3,
+	/* 16 bytes: the SipHash key that authenticates packets which one node forwards to
+	 * another. */
+	/* 16 bytes; 10 of them are a secret by which the data plane marks the frames that it passes
+	 * to the kernel. */
+	HF_KEY_HOP = 4,
+	HF_KEY_MARK = 5,
 };
 
 /* Reads a key file. Returns 0, or a negative errno and in error[0..size-1] a line that says what is
@@ -58,7 +62,8 @@ bool hf_key_file_is_readable_by(const char *path, const char *group);
 /* Fills in the key of insecure clusters, which is public and the same everywhere. */
 void hf_key_ring_insecure(struct hf_key_ring *ring);
 
-/* Fills derived[0..size-1]. 16 bytes, as two little-endian words, are a SipHash key. */
+/* Derives the subkey for `use` from a cluster key, into derived[0..size-1]. A subkey of 16 bytes
+ * can be used as a SipHash key: two little-endian words. */
 void hf_key_derive(const struct hf_cluster_key *key, enum hf_key_use use, void *derived,
 		   size_t size);
 

@@ -47,37 +47,65 @@
 
 #include "lib/cluster/stamp.h"
 
-/* The first byte of a KV entry's key. The file that is named has the rest of the entry's format. */
+/* The kind of a KV entry, which is the first byte of its key. The file named beside each kind
+ * describes the rest of its format. */
 enum hf_kv_kind {
-	HF_KV_OVERRIDE = 'w',	       /* lbnode/health/core/override.h */
-	HF_KV_HOLD = 'h',	       /* lbnode/health/core/override.h */
-	HF_KV_PREFERRED_BACKEND = 'a', /* lbnode/health/core/active.h */
-	HF_KV_VIP_DRAIN = 'V',	       /* lbnode/announce/core/vip_drain.h */
-	HF_KV_REVISION = 'R',	       /* lbnode/config/core/revisions.h */
-	HF_KV_APPLIED = 'c',	       /* lbnode/config/core/compat.c */
-	HF_KV_RULING = 'e',	       /* lbnode/config/core/compat.c */
-	HF_KV_MEMBER = 'm',	       /* lbnode/config/core/node_membership.h */
-	HF_KV_VERDICT = 'v',	       /* lbnode/health/core/verdict.h */
-	HF_KV_VOTE = 'o',	       /* lbnode/health/core/verdict.h */
-	HF_KV_HALF_OPEN = 't',	       /* lbnode/health/core/verdict.h */
-	HF_KV_SELF_CHECKER = 's',      /* lbnode/health/core/verdict.h */
-	HF_KV_WEIGHT = 'r',	       /* lbnode/health/core/reported_weight.h */
-	HF_KV_SLOW_START = 'j',	       /* lbnode/health/core/slow_start.c */
-	HF_KV_REMOVED_BACKEND = 'x',   /* lbnode/health/core/removed_kv.h */
-	HF_KV_CHECKER_REQUEST = 'q',   /* lbnode/health/core/checkers.c */
-	HF_KV_LACKS_BACKEND = 'l',     /* lbnode/health/core/checkers.c */
-	HF_KV_DRAIN = 'd',	       /* lbnode/plan/core/drain_kv.h */
-	HF_KV_UDP_SLOTS = 'u',	       /* lbnode/forwarding/pools_udp.c */
-	HF_KV_POOL_DIGESTS = 'T',      /* lbnode/forwarding/table_digests.c */
-	HF_KV_ADDRESSES = 'n',	       /* lbnode/plan/core/address_kv.h */
-	HF_KV_PROBES_ARRIVED = 'P',    /* lbnode/reach/core/blackhole_detection.h */
-	HF_KV_PROBES_FILTERED = 'F',   /* lbnode/reach/core/blackhole_detection.h */
+	/* An operator's override of a backend: lbnode/health/core/override.h. */
+	HF_KV_OVERRIDE = 'w',
+	/* A hold, which is an operator's drain with a name: lbnode/health/core/override.h. */
+	HF_KV_HOLD = 'h',
+	/* Which backend of a pool is to be the active one: lbnode/health/core/active.h. */
+	HF_KV_PREFERRED_BACKEND = 'a',
+	/* An operator's request to drain one VIP: lbnode/announce/core/vip_drain.h. */
+	HF_KV_VIP_DRAIN = 'V',
+	/* One revision in the history of the configuration: lbnode/config/core/revisions.h. */
+	HF_KV_REVISION = 'R',
+	/* A configuration change, in release 0.4.0's format: lbnode/config/core/compat.c. */
+	HF_KV_APPLIED = 'c',
+	/* Whether a change is unconfirmed, done or undone, for release 0.4.0:
+	 * lbnode/config/core/compat.c. */
+	HF_KV_RULING = 'e',
+	/* A node's membership in the cluster: lbnode/config/core/node_membership.h. */
+	HF_KV_MEMBER = 'm',
+	/* The cluster's verdict on whether a backend is up: lbnode/health/core/verdict.h. */
+	HF_KV_VERDICT = 'v',
+	/* One node's health check result for a backend: lbnode/health/core/verdict.h. */
+	HF_KV_VOTE = 'o',
+	/* A half-open backend, from an older release: lbnode/health/core/verdict.h. */
+	HF_KV_HALF_OPEN = 't',
+	/* A backend that is a node, and checks itself: lbnode/health/core/verdict.h. */
+	HF_KV_SELF_CHECKER = 's',
+	/* The weight that a backend reports: lbnode/health/core/reported_weight.h. */
+	HF_KV_WEIGHT = 'r',
+	/* A backend whose weight is being ramped up: lbnode/health/core/slow_start.c. */
+	HF_KV_SLOW_START = 'j',
+	/* A backend that was removed from its pool: lbnode/health/core/removed_kv.h. */
+	HF_KV_REMOVED_BACKEND = 'x',
+	/* A request that more nodes check a backend: lbnode/health/core/checkers.c. */
+	HF_KV_CHECKER_REQUEST = 'q',
+	/* A node does not have a backend: lbnode/health/core/checkers.c. */
+	HF_KV_LACKS_BACKEND = 'l',
+	/* The drain of something removed from the configuration: lbnode/plan/core/drain_kv.h. */
+	HF_KV_DRAIN = 'd',
+	/* Slots with UDP flows on another backend than the table's:
+	 * lbnode/forwarding/pools_udp.c. */
+	HF_KV_UDP_SLOTS = 'u',
+	/* Digests of a node's pools, for comparison: lbnode/forwarding/table_digests.c. */
+	HF_KV_POOL_DIGESTS = 'T',
+	/* The IP addresses that a node reports as its own: lbnode/plan/core/address_kv.h. */
+	HF_KV_ADDRESSES = 'n',
+	/* Probes that have reached a node: lbnode/reach/core/blackhole_detection.h. */
+	HF_KV_PROBES_ARRIVED = 'P',
+	/* Probes that are filtered on their way: lbnode/reach/core/blackhole_detection.h. */
+	HF_KV_PROBES_FILTERED = 'F',
 };
 
 enum hf_kv_class {
 	HF_KV_DECISION,
-	HF_KV_OBSERVATION,	     /* restored from disk into the KV store, but outranked */
-	HF_KV_TRANSIENT_OBSERVATION, /* not restored from disk into the KV store */
+	/* Restored from disk after a restart, but with so low a version that any live entry
+	 * replaces it. */
+	HF_KV_OBSERVATION,
+	HF_KV_TRANSIENT_OBSERVATION, /* not restored from disk after a restart */
 };
 
 static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
@@ -106,16 +134,16 @@ static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 }
 
 /*
- * Except for verdicts and revisions, a version is a time in ms since 1970, raised above that of the
- * entry which it replaces. A decision raises it by a whole step. What nodes do to a decision by
- * themselves, such as correcting its dates or ending it when its time is up, stays within that
- * step. So it never outranks the next decision.
+ * The minimum by which a new decision, such as an operator's override, raises the version of the KV
+ * entry that it replaces. Automatic updates of a decision, such as ending it when its time is up,
+ * raise the version by less. So they never win over the next decision. Versions are times in ms
+ * since 1970, except those of verdicts and revisions.
  */
 #define HF_KV_VERSION_STEP 16
 
-/* Returns the version for an entry that is restored from disk. The version is moved to before the
- * cluster's clock began, so any live entry outranks it. Restored entries keep their order among
- * each other. */
+/* Returns the version for an entry that is restored from disk. Versions are times in ms, and this
+ * one is moved back to before 2026, when the cluster's clock begins. So any live entry wins over
+ * it, and restored entries keep their order among each other. */
 static inline uint64_t hf_kv_version_outranked(uint64_t version)
 {
 	return version >= HF_STAMP_EPOCH_MS ? version - HF_STAMP_EPOCH_MS : version;

@@ -10,7 +10,8 @@
 
 #define DAY	 (86400 * HF_STAMPS_PER_SECOND)
 #define STAMP_MS (1000 / HF_STAMPS_PER_SECOND)
-/* Tenths of a second between steps of a counter. */
+/* The counter in the upper half of a health verdict's version grows at most once in this time, in
+ * tenths of a second. */
 #define COUNTER_INTERVAL (HF_STAMPS_PER_SECOND / 2)
 
 bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_stamp now)
@@ -72,7 +73,8 @@ static uint32_t *author_count(struct hf_kv_store *store, uint64_t author)
 	return vacant;
 }
 
-/* An author may fill half of the store, so that none fills all of it. */
+/* Whether a new entry fits. One author may fill only half of the store, so that it can't crowd out
+ * all others. */
 static bool has_capacity_for(struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
 	const uint32_t *count = author_count(store, entry->author);
@@ -104,7 +106,8 @@ void hf_kv_store_free(struct hf_kv_store *store)
 	free(store);
 }
 
-/* Nodes must agree on both hashes: never change them. */
+/* hash_key() and digest_of() must give the same results on all nodes and in all releases: never
+ * change them. */
 static uint64_t hash_key(const uint8_t *key, size_t length)
 {
 	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast board.";
@@ -233,7 +236,8 @@ const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint
 	return *at ? &(*at)->entry : NULL;
 }
 
-/* A cursor is the chain's number, and how many of its entries have been returned. */
+/* Returns the next entry in the hash chains before number `end`, or NULL. The cursor's upper 32
+ * bits are the current chain, and its lower 32 bits count the entries already returned from it. */
 static const struct hf_kv_entry *next_in(const struct hf_kv_store *store, uint32_t end,
 					 uint64_t *cursor)
 {

@@ -32,10 +32,12 @@
 #define HF_KV_KEY_MAX	  160
 #define HF_KV_BODY_MAX	  512
 #define HF_KV_ENTRIES_MAX 65536
-#define HF_KV_GROUPS	  64 /* entries are divided into groups, each compared as a whole */
+/* Entries are hashed into this many groups. Nodes compare the groups' digests to find where their
+ * stores differ. */
+#define HF_KV_GROUPS 64
 
-/* The author of a node's entries until the node has received its id from its syncd. No node has so
- * small an id. */
+/* The author id in the entries that lbnode makes before syncd has told it the node's real id. Real
+ * ids are 64-bit hashes, so they don't collide with it. */
 #define HF_KV_UNKNOWN_AUTHOR 1
 
 struct hf_kv_entry {
@@ -48,12 +50,14 @@ struct hf_kv_entry {
 enum hf_kv_put_result {
 	HF_KV_PUT_STORED,    /* the entry is the newest for its key */
 	HF_KV_PUT_NOT_NEWER, /* the store has the same entry, or a newer one */
-	/* Not stored: the store or the author's share is full, no memory, too long, or no key. */
+	/* The entry was not stored: the store or its author's share is full, memory is short, the
+	 * entry is too long, or its key is empty. */
 	HF_KV_PUT_FULL,
 };
 
-/* Whether the entry's version is within its limit. An observation may be a day ahead of the clock.
- * A decision may be as far ahead as any clock can be. */
+/* Whether the entry's version, which is a time, is not too far in the future. Otherwise one wrong
+ * entry would win for ever. An observation, such as a health result, may be a day ahead of `now`.
+ * An operator's decision may be ahead by the clock's whole range. */
 bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_stamp now);
 
 struct hf_kv_store;
@@ -80,8 +84,9 @@ const struct hf_kv_entry *hf_kv_next_in_group(const struct hf_kv_store *store, u
 /* Whether the entry has neither expired, nor a version beyond its limit. */
 bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now);
 
-/* Deletes the entries that are not current, and returns how many. After the clock was set back, an
- * observation from before would otherwise outrank all new ones. */
+/* Deletes the entries that have expired, or whose version is too far in the future, and returns how
+ * many. The latter exist after the clock was set back, and would otherwise win over all new
+ * entries. */
 uint32_t hf_kv_expire(struct hf_kv_store *store, struct hf_stamp now);
 
 /* The group that a key belongs to: 0 to HF_KV_GROUPS - 1. */

@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SLOTS_PER_MEMBER 200 /* twice what keeps shares within 1 % (section 3.4 of the paper) */
+/* Twice the 100 slots per member that keep the members' shares within 1 % (Maglev paper, section
+ * 3.4). */
+#define SLOTS_PER_MEMBER 200
 #define TABLE_SIZE_MIN	 2003
 
 bool hf_maglev_size_is_valid(uint32_t size)
@@ -32,7 +34,9 @@ uint32_t hf_maglev_size_for(uint64_t weight, uint32_t min_weight)
 	return size;
 }
 
-/* Any two independent hashes do, if every node has the same: SipHash-2-4 under public keys. */
+/* Hashes a member's name, for its first slot or for its skip, as `purpose` selects. Any two
+ * independent hashes would do, if all nodes use the same. These are SipHash-2-4 with two public
+ * keys. */
 static uint64_t name_hash(const char *name, unsigned char purpose)
 {
 	unsigned char key[crypto_shorthash_KEYBYTES] = "holdfast maglev";
@@ -53,7 +57,8 @@ static int compare_member_names(const void *a, const void *b)
 /* Each member has its own order of the slots: next, next + skip, next + 2 skip, ... modulo size. */
 struct permutation {
 	uint32_t next, skip;
-	uint32_t credit; /* less than the cost of a slot */
+	/* Grows by the member's weight each round; claiming a slot costs the highest weight. */
+	uint32_t credit;
 };
 
 static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t count)
@@ -69,16 +74,16 @@ static uint32_t find_max_weight(const struct hf_maglev_member *members, uint32_t
 	return max_weight;
 }
 
-/* `slot` and `skip` are less than `size`, so no division is needed, which would cost more than all
- * else here. */
+/* Returns (slot + skip) % size. Both are less than `size`, so a subtraction replaces the division,
+ * which would dominate the time to fill a table. */
 static uint32_t next_slot(uint32_t slot, uint32_t skip, uint32_t size)
 {
 	slot += skip;
 	return slot < size ? slot : slot - size;
 }
 
-/* `occupied` has one bit per slot, so that it fits in the CPU's nearest cache: filling a table
- * takes about size * ln(size) lookups. */
+/* Claims and returns the member's next free slot. `occupied` is a bitmap so that it fits in the L1
+ * cache: filling a table takes about size * ln(size) lookups. */
 static uint32_t claim_next_slot(struct permutation *permutation, uint64_t *occupied, uint32_t size)
 {
 	uint32_t slot = permutation->next;

@@ -24,7 +24,8 @@ struct hf_maglev_member {
 	uint16_t value;	  /* the value that is written into the member's slots */
 };
 
-/* Only a prime size lets every skip visit every slot. */
+/* Whether the size is a prime within the limits. Maglev needs a prime, so that each member's
+ * sequence of slots visits all of them. */
 bool hf_maglev_size_is_valid(uint32_t size);
 
 /* Returns a table size for a new pool: enough to spread flows evenly if it grows to twice its

@@ -34,30 +34,35 @@
 #include "lib/cluster/stamp.h"
 #include "lib/packet/shard.h"
 
-/* An owner forgets a record that is not refreshed for this long. Nodes refresh each minute, so
- * two refreshes may get lost. */
+/* A node that stores a flow's record for the cluster forgets it if it is not refreshed for this
+ * long. Records are refreshed each minute, so they survive two lost refreshes. */
 #define HF_RECORD_LIFETIME HF_AGE(200 * HF_STAMPS_PER_SECOND)
-#define HF_RECORD_AGE_MAX  4095 /* tenths of a second, as packed */
+/* The highest age that fits in a packed record, in tenths of a second. */
+#define HF_RECORD_AGE_MAX 4095
 
 #define HF_PACKED_HEADER    5
 #define HF_PACKED_RECORD    13
 #define HF_PACKED_SIZE(n)   (HF_PACKED_HEADER + (size_t)(n)*HF_PACKED_RECORD)
 #define HF_PACKED_FLOW_HASH 7
 
-/* The lowest byte of a record's key. */
-#define HF_RECORD_STATE_MASK 0x07 /* the pin's state (enum hf_pin_state) */
-#define HF_RECORD_EXCEPTION  0x08 /* the backend differs from the slot's choice */
-/* Flags of the node that stores the record: neither sent nor compared. */
+/* The fields in the lowest byte of hf_record.key. */
+#define HF_RECORD_STATE_MASK 0x07 /* the state of the flow table entry (enum hf_pin_state) */
+/* The flow's backend is not the one that the Maglev table gives it. */
+#define HF_RECORD_EXCEPTION 0x08
+/* These bits are for the private use of the node that stores the record. They are neither sent nor
+ * compared. */
 #define HF_RECORD_LOCAL_BITS 0xf0
 
 struct hf_record {
-	uint64_t key;	  /* bits 8 to 63: the flow hash; 0 to 3: state and exception */
+	/* Bits 8 to 63: the flow hash. Bits 0 to 3: HF_RECORD_STATE_MASK and
+	 * HF_RECORD_EXCEPTION. */
+	uint64_t key;
 	uint32_t backend; /* hash of the backend's identity, the same on every node; never 0 */
 	struct hf_stamp stamp;
 };
 
-/* A record with an age instead of a stamp, from a sender that does not know the cluster's clock:
- * lbnode, to its syncd. */
+/* A flow's record with an age instead of a time. lbnode sends these to its local syncd, because
+ * lbnode does not know the cluster's clock. */
 struct hf_aged_record {
 	uint64_t key;
 	uint32_t backend;
@@ -71,7 +76,8 @@ static inline uint64_t hf_record_flow_hash(const struct hf_record *record)
 	return record->key & HF_FLOW_HASH_MASK;
 }
 
-/* A bitmap of the pin states in which the client has closed or reset its connection. */
+/* Bit n is set if state n of enum hf_pin_state means that the client has closed or reset its
+ * connection. */
 #define HF_RECORD_CLOSED_STATES 0x90
 
 static inline bool hf_record_is_closed(const struct hf_record *record)
@@ -79,11 +85,13 @@ static inline bool hf_record_is_closed(const struct hf_record *record)
 	return HF_RECORD_CLOSED_STATES >> (record->key & HF_RECORD_STATE_MASK) & 1;
 }
 
-/* Whether the sender of `received` has an outdated pin, and must be sent `stored`. */
+/* Whether `stored` is newer than `received`, and differs from it in the backend or in being closed.
+ * The sender of `received` then has an outdated flow table entry, and must be sent `stored`. */
 bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received);
 
-/* Whether a record of this age only keeps a silent flow alive (lbnode/flows/core/sharing.h). Such a
- * record replaces no pin that another node has made. */
+/* Whether the record is of an open flow whose sender has seen no packets lately, which senders
+ * signal by a high age (lbnode/flows/core/sharing.h). Such a record only keeps the flow from
+ * expiring. It never replaces a flow table entry that another node has made. */
 static inline bool hf_record_is_silent(const struct hf_record *record, struct hf_age age)
 {
 	return !hf_record_is_closed(record) && age.tenths >= 90 * HF_STAMPS_PER_SECOND;
@@ -117,7 +125,8 @@ int hf_records_unpack_at(const uint8_t *bytes, size_t length, struct hf_stamp no
 size_t hf_flow_hashes_pack(const uint64_t *hashes, uint32_t count, uint8_t *out);
 int hf_flow_hashes_unpack(const uint8_t *bytes, size_t length, uint64_t *hashes, uint32_t capacity);
 
-/* A set of shards: a bit for each. */
+/* A set of shards, with a bit for each. A shard is one of HF_SHARDS equal parts of the range of
+ * flow hashes. */
 struct hf_shard_set {
 	uint64_t word[HF_SHARDS / 64];
 };

@@ -59,7 +59,8 @@ uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key)
 	return hf_hash_mix64(speaker->id ^ hf_hash_mix64(key));
 }
 
-/* Divides the range of scores into `count` equal parts, with one item in each. */
+/* Divides the range of scores into `count` equal parts, and moves each item's score into its own
+ * part, in the order of their random scores. */
 uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t item, uint32_t count)
 {
 	const uint64_t score = hf_speaker_score(speaker, item);
@@ -89,8 +90,9 @@ static uint64_t log2_fixed(uint64_t x)
 	return log;
 }
 
-/* -log(x) / weight of a random x is the time until an event of that rate: the speaker whose event
- * comes first is the best (Schindelhauer and Schomaker 2005). */
+/* Weighted rendezvous hashing (Schindelhauer and Schomaker 2005). A score, read as a fraction x
+ * from 0 to 1, gives the random waiting time -log(x) / weight, and the shorter time wins. The code
+ * cross-multiplies to avoid the division. */
 bool hf_speaker_outweighs(const struct hf_speaker *a, uint64_t score_a, const struct hf_speaker *b,
 			  uint64_t score_b)
 {

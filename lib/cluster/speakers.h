@@ -19,9 +19,11 @@
 struct hf_speaker {
 	uint64_t id;
 	uint32_t weight; /* node.weight */
-	/* Digest of its configuration: if that differs, so may the speaker's choices. */
+	/* Digest of the node's configuration. Nodes with different digests may disagree on who
+	 * announces a VIP. */
 	uint64_t config;
-	uint64_t missing_vips; /* VIPs that it can't announce: a bit for each 64th of all VIPs */
+	/* The VIPs that the node can't announce, as a bitmap of hf_vip_hash_bit(). */
+	uint64_t missing_vips;
 };
 
 struct hf_speakers {
@@ -36,7 +38,8 @@ int hf_speakers_set(struct hf_speakers *speakers, uint64_t self, const struct hf
 		    uint32_t count);
 void hf_speakers_free(struct hf_speakers *speakers);
 
-/* Returns this node's own entry; NULL: it can't announce, or nothing is known. */
+/* Returns this node's entry in the list of nodes that can announce VIPs. Returns NULL if this node
+ * can't, or the list is not known yet. */
 const struct hf_speaker *hf_speakers_self(const struct hf_speakers *speakers);
 
 /* Returns a hash of the VIP, which is the same on all nodes. */
@@ -48,16 +51,18 @@ static inline uint64_t hf_vip_hash_bit(uint64_t key)
 	return 1ULL << (key >> 58);
 }
 
-/* Returns a speaker's score for an item, whose key is any number. The higher, the better. */
+/* Returns a node's rendezvous hashing score for the item that `key` identifies, such as a VIP. The
+ * nodes with the highest scores get the item. */
 uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key);
 
-/* Returns a speaker's score for one of `count` items, which have the numbers from 0 on. A speaker's
- * scores for all of them are spread evenly, so shares of few items are more even than by chance. */
+/* Like hf_speaker_score(), for one of `count` items that are numbered from 0. Each node's scores
+ * for these items are spread evenly over the range. So a small number of items is divided among the
+ * nodes more evenly than with random scores. */
 uint64_t hf_speaker_even_score(const struct hf_speaker *speaker, uint32_t item, uint32_t count);
 
-/* Returns whether `a` is better than `b` for an item, by their scores for it and their weights: of
- * many items, each speaker is the best for a share in proportion to its weight. Integers only,
- * because all nodes must get the same result. */
+/* Weighted rendezvous hashing: returns whether node `a` beats node `b` for an item, given their
+ * scores for it. Over many items, each node wins a share in proportion to its weight. It uses only
+ * integers, because all nodes must get the same result. */
 bool hf_speaker_outweighs(const struct hf_speaker *a, uint64_t score_a, const struct hf_speaker *b,
 			  uint64_t score_b);
 

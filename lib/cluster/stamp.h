@@ -24,7 +24,7 @@ struct hf_age {
 #define HF_STAMP(n) ((struct hf_stamp){ (n) })
 #define HF_AGE(n)   ((struct hf_age){ (n) })
 
-/* How old a stamp is at `now`; 0 if it is ahead. */
+/* Returns the time from `stamp` until `now`, or 0 if `stamp` is in the future. */
 static inline struct hf_age hf_stamp_age(struct hf_stamp stamp, struct hf_stamp now)
 {
 	return HF_AGE(now.tenths > stamp.tenths ? now.tenths - stamp.tenths : 0);
@@ -43,7 +43,7 @@ static inline uint64_t hf_stamp_to_ms(struct hf_stamp stamp)
 	return HF_STAMP_EPOCH_MS + (uint64_t)stamp.tenths * (1000 / HF_STAMPS_PER_SECOND);
 }
 
-/* Returns the wall clock's time, at least 1. The cluster's clock starts with it, until this node
+/* Returns the time of day as a stamp, at least 1. A node uses it as the cluster's clock until it
  * has received the time of other nodes. */
 struct hf_stamp hf_stamp_from_wall_clock(void);
 

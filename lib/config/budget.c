@@ -8,11 +8,13 @@
 
 #include "lib/cluster/maglev.h"
 
-/* The default is enough for a few of the largest tables, and for 500 of the usual size. */
+/* A service file's default budget: a table of the default size for each pool, plus SPARE_SLOTS for
+ * four of the largest size. It is capped at SLOTS_MAX, some 500 tables of the default size. */
 #define SPARE_SLOTS (4ULL * HF_MAGLEV_SIZE_MAX)
 #define SLOTS_MAX   33000000
 
-/* Tables in reserve, so that holdfast.yaml can still get new pools. */
+/* Service files must leave this many tables unused, so that new pools in holdfast.yaml still get
+ * one. */
 #define SPARE_TABLES 128
 
 static int compare_held_tables(const void *left, const void *right)

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The budget of a service file's tables, whose slots take 8 bytes each. No I/O.
+ * Limits the memory of the Maglev tables that one service file can create; a slot takes 8 bytes. A
+ * service file adds pools and services to the main configuration. No I/O.
  *
  * A table outlives its pool while removed services drain. So there are two limits: one for the
- * pools in the file, and one for all tables that the node holds for it. The second limit rejects
- * only new pools, and ends no drain.
+ * pools now in the file, and one for all tables that the node still holds for that file. The second
+ * limit only rejects new pools, and never cuts a drain short.
  */
 #ifndef HF_CONFIG_BUDGET_H
 #define HF_CONFIG_BUDGET_H
@@ -14,18 +15,20 @@
 /* As many tables as the data plane can hold. */
 #define HF_HELD_TABLES_MAX (2 * HF_CONFIG_POOLS_MAX)
 
-/* The tables that a node has in memory. */
+/* The Maglev tables that a node has in memory, including those of removed pools that still
+ * drain. */
 struct hf_held_tables {
 	uint32_t count;
 	struct hf_held_table {
 		char name[HF_CONFIG_NAME_MAX + 1];
 		uint32_t slots;
-		uint32_t file; /* as in struct hf_config_pool */
+		/* The service file of the table's pool, from 1 on; 0: holdfast.yaml. */
+		uint32_t file;
 	} table[];
 };
 
-/* Sorts the tables, and makes them count against service files that are merged later. The tables
- * must last until then. */
+/* Declares the Maglev tables that the node already holds, so that they count against the limits of
+ * service files that are merged later. Sorts `held`, which must stay valid until that merge. */
 void hf_table_budget_set_held(const struct hf_config *config, struct hf_held_tables *held);
 
 struct hf_table_budget {
@@ -40,7 +43,8 @@ enum hf_table_budget_verdict {
 	HF_TABLE_BUDGET_MUST_WAIT
 };
 
-/* Returns the budget for a file that lists `pools` pools. `limit` may be NULL. */
+/* Returns the budget of Maglev table slots for a service file that lists `pools` pools. `limit` is
+ * NULL if the file has no configured limits. */
 struct hf_table_budget hf_table_budget_for_file(struct hf_config *config, uint32_t file,
 						const struct hf_config_file_limit *limit,
 						uint64_t pools);

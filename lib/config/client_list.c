@@ -11,7 +11,7 @@
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-/* A prefix comes before those that it contains. */
+/* Orders entries by family, address and length, so a prefix comes before those that it contains. */
 static int compare_client_entries(const void *left, const void *right)
 {
 	const struct hf_client_entry *l = left, *r = right;
@@ -120,8 +120,8 @@ int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *c
 			       s->vips.address.family);
 }
 
-/* Copies a line without its comment and the blanks around it. What is too long is cut, and then is
- * no prefix. */
+/* Copies a line without its comment and the blanks around it. An overlong line is truncated, and
+ * then fails to parse as a prefix. */
 static void copy_trimmed(char out[2 * HF_ADDRESS_TEXT], const char *line, const char *end)
 {
 	const char *stop;
@@ -145,7 +145,8 @@ static int refuse_client_file(const struct hf_config_text *text, uint32_t line, 
 	return -EINVAL;
 }
 
-/* Lines end with LF, CR LF or CR. `list` has room for HF_CLIENT_LIST_MAX entries, or for all. */
+/* Parses a prefix from each line into `list`. Lines end with LF, CR LF or CR. `list` must have
+ * space for all prefixes of the text, or for HF_CLIENT_LIST_MAX. */
 static int read_client_lines(const struct hf_config_text *text, struct hf_client_list *list)
 {
 	const char *at = text->bytes, *const end = at + text->length;

@@ -29,7 +29,7 @@ struct hf_client_rule {
 	char *const *texts;
 	uint32_t text_count;
 	const char *file;
-	/* The inline list, and the file's list; NULL: not set. */
+	/* [0]: the prefixes that are listed inline; [1]: those from the file. NULL: not set. */
 	const struct hf_client_list *list[2];
 };
 

@@ -209,7 +209,8 @@ int hf_config_copy_text(struct hf_config_text *text, const char *bytes)
 	return text->bytes ? 0 : -ENOMEM;
 }
 
-/* A pipe in the place of a service file must not block lbnode. */
+/* Reads the whole file. A service file is opened without blocking, so that a named pipe at its path
+ * can't stall lbnode. */
 int hf_config_read_file(struct hf_config_text *text)
 {
 	const int fd =
@@ -258,7 +259,7 @@ int hf_config_reparse(const struct hf_config *from, const struct hf_config **con
 	err = err ? err : load_text(&text, config);
 	if (err)
 		free(text.bytes);
-	else /* the host may have another name by now */
+	else /* Keep the node's name. It defaults to the host name, which may have changed since. */
 		memcpy((char *)(*config)->node.name, from->node.name, sizeof(from->node.name));
 	return err;
 }

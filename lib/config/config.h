@@ -24,21 +24,22 @@
 #include "lib/net/address_range.h"
 #include "lib/net/protocol.h"
 
-/* A pool may have more backends than this, but Holdfast's guarantee then does not cover it. */
+/* The largest pool for which Holdfast's guarantee, that established connections survive changes, is
+ * stated. Larger pools are allowed. */
 #define HF_CONFIG_GUARANTEED_BACKENDS 256
 
 #define HF_CONFIG_SERVICES_MAX	    4096
 #define HF_CONFIG_POOLS_MAX	    4096
 #define HF_CONFIG_BACKENDS_MAX	    65535
 #define HF_CONFIG_WEIGHT_DEFAULT    100
-#define HF_CONFIG_NAME_MAX	    63	/* as a DNS label */
-#define HF_CONFIG_HOST_MAX	    253 /* as a DNS name */
+#define HF_CONFIG_NAME_MAX	    63	/* the maximum length of a DNS label */
+#define HF_CONFIG_HOST_MAX	    253 /* the maximum length of a DNS name */
 #define HF_CONFIG_FLOWS_DEFAULT	    1000000
 #define HF_CONFIG_FLOWS_MIN	    1000
 #define HF_CONFIG_FLOWS_MAX	    64000000
 #define HF_CONFIG_PINS_MIN	    (1ULL << 19)
 #define HF_CONFIG_PINS_PER_PAGE	    512
-#define HF_CONFIG_PIN_BYTES	    12 /* bytes per pin, including its mark */
+#define HF_CONFIG_PIN_BYTES	    12 /* bytes of memory per flow table entry */
 #define HF_CONFIG_CLUSTER_DEFAULT   "holdfast"
 #define HF_CONFIG_GOSSIP_PORT	    6090
 #define HF_CONFIG_OWNERS	    2
@@ -77,9 +78,10 @@ enum hf_config_through {
 enum hf_config_dns_type { HF_CONFIG_DNS_ADDRESS, HF_CONFIG_DNS_SRV };
 /* What new clients get from a pool that has no usable backend. */
 enum hf_config_no_backend { HF_CONFIG_REJECT, HF_CONFIG_DROP };
-/* What happens if a backend does not answer clients, although its checks succeed. */
+/* Passive health checking: what to do with a backend that passes its checks, but does not answer
+ * real clients. */
 enum hf_config_passive {
-	HF_CONFIG_PASSIVE_HALF, /* the backend is down, unless half of the pool is down already */
+	HF_CONFIG_PASSIVE_HALF, /* mark the backend down, unless half of the pool is down already */
 	HF_CONFIG_PASSIVE_REPORT,
 	HF_CONFIG_PASSIVE_OFF,
 	HF_CONFIG_PASSIVE_DOWN,
@@ -98,7 +100,9 @@ enum hf_config_check_type {
 	HF_CONFIG_CHECK_UDP,
 	HF_CONFIG_CHECK_DNS,
 	HF_CONFIG_CHECK_COMMAND,
-	HF_CONFIG_CHECK_LBHOST, /* only `needs_lbhost` counts; no file names this type */
+	/* Only probes that the backend runs lbhost (`needs_lbhost`). This type is internal, and
+	 * can't be configured. */
+	HF_CONFIG_CHECK_LBHOST,
 };
 
 #define HF_CONFIG_ARGUMENTS_MAX 64 /* maximum for a check's command, including the program */
@@ -107,24 +111,32 @@ enum hf_config_check_type {
 struct hf_config_check {
 	enum hf_config_check_type type;
 	enum hf_config_through through;
-	const char *path, *host, *body; /* HTTP; NULL: "/", the address, any body */
-	const char *send, *expect;	/* UDP, any bytes; expect NULL: any answer */
+	/* For HTTP checks. If NULL, the path is "/", the host is the address, and any body
+	 * passes. */
+	const char *path, *host, *body;
+	/* For UDP checks; both may have any bytes. If `expect` is NULL, any answer passes. */
+	const char *send, *expect;
 	uint32_t send_length, expect_length;
-	const char *query; /* DNS: a name */
+	const char *query; /* for DNS checks: the name to query */
 	uint32_t record;   /* DNS: the type (RFC 1035) that the answer must have; 0: none needed */
-	const char *cert_file, *key_file; /* HTTPS; NULL: no client certificate, key in cert_file */
-	char *const *command;		  /* program and arguments, without a NULL at the end */
+	/* For HTTPS checks. Without cert_file there is no client certificate; without key_file the
+	 * key is in cert_file. */
+	const char *cert_file, *key_file;
+	char *const *command; /* program and arguments, without a NULL at the end */
 	uint32_t command_count;
 	uint32_t interval_ms, timeout_ms;
 	uint32_t fall, rise;
-	uint16_t port;	   /* 0: a command's check of a pool whose services have none */
+	/* The port to check. It is 0 only for a command check, if no service of the pool has a
+	 * single port. */
+	uint16_t port;
 	bool has_own_port; /* `port` is set for the check, and not copied from a service */
 	uint16_t status_min, status_max;
 	bool reads_weight; /* HTTP: the answer may report the backend's weight */
 	/* The check fails unless the backend's lbhost returns this node's probes. */
 	bool needs_lbhost;
-	struct hf_address vip; /* THROUGH_TUNNEL: the destination of probes */
-	uint16_t node_port;    /* THROUGH_LOCAL: a TCP port that nodes can reach on each other */
+	struct hf_address vip; /* with HF_CONFIG_THROUGH_TUNNEL: the VIP to which checks are sent */
+	/* With HF_CONFIG_THROUGH_LOCAL: a TCP port on which nodes can reach each other. */
+	uint16_t node_port;
 };
 
 /* Where a pool's members come from, besides the backends that the file lists. */
@@ -133,7 +145,7 @@ struct hf_config_discover {
 	const char *dns;  /* NULL: no DNS name */
 	enum hf_config_dns_type type;
 	const char *server; /* NULL: the server in resolv.conf */
-	bool allows_empty;  /* a source without members is no failure */
+	bool allows_empty;  /* an empty file or DNS answer is valid, and not an error */
 };
 
 static inline bool hf_config_has_discovery(const struct hf_config_discover *discover)
@@ -145,12 +157,12 @@ static inline bool hf_config_has_discovery(const struct hf_config_discover *disc
  * Lengths are bytes. */
 #define HF_CONFIG_QUIC_MAX	7
 #define HF_CONFIG_SERVER_ID_MAX 15
-#define HF_CONFIG_SERVER_IDS_MAX \
-	131072 /* total; a backend has one for each ID format of its pool */
+/* In all pools together. A backend has one ID for each QUIC or cookie format of its pool. */
+#define HF_CONFIG_SERVER_IDS_MAX 131072
 struct hf_config_quic {
 	uint32_t rotation;
 	uint32_t server_id_length, nonce_length;
-	const char *key_file; /* NULL: IDs are in clear */
+	const char *key_file; /* NULL: connection IDs are not encrypted */
 };
 
 struct hf_config_backend {
@@ -160,35 +172,43 @@ struct hf_config_backend {
 	uint32_t weight; /* 1 or more */
 	enum hf_config_encapsulation encapsulation;
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
-	uint32_t cookie_id; /* the backend's ID in cookies */
-	bool is_backup;	    /* the backend serves only while fewer than min_backends others do */
-	bool is_unchecked;  /* the backend counts as up, whatever check its pool has */
-	bool is_drained;    /* the backend keeps its flows, and gets no new ones */
+	/* The ID that the backend encodes in its TCP timestamps (lib/packet/cookie.h). */
+	uint32_t cookie_id;
+	bool is_backup;	   /* the backend serves only while fewer than min_backends others do */
+	bool is_unchecked; /* the backend counts as up, whatever check its pool has */
+	bool is_drained;   /* the backend keeps its flows, and gets no new ones */
 };
 
 struct hf_config_pool {
 	const char *name;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port; /* host order */
-	bool last_chance;  /* the pool's backends run lbhost, which understands last chances */
-	/* The pool's TCP flows need no pins if lbhost lists them
-	 * (docs/internals/connections.md). */
+	/* Packets may name the previous backend, to which lbhost forwards them if its own host does
+	 * not have the connection. All backends must run lbhost for this. */
+	bool last_chance;
+	/* The pool's TCP flows may be forwarded without flow table entries, where the backends'
+	 * lists of connections show that this is safe (docs/internals/connections.md). */
 	bool settles;
 	enum hf_config_no_backend no_backend;
 	uint32_t table_size; /* number of slots (Maglev buckets) */
-	/* Affinity: how many bits of a client's address select its backend. Both 0: flows do. */
+	/* Client affinity: the backend is selected by this many leading bits of the client's
+	 * address. If both are 0, it is selected by the 5-tuple. */
 	uint32_t client_ipv4_bits, client_ipv6_bits;
-	uint32_t slow_start_ms;	  /* 0: none */
-	uint32_t panic_threshold; /* percent of the backends; 100: none */
-	bool fails_closed;	  /* backends that are down never serve, even if none is up */
-	bool has_one_active;	  /* only one backend gets new flows; the others stand by */
-	bool preempts;		  /* the preferred backend becomes active again when it is back */
+	/* How long a backend takes to ramp up to its full weight; 0: no slow start. */
+	uint32_t slow_start_ms;
+	/* If more than this percentage of the backends goes down within ten seconds, the pool
+	 * panics: backends get traffic despite their failed checks. 100: never. */
+	uint32_t panic_threshold;
+	bool fails_closed;   /* backends that are down never serve, even if none is up */
+	bool has_one_active; /* only one backend gets new flows; the others stand by */
+	bool preempts;	     /* the preferred backend becomes active again when it is back */
 	enum hf_config_role role;
 	enum hf_config_on_down on_down;
 	/* How long a backend must be silent before a failover (hf_config_pool_fails_over()). */
 	uint32_t failover_delay_ms;
 	enum hf_config_passive passive;
-	/* With fewer usable backends, backups serve, or VIPs are withdrawn. */
+	/* If fewer backends than this are usable, the backup backends serve, or the VIPs are
+	 * withdrawn. */
 	uint32_t min_backends;
 	struct hf_config_quic quic[HF_CONFIG_QUIC_MAX];
 	uint32_t quic_count; /* 0: connection IDs are not read */
@@ -202,7 +222,8 @@ struct hf_config_pool {
 	uint32_t file; /* the service file that defines the pool, from 1 on; 0: holdfast.yaml */
 };
 
-/* Whether a backend's failure has effects that can't be undone: resets, or a new active server. */
+/* Whether marking a backend down has effects that can't be undone: its connections are reset, or a
+ * standby becomes the active backend. */
 static inline bool hf_config_pool_fails_over(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET;
@@ -216,16 +237,19 @@ hf_config_backend_encapsulation(const struct hf_config_pool *pool,
 							   : backend->encapsulation;
 }
 
-/* Returns the encapsulation for a backend that is a node, and so can't have direct routing. */
+/* Returns the encapsulation for a backend that is itself a node. Such a backend needs a tunnel even
+ * if its pool uses direct routing. */
 static inline enum hf_config_encapsulation hf_config_pool_tunnel(const struct hf_config_pool *pool)
 {
 	return pool->encapsulation == HF_CONFIG_GUE ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
 }
 
 struct hf_config_service {
-	struct hf_prefix vips;	  /* a single address, or all of a prefix */
-	uint16_t port, last_port; /* host order; 0 to 65535: all, or the protocol has none */
-	uint8_t protocol;	  /* IANA's number, or HF_PROTOCOL_ALL */
+	struct hf_prefix vips; /* a single address, or all of a prefix */
+	/* The range of ports, in host order. It is 0 to 65535 for all ports, and for a protocol
+	 * without ports. */
+	uint16_t port, last_port;
+	uint8_t protocol; /* IANA's number, or HF_PROTOCOL_ALL */
 	bool stateless;
 	bool mptcp;	    /* subflows go to the backend of their connection */
 	uint32_t pool;	    /* index into pools */
@@ -245,7 +269,9 @@ struct hf_config_node {
 	/* Family 0: the source address of the route to the seeds. */
 	struct hf_address gossip_address;
 	uint32_t weight;
-	bool sets_up; /* lbnode makes VIPs and the sources of tunnels local */
+	/* node.set_up: lbnode adds local routes for the VIPs and for its tunnels' source
+	 * addresses. */
+	bool sets_up;
 };
 
 /* A node to contact in order to join the cluster: a name or an address. */
@@ -266,7 +292,9 @@ struct hf_config_cluster {
 	uint32_t source_count;
 };
 
-/* Virtual next hops, on a segment that nodes share with routers (docs/setup/static-routes.md). */
+/* Virtual next hops: addresses to which routers send the VIPs' traffic, and which move to another
+ * node when their node fails. Nodes and routers must share a segment
+ * (docs/setup/static-routes.md). */
 struct hf_config_steady {
 	const char *key;    /* the key that configures them: announce.steady or bgp.steady */
 	uint32_t next_hops; /* number per family; 0: nodes announce their own addresses */
@@ -287,15 +315,17 @@ struct hf_config_session {
 struct hf_config_vip_range {
 	struct hf_address_range addresses;
 	bool by_arp;
-	char *const *interfaces; /* ARP uses the one on the VIP's subnet, or else the first */
+	/* For ARP: the VIP is announced on the one that is on its subnet, or else on the first. */
+	char *const *interfaces;
 	uint32_t interface_count;
-	char *const *communities; /* two or three numbers with colons */
+	char *const *communities; /* BGP communities, such as "64512:100" or "64512:1:100" */
 	uint32_t community_count;
 };
 
 /* How VIPs are announced through BIRD (bgp/). */
 struct hf_config_bgp {
-	/* 0: there is no BGP. Only `steady` and, with `announce`, the times are set then. */
+	/* 0: BGP is not configured. Then only `steady` is set and, if the file has an `announce`
+	 * section, the *_ms fields. */
 	uint32_t local_as;
 	char *const *peers;  /* BIRD's names of the sessions that VIPs must be exported to */
 	uint32_t peer_count; /* 0: all BGP sessions */
@@ -307,16 +337,17 @@ struct hf_config_bgp {
 	enum hf_config_on_all_down on_all_down;
 	bool ucmp;
 	uint32_t lease_time_ms, sync_timeout_ms, hold_down_ms, drain_time_ms;
-	uint32_t drain_prepend; /* how often the AS is prepended */
-	int64_t drain_med;	/* -1: none */
-	uint32_t vip_nodes;	/* default for services that don't set vip_nodes */
+	/* How often the local AS is prepended to the path while this node drains. */
+	uint32_t drain_prepend;
+	int64_t drain_med;  /* the MED that is announced while this node drains; -1: none */
+	uint32_t vip_nodes; /* default for services that don't set vip_nodes */
 	struct hf_config_steady steady;
 };
 
 /* Where metrics are served: lbnode's at `port`, syncd's at the next one, lbbgp's after that. */
 struct hf_config_metrics {
 	struct hf_address address;
-	uint32_t port; /* 0: nowhere */
+	uint32_t port; /* 0: metrics are not served */
 };
 
 struct hf_config_timeouts {
@@ -330,7 +361,8 @@ struct hf_config_error {
 	char text[512];
 };
 
-/* What one service file may contain. */
+/* Limits that holdfast.yaml sets for one service file, which is a file with more pools and
+ * services. */
 struct hf_config_file_limit {
 	const char *file;
 	char *const *addresses; /* the allowed addresses, as written in the file */
@@ -346,20 +378,26 @@ struct hf_config_reserved {
 	struct hf_config_reserved *next;
 };
 
-/* What hf_config_merge_file() has added ("learned") from service files and files of clients. */
+/* What hf_config_merge_file() has added ("learned") from service files, and from files with allowed
+ * or denied clients. */
 struct hf_config_learned {
-	/* Learned entries, which come last in the configuration. */
+	/* How many services and pools come from service files. They are the last ones in
+	 * hf_config.services and hf_config.pools. */
 	uint32_t service_count, pool_count;
 	/* Contents of each watched file; NULL: not known. */
 	char *texts[HF_CONFIG_WATCHED_FILES_MAX];
 	size_t lengths[HF_CONFIG_WATCHED_FILES_MAX];
 	struct hf_config_error client_fault; /* the last error in a file of clients */
 	struct hf_config_reserved *reserved;
-	/* Set only while files are merged (budget.h), otherwise NULL. */
+	/* The Maglev tables that the node already holds (budget.h). Set only while service files
+	 * are merged, otherwise NULL. */
 	const struct hf_held_tables *held;
-	uint32_t table_count;  /* number of held tables, plus those of new pools */
-	bool waits_for_drains; /* a pool was left out until there are fewer tables */
-	uint32_t fault_count;  /* number of files and entries that were left out */
+	/* The number of Maglev tables in `held`, plus one for each new pool. */
+	uint32_t table_count;
+	/* A pool was left out, because the tables of removed pools that still drain use up the
+	 * budget. */
+	bool waits_for_drains;
+	uint32_t fault_count; /* number of files and entries that were left out */
 	/* The reasons for the first files and entries that were left out. */
 	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX];
 };
@@ -405,8 +443,9 @@ int hf_config_load(const char *path, const struct hf_config **config,
  * errno. */
 int hf_config_reparse(const struct hf_config *from, const struct hf_config **config);
 
-/* Returns the path of a file that nodes watch, and read again without a reload, or NULL after the
- * last one. The service files come first, and then the files of clients. */
+/* Returns the path of watched file number `file`, or NULL after the last one. Nodes read a watched
+ * file again when it changes, without a reload. The service files come first, and then the files
+ * with allowed or denied clients. */
 const char *hf_config_watched_file(const struct hf_config *config, uint32_t file);
 
 /*
@@ -419,8 +458,9 @@ const char *hf_config_watched_file(const struct hf_config *config, uint32_t file
 int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
 			 size_t length);
 
-/* Returns why a file of clients has not been merged, or NULL if all have. Without its lists, a
- * service would be open to all or to none, so the configuration must not be put in force. */
+/* Returns why a file of allowed or denied clients could not be loaded, or NULL if all were. After
+ * an error the configuration must not be put in force: its service would admit all clients, or
+ * none. */
 const char *hf_config_client_file_error(const struct hf_config *config);
 
 /* Forbids this address as a VIP in service files that are merged later. Returns 0 or -ENOMEM. */
@@ -433,9 +473,9 @@ void hf_config_free(const struct hf_config *config);
  * order. Returns false if the text is none of these; *seed is then undefined. */
 bool hf_config_parse_seed(const char *text, uint16_t port, struct hf_config_seed *seed);
 
-/* Returns a digest, which is the same for two configurations if flows get the same backends by
- * them: it covers services, pools, and listed backends with their weights, but nothing that was
- * merged from other files. Never 0. */
+/* Returns a digest of the settings that all nodes must share to select the same backends: services,
+ * pools, and listed backends with their weights. It leaves out what was merged from other files.
+ * Never 0. */
 uint64_t hf_config_digest(const struct hf_config *config);
 
 /* Whether both services are for the same packets. */
@@ -453,7 +493,7 @@ bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *a
 const struct hf_config_vip_range *hf_config_vip_range_of(const struct hf_config *config,
 							 const struct hf_address *vip);
 
-/* Whether ARP is all that announces VIPs. */
+/* Whether VIPs are announced only by ARP, and neither by BGP nor through virtual next hops. */
 static inline bool hf_config_has_only_arp(const struct hf_config *c)
 {
 	return c->by_arp && !c->bgp.local_as && !c->bgp.steady.next_hops;
@@ -463,8 +503,8 @@ static inline bool hf_config_has_only_arp(const struct hf_config *c)
 const char *hf_config_check_type_name(enum hf_config_check_type type);
 const char *hf_config_encapsulation_name(enum hf_config_encapsulation encapsulation);
 
-/* Returns how many pins the flow table has for this many flows: whole pages, which the flows fill
- * to two thirds at most. */
+/* Returns the number of entries (pins) in a flow table for this many flows. It is rounded up to
+ * whole pages, and the flows fill two thirds of it at most. */
 uint64_t hf_config_pin_capacity(uint32_t flows);
 
 #endif

@@ -53,13 +53,15 @@ static void hash_if_set(struct hf_config_hash *hash, const struct hf_config_key 
 		if (value == key->default_value)
 			return;
 		hash_text(hash, key->name);
-		/* For the opposite of a default, the name is enough. */
+		/* A value that is the negation of the default, as with a boolean, is implied by the
+		 * key's name, and is not hashed. */
 		if (value != !key->default_value)
 			hash_bytes(hash, &value, sizeof(value));
 	}
 }
 
-/* A missing section with a required key is all zeros, which are not its defaults. */
+/* Whether the section's struct was filled in. A missing section whose first key is required stays
+ * all zeros. Its keys must not be hashed, since zero differs from their defaults. */
 static bool is_filled(const struct hf_config_key *keys, const char *section)
 {
 	for (size_t i = 0; i < keys->size; i++)
@@ -68,7 +70,8 @@ static bool is_filled(const struct hf_config_key *keys, const char *section)
 	return !keys->is_required;
 }
 
-/* Hashes the keys that count if they are set, also those of inner sections. */
+/* Hashes each key of the class HF_DIGEST_IF_SET that differs from its default, also in inner
+ * sections. */
 static void hash_keys(struct hf_config_hash *hash, const struct hf_config_key *keys,
 		      const void *section)
 {
@@ -82,7 +85,8 @@ static void hash_keys(struct hf_config_hash *hash, const struct hf_config_key *k
 	}
 }
 
-/* Files of clients change on each node in its own time, so only their names count. */
+/* Hashes the client prefixes that a service lists inline. The contents of a file of clients are
+ * left out, because nodes see a change of that file at different times. */
 static void hash_clients(struct hf_config_hash *hash, const char *key,
 			 const struct hf_client_rule *rule)
 {
@@ -187,7 +191,9 @@ static void hash_announce(struct hf_config_hash *hash, const struct hf_config *c
 	hash_address(hash, &steady->prefix_ipv6.address);
 }
 
-/* Nodes learn a moment apart, so what they have learned counts only in their plans' digests. */
+/* Leaves out the services and pools that were merged from service files ("learned"), because nodes
+ * see a change of those files at different times. They count only in the digest of a node's
+ * plan. */
 uint64_t hf_config_digest(const struct hf_config *config)
 {
 	struct hf_config own = *config;

@@ -16,7 +16,8 @@ struct hf_config_hash {
 };
 
 void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config);
-/* Replaces hf_config_hash_begin() for a digest of only some services or pools. */
+/* Starts an empty digest. Use it instead of hf_config_hash_begin() to hash only some services or
+ * pools. */
 void hf_config_hash_init(struct hf_config_hash *hash);
 void hf_config_hash_service(struct hf_config_hash *hash, const struct hf_config_service *service,
 			    const char *pool);
@@ -30,8 +31,8 @@ uint64_t hf_config_hash_end(struct hf_config_hash *hash);
 /* A digest of what a health check sends and accepts. Its intervals and counts are left out. */
 uint64_t hf_config_check_digest(const struct hf_config_check *check);
 
-/* A digest of all values in a file's shared sections (lib/config/sections.h); 0: they can't be
- * read. */
+/* Returns a digest of all values in the sections that all nodes share (lib/config/sections.h), or 0
+ * if the text can't be parsed. */
 uint64_t hf_config_shared_digest(const char *text, size_t length);
 
 #endif

@@ -45,7 +45,8 @@ static const struct hf_config_pool *find_pool_of_service(const struct hf_config 
 	return NULL;
 }
 
-/* If several pools match, returns the first by name, so that the order of services does not
+/* Returns the old pool that was renamed to this new one: its name is gone, and the new pool has one
+ * of its services. If several match, the first by name wins, so that the order of services does not
  * matter. */
 static const struct hf_config_pool *find_renamed_pool(const struct hf_config_edit *e, uint32_t pool)
 {
@@ -129,7 +130,7 @@ const struct hf_config_backend *hf_config_matching_backend(const struct hf_confi
 	return found && !find_by_address(from, &found->address) ? found : NULL;
 }
 
-/* Whether the target names this pool, which may be NULL. */
+/* Whether the POOL in `target` ("POOL/BACKEND") is this pool, which may be NULL. */
 static bool names_pool(const char *target, const struct hf_config_pool *pool)
 {
 	const size_t length = strcspn(target, "/");
@@ -147,14 +148,16 @@ static const struct hf_config_backend *find_target(const struct hf_config_pool *
 	return find_by_name(pool, strchr(target, '/') + 1);
 }
 
-/* Whether the target may stand for a backend that the pool discovers, and that keeps its name. */
+/* Whether `target` ("POOL/BACKEND") may name a backend that this pool finds by discovery: the pool
+ * has discovery, and lists no backend of that name. */
 static bool may_be_discovered(const struct hf_config_pool *pool, const char *target)
 {
 	return names_pool(target, pool) && hf_config_has_discovery(&pool->discover) &&
 	       !find_target(pool, target);
 }
 
-/* Returns the listed backend that DNS would call by the target's name, or NULL. */
+/* Backends from DNS are named after their addresses. If `target` ("POOL/BACKEND") has such a name,
+ * returns the listed backend with that address; otherwise NULL. */
 static const struct hf_config_backend *find_by_dns_name(const struct hf_config_pool *pool,
 							const char *target)
 {
@@ -199,7 +202,8 @@ bool hf_config_edit_touches(const struct hf_config_edit *e, const char *target)
 	return false;
 }
 
-/* Whether a backend is called `name` after the edit, and was called other than `old_name`. */
+/* Whether, after the edit, some pool has a backend called `name` whose previous name was not
+ * `old_name`. A target for all pools, "+/name", would then match the wrong server. */
 static bool is_name_shared(const struct hf_config_edit *e, const char *name, const char *old_name)
 {
 	for (uint32_t i = 0; i < e->next->pool_count; i++) {

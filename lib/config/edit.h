@@ -40,24 +40,25 @@ const struct hf_config_backend *hf_config_matching_backend(const struct hf_confi
 							   const struct hf_config_backend *backend,
 							   const struct hf_config_pool *to);
 
-/* Whether the target may stand for other servers after the edit than before. */
+/* Whether the edit may change which servers `target` means. A target is "POOL/BACKEND", or
+ * "+/BACKEND" for all pools. */
 bool hf_config_edit_touches(const struct hf_config_edit *edit, const char *target);
 
-/* Calls found() with the targets that stand for the target's servers after the edit. It may report
- * one more than once. */
+/* Translates a target ("POOL/BACKEND" or "+/BACKEND") through the edit: calls found() with each
+ * target that names the same servers afterwards. It may report one more than once. */
 void hf_config_edit_map_target(const struct hf_config_edit *edit, const char *target,
 			       void (*found)(void *context, const char *next_target),
 			       void *context);
 
-/* Returns the old backend for a backend that the target stands for after the edit, or NULL if that
- * backend is new. */
+/* Given a target ("POOL/BACKEND") in the new configuration, returns the same backend in the old
+ * one, or NULL if the backend is new. */
 const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edit *edit,
 						      const char *target);
 
 /* Returns a hash of an address, which is never 0. It is stored in KV entries: never change it. */
 uint64_t hf_backend_address_hash(const struct hf_address *address);
-/* Returns the greatest hf_backend_address_hash() among the listed backends that the target stands
- * for, or 0 if there is none. */
+/* Returns the greatest hf_backend_address_hash() of the listed backends that match `target`
+ * ("POOL/BACKEND", or "+/BACKEND" for all pools), or 0 if none matches. */
 uint64_t hf_config_target_address_hash(const struct hf_config *config, const char *target);
 
 #endif

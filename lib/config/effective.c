@@ -47,7 +47,8 @@ static void add_printed(struct schema_walk *walk, const char *path, bool is_defa
 		walk->err = hf_config_values_add(walk->values, path, text, is_default);
 }
 
-/* Returns the pool as it is after the edit; without an edit, or if it is removed, as it is. */
+/* Returns the pool's successor after the edit. Returns `pool` itself if there is no edit, or if the
+ * edit removes it. */
 static const struct hf_config_pool *pool_after_edit(const struct schema_walk *walk,
 						    const struct hf_config_pool *pool)
 {
@@ -94,7 +95,8 @@ static const char *name_entry(struct schema_walk *walk, const struct hf_config_k
 	return finish_text(walk);
 }
 
-/* The order of services selects the check's VIP, and the order of backends the active one. */
+/* Adds two values that depend on the order of lists: the VIP that checks use, which follows from
+ * the order of services, and the order in which backends become active. */
 static void add_pool_orders(struct schema_walk *walk, const char *path)
 {
 	const struct hf_config_pool *pool = walk->pool;
@@ -107,7 +109,8 @@ static void add_pool_orders(struct schema_walk *walk, const char *path)
 	add_printed(walk, HF_FORMAT("%s.backends (order)", path), true);
 }
 
-/* If VIP ranges overlap, the first one counts. */
+/* Adds a value that lists the earlier VIP ranges which overlap this one. Their order matters, since
+ * the first matching range applies. */
 static void add_range_order(struct schema_walk *walk, const char *path,
 			    const struct hf_config_vip_range *range)
 {
@@ -147,7 +150,8 @@ static void walk_entry(struct schema_walk *walk, const struct hf_config_key *key
 		walk->pool = NULL;
 }
 
-/* Learned entries follow those of the file, so they are not reached. */
+/* Walks the entries of a list that the file itself has. Entries from service files come after them,
+ * and are skipped. */
 static void walk_list(struct schema_walk *walk, const struct hf_config_key *key,
 		      const struct walk_position *list)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reports what is wrong in a configuration, and in which line. Reads numbers, times and names, for
- * all checks. */
+/* Reports what is wrong in a configuration, and in which line. Also parses numbers, times and names
+ * for all validators. */
 #include "lib/config/internal.h"
 
 #include <errno.h>
@@ -37,11 +37,13 @@ bool hf_config_parse_number(const char *text, uint32_t *value)
 
 /* A number that is written in a form which the configuration does not accept. */
 struct number_form {
-	const char *name; /* NULL: it is not a number at all */
-	double value;	  /* negative: it is not certain what is meant */
+	/* What is wrong with the form, such as "a unit"; NULL: the text is no number at all. */
+	const char *name;
+	double value; /* the number that was meant; negative: that is not certain */
 };
 
-/* The factor of what follows a number, or -1. `m` is minutes in a time, and else ambiguous. */
+/* Returns the factor that a unit after a number stands for, or -1 if the unit is unknown. In a
+ * time, `m` means minutes; elsewhere it is ambiguous, and counts as unknown. */
 static double find_factor(const char *unit, bool is_time)
 {
 	static const struct {
@@ -82,7 +84,7 @@ static struct number_form find_form(const char *text, bool is_time)
 		return (struct number_form){ NULL, -1 };
 	if (text[0] == '+' || text[0] == '-')
 		return (struct number_form){ "a sign", *end ? -1 : value };
-	if (is_time && *end == ',') /* 1,500 may be either */
+	if (is_time && *end == ',') /* "1,500" may mean 1.5 or 1500 */
 		return (struct number_form){ "a comma in place of a decimal point", -1 };
 	if (grouped >= 0 && (*end || !is_time))
 		return (struct number_form){ "separators between its digits", *end ? grouped : -1 };
@@ -108,7 +110,8 @@ struct number_range {
 	bool is_time, is_whole;
 };
 
-/* Names the form, and gives the number as it must be written if that is certain and valid. */
+/* Reports a number in a form that is not accepted, such as "2k". The message suggests the plain
+ * number if the meaning is certain and within the range. */
 static int refuse_number_form(const struct hf_yaml_node *w, struct number_range range)
 {
 	const struct number_form form = find_form(w->text, range.is_time);

@@ -25,9 +25,9 @@ int hf_config_grow(struct hf_config *config, uint32_t services, uint32_t pools);
 /* Returns zeroed memory that lasts as long as the configuration, or NULL. */
 void *hf_config_allocate(struct hf_config *config, size_t size);
 
-/* invisible_chars.c: adds to an error that its line has a character like a no-break space, or a tab
- * in its indentation. If such a character in another line is the cause, the error is about that
- * line. */
+/* invisible_chars.c: adds a hint to an error if its line has a character such as a no-break space,
+ * or a tab in its indentation. If such a character in another line has caused the error, the error
+ * is replaced by one about that line. */
 void hf_config_explain_invisible(const struct hf_config_text *text, struct hf_config_error *error);
 /* Whether the value begins or ends with an invisible character that is not ASCII. */
 bool hf_config_has_invisible_edge(const char *value);
@@ -71,7 +71,8 @@ int hf_config_validate_quic(const struct hf_yaml_node *w, struct hf_config_pool 
 
 /* validate_services.c: validates all services. Pools must be validated first. */
 int hf_config_validate_services(const struct hf_yaml_node *root, struct hf_config *config);
-/* Validates one service by itself. Its pool must be `first_pool` or a later one. */
+/* Validates one service, without comparing it with others. It may only use the pools from index
+ * `first_pool` on. */
 int hf_config_validate_service(const struct hf_yaml_node *w, struct hf_config *config,
 			       uint32_t first_pool, struct hf_config_service *service);
 

@@ -34,7 +34,7 @@ static const struct lookalike {
 	{ "\uff1a", "a full-width colon (U+FF1A)", ":" },
 };
 
-/* Returns NULL if none begins at `at`. */
+/* Returns the lookalike character whose bytes begin at `at`, or NULL. */
 static const struct lookalike *match_lookalike(const char *at, const char *end)
 {
 	for (size_t i = 0; *at & 0x80 && i < sizeof(lookalikes) / sizeof(lookalikes[0]); i++) {
@@ -98,7 +98,8 @@ static bool has_read_error(struct hf_config_text text, const struct hf_config_er
 	return err && strcmp(own.text, error->text) == 0;
 }
 
-/* Whether reading the text gives the error, but does not once the character is replaced. */
+/* Whether the lookalike character causes the error: parsing fails with this error, but no longer
+ * does once the character is replaced by its ASCII form. */
 static bool is_cause(const struct hf_config_text *text, const struct lookalike *l,
 		     const struct hf_config_error *error)
 {

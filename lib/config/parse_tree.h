@@ -16,7 +16,7 @@ struct hf_config_text {
 	char *bytes;
 	size_t length;
 	struct hf_config_error *error; /* receives the file's first fault */
-	bool is_service_file;	       /* the lists of a service file may be empty */
+	bool is_service_file;	       /* the text is a service file, in which lists may be empty */
 };
 
 enum hf_yaml_type { HF_YAML_TEXT, HF_YAML_LIST, HF_YAML_SECTION };
@@ -30,10 +30,11 @@ struct hf_yaml_node {
 	uint32_t index;		  /* position among the parent's entries */
 	uint32_t line, last_line; /* from 1; last_line is the line of the node's last text */
 	enum hf_yaml_type type;
-	bool is_plain;	 /* the text has no quotes */
-	bool is_null;	 /* YAML's null, which means "not set" */
-	bool is_binary;	 /* !!binary */
-	int word;	 /* the value that the schema gives to its text */
+	bool is_plain;	/* the text has no quotes */
+	bool is_null;	/* YAML's null, which means "not set" */
+	bool is_binary; /* !!binary */
+	/* For a key that takes one of several words: the enum value of its word (schema.h). */
+	int word;
 	uint32_t length; /* length of the text, which may contain NULs */
 	char text[];	 /* empty for lists and sections */
 };
@@ -47,7 +48,8 @@ int hf_config_read_bytes(FILE *file, struct hf_config_text *text);
 int hf_yaml_parse(const struct hf_config_text *text, struct hf_yaml_node **root);
 /* Like hf_yaml_parse(), but the keys, words and nesting must be those of the schema. */
 int hf_yaml_parse_by_schema(const struct hf_config_text *text, struct hf_yaml_node **root);
-/* Checks one section by these keys. Returns 0 or -EINVAL. */
+/* Checks that the section `w` has only these keys, with values of the right type, and all required
+ * ones. Returns 0 or -EINVAL. */
 int hf_yaml_validate_section(struct hf_yaml_node *w, const char *name,
 			     const struct hf_config_key *keys);
 void hf_yaml_free(struct hf_yaml_node *w);

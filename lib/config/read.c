@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reads the text of a configuration file into a tree, and checks its form by the keys of schema.c.
- * Errors are reported in the same form as those of the checks. */
+ * Errors have the same format as those of the validators: "FILE:LINE: ...". */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -22,8 +22,9 @@ struct file_reader {
 	uint32_t depth, documents, values;
 };
 
-#define FILE_MAX   (64UL << 20) /* 65,535 backends take some 5 MB */
-#define VALUES_MAX 2000000	/* 65,535 backends with all their keys have 1.1 million values */
+/* The largest configuration, with 65,535 backends, takes some 5 MB. */
+#define FILE_MAX   (64UL << 20)
+#define VALUES_MAX 2000000 /* 65,535 backends with all their keys have 1.1 million values */
 
 /* A configuration nests four deep. libyaml needs quadratic time for thousands of levels. */
 #define DEPTH_MAX 10
@@ -59,7 +60,8 @@ __attribute__((format(printf, 3, 4))) static int report_fault(const struct hf_co
 	return -EINVAL;
 }
 
-/* For such an error the parser's marks don't give the line, so this counts lines. */
+/* Reports invalid UTF-8. For this error libyaml gives only a byte offset, so the line is counted
+ * here. */
 static int encoding_fault(struct file_reader *r)
 {
 	size_t line = 1;
@@ -73,12 +75,13 @@ static int encoding_fault(struct file_reader *r)
 		r->text->path);
 }
 
-/* The file is cut short in the middle of a line, or is not YAML. */
+/* Reports the error for which libyaml has stopped parsing. */
 static int syntax_fault(struct file_reader *r)
 {
 	const yaml_parser_t *p = &r->parser;
-	/* At the end of the file, the line where the unfinished part began is more useful, and so
-	 * is that of a key without a colon, which only the next line proves. */
+	/* libyaml detects two errors too late: an unfinished construct at the end of the file, and
+	 * a key without a colon on the next line. For these, report the line where the construct
+	 * began. */
 	bool is_late = p->context && (p->problem_mark.index >= r->text->length ||
 				      strstr(p->context, "simple key"));
 
@@ -104,7 +107,7 @@ static struct hf_yaml_node *add_node(struct file_reader *r, enum hf_yaml_type ty
 {
 	struct hf_yaml_node *open = r->open, *w;
 
-	/* The array is full at each power of two. */
+	/* The array's capacity is the next power of two, so it must grow when `count` is one. */
 	if (open && !(open->count & (open->count - 1))) {
 		void *more = reallocarray(open->entries, open->count ? 2 * open->count : 1,
 					  sizeof(void *));
@@ -141,7 +144,8 @@ static int add_scalar(struct file_reader *r, const yaml_event_t *event, size_t l
 	return 0;
 }
 
-/* Refuses YAML that no configuration needs. */
+/* Adds one parser event to the tree. Refuses features of YAML that no configuration needs, such as
+ * aliases and several documents. */
 static int add_event(struct file_reader *r, const yaml_event_t *event)
 {
 	size_t line = event->start_mark.line + 1;
@@ -237,8 +241,8 @@ static int read_single_value(struct hf_yaml_node *w, const struct hf_config_key 
 {
 	if (w->type != HF_YAML_TEXT)
 		return refuse_type(w, key->name, "a single value");
-	/* A value without quotes can't be meant to begin or end with a space that YAML does not
-	 * strip. */
+	/* An unquoted value that begins or ends with an invisible character, such as a no-break
+	 * space, is a mistake: YAML strips only ordinary spaces. */
 	if (w->is_plain && hf_config_has_invisible_edge(w->text))
 		return report_fault(w->file, w->line,
 				    "%s: its value begins or ends with an invisible character",
@@ -358,8 +362,8 @@ int hf_yaml_validate_section(struct hf_yaml_node *w, const char *name,
 	return 0;
 }
 
-/* Faults of YAML come first, because others may be their consequence: wrong indentation can move a
- * key to the wrong section. */
+/* Parses all of the YAML before it checks the schema. A syntax error is reported first because it
+ * may cause schema errors: wrong indentation can move a key to another section. */
 int hf_yaml_parse_by_schema(const struct hf_config_text *text, struct hf_yaml_node **root)
 {
 	int err = hf_yaml_parse(text, root);

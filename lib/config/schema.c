@@ -10,7 +10,8 @@
 #include "lib/packet/base.h"
 #include "lib/packet/cookie.h"
 
-/* Kinds. Those of numbers take the default, the lowest and the highest value. */
+/* Shorthands for the kinds of keys. NUMBER, TIME and SECONDS take the default, the lowest and the
+ * highest value. */
 #define TEXT	       .kind = HF_KEY_TEXT
 #define NAME	       .kind = HF_KEY_NAME
 #define PARSED	       .kind = HF_KEY_PARSED
@@ -27,7 +28,8 @@
 	.kind = HF_KEY_LIST, .keys = hf_config_##entry##_keys, \
 	.entry_size = sizeof(struct hf_config_##entry), .highest = (max)
 
-/* Members: of a section's struct, or of `struct hf_config` itself. */
+/* Shorthands for where a key's value is stored: IN a section's struct, or at the TOP, in `struct
+ * hf_config`. */
 #define MEMBER(type, member) \
 	.offset = offsetof(type, member), .size = sizeof(__typeof__(((type *)0)->member))
 #define IN(section, member)    MEMBER(struct hf_config_##section, member)
@@ -38,9 +40,10 @@
 #define FIXED	 .digest = HF_DIGEST_FIXED
 #define UNHASHED .digest = HF_DIGEST_NEVER
 
-#define HOUR 3600000 /* ms, as all times */
+#define HOUR 3600000 /* in milliseconds, like all times here */
 
-/* With less, a live flow might look idle for two passes of the sweeper. The maximum is a week. */
+/* A flow timeout, from 4 s to a week. With less than 4 s, the periodic sweep of the flow table
+ * could mistake a live flow for an idle one. */
 #define TIMEOUT(usual) SECONDS(usual, 4000, 7 * 24 * HOUR)
 
 static const struct hf_config_word booleans[] = {
@@ -49,7 +52,7 @@ static const struct hf_config_word booleans[] = {
 	{ NULL, 0 },
 };
 
-/* For members that say the opposite of their key. */
+/* For members that store the negation of their key, such as `fails_closed` for `fail_open`. */
 static const struct hf_config_word negations[] = {
 	{ "true", false },
 	{ "false", true },
@@ -156,7 +159,8 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "no_backend", WORDS({ "reject", HF_CONFIG_REJECT }, { "drop", HF_CONFIG_DROP }),
 	  IN(pool, no_backend), FIXED },
 	{ "slow_start", SECONDS(0, 0, HOUR), IN(pool, slow_start_ms), UNHASHED },
-	/* By default never: most often the backends are dead, not the checks. */
+	/* The default, 100 %, turns panic mode off: when many health checks fail, the backends are
+	 * usually really dead. */
 	{ "panic_threshold", NUMBER(100, 1, 100), IN(pool, panic_threshold), UNHASHED },
 	{ "active", WORDS({ "all", false }, { "one", true }), IN(pool, has_one_active) },
 	{ "preempt", WORD(booleans), .default_value = true, IN(pool, preempts) },
@@ -168,7 +172,7 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	  WORDS({ "any", HF_CONFIG_ROLE_ANY }, { "primary", HF_CONFIG_ROLE_PRIMARY },
 		{ "replica", HF_CONFIG_ROLE_REPLICA }),
 	  IN(pool, role) },
-	/* By default as long as VRRP waits. */
+	/* The default, 3 s, is about as long as VRRP waits before a failover. */
 	{ "failover_delay", TIME(3000, 0, 1000000), IN(pool, failover_delay_ms) },
 	{ "passive",
 	  WORDS({ "off", HF_CONFIG_PASSIVE_OFF }, { "report", HF_CONFIG_PASSIVE_REPORT },
@@ -178,7 +182,8 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	  .is_array = true, FIXED },
 	{ "cookie", WORDS({ "none", false }, { "timestamps", true }), FIXED },
 	{ "cookie_key_file", TEXT, IN(pool, cookie_key_file), UNHASHED },
-	/* By default 1,024 ids, and echoes of an hour. */
+	/* The default, 10 bits, allows 1,024 backend ids, and connections that are idle for up to
+	 * an hour. */
 	{ "cookie_bits", NUMBER(10, HF_COOKIE_BITS_MIN, HF_COOKIE_BITS_MAX), IN(pool, cookie_bits),
 	  FIXED },
 	{ "check", SECTION(check_keys), IN(pool, check) },
@@ -247,7 +252,7 @@ static const struct hf_config_key timeouts_keys[] = {
 };
 
 static const struct hf_config_key steady_keys[] = {
-	/* Most routers spread flows over no more than 64. */
+	/* At most 64, since most routers' ECMP uses no more next hops. */
 	{ "next_hops", NUMBER(0, 2, 64), IN(steady, next_hops), REQUIRED, FIXED },
 	{ "prefix", PARSED, IN(steady, prefix_ipv4), FIXED },
 	{ "prefix_ipv6", PARSED, IN(steady, prefix_ipv6), FIXED },

@@ -21,7 +21,7 @@ struct outline {
 	bool is_in_braces;
 	size_t indent;
 
-	/* While it is read: */
+	/* The remaining fields are the parser's state while it reads the text. */
 	const char *at, *end;
 	size_t index; /* index of the character at `at` */
 	unsigned int depth;
@@ -50,7 +50,8 @@ static unsigned int find_kind(const yaml_event_t *key)
 		key->type == YAML_SCALAR_EVENT ? (const char *)key->data.scalar.value : "");
 }
 
-/* The parser counts characters, not bytes. Marks must come in their order. */
+/* Returns the address of a parser's mark in the text. Marks count UTF-8 characters, not bytes. This
+ * only moves forwards, so marks must be passed in ascending order. */
 static const char *locate(struct outline *o, yaml_mark_t mark)
 {
 	for (; o->index < mark.index && o->at < o->end; o->index++)
@@ -60,7 +61,7 @@ static const char *locate(struct outline *o, yaml_mark_t mark)
 	return o->at;
 }
 
-/* The event is the first of a key or a value of the top-level mapping. */
+/* Records where a top-level key, or its value, begins. `e` is its first parser event. */
 static void begin_node(struct outline *o, const yaml_event_t *e)
 {
 	const char *at = locate(o, e->start_mark);
@@ -109,8 +110,9 @@ static bool handle_yaml_event(struct outline *o, const yaml_event_t *e)
 	return o->depth && o->depth < DEPTH_MAX;
 }
 
-/* If the text is wrong, its last section runs to its end, and counts as shared. Whoever loads that
- * gets the error. */
+/* Finds the text's top-level sections. After a syntax error, the last section extends to the end of
+ * the text, and counts as shared. So the faulty text is copied, and the error is reported when that
+ * copy is loaded. */
 static void read_outline(struct outline *o, const char *text, const char *end)
 {
 	yaml_parser_t parser;

@@ -5,10 +5,12 @@
 
 #include "lib/config/config.h"
 
-/* The first bytes of the name's SHA-256, which anyone can compute: printf %s web1 | sha256sum. */
+/* Writes a backend's default QUIC server ID: the first bytes of its name's SHA-256. Operators can
+ * compute it, too: printf %s web1 | sha256sum. */
 void hf_server_id_of_name(const char *name, uint8_t id[HF_CONFIG_SERVER_ID_MAX]);
 
-/* The first `bits` bits of the name's SHA-256, as a number: 1 to 16 bits. */
+/* Returns a backend's default ID in TCP timestamp cookies: the first `bits` bits (1 to 16) of its
+ * name's SHA-256. */
 uint32_t hf_cookie_id_of_name(const char *name, uint32_t bits);
 
 #endif

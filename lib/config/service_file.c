@@ -34,8 +34,9 @@ static void record_fault(struct hf_config *config, struct hf_config_error *error
 	learned->fault_count++;
 }
 
-/* The writer of a service file may have fewer rights than lbnode, so it can't name programs or
- * files. How VIPs are announced is not its business either. */
+/* Reads one pool or service of a service file. The file's author may have fewer rights than lbnode,
+ * so keys that name programs or files are forbidden. So is vip_nodes: only holdfast.yaml decides
+ * how VIPs are announced. */
 static int read_file_entry(struct hf_config *config, struct hf_yaml_node *w,
 			   const struct hf_config_key *keys, void *to)
 {
@@ -52,7 +53,8 @@ static int read_file_entry(struct hf_config *config, struct hf_yaml_node *w,
 	return hf_config_fill_section(config, keys, w, to);
 }
 
-/* Checks the pool as if the file had no other. */
+/* Validates one pool by the ordinary validator, which gets a temporary configuration and parse tree
+ * with only this pool. */
 static int validate_pool_alone(const struct hf_config *config, struct hf_yaml_node *w,
 			       struct hf_config_pool *pool)
 {
@@ -160,7 +162,9 @@ static bool is_host_or_hop(const struct file_merge *l, const struct hf_address *
 	       hf_prefix_contains(&c->bgp.steady.prefix_ipv6, vip);
 }
 
-/* The narrower of two services gets the packets, so any overlap is a conflict. */
+/* Checks that a service from a service file is within the file's limits, and overlaps no other
+ * service or address in use. The most specific service gets a packet, so any overlap would let the
+ * file steal traffic. */
 static int validate_no_conflicts(const struct file_merge *l, const struct hf_yaml_node *w,
 				 const struct hf_config_service *s)
 {
@@ -226,8 +230,9 @@ static void drop_pool(struct hf_config *c, uint32_t pool)
 	c->service_count = kept;
 }
 
-/* A worker without lbhost drops clients' packets, whatever kube-proxy reports. Several probes must
- * be lost before lbhost counts as missing, so one failure is enough. */
+/* Validates a pool's health check. In Kubernetes the check also requires lbhost on the worker:
+ * without it the worker drops clients' packets, even if kube-proxy reports it healthy. `fall` is 1
+ * because lbhost only counts as missing after several lost probes. */
 static int set_up_health_check(const struct hf_yaml_node *w, struct hf_config *c, uint32_t index)
 {
 	static const struct hf_config_check lbhost_only = {
@@ -310,8 +315,8 @@ int hf_config_reserve_address(const struct hf_config *config, const struct hf_ad
 	return 0;
 }
 
-/* Other nodes are known only once gossip works, and a VIP at a seed's address could prevent that.
- */
+/* Forbids the seeds' addresses as VIPs in service files. Other nodes' addresses are reserved once
+ * gossip has found them, but a VIP at a seed's address could keep gossip from starting. */
 static int reserve_seeds(const struct hf_config *c)
 {
 	struct hf_address seed;

@@ -8,8 +8,8 @@
 #include "lib/config/text_digest.h"
 #include "lib/config/values.h"
 
-#define TEXT_MAX  (512 << 10) /* a reload waits for the comparison */
-#define MORE_SIZE 20	      /* "; 4294967295 more" */
+#define TEXT_MAX  (512 << 10) /* Larger files are not compared, since that would delay a reload. */
+#define MORE_SIZE 20	      /* space for the longest suffix, "; 4294967295 more" */
 
 struct summary {
 	char *text;
@@ -39,8 +39,9 @@ static size_t count_common(const char *a, const char *b)
 	return i;
 }
 
-/* Adds a value that `other` lacks, where it would stand at index `at`. If `other` lacks the whole
- * pool, backend or service, only that is named. */
+/* Reports a value that only one of the two files has. `other` has the other file's sorted values,
+ * and `at` is where the value would be among them. If `other` lacks the whole pool, backend or
+ * service, only that is named. */
 static void add_missing(struct summary *s, const struct hf_config_value *v,
 			const struct hf_config_values *other, uint32_t at, bool is_added)
 {
@@ -87,7 +88,7 @@ static bool read_values(const char *text, size_t length, struct hf_config_values
 	return is_read;
 }
 
-/* For texts that have the same values. */
+/* Given two texts with the same values, returns whether their lists are in a different order. */
 static bool is_reordered(const char *from, size_t from_length, const char *to, size_t to_length)
 {
 	return !hf_shared_digest_equal(hf_text_digest_make(from, from_length).shared,

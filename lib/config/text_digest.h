@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Digests of a configuration file, by which nodes distinguish its versions. They are stored and
- * gossiped, so they never change. */
+ * gossiped, so the way they are computed must never change. */
 #ifndef HF_CONFIG_TEXT_DIGEST_H
 #define HF_CONFIG_TEXT_DIGEST_H
 
@@ -8,17 +8,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The values in the shared sections (lib/config/sections.h), without comments and layout. */
+/* Digests of the values in the sections that all nodes share (lib/config/sections.h). Comments and
+ * layout don't count. */
 struct hf_shared_digest {
 	uint64_t unordered; /* hf_config_shared_digest(), which ignores the order of lists */
-	uint64_t ordered;   /* a sum over the values; 0: unknown, since 0.4.0 has none */
+	/* A sum of the values' hashes, which depends on the order of lists. 0: unknown, since
+	 * release 0.4.0 does not send it. */
+	uint64_t ordered;
 };
 
 struct hf_text_digest {
 	uint64_t bytes;
 	struct hf_shared_digest shared;
-	uint64_t own;	/* a sum over the values in the node's own sections */
-	uint64_t lines; /* a sum over the lines without comments, for release 0.4.0 */
+	uint64_t own; /* a sum of the hashes of the values in the sections that nodes don't share */
+	/* A sum of the hashes of all lines except comments; release 0.4.0 uses it. */
+	uint64_t lines;
 };
 
 /* If the text is not YAML, only `bytes` and `lines` are set. */
@@ -31,8 +35,9 @@ static inline bool hf_shared_digest_equal(struct hf_shared_digest a, struct hf_s
 	return a.unordered == b.unordered && (a.ordered == b.ordered || !a.ordered || !b.ordered);
 }
 
-/* A digest of what an edit has done to the shared values, or else to the node's own. The same edit
- * has the same digest in files that differ elsewhere. 0: no value has changed. */
+/* Returns a digest of an edit: of its changes to the shared values or, if there are none, to the
+ * node's own. The files' digests are sums, so the same edit has the same digest even in files that
+ * differ elsewhere. 0: no value has changed. */
 static inline uint64_t hf_text_edit_digest(const struct hf_text_digest *from,
 					   const struct hf_text_digest *to)
 {

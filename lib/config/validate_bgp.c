@@ -8,7 +8,7 @@
 
 #define SUFFIX ".conf"
 
-/* Checks a path that BIRD reads in quotes. */
+/* Checks a path that will be written into BIRD's configuration, between quotes. */
 static int validate_path(const struct hf_yaml_node *w, const char *key, const char *path)
 {
 	if (path[0] == '/' && !strpbrk(path, "\"\n*?[") && strlen(path) < 100)
@@ -45,8 +45,8 @@ static int validate_bird(const struct hf_yaml_node *w, const struct hf_config_bg
 		bgp->include);
 }
 
-/* *nodes becomes 0 for all nodes. A single node is not allowed: if it died, nobody would announce
- * the VIP until the others noticed. */
+/* Reads vip_nodes, the number of nodes that announce a VIP; *nodes becomes 0 for "all". 1 is not
+ * allowed: if that node died, nobody would announce the VIP until the others noticed. */
 static int validate_vip_nodes(const struct hf_yaml_node *w, uint32_t fallback, uint32_t *nodes)
 {
 	const char *written = hf_yaml_get_text(w, "vip_nodes");

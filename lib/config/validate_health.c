@@ -16,7 +16,7 @@
 struct typed_key {
 	const char *name;
 	uint32_t types;
-	bool is_needed; /* these types require the key */
+	bool is_needed; /* the key is mandatory for the check types in `types` */
 };
 
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
@@ -51,7 +51,8 @@ static int validate_status(const struct hf_yaml_node *w, struct hf_config_check 
 	return 0;
 }
 
-/* NAME, ADDRESS or [ADDRESS], and :PORT or nothing, as in a request. */
+/* Whether the text is valid in an HTTP Host header: NAME, ADDRESS or [ADDRESS], with an optional
+ * :PORT. */
 static bool is_host(const char *text)
 {
 	const char *bracket = text[0] == '[' ? strchr(text, ']') : NULL;
@@ -154,8 +155,9 @@ static const struct hf_config_service *service_to_check(const struct hf_config *
 	return any;
 }
 
-/* By default, checks go through the tunnel, as clients' packets do. Exceptions are commands, which
- * can't, and ports that clients don't use: these may be open only on the backend's own address. */
+/* By default, health checks go through the tunnel, as clients' packets do. There are two
+ * exceptions, which use the backend's own address. A command can't use the tunnel, and a port that
+ * is not the service's may be closed at the VIP. */
 static enum hf_config_through default_through(const struct hf_config_check *check,
 					      const struct hf_config_service *service)
 {
@@ -165,8 +167,8 @@ static enum hf_config_through default_through(const struct hf_config_check *chec
 		       : HF_CONFIG_THROUGH_ADDRESS;
 }
 
-/* Returns the second address of a prefix, because hosts may take the first one for the
- * network's. */
+/* Returns the VIP to check: a single VIP itself, or a prefix's second address, since hosts may
+ * treat its first as the network address. */
 static struct hf_address first_host(const struct hf_prefix *vips)
 {
 	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
@@ -194,8 +196,10 @@ static int validate_target(const struct hf_yaml_node *w, struct hf_config_check 
 	return 0;
 }
 
-/* With affinity, a single client that gets no answers would be enough to blame its backend. And
- * connections that are reset can't be given back. A standby must get no share. */
+/* By default, a backend that does not answer clients is marked down. In three cases that is too
+ * risky, and it is only reported. Without a health check, its recovery would not be detected. With
+ * client affinity, one faulty client could get its backend marked down. And in a pool that fails
+ * over, resetting connections or promoting a standby can't be undone. */
 static enum hf_config_passive default_passive(const struct hf_config_pool *pool)
 {
 	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||

@@ -90,7 +90,8 @@ static int validate_affinity(const struct hf_yaml_node *w, struct hf_config_pool
 			       "affinity_ipv4 and affinity_ipv6 need affinity: client; add it");
 }
 
-/* Returns a key of the pool that would let a second server get writes, or NULL. */
+/* For a pool with `role: primary`: returns a key whose value would let a second database server get
+ * writes, or NULL. */
 static const char *find_key_against_primary(const struct hf_yaml_node *w,
 					    const struct hf_config_pool *pool)
 {
@@ -160,7 +161,8 @@ static int validate_pool(const struct hf_yaml_node *w, const struct hf_config_no
 	if (hf_yaml_get(w, "gue_port") && pool->encapsulation != HF_CONFIG_GUE)
 		return hf_config_fault(w, "gue_port", "the pool's encapsulation is %s",
 				       hf_config_encapsulation_name(pool->encapsulation));
-	/* With IPIP, the kernel's own tunnel device may decapsulate instead of lbhost. */
+	/* last_chance needs lbhost on all backends. It is on by default only with GUE or cookies,
+	 * since with IPIP the kernel's own tunnel device may decapsulate instead. */
 	if (!hf_yaml_get(w, "last_chance"))
 		pool->last_chance =
 			pool->encapsulation == HF_CONFIG_GUE || hf_yaml_get_enum(w, "cookie");

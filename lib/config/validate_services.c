@@ -10,8 +10,8 @@
 #include "lib/config/sorting.h"
 #include "lib/packet/base.h"
 
-/* Services can't have headers of IP itself, ICMP, which nodes answer, or tunnels, which clients
- * must not send. */
+/* Whether a service may have this IP protocol. Excluded are IP extension headers; ICMP, which nodes
+ * answer themselves; and tunnels, which clients must not send. */
 static bool can_be_served(uint8_t protocol)
 {
 	static const uint8_t others[] = { IPPROTO_HOPOPTS, IPPROTO_ICMP,    IPPROTO_IPIP,
@@ -72,7 +72,8 @@ static int find_service_pool(const struct hf_yaml_node *w, const struct hf_confi
 			       name);
 }
 
-/* lbhost would mistake a client's datagrams to this port for tunnels inside tunnels. */
+/* Refuses a UDP service on a GUE port: lbhost would mistake its clients' datagrams for tunnels
+ * inside tunnels. */
 static int validate_tunnel_port(const struct hf_yaml_node *w, const struct hf_config *config,
 				const struct hf_config_service *service)
 {
@@ -146,19 +147,20 @@ static const char *format_service(const struct hf_config_service *s, char *text,
 	return text;
 }
 
-/* Whether two ranges of ports overlap in part. One may contain the other: then the narrower one
- * counts. */
+/* Whether b's ports begin inside a's range, and end after it. A range that contains the other is
+ * allowed: the narrower service then gets the packets. */
 static bool ports_overlap_partly(const struct hf_config_service *a,
 				 const struct hf_config_service *b)
 {
 	return a->port < b->port && b->port <= a->last_port && a->last_port < b->last_port;
 }
 
-/* How many services with several ports fit in an entry of the service table. */
+/* The maximum number of port ranges for one VIP and protocol. No more fit in an entry of the data
+ * plane's service table. */
 #define RANGES_MAX 8
 
-/* The services are sorted: those with the same VIPs and protocol are adjacent, in the order of
- * their first ports. */
+/* Refuses duplicate services, and port ranges that overlap in part. `s` has the services sorted by
+ * VIPs, protocol and first port. */
 static int validate_overlaps(const struct hf_yaml_node *list, const struct hf_sortable *s)
 {
 	const struct hf_sortable *ranges[RANGES_MAX];
@@ -196,7 +198,8 @@ static int validate_overlaps(const struct hf_yaml_node *list, const struct hf_so
 	return 0;
 }
 
-/* One of the VIPs' prefixes for each family and length, other than those of single addresses. */
+/* The maximum number of different prefix lengths among the VIPs, without single addresses. struct
+ * lengths has one sample prefix for each family and length. */
 #define LENGTHS_MAX 8
 struct lengths {
 	const struct hf_prefix *list[LENGTHS_MAX];

@@ -40,7 +40,8 @@ void hf_address_range_print(FILE *out, const struct hf_address_range *range)
 		fprintf(out, "%s-%s", HF_ADDRESS_STR(&range->first), HF_ADDRESS_STR(&range->last));
 }
 
-/* Addresses and prefixes have several spellings. */
+/* Prints a value as the file has it. Addresses and prefixes have several spellings, so they are
+ * printed in canonical form. */
 static void print_written(FILE *out, const char *text)
 {
 	struct hf_address_range range;
@@ -103,7 +104,8 @@ static void print_by_kind(FILE *out, const struct hf_config_key_value *v)
 		print_written(out, v->w ? v->w->text : "");
 	else if (kind == HF_KEY_TEXT || kind == HF_KEY_NAME)
 		fputs(*(const char *const *)member_of(v) ?: "", out);
-	else if (number_of(v) >= v->key->lowest) /* a lower one means "not set" */
+	/* A number below the key's minimum means "not set". */
+	else if (number_of(v) >= v->key->lowest)
 		(kind == HF_KEY_NUMBER ? print_number : print_time)(out, v);
 }
 

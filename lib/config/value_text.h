@@ -9,7 +9,8 @@ struct hf_config_key_value {
 	const struct hf_config *config;
 	const struct hf_config_pool *pool; /* the pool that has the key, or NULL */
 	const struct hf_config_key *key;
-	const char *schema_path;      /* without entries, such as "pools.check.port" */
+	/* The key's path without list entries, such as "pools.check.port". */
+	const char *schema_path;
 	const void *section;	      /* the struct that has the key's member */
 	const struct hf_yaml_node *w; /* NULL: the file does not have the key */
 };

@@ -22,7 +22,8 @@ int hf_config_values_add(struct hf_config_values *v, const char *path, const cha
 {
 	struct hf_config_value *added;
 
-	if (!(v->count & (v->count - 1))) { /* the list is full at each power of two */
+	/* The capacity is the next power of two, so the list is full. */
+	if (!(v->count & (v->count - 1))) {
 		void *list = reallocarray(v->list, v->count ? 2 * v->count : 1, sizeof(*v->list));
 
 		if (!list)
@@ -39,8 +40,8 @@ static const char *text_of(const struct hf_yaml_node *w)
 	return w && !w->is_null ? w->text : "";
 }
 
-/* Items are identified by their names, but services, which have none, by address, port and
- * protocol. */
+/* Writes the label of a list's item in a path: its name or, for a service, which has none, its
+ * address, port and protocol. */
 static void name_item(const struct hf_yaml_node *item, char *to, size_t size)
 {
 	const char *name = text_of(hf_yaml_get(item, "name"));
@@ -124,7 +125,8 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 	return r.err;
 }
 
-/* Only service files have a prefix. Their writers are not trusted, so their lines are cleaned. */
+/* Prints the node and all below it. `prefix` is empty except for service files, whose lines are
+ * sanitized because their authors are not trusted. */
 static void list_node(FILE *out, const char *prefix, const struct hf_yaml_node *w)
 {
 	const bool has_keys = w->type == HF_YAML_SECTION;

@@ -49,7 +49,7 @@ static void on_child_message(uv_poll_t *poll, int status, int events)
 	if (err == -EAGAIN)
 		return;
 	if (err) {
-		/* on_child_ended() does the rest. */
+		/* Disconnecting makes the child exit, and on_child_ended() then cleans up. */
 		uv_poll_stop(poll);
 		hf_child_disconnect(c);
 		return;
@@ -108,7 +108,8 @@ static int spawn_child(struct hf_child *c, uv_loop_t *loop, const char *program,
 		.cwd = "/",
 		.stdio = files,
 		.stdio_count = 3,
-		.flags = UV_PROCESS_DETACHED, /* a terminal's Ctrl-C is for the parent */
+		/* So that a terminal's Ctrl-C reaches only the parent. */
+		.flags = UV_PROCESS_DETACHED,
 	};
 
 	if (hf_user_find_for_child(USER, &options.uid, &options.gid))
@@ -142,8 +143,8 @@ struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 	return NULL;
 }
 
-/* The parent has no right to kill a process of another user. So one that hangs ends itself, by
- * SIGALRM. */
+/* Postpones the alarm while the child's loop runs. If the loop hangs, SIGALRM ends the child. The
+ * parent could not kill it, since it runs as another user. */
 static void on_watchdog_timer(uv_timer_t *timer)
 {
 	(void)timer;
@@ -154,7 +155,8 @@ int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *
 {
 	static uv_timer_t watchdog;
 
-	/* systemd stops all processes of a unit at once, but this one must outlive its parent. */
+	/* systemd sends SIGTERM to all processes of a unit at once. The child ignores it, and exits
+	 * when its parent closes the connection. */
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);
 	prctl(PR_SET_NAME, name);

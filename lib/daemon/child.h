@@ -25,8 +25,9 @@ struct hf_child_callbacks {
 
 struct hf_child;
 
-/* Starts `program`, as the user holdfast-check, or nobody, with this process's environment. Returns
- * NULL if that fails, which is logged. Borrows `callbacks` and `context`. */
+/* Starts `program` with this process's environment, as the user `holdfast-check` or, if that does
+ * not exist, as `nobody`. Returns NULL if that fails, which is logged. Borrows `callbacks` and
+ * `context`. */
 struct hf_child *hf_child_start(uv_loop_t *loop, const char *program,
 				const struct hf_child_callbacks *callbacks, void *context);
 /* Ends the child without calling on_ended(). The loop must run until the child has exited. Does
@@ -42,9 +43,9 @@ int hf_child_send(struct hf_child *child, const ProtobufCMessage *message, int d
 
 /* The remaining functions run in the child. */
 
-/* Called before the child reads anything: gives up its remaining rights, and access to all files
- * but those in `folders`, which it may read. The list ends with NULL. If the loop then hangs for
- * ten seconds, the process ends. Returns 0 or -EPERM. */
+/* Call this in the child before it reads any input. It drops the remaining privileges, and leaves
+ * read access only to `folders`, a list that ends with NULL. It also starts a watchdog, which ends
+ * the process if the loop hangs for ten seconds. Returns 0 or -EPERM. */
 int hf_child_init_sandbox(const char *name, uv_loop_t *loop, const char *const *folders);
 
 /* Sends a message to the parent, and blocks while the parent does not read. */

@@ -20,14 +20,16 @@
 
 enum { EXIT_USAGE = 2 };
 enum { GROUP_RUN = 1, GROUP_INSTEAD };
-enum { KEY_OWN = 0x100 }; /* plus the place of an own option in its table */
+/* An option without a letter has this argp key, plus its index in the program's table. */
+enum { KEY_OWN = 0x100 };
 
 struct command_line {
 	const struct hf_daemon_program *program;
 	void *settings;
 	struct hf_daemon_options options;
 	bool is_debug, is_check;
-	const struct hf_program_option *action; /* NULL: run */
+	/* The option whose action runs instead of the daemon; NULL: none. */
+	const struct hf_program_option *action;
 	struct argp_option table[OPTIONS_MAX];
 	uint32_t count;
 	char instance_help[HELP_SIZE], user_help[HELP_SIZE], debug_help[HELP_SIZE];
@@ -35,7 +37,7 @@ struct command_line {
 
 static void add_option(struct command_line *l, const struct argp_option *option)
 {
-	if (l->count < OPTIONS_MAX - 1) /* an empty one ends the table */
+	if (l->count < OPTIONS_MAX - 1) /* the last entry stays empty, and ends the table */
 		l->table[l->count++] = *option;
 }
 
@@ -78,7 +80,8 @@ static void add_heading(struct command_line *l, int group, const char *text)
 	}
 }
 
-/* An exact name wins over all that begin with it. */
+/* Adds each abbreviation as a hidden option of its own. argp prefers an exact match, so the
+ * abbreviation is no longer ambiguous. */
 static void add_abbreviations(struct command_line *l)
 {
 	for (uint32_t i = 0; i < l->count; i++)
@@ -220,7 +223,7 @@ static int exit_status(int err)
 	return err == -EINVAL ? EXIT_USAGE : EXIT_FAILURE;
 }
 
-/* Saves the error that ended the daemon, for `lbctl` to show. */
+/* Runs the daemon, and then saves the error that ended it, for `lbctl` to show. */
 static int run_daemon(const struct command_line *l)
 {
 	int err;

@@ -24,10 +24,11 @@ struct hf_daemon_options {
 	const char *user; /* the user to switch to when started as root */
 };
 
-/* An option of one program. `settings` is what the program gave to hf_daemon_main(). */
+/* A command-line option that only one daemon has. The callbacks' `settings` is the pointer that the
+ * daemon passed to hf_daemon_main(). */
 struct hf_program_option {
 	const char *name;
-	char letter;	      /* 0: none */
+	char letter;	      /* the option's short form; 0: it has none */
 	const char *argument; /* the argument's name in --help; NULL: it takes none */
 	bool is_optional;     /* the argument is optional: parse() may get NULL */
 	const char *help;
@@ -40,7 +41,8 @@ struct hf_program_option {
 	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `action` */
 };
 
-/* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
+/* Abbreviated options that an earlier release accepted, and that a newer option would make
+ * ambiguous. They are listed so that they keep working. */
 #define HF_ABBREVIATIONS 3
 struct hf_abbreviation {
 	const char *name, *full_name;
@@ -52,10 +54,10 @@ struct hf_daemon_program {
 	const char *epilog;	  /* --help, after the options; "": nothing */
 	const char *arguments;	  /* --help: the arguments besides options; NULL: it takes none */
 	const char *instance;	  /* the default of --instance */
-	const char *instance_doc; /* --help: what the instance names */
+	const char *instance_doc; /* for --help: what --instance means for this program */
 	const char *user;	  /* the default of --user; NULL: it has no such option */
 	const char *debug;	  /* --help: what is logged only with --debug */
-	/* Ends with an option that has no name; NULL: none. */
+	/* The program's own options, up to an entry without a name. May be NULL. */
 	const struct hf_program_option *options;
 	struct hf_abbreviation abbreviations[HF_ABBREVIATIONS];
 	/* Stores an argument that belongs to no option. NULL: there must be none. */
@@ -63,8 +65,9 @@ struct hf_daemon_program {
 	/* Called before the daemon runs. If an option is missing, it ends the program by
 	 * argp_error(). May be NULL. */
 	void (*check_options)(void *settings, struct argp_state *state);
-	/* --check: prints how the program understands a configuration that is valid as such, or
-	 * returns -EINVAL. NULL: the program has no configuration file. */
+	/* Implements --check, after the file was loaded without errors. Prints the settings as this
+	 * program uses them, or returns -EINVAL if they don't suit it. NULL: the program has no
+	 * configuration file. */
 	int (*check)(const char *path, const struct hf_config *config);
 	/* Runs the daemon until it is stopped. */
 	int (*run)(void *settings, const struct hf_daemon_options *options);
@@ -73,9 +76,9 @@ struct hf_daemon_program {
 /* Reads the command line, and does what it says. Returns the exit status. */
 int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int argc, char **argv);
 
-/* Replaces this process by `lbctl --here` with these words, for the daemon's instance; the last may
- * be NULL. It serves options that are now commands of lbctl, and stay for scripts. Returns only if
- * lbctl can't be run: -errno, logged. */
+/* Replaces this process by `lbctl --here --instance INSTANCE verb second third`; `third` may be
+ * NULL. This keeps old options of the daemons working that have become commands of lbctl. Returns
+ * only if lbctl can't be run: -errno, logged. */
 int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
 		  const char *third);
 

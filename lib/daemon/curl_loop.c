@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#define CURL_DISABLE_DEPRECATION /* CURLOPT_PROTOCOLS has no successor before 7.85 */
+#define CURL_DISABLE_DEPRECATION /* for CURLOPT_PROTOCOLS, whose successor needs libcurl 7.85 */
 #include "lib/daemon/curl_loop.h"
 
 #include <ctype.h>
@@ -63,8 +63,9 @@ static void on_curl_socket(uv_poll_t *poll, int status, int events)
 	struct hf_curl_loop *curl = watch->curl;
 	int running, flags = 0;
 
-	/* An answer may have arrived before a reset. libcurl reads it, and then finds the error
-	 * itself. That may take several loop iterations, but libuv has stopped polling. */
+	/* After a socket error libuv stops polling, so restart it. A response may have arrived
+	 * before the reset. libcurl may need several loop iterations to read it, and then finds the
+	 * error itself. */
 	if (status < 0) {
 		events = watch->events;
 		uv_poll_start(poll, events, on_curl_socket);
@@ -140,7 +141,7 @@ int hf_curl_loop_add(struct hf_curl_loop *curl, CURL *easy)
 {
 	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* also if the environment names one */
+	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* no proxy, even if the environment names one */
 	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	return curl_multi_add_handle(curl->multi, easy) == CURLM_OK ? 0 : -ENOMEM;
 }

@@ -25,7 +25,7 @@ int hf_curl_loop_add(struct hf_curl_loop *curl, CURL *easy);
 /* Ends a transfer, whether it is done or not. */
 void hf_curl_loop_remove(struct hf_curl_loop *curl, CURL *easy);
 
-/* One field of an answer's header. It starts zeroed. */
+/* Collects one header field of an HTTP response. Must be zeroed before use. */
 struct hf_curl_field {
 	char value[64];	    /* the first value, without blanks around it; "": none, or too long */
 	unsigned int count; /* how often the field occurs */

@@ -13,12 +13,14 @@ struct hf_fixed_key {
 	const char *name;    /* as in the file; NULL: the end of the table */
 	size_t offset, size; /* where struct hf_config has its value */
 	bool is_text;	     /* the value is a pointer to a text, or NULL */
-	/* Compares the values, if comparing bytes or texts won't do. Else NULL. */
+	/* A custom comparison, for a value that can't be compared as bytes or as a text; otherwise
+	 * NULL. */
 	bool (*has_changed)(const struct hf_config *current, const struct hf_config *next);
 };
 
 #define HF_FIXED_SIZE(member) sizeof(((struct hf_config *)NULL)->member)
-/* Rows of the table: a member that is compared as bytes, and one that points to a text. */
+/* Rows for a table of struct hf_fixed_key. HF_FIXED_VALUE compares the member's bytes, and
+ * HF_FIXED_TEXT the string that it points to. */
 #define HF_FIXED_VALUE(name, member)                                                         \
 	{                                                                                    \
 		name, offsetof(struct hf_config, member), HF_FIXED_SIZE(member), false, NULL \

@@ -12,7 +12,8 @@ static inline void hf_handle_free_data(uv_handle_t *handle)
 	free(handle->data);
 }
 
-/* Closes a handle if it was started, which its `data` shows. */
+/* Closes a handle if it was started. A handle that was never started must have `data` set to
+ * NULL. */
 static inline void hf_handle_close_if_started(uv_handle_t *handle)
 {
 	if (handle->data)
@@ -34,7 +35,8 @@ static inline void hf_loop_close_all(uv_loop_t *loop)
 	uv_run(loop, UV_RUN_NOWAIT);
 }
 
-/* For uv_read_start(), if the bytes are used up before the callback returns. */
+/* An allocation callback for uv_read_start(). All handles share its buffer, so the read callback
+ * must consume the bytes before it returns. */
 static inline void hf_handle_alloc_static(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	static char bytes[65536];

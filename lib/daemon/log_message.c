@@ -4,7 +4,7 @@
 #include "lib/base/log.h"
 #include "proto/common.pb-c.h"
 
-#define PAGE 100 /* entries: these always fit in a packet */
+#define PAGE 100 /* log lines per message; this many always fit in a packet */
 
 bool hf_log_send_lines(uint64_t after, struct hf_connection *to)
 {

@@ -17,7 +17,9 @@
 #include "lib/net/sockaddr.h"
 
 #define CONNECTIONS_MAX 128U
-#define OLD_ANSWERS_MAX 16U /* each may keep its own copy of the metrics in memory */
+/* Responses still being sent when the metrics are renewed. Each may hold its own copy of them in
+ * memory. */
+#define OLD_ANSWERS_MAX 16U
 #define IDLE_TIMEOUT_S	5U
 #define CACHE_MS	1000
 #define TYPE		"text/plain; version=0.0.4; charset=utf-8"
@@ -29,7 +31,7 @@ struct hf_metrics_text {
 
 /* A connection. It has one request, and ends with the answer. */
 struct hf_scrape {
-	uv_tcp_t tcp; /* first, since callbacks get it */
+	uv_tcp_t tcp; /* must be first: callbacks cast the handle to this struct */
 	uv_write_t write;
 	LIST_ENTRY(hf_scrape) link;
 	struct hf_metrics_text *metrics; /* the metrics that are being sent */
@@ -46,7 +48,8 @@ static uint64_t count_descriptors(void)
 
 	while (all && readdir(all))
 		count++;
-	return count > 3 ? count - 3 : 0; /* ".", "..", and the directory itself */
+	/* don't count ".", ".." and the descriptor of this listing. */
+	return count > 3 ? count - 3 : 0;
 }
 
 static uint64_t resident_bytes(void)
@@ -87,7 +90,8 @@ static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
 
 static void close_scrape(struct hf_scrape *c);
 
-/* The newest connections come first in the list. */
+/* Closes the connections that are still sending a response, except the newest OLD_ANSWERS_MAX,
+ * which come first in the list. */
 static void end_oldest_answers(struct hf_metrics_server *s)
 {
 	uint32_t count = 0;
@@ -201,8 +205,9 @@ static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf
 		answer_scrape(c, verdict);
 }
 
-/* Ends the oldest connection that still lacks its request, or else the oldest of all. A scraper
- * sends its request at once, so idle connections never make it wait. */
+/* Frees a place for a new connection. Closes the oldest connection that has not sent its request,
+ * or else the oldest of all. A real scraper sends its request at once, so idle connections can't
+ * lock it out. */
 static void evict_scrape(struct hf_metrics_server *s)
 {
 	struct hf_scrape *oldest = NULL;
@@ -215,7 +220,8 @@ static void evict_scrape(struct hf_metrics_server *s)
 		close_scrape(oldest);
 }
 
-/* libuv offers no other connection until this one is accepted. */
+/* Accepts the waiting connection, if there is one. If memory is short it stays waiting, and libuv
+ * reports no other connection until a later call accepts it. */
 static void accept_scrape(struct hf_metrics_server *s)
 {
 	struct hf_scrape *c = s->has_waiting ? calloc(1, sizeof(*c)) : NULL;
@@ -253,7 +259,7 @@ static void expire_scrapes(uv_timer_t *timer)
 		if (c->idle_s > IDLE_TIMEOUT_S)
 			close_scrape(c);
 	}
-	accept_scrape(s); /* if there was no memory for it */
+	accept_scrape(s); /* retry a connection that could not be accepted for lack of memory */
 }
 
 void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,

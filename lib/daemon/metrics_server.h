@@ -25,7 +25,7 @@ struct hf_metrics_server {
 	void (*fill)(void *context, FILE *out);
 	void *context;
 	bool is_refused;		 /* the port could not be opened */
-	bool has_waiting;		 /* a connection is not accepted yet */
+	bool has_waiting;		 /* a connection waits to be accepted */
 	struct hf_metrics_text *metrics; /* the most recent metrics; NULL: there were none */
 	struct hf_ms generated_at;
 	LIST_HEAD(, hf_scrape) scrapes;
@@ -38,7 +38,8 @@ struct hf_metrics_server {
 void hf_metrics_start(struct hf_metrics_server *server, uv_loop_t *loop,
 		      const struct hf_config_metrics *config, enum hf_metrics_offset offset,
 		      void (*fill)(void *context, FILE *out), void *context);
-/* The loop must run once more while `server` exists. Does nothing if it was not started. */
+/* Stops the server, if it was started. To close its handles, the loop must run once more before
+ * `server` is freed. */
 void hf_metrics_stop(struct hf_metrics_server *server);
 
 #endif

@@ -16,8 +16,8 @@
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 
-/* The hard limit is not used, since it may be a billion, and some checks' commands close each
- * possible file. */
+/* The limit on open files that a daemon asks for. It is not simply the hard limit, which may be a
+ * billion, because some health check commands close every possible descriptor. */
 #define FILES_WANTED 65536
 
 static const struct {
@@ -46,8 +46,8 @@ int hf_preflight_check_capabilities(void)
 
 int hf_preflight_drop_capabilities(bool changes_users)
 {
-	/* CAP_SETUID and CAP_SETGID may be missing, because units that operators have written for
-	 * lbnode did not need them. */
+	/* Retain CAP_SETUID and CAP_SETGID only if the process has them. Operators' own systemd
+	 * units for older releases of lbnode don't grant them. */
 	bool retains_setuid = changes_users && capng_have_capability(CAPNG_PERMITTED, CAP_SETUID) &&
 			      capng_have_capability(CAPNG_PERMITTED, CAP_SETGID);
 
@@ -101,8 +101,8 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 
 	snprintf(path, sizeof(path), "%s/%s-%s.lock", directory, program, instance);
 	mkdir(directory, 0755);
-	/* Anyone who can read the file could hold the lock, and so prevent the program from
-	 * starting. */
+	/* Mode 0600, because anyone who can read the file could hold the lock, and so prevent the
+	 * program from starting. */
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd < 0) {
 		err = -errno;

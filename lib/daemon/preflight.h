@@ -31,8 +31,9 @@ int hf_preflight_drop_admin(void);
 void hf_preflight_block_signals(void);
 void hf_preflight_unblock_signals(void);
 
-/* Raises the soft limit on open files, as far as the hard limit allows. Under systemd it is 1,024,
- * and a node needs a descriptor for each pool that changes, and for each check that runs. */
+/* Raises the soft limit on open files, as far as the hard limit allows. systemd's default of 1,024
+ * is too low: a node needs a descriptor for each pool that changes, and for each running health
+ * check. */
 void hf_preflight_raise_file_limit(void);
 
 #endif

@@ -14,7 +14,8 @@ static int on_url(http_parser *parser, const char *bytes, size_t length)
 	return 0;
 }
 
-/* An error stops the parser, since neither a body nor another request is read. */
+/* Marks the request as complete, and returns an error to stop the parser: neither a body nor
+ * another request is to be read. */
 static int on_headers_complete(http_parser *parser)
 {
 	struct hf_scrape_request *r = parser->data;

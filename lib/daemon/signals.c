@@ -13,7 +13,8 @@
 #include "lib/daemon/handle.h"
 #include "lib/daemon/stalls.h"
 
-/* As sd_notify(3), without libsystemd. "@" begins an abstract address. */
+/* Sends a state to systemd, like sd_notify(3) but without libsystemd. A socket path that begins
+ * with "@" is an abstract address. */
 static void notify_systemd(const char *state)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
@@ -92,8 +93,8 @@ void hf_notify_reloading(void)
 {
 	char state[64];
 
-	/* systemd ignores the notification if this time is before that of its own request, even by
-	 * rounding. */
+	/* systemd ignores this notification if its time is earlier than systemd's reload request.
+	 * So it needs microseconds: a time rounded down to milliseconds could be too early. */
 	snprintf(state, sizeof(state), "RELOADING=1\nMONOTONIC_USEC=%lu",
 		 (unsigned long)hf_now_us().us);
 	notify_systemd(state);

@@ -14,14 +14,15 @@
 
 struct hf_signals {
 	void (*reload)(void *context); /* NULL: SIGHUP ends the program */
-	void (*stop)(void *context);   /* called at each signal: a second one may mean "at once" */
+	/* Called for each SIGTERM or SIGINT; a daemon may treat a second one as "stop at once". */
+	void (*stop)(void *context);
 	void *context;
 	uv_signal_t handle[3]; /* for SIGTERM, SIGINT, SIGHUP */
 	uv_timer_t watchdog, stalls;
 };
 
-/* From now on the loop calls `reload` and `stop`, which the caller has set, and reports its
- * stalls (stalls.h). */
+/* Starts to handle signals, by the `reload` and `stop` callbacks that the caller has set. Also
+ * starts to log when the event loop stalls (stalls.h). */
 void hf_signals_start(struct hf_signals *signals, uv_loop_t *loop);
 /* Closes the handles, for which the loop must run once more. Does nothing if hf_signals_start() was
  * not called. */

@@ -12,8 +12,8 @@
 #include "lib/base/step.h"
 
 #define STALL_MS 1000
-/* Outside of steps, a stall seems shorter by up to this much. More ticks would wake idle daemons
- * more often. */
+/* The interval of the timer that detects stalls. A stall outside of any HF_TIMED_STEP() may be
+ * measured too short by up to this much. A shorter interval would wake idle daemons more often. */
 #define TICK_MS 250
 
 static struct {

@@ -7,11 +7,11 @@
 #include <stdio.h>
 #include <uv.h>
 
-/* Initialises and starts `timer`, which the caller closes. */
+/* Initialises and starts `timer`, which detects when the loop stalls. The caller closes it. */
 void hf_stalls_watch(uv_timer_t *timer, uv_loop_t *loop);
 
-/* Has the current step logged on SIGABRT, by which systemd's watchdog ends a daemon. A loop that
- * hangs for good would otherwise report nothing. */
+/* Installs a SIGABRT handler that logs the current HF_TIMED_STEP(). systemd's watchdog ends a hung
+ * daemon by that signal, and the log would otherwise not show where it hung. */
 void hf_stalls_log_step_on_abort(void);
 
 void hf_stalls_write_metrics(FILE *out);

@@ -16,7 +16,7 @@
 #include "lib/base/log.h"
 #include "lib/daemon/preflight.h"
 
-#define NOBODY 65534 /* on all systems, even without an entry */
+#define NOBODY 65534 /* the id of `nobody` on all systems, even if /etc/passwd lacks it */
 
 const struct passwd *hf_user_find(const char *name, const char *group)
 {

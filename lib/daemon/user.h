@@ -17,8 +17,8 @@ const struct passwd *hf_user_find(const char *name, const char *group);
  * `parent` stays root's. Returns 0 or a negative errno. */
 int hf_user_make_directory(const struct passwd *user, const char *parent, const char *path);
 
-/* Does the same as hf_preflight_lock(), but as the user: a file that root opens in somebody else's
- * directory may be a link to anywhere. */
+/* Does the same as hf_preflight_lock(), but with the user's rights instead of root's. The user owns
+ * the directory, and could make root open any file through a link. */
 int hf_user_lock(const struct passwd *user, const char *directory, const char *program,
 		 const char *instance);
 
@@ -26,11 +26,13 @@ int hf_user_lock(const struct passwd *user, const char *directory, const char *p
  * -EPERM. */
 int hf_user_become(const struct passwd *user);
 
-/* Adds the group to this process's own, if it exists and the process may. */
+/* Adds the group to this process's supplementary groups, if it exists and the process has the right
+ * to. */
 void hf_user_join_group(const char *name);
 
-/* Finds the user whose rights a child process is to have, or else nobody's. Returns false if this
- * process may not change to another user: then the child keeps this one's. */
+/* Sets *uid and *gid for a child process: those of the user `name` or, if there is no such user, of
+ * `nobody`. Returns false if this process lacks the right to change users; the child then runs as
+ * the same user. */
 bool hf_user_find_for_child(const char *name, uid_t *uid, gid_t *gid);
 
 /* From now on this process can read only files in these folders, and can't change or run any

@@ -78,7 +78,7 @@ static int compare_names(const struct hf_endpoint *a, const struct hf_endpoint *
 	return strcmp(a->name, b->name);
 }
 
-/* If two endpoints differ in nothing else, the one that is not drained comes first. */
+/* Orders endpoints that are not drained before drained ones, and then by weight. */
 static int compare_weights(const struct hf_endpoint *a, const struct hf_endpoint *b)
 {
 	if (a->is_drained != b->is_drained)
@@ -86,7 +86,8 @@ static int compare_weights(const struct hf_endpoint *a, const struct hf_endpoint
 	return (a->weight > b->weight) - (a->weight < b->weight);
 }
 
-/* Both orders compare all fields, so the order in which backends were found makes no difference. */
+/* order_by_address() and order_by_name() break ties by all other fields. So the sorted list does
+ * not depend on the order in which backends were found. */
 static int order_by_address(const void *a, const void *b)
 {
 	int order = compare_addresses(a, b);

@@ -20,8 +20,8 @@ struct hf_endpoint {
 	bool is_drained; /* the backend keeps its flows, and gets no new ones */
 };
 
-/* The last report of one source. Starts as { NULL, 0 }; the owner frees it with
- * hf_endpoint_list_clear(). */
+/* The backends that one source (a file or DNS) last reported. Starts as { NULL, 0 }; the owner
+ * frees it with hf_endpoint_list_clear(). */
 struct hf_endpoint_list {
 	struct hf_endpoint *member;
 	uint32_t count;
@@ -37,9 +37,9 @@ bool hf_endpoint_parse_default_name(const char *name, struct hf_address *address
  * -ENODATA if there are no backends, -ENOMEM.
  *
  * hf_endpoint_list_parse() reads lines of "ADDRESS", "NAME ADDRESS" or "NAME ADDRESS WEIGHT", each
- * with "drained" behind it or not; # begins a comment, which is where a later version may say more,
- * since all versions refuse other words. It returns -EINVAL if a line is none of these, and `error`
- * says which line, and what is wrong.
+ * with "drained" behind it or not; # begins a comment, and later versions must put any additions
+ * there, since all versions refuse other words. It returns -EINVAL if a line is none of these, and
+ * `error` says which line, and what is wrong.
  */
 int hf_endpoint_list_set(struct hf_endpoint_list *list, const struct hf_endpoint *endpoints,
 			 uint32_t count);

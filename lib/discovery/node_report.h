@@ -15,7 +15,7 @@
 		  (unsigned int)(port))
 
 #define HF_REPORTED_SERVED "served"
-/* All backends that get the service's new flows are down. */
+/* A service's state in the report: all backends that get its new flows are down. */
 #define HF_REPORTED_DOWN "down"
 /* Another host answers ARP for the service's address. */
 #define HF_REPORTED_CONFLICT	"taken"

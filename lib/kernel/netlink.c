@@ -8,7 +8,8 @@
 
 #include "lib/base/step.h"
 
-/* A dump may report its failure only in its last message, which libmnl mistakes for success. */
+/* Handles NLMSG_DONE and NLMSG_ERROR, and sets errno from them. A dump may report its failure only
+ * in NLMSG_DONE, which libmnl's default handler treats as success. */
 static int end_answers(const struct nlmsghdr *message, void *context)
 {
 	const int *result = mnl_nlmsg_get_payload(message);
@@ -25,7 +26,8 @@ int hf_netlink_request_on(struct mnl_socket *kernel, const struct nlmsghdr *requ
 	static mnl_cb_t ends[] = { [NLMSG_ERROR] = end_answers, [NLMSG_DONE] = end_answers };
 	const bool has_end = request->nlmsg_flags & NLM_F_ACK ||
 			     (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
-	char buffer[32768] __attribute__((aligned(8))); /* the kernel's own dumps use as much */
+	/* The largest size in which the kernel sends dumps. */
+	char buffer[32768] __attribute__((aligned(8)));
 	ssize_t got = mnl_socket_sendto(kernel, request, request->nlmsg_len);
 
 	while (got > 0 && (got = mnl_socket_recvfrom(kernel, buffer, sizeof(buffer))) > 0) {

@@ -11,13 +11,15 @@
 
 #include "lib/net/address.h"
 
-#define HF_NETLINK_DUMP_TRIES 20 /* how often to restart a dump that changes keep interrupting */
+/* How often to retry a dump that fails because the kernel's state changed during it. */
+#define HF_NETLINK_DUMP_TRIES 20
 
-/* Sends a request, and calls on_answer(), which may be NULL, for each answer. A request without an
- * answer must have NLM_F_ACK. `bus`: such as NETLINK_ROUTE. Returns 0 or a negative errno. */
+/* Sends a request, and calls on_answer(), which may be NULL, for each answer. A request that the
+ * kernel would not answer must set NLM_F_ACK. `bus` is a protocol such as NETLINK_ROUTE. Returns 0
+ * or a negative errno. */
 int hf_netlink_request(int bus, const struct nlmsghdr *request, mnl_cb_t on_answer, void *context);
-/* Like hf_netlink_request(), on a socket of the caller's. -EINTR: what is dumped has changed
- * meanwhile. After an error, the rest of a dump is still to be read. */
+/* Like hf_netlink_request(), on the caller's socket. Returns -EINTR if the kernel's state has
+ * changed during a dump. After an error, the rest of a dump may still be queued on the socket. */
 int hf_netlink_request_on(struct mnl_socket *kernel, const struct nlmsghdr *request,
 			  mnl_cb_t on_answer, void *context);
 /* As hf_netlink_request(), with an RTM_GETLINK request for one interface. */
@@ -32,8 +34,8 @@ uint32_t hf_netlink_attr_u32(const struct nlattr *attribute);
 bool hf_netlink_attr_address(const struct nlattr *attribute, uint8_t af,
 			     struct hf_address *address);
 
-/* As if_nametoindex(), for an interface that may well be missing. That function would then make the
- * kernel run modprobe, and wait for it. */
+/* Like if_nametoindex(), for an interface that may well be missing. For a missing one,
+ * if_nametoindex() would make the kernel run modprobe, and wait for it. */
 uint32_t hf_netlink_get_ifindex(const char *name);
 
 #endif

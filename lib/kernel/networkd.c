@@ -9,7 +9,8 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 
-/* A file hides those of the same name in later directories (networkd.conf(5)). */
+/* Where networkd.conf may be. A file in an earlier directory hides one of the same name in a later
+ * directory (networkd.conf(5)). */
 #define CONF_PATTERN "%s/{etc,run,usr/local/lib,usr/lib}/systemd/networkd.conf"
 
 static bool means_off(const char *value)
@@ -62,7 +63,9 @@ bool hf_networkd_setting(const char *root, const char *key)
 	return is_on;
 }
 
-/* `process`: its directory in /proc. Only root may look into its namespaces. */
+/* Whether `process`, a directory in /proc, is a systemd-networkd that removes foreign routes in our
+ * network namespace. Only root can inspect its namespaces; other users assume that it shares
+ * ours. */
 static bool removes_routes(const char *process)
 {
 	HF_AUTO_FCLOSE FILE *file = fopen(HF_FORMAT("%s/comm", process), "re");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Whether systemd-networkd removes other programs' routes and rules, for the doctors. */
+/* Finds out whether systemd-networkd removes other programs' routes and rules, so that `lbctl
+ * doctor` and lbhost's doctor can warn of it. */
 #ifndef HF_NETWORKD_H
 #define HF_NETWORKD_H
 
@@ -15,11 +16,12 @@
 	"Set " HF_NETWORKD_ROUTES "=no and " HF_NETWORKD_RULES "=no in the section [Network] of " \
 	"/etc/systemd/networkd.conf."
 
-/* Whether systemd-networkd runs in this network namespace, and one of the two settings is on. */
+/* Whether systemd-networkd runs in this network namespace, with ManageForeignRoutes or
+ * ManageForeignRoutingPolicyRules on. */
 bool hf_networkd_removes_routes(void);
 
-/* Reads one of the two settings from networkd.conf and its drop-ins under `root`. The default is
- * on. */
+/* Reads a boolean setting, HF_NETWORKD_ROUTES or HF_NETWORKD_RULES, from networkd.conf and its
+ * drop-ins under `root`. The default is on. */
 bool hf_networkd_setting(const char *root, const char *key);
 
 #endif

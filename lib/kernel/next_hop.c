@@ -23,7 +23,7 @@ struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number
 
 struct route_answer {
 	struct hf_route route;
-	bool expires; /* the kernel has learnt part of the route, and that will expire */
+	bool expires; /* the answer has a cached value that will expire, such as a path MTU */
 };
 
 static void read_gateway(const struct nlattr **a, uint8_t af, struct hf_route *route)
@@ -49,7 +49,7 @@ static int read_route_answer(const struct nlmsghdr *message, void *data)
 	if (rt->rtm_type != RTN_UNICAST && !route->is_local)
 		return MNL_CB_OK;
 	hf_netlink_parse_attrs(message, sizeof(*rt), a, RTA_MAX);
-	if (a[RTA_OIF]) /* a multipath route in the table has none */
+	if (a[RTA_OIF]) /* a multipath route has no RTA_OIF */
 		route->ifindex = hf_netlink_attr_u32(a[RTA_OIF]);
 	read_gateway(a, rt->rtm_family, route);
 	hf_netlink_attr_address(a[RTA_PREFSRC], rt->rtm_family, &route->source);
@@ -64,11 +64,13 @@ static int read_route_answer(const struct nlmsghdr *message, void *data)
 struct route_query {
 	const struct hf_address *to, *from; /* `from` may be NULL */
 	uint32_t ifindex;		    /* 0: by any interface */
-	/* RTM_F_FIB_MATCH for the route as the table has it; 0: as a packet takes it now. */
+	/* RTM_F_FIB_MATCH asks for the routing table's entry; 0 asks for the path that a packet
+	 * would take now. */
 	uint32_t flags;
 };
 
-/* Passes the kernel's answer to `read`. `kernel` may be NULL. */
+/* Sends a route lookup, and passes the kernel's answer to `read`. If `kernel` is NULL, a temporary
+ * socket is used. */
 static int query_route(struct mnl_socket *kernel, struct route_query q, mnl_cb_t read,
 		       void *context)
 {
@@ -104,8 +106,9 @@ int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct
 	struct route_answer answer = { .route.via = *to };
 	int err = query_route(kernel, (struct route_query){ .to = to }, read_route_answer, &answer);
 
-	/* A path MTU that was learnt from a router's report hides the route's own, and the
-	 * loopback device hides the interface of a local address. */
+	/* In two cases, ask again for the routing table's own entry. A cached path MTU hides the
+	 * MTU that is set on the route. And for a local address, the first answer names the
+	 * loopback device instead of its interface. */
 	if (!err && (answer.expires || answer.route.is_local))
 		err = query_route(kernel, (struct route_query){ to, .flags = RTM_F_FIB_MATCH },
 				  read_route_answer, &answer);
@@ -167,7 +170,8 @@ int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
 	*match = (struct hf_fib_match){ .path[0].via = *to };
 	err = query_route(kernel, (struct route_query){ to, .flags = RTM_F_FIB_MATCH },
 			  read_route_match, match);
-	/* Unless the route names a source address, that depends on the interface. */
+	/* If the route has no preferred source address, the source depends on the interface, so
+	 * look it up for each path. */
 	for (struct hf_route *path = match->path; !err && path < match->path + match->path_count;
 	     path++) {
 		struct route_answer answer = { .expires = false };

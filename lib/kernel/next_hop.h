@@ -17,11 +17,13 @@ struct hf_route {
 	uint32_t ifindex;
 	struct hf_address via;	  /* the router, or the address itself when it is on the link */
 	struct hf_address source; /* the address that the kernel would send from */
-	uint32_t mtu;		  /* the route's own; 0: the link's */
-	uint32_t is_local;	  /* the address is this machine's own, on that interface */
+	uint32_t mtu; /* the MTU that is set on the route; 0: none, so the link's applies */
+	/* The address is this machine's own, and `ifindex` is the interface that has it. */
+	uint32_t is_local;
 };
 
-/* Returns an address for looking up the default route. Nothing is to be sent to it. */
+/* Returns an unassigned address, which only a default route matches; `number` selects one of
+ * several. It is for route lookups: send nothing to it. */
 struct hf_address hf_default_route_test_address(uint32_t family, uint32_t number);
 
 /* Looks up the route to `to`, on a socket of NETLINK_ROUTE. Returns 0, even if there is no route,
@@ -51,15 +53,15 @@ struct hf_next_hop {
 	bool is_local; /* the address is this machine's own */
 	char interface[IF_NAMESIZE];
 	struct hf_address gateway; /* family 0: the address is on the interface's segment */
-	uint32_t mtu;		   /* the route's own, or that of the interface */
+	uint32_t mtu; /* the MTU that is set on the route, or else that of the interface */
 };
 
-/* `from`: the source address, one of this machine's, because routing rules may depend on it; or
- * NULL. Returns 0; -ENETUNREACH: there is no route; or another negative errno. */
+/* Looks up the next hop to `to`. `from` is NULL, or a local source address, on which routing rules
+ * may depend. Returns 0, -ENETUNREACH if there is no route, or another negative errno. */
 int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 		     struct hf_next_hop *hop);
 
-/* Whether the address is this machine's own, be it only by a route. */
+/* Whether the address is this machine's own, either on an interface or by a local route. */
 bool hf_next_hop_is_local(const struct hf_address *address);
 /* Whether the address is another host's, on one of this machine's links. */
 bool hf_next_hop_is_neighbour(const struct hf_address *address);

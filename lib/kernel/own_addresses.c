@@ -11,9 +11,10 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define RTPROT_LBNODE 104 /* "h": the protocol of lbnode's routes */
+#define RTPROT_LBNODE 104 /* the rtm_protocol that marks lbnode's routes: "h" in ASCII */
 
-/* Without NLM_F_EXCL, since the route that an address has goes with the address. */
+/* NLM_F_EXCL is not set, so the route is added even if an interface's address already makes the
+ * prefix local. The kernel's own route would disappear with that address. */
 int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted)
 {
 	const uint32_t family = prefix->address.family;
@@ -38,8 +39,9 @@ int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wa
 	return err ? err : !wanted;
 }
 
-/* A VIP on one of its subnets must not be local, or the machine would answer ARP requests.
- * *all is NULL at first, and keeps the machine's addresses, since fetching them dumps all links. */
+/* Whether the VIP is announced by ARP on one of this machine's subnets. It then must not be local,
+ * or the kernel of each node would answer ARP requests for it. *all is NULL at first, and caches
+ * getifaddrs(), which is slow. */
 static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefix *vips,
 			   struct ifaddrs **all)
 {
@@ -52,20 +54,22 @@ static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefi
 	       hf_subnet_find_in(*all, vips, interface, &own) == 0;
 }
 
-/* Whether the service has the VIPs of the one before it, about which the kernel was just asked. */
+/* Whether the service has the same VIPs as the one before it, so that another route lookup can be
+ * skipped. */
 static bool repeats_vips(const struct hf_config *config, uint32_t service)
 {
 	return service && hf_prefix_equal(&config->services[service].vips,
 					  &config->services[service - 1].vips);
 }
 
-/* At a local VIP, a worker would also serve its NodePorts and hostPorts. */
+/* Returns the number of services whose VIPs are to be local. In Kubernetes there are none: a worker
+ * would also expose its NodePorts and hostPorts at a local VIP. */
 static uint32_t count_local_services(const struct hf_config *config)
 {
 	return config->is_for_kubernetes ? 0 : config->service_count;
 }
 
-/* Only the first address of a prefix is looked up. */
+/* Of a prefix, only the first address is tested for being local. */
 uint32_t hf_own_addresses_find_missing(const struct hf_config *config,
 				       struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX])
 {
@@ -117,7 +121,8 @@ bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *n
 
 		if (i >= 2 && repeats_vips(next, i - 2))
 			continue;
-		/* The VIP's subnet may be new. */
+		/* A VIP that is announced by ARP must not be local. It may still have a route from
+		 * before its subnet was added to an interface. */
 		if (i >= 2 && is_left_to_arp(next, prefix, &all))
 			hf_local_route_set(prefix, RTPROT_LBNODE, false);
 		else if (prefix->address.family && !hf_next_hop_is_local(&prefix->address))

@@ -5,21 +5,22 @@
 
 #include "lib/config/config.h"
 
-/* An address that this machine lacks. */
+/* A VIP or a tunnel source address that should be local on this machine, but is not. */
 struct hf_missing_address {
 	struct hf_prefix address;
 	bool is_vip; /* false: the address is one of node.addresses */
 };
 
-#define HF_MISSING_ADDRESSES_MAX 3 /* a prefix of each family, and a VIP */
+#define HF_MISSING_ADDRESSES_MAX 3 /* one tunnel source for each family, and one VIP */
 
-/* Fills in all missing addresses of node.addresses, and the first missing VIP. Returns how many
- * there are. */
+/* Finds the configured addresses that are not local on this machine: any of node.addresses, and the
+ * first such VIP. Writes them to `missing`, and returns their number. */
 uint32_t hf_own_addresses_find_missing(const struct hf_config *config,
 				       struct hf_missing_address missing[HF_MISSING_ADDRESSES_MAX]);
 
-/* Makes the addresses local if `next` has node.set_up, and undoes that for those that only `old`
- * has. Either may be NULL. Errors are logged. Returns whether it has added a route. */
+/* Adds local routes for the VIPs and tunnel sources of `next`, if it has node.set_up, and removes
+ * those that only `old` needed. Either may be NULL. Errors are logged. Returns whether it has added
+ * a route. */
 bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *next);
 
 /* Adds or removes `local PREFIX dev lo`; `protocol` marks whose route it is. Returns whether there

@@ -10,8 +10,10 @@
 
 #define REPAIRS_MAX 64
 
-#define LOG_INTERVAL	HF_MS(60 * 1000)
-#define GAP_MAX		HF_MS(2 * 3600 * 1000) /* some agents run once an hour */
+#define LOG_INTERVAL HF_MS(60 * 1000)
+/* Two repairs within this time count as recurring, since some configuration agents run once an
+ * hour. */
+#define GAP_MAX		HF_MS(2 * 3600 * 1000)
 #define REPORT_TIME_MIN HF_MS(60 * 1000)
 
 static struct hf_repair repairs[REPAIRS_MAX];
@@ -26,7 +28,8 @@ static struct hf_repair *find_repair(const char *name)
 	return NULL;
 }
 
-/* If there are too many, the new one replaces the one that was restored longest ago. */
+/* Adds an entry for the object. If the table is full, it replaces the entry that was restored
+ * longest ago. */
 static struct hf_repair *add_repair(const char *name)
 {
 	struct hf_repair *r = &repairs[0];

@@ -14,30 +14,33 @@
 
 #define HF_REPAIR_NAME_SIZE 96
 
-/* What to report about a repair that recurs, with its name and the daemon's; and what to do. */
+/* The message and the advice for a setting that keeps being removed. The first %s is the setting's
+ * name, the second the daemon's. */
 #define HF_REPAIR_RECURS "another program keeps removing or changing %s; %s puts it back each time"
 #define HF_REPAIR_REMEDY "Find that program, and have it leave this alone."
 
 enum hf_repair_state { HF_REPAIR_INTACT, HF_REPAIR_MISSING, HF_REPAIR_RESTORED };
 
 struct hf_repair {
-	char name[HF_REPAIR_NAME_SIZE]; /* "the MSS clamp on interface eth0" */
-	bool is_missing;		/* the object could not be restored */
-	uint32_t count;			/* how often the object was restored */
+	/* What was repaired, such as "the MSS clamp on interface eth0". */
+	char name[HF_REPAIR_NAME_SIZE];
+	bool is_missing;	/* the object could not be restored */
+	uint32_t count;		/* how often the object was restored */
 	struct hf_ms last, gap; /* time of the last restore, and how long after the previous one */
 	struct hf_ms logged;
 };
 
-/* Records the state of the named object. Returns whether to log it: when it is found missing for
- * the first time, and when it was restored, but the latter once a minute at most. */
+/* Records the state of a kernel object that the daemon maintains, such as a tc filter. Returns
+ * whether the caller should log it: when the object has just gone missing, and when it was
+ * restored, but the latter once a minute at most. */
 bool hf_repair_record(const char *name, enum hf_repair_state state, struct hf_ms now);
 
 /* Returns the i-th object that was ever missing, or NULL if there are no more. Valid until the next
  * hf_repair_record(). */
 const struct hf_repair *hf_repair_get(uint32_t i);
 
-/* Whether the object has been removed several times within hours, and is likely to be removed
- * again: the last time is no longer ago than twice the time between the last two. */
+/* Whether the object is likely to be removed again. That is so if its last two repairs were at most
+ * two hours apart, and the last one is recent: within twice that gap, or within a minute. */
 bool hf_repair_recurs(const struct hf_repair *repair, struct hf_ms now);
 
 /* From now on all repairs are written to this file, too, for other processes. Borrows `path`. */

@@ -19,9 +19,9 @@ bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
 /* Whether an entry of getifaddrs() is an address without a subnet (/32, /128). */
 bool hf_ifaddr_has_no_subnet(const struct ifaddrs *entry);
 
-/* Finds the interface whose subnet has all of the prefix. Returns 0; -ENOENT: there is none;
- * -EADDRINUSE: the machine's own address there, *own, is one of the prefix; or another negative
- * errno. Addresses without a subnet (/32, /128) don't count. */
+/* Finds the interface whose subnet contains the whole prefix, and sets *own to this machine's
+ * address on it. Addresses without a subnet (/32, /128) don't count. Returns 0, -ENOENT if there is
+ * no such interface, -EADDRINUSE if *own is inside the prefix, or another negative errno. */
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own);
 /* Like hf_subnet_find(), in a list from getifaddrs(). */

@@ -26,8 +26,9 @@ static void add_upper(struct hf_upper_devices *uppers, int index)
 static int parse_link(const struct nlmsghdr *message, void *uppers)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(message);
-	bool is_stacked =
-		true; /* the link's parent is below it in this namespace, and not a veth's peer */
+	/* Whether IFLA_LINK names the device below this one. For a veth it names the peer, and it
+	 * may be in another namespace. */
+	bool is_stacked = true;
 	int parent = 0, master = 0;
 	const struct nlattr *a;
 
@@ -38,7 +39,7 @@ static int parse_link(const struct nlmsghdr *message, void *uppers)
 			master = (int)mnl_attr_get_u32(a);
 		else if (mnl_attr_get_type(a) == IFLA_LINK_NETNSID)
 			is_stacked = false;
-		/* This attribute begins with the kind. */
+		/* IFLA_LINKINFO begins with the device's kind. */
 		else if (mnl_attr_get_type(a) == IFLA_LINKINFO)
 			is_stacked &=
 				strcmp(mnl_attr_get_str(mnl_attr_get_payload(a)), "veth") != 0;
@@ -63,7 +64,8 @@ void hf_upper_devices_find(struct hf_upper_devices *uppers, const char *interfac
 	snprintf(uppers->name[0], IF_NAMESIZE, "%s", interface);
 	uppers->index[0] = (int)if_nametoindex(interface);
 	uppers->count = 1;
-	/* A device may come before the one that it is on. */
+	/* Repeat the dump until it finds nothing new, since a device may be listed before the one
+	 * that it is stacked on. */
 	do {
 		before = uppers->count;
 		hf_netlink_request(NETLINK_ROUTE, request, parse_link, uppers);

@@ -10,9 +10,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define HF_ADDRESS_TEXT 50 /* "[" IPv6 "]:65535" or an IPv6 prefix, and the NUL */
+/* Bytes for the longest text, "[IPv6]:65535" or an IPv6 prefix, with its NUL. */
+#define HF_ADDRESS_TEXT 50
 
-/* In network order; an IPv4 address in word 0, the other words 0: memcmp() compares two. */
+/* An IPv4 or IPv6 address, in network order. An IPv4 address is in word 0, and the other words are
+ * 0, so addresses can be compared by memcmp(). */
 struct hf_address {
 	uint32_t word[4];
 	uint32_t family; /* 4 or 6; 0: none */
@@ -60,8 +62,8 @@ struct hf_address hf_prefix_address(const struct hf_prefix *prefix, uint32_t n);
 /* Returns the length of an address of this family, in bytes. */
 uint32_t hf_address_length(uint32_t family);
 
-/* These functions write to and return `text`, of HF_ADDRESS_TEXT bytes. Port in host order; 0:
- * "*". */
+/* These functions write to and return `text`, of HF_ADDRESS_TEXT bytes. hf_endpoint_format() takes
+ * its port in host order, and prints port 0 as "*". */
 const char *hf_address_format(const struct hf_address *address, char *text);
 const char *hf_prefix_format(const struct hf_prefix *prefix, char *text);
 /* Formats a prefix of VIPs, but a single address without its length. */

@@ -15,7 +15,8 @@ struct arp_frame {
 	struct ether_arp arp;
 } __attribute__((packed));
 
-/* Solicitations and advertisements differ only in their flags and options. */
+/* An IPv6 neighbour solicitation or advertisement. Both have this layout, and differ only in their
+ * type, flags and options. */
 struct discovery_frame {
 	struct ether_header ethernet;
 	struct ip6_hdr ip;
@@ -26,11 +27,13 @@ struct discovery_frame {
 
 _Static_assert(sizeof(struct discovery_frame) == HF_NEIGHBOUR_FRAME_MAX, "the longest frame");
 
-#define PREEMPT	    htonl(1) /* in a solicitation's reserved field */
+/* PREEMPT and RELEASE mark our own kinds of probe, in a neighbour solicitation's reserved field. */
+#define PREEMPT	    htonl(1)
 #define RELEASE	    htonl(2)
 #define OPTION_SIZE (sizeof(struct nd_opt_hdr) + 6)
 
-/* The target's MAC address in ARP's release. In a preempt request it is the sender's. */
+/* An ARP probe with this target MAC address means that its sender releases the IP address. If the
+ * target MAC address is the sender's own, the sender asks to preempt it. */
 static const uint8_t release_mac[6] = { 2, 'h', 'f', 0, 0, 2 };
 
 static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,
@@ -113,14 +116,15 @@ static size_t write_discovery(uint8_t *frame, enum hf_neighbour_kind kind,
 	f.ip.ip6_vfc = 6 << 4;
 	f.ip.ip6_plen = htons((uint16_t)length);
 	f.ip.ip6_nxt = IPPROTO_ICMPV6;
-	f.ip.ip6_hlim = 255; /* so that no router can have forwarded it */
+	f.ip.ip6_hlim = 255; /* proves to the receiver that no router has forwarded the frame */
 	memcpy(&f.message.nd_na_target, address->word, 16);
 	if (kind == HF_NEIGHBOUR_CLAIM)
 		write_advertisement(&f, address, mac);
 	else
 		write_solicitation(&f, address, kind);
 	f.message.nd_na_cksum = icmp6_checksum(&f, (uint32_t)length);
-	f.ethernet.ether_dhost[0] = f.ethernet.ether_dhost[1] = 0x33; /* RFC 2464, section 7 */
+	/* The IPv6 multicast MAC address (RFC 2464, section 7). */
+	f.ethernet.ether_dhost[0] = f.ethernet.ether_dhost[1] = 0x33;
 	memcpy(f.ethernet.ether_dhost + 2, f.ip.ip6_dst.s6_addr + 12, 4);
 	memcpy(f.ethernet.ether_shost, mac, 6);
 	length += sizeof(f.ethernet) + sizeof(f.ip);
@@ -157,7 +161,8 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 	return sizeof(*f);
 }
 
-/* An announcement has the same headers. Its body becomes the data that is echoed. */
+/* Builds an unsolicited neighbour advertisement, which has the right Ethernet and IPv6 headers, and
+ * turns it into an echo request. The rest of the advertisement becomes the echo's payload. */
 size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const struct hf_address *own,
 			       const uint8_t mac[6])
 {
@@ -186,7 +191,8 @@ static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_addr
 	return memcmp(f->arp.arp_tha, mac, 6) == 0 ? HF_NEIGHBOUR_PREEMPT : HF_NEIGHBOUR_PROBE;
 }
 
-/* Routers forward nothing from a link-local address. */
+/* Whether the frame is a reply to our ping. Its link-local source proves that it comes from this
+ * segment, since routers don't forward such packets. */
 static bool answers_ping(const struct discovery_frame *f)
 {
 	const struct in6_addr source = f->ip.ip6_src;

@@ -19,10 +19,12 @@
 
 #include "lib/net/address.h"
 
-#define HF_NEIGHBOUR_FRAME_MAX 86 /* bytes: Ethernet, IPv6, an advertisement with an option */
+/* Bytes of the longest frame: an IPv6 neighbour advertisement with one option. */
+#define HF_NEIGHBOUR_FRAME_MAX 86
 
-/* Switches that inspect ARP usually shut a port at 15 frames a second. For up to this many IPv4
- * VIPs, frames are spaced out to stay below that. With more, that would delay a takeover. */
+/* Switches with ARP inspection usually shut a port down at 15 ARP frames a second. With up to this
+ * many IPv4 VIPs, a node spaces its frames out to stay below that rate. With more VIPs it does not,
+ * because a takeover would take too long. */
 #define HF_PACED_VIPS_MAX 10
 
 enum hf_neighbour_kind {
@@ -33,29 +35,33 @@ enum hf_neighbour_kind {
 	HF_NEIGHBOUR_CLAIM,   /* the sender has the address: an announcement, or an answer */
 };
 
-/* Who has sent a claim. */
+/* Whether a host that claims an address, by ARP or neighbour discovery, is one of the cluster's
+ * nodes. */
 enum hf_claimant { HF_CLAIMANT_UNKNOWN, HF_CLAIMANT_IS_NODE, HF_CLAIMANT_IS_OTHER };
 
-/* Writes a frame of the host that has `mac`. Returns its length. */
+/* Writes an ARP or neighbour discovery frame of this kind about `address`, from the sender `mac`.
+ * Returns its length. */
 size_t hf_neighbour_write(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], enum hf_neighbour_kind kind,
 			  const struct hf_address *address, const uint8_t mac[6]);
 
-/* Writes an ordinary request for `address` from `own`, whose answer the kernel learns from. Unlike
- * a probe, it can't make a host that is just starting mistake its address for a duplicate. `to`:
- * the receiver's MAC address; NULL: all hosts. */
+/* Writes an ordinary ARP request or neighbour solicitation for `address`, from the address `own`.
+ * The kernel learns from the reply. Unlike a probe, which has no source address, it can't make a
+ * starting host mistake its address for a duplicate. `to` is the receiver's MAC address, or NULL
+ * for all hosts. */
 size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 				  const struct hf_address *address, const struct hf_address *own,
 				  const uint8_t mac[6], const uint8_t *to);
 
-/* Writes an echo request to all IPv6 hosts of the segment, with this identifier. Most hosts answer
- * it, even where only IPv4 is in use, and their answers are claims. `own` is a link-local address.
- */
+/* Writes an ICMPv6 echo request to all hosts of the segment, with the identifier
+ * HF_NEIGHBOUR_PING_ID, from the link-local address `own`. Most hosts reply even where only IPv4 is
+ * in use. hf_neighbour_read() returns their replies as HF_NEIGHBOUR_CLAIM. */
 #define HF_NEIGHBOUR_PING_ID 0x6866
 size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const struct hf_address *own,
 			       const uint8_t mac[6]);
 
-/* Reads a frame's kind, its address, and its sender's MAC address. Ordinary requests, by which
- * hosts only resolve an address, are HF_NEIGHBOUR_OTHER. */
+/* Reads a frame's kind, the address that it is about, and its sender's MAC address. An ordinary ARP
+ * request counts as a claim of its sender's address. An ordinary neighbour solicitation is
+ * HF_NEIGHBOUR_OTHER. */
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,
 					 struct hf_address *address, uint8_t mac[6]);
 

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#define HF_PROTOCOL_ALL	 255 /* IANA has reserved this number */
+#define HF_PROTOCOL_ALL	 255 /* stands for all protocols; IANA has reserved this number */
 #define HF_PROTOCOL_TEXT 8   /* the longest name, and the NUL */
 
 /* Reads a name that hf_protocol_format() writes, or a number. Returns 0 or -EINVAL. */

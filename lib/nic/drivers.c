@@ -7,32 +7,38 @@
 
 #include "lib/base/format.h"
 
-#define MLX5_PAGE_MTU 3498 /* what fits in a page with XDP's headroom and the kernel's own data */
-#define NEVER	      UINT32_MAX /* in place of a kernel version */
+/* The largest MTU whose frames fit in one page, with XDP's headroom and the kernel's own data. */
+#define MLX5_PAGE_MTU 3498
+#define NEVER	      UINT32_MAX /* a kernel version that is never reached */
 
-/* Unless its row says otherwise, a driver restarts the NIC for a first program, and replaces that
- * program without a loss. Nothing is known about drivers without a row. */
+/* How each driver behaves with native XDP. Unless its row says otherwise, a driver restarts the NIC
+ * when it first gets a program, and replaces a program without losing packets. Nothing is known
+ * about drivers without a row. */
 static const struct driver {
 	const char *name;
 
 	/* What the driver needs before it accepts a program. */
-	uint32_t xdp_since;	/* the first kernel in which it has XDP, if that is after 6.1 */
-	uint32_t max_mtu;	/* the largest MTU; 0: any */
-	uint32_t max_mtu_until; /* the first kernel that accepts a larger MTU; 0: none does */
-	/* XDP needs as many more queues for sending as there are for receiving. */
+	uint32_t xdp_since; /* the first kernel in which it has XDP, if that is after 6.1 */
+	uint32_t max_mtu;   /* the largest MTU with which it accepts a program; 0: any */
+	/* The first kernel in which max_mtu no longer applies; 0: it always does. */
+	uint32_t max_mtu_until;
+	/* At most half of the NIC's queues may be in use, since XDP needs an extra send queue for
+	 * each receive queue. */
 	bool needs_half_queues;
-	const char *features; /* arguments of `ethtool -K` */
-	const char *rings;    /* arguments of `ethtool -G` */
-	bool depends_on_host; /* the hypervisor's offloads decide */
+	const char *features; /* offloads that must be off, as arguments of `ethtool -K` */
+	const char *rings;    /* ring settings that XDP needs, as arguments of `ethtool -G` */
+	bool depends_on_host; /* whether XDP is accepted depends on the hypervisor's offloads */
 
 	/* What the driver does with a program. */
 	bool needs_peer;       /* a veth sends only if its peer has GRO or a program (veth.h) */
 	bool attaches_hitless; /* the driver accepts a first program without restarting the NIC */
-	bool is_not_worth_restart; /* a virtual NIC, whose users expect no loss of the link */
-	/* The first kernel in which later programs cause no restart. */
+	/* A virtual NIC that restarts for XDP, where users don't expect to lose the link. */
+	bool is_not_worth_restart;
+	/* The first kernel version in which replacing a program does not restart the NIC. */
 	uint32_t hitless_replace_since;
-	bool uses_queue_per_cpu; /* redirects use the queue with the CPU's number, if there is one
-				  */
+	/* Redirected frames are sent on the queue with the CPU's number, and dropped if there is no
+	 * such queue. */
+	bool uses_queue_per_cpu;
 	/* The driver truncates larger frames that are redirected to it; 0: no limit. */
 	uint32_t redirect_mtu;
 } drivers[] = {
@@ -73,7 +79,8 @@ static const struct driver *find_driver(const struct hf_nic *nic)
 	return &unknown_driver;
 }
 
-/* Distributions add features to old kernels, so the version counts only if nothing is reported. */
+/* Whether the driver has no native XDP. The kernel's own report is preferred to its version,
+ * because distributions backport features. */
 static bool lacks_xdp(const struct hf_nic *nic)
 {
 	return nic->reports_xdp ? !nic->has_xdp : nic->kernel_version < find_driver(nic)->xdp_since;
@@ -85,7 +92,7 @@ static bool exceeds_mtu(const struct hf_nic *nic, const struct driver *d)
 	       (!d->max_mtu_until || nic->kernel_version < d->max_mtu_until);
 }
 
-/* Appends a command, to be run after those that are there. */
+/* Appends a shell command to `command`, after " && " if that is not empty. */
 __attribute__((format(printf, 2, 3))) static void append_command(char command[HF_NIC_TEXT_SIZE],
 								 const char *format, ...)
 {
@@ -176,8 +183,9 @@ static bool is_unconfirmed_veth(const struct hf_nic *nic)
 	return find_driver(nic)->needs_peer && !nic->veth.is_confirmed;
 }
 
-/* The kernel misses GRO at the peer before Linux 6.3, and later if it was turned on while the peer
- * was down. So the counters are considered, too. */
+/* The kernel may report that a veth's peer accepts no XDP frames although it does. It overlooks GRO
+ * at the peer before Linux 6.3, and also if GRO was turned on while the peer was down. So the
+ * veth's counters are considered, too. */
 bool hf_nic_drops_xdp_tx(const struct hf_nic *nic)
 {
 	if (!is_unconfirmed_veth(nic))

@@ -18,36 +18,39 @@ struct hf_nic {
 	char interface[IF_NAMESIZE];
 	char driver[HF_NIC_DRIVER_SIZE]; /* as `ethtool -i` names it; "": not known */
 	uint32_t mtu;			 /* 0: not known */
-	/* Where to set the MTU: on the NIC's bond, or on the NIC. */
+	/* The interface on which the MTU must be set: the NIC's bond if it is in one, or else the
+	 * NIC itself. */
 	char mtu_interface[IF_NAMESIZE];
 	uint32_t queues, queues_max; /* receive queues; 0: not known */
 	uint32_t processors;	     /* number of online CPUs */
-	uint32_t kernel_version;     /* 6012 is Linux 6.12 */
+	uint32_t kernel_version;     /* major * 1000 + minor: 6012 is Linux 6.12 */
 	bool is_striding;	     /* mlx5 packs frames into large buffers (rx_striding_rq) */
 	bool lacks_headroom;	     /* no headroom in front of packets: gve in GQI mode */
 	bool strips_vlan_tags; /* the driver strips VLAN tags before a program sees the packet */
 	bool shares_bond;      /* the NIC is in a bond with others that send at the same time */
-	bool reports_xdp;      /* the kernel reports has_xdp and has_jumbo_xdp */
+	/* The kernel reports XDP features, so has_xdp and has_jumbo_xdp are valid. */
+	bool reports_xdp;
 	bool has_xdp, has_jumbo_xdp;
 	struct {
 		bool is_confirmed; /* the kernel reports that the veth's peer accepts XDP frames */
-		/* From the veth's counters; read only if is_confirmed is false. */
+		/* Whether XDP has sent frames on the veth, and whether it has failed to, by the
+		 * veth's counters. Set only if is_confirmed is false. */
 		bool has_sent, has_failed;
 	} veth;
 };
 
-/* Writes the command after which the driver accepts a native XDP program. Returns false if none is
- * known, or needed. `is_refused`: the driver has refused a program, so the command also changes
- * settings that may be the cause but can't be read. */
+/* Writes a shell command that makes the driver accept a native XDP program. Returns false if none
+ * is known, or needed. Pass `is_refused` if the driver has already refused a program: the command
+ * then also changes settings that may be the cause, but that we can't read. */
 bool hf_nic_xdp_remedy(const struct hf_nic *nic, bool is_refused, char command[HF_NIC_TEXT_SIZE]);
 
 /* Whether the driver accepts a native program, but puts packets where the program can't read them.
  * Writes the command that prevents this. */
 bool hf_nic_hides_packets(const struct hf_nic *nic, char command[HF_NIC_TEXT_SIZE]);
 
-/* Returns what goes wrong because the driver strips VLAN tags, or NULL if nothing does. Writes the
- * command that prevents it. In generic mode the kernel adds the tag again to whatever the program
- * sends. */
+/* Returns what goes wrong because the driver strips VLAN tags, or NULL if it does not strip them.
+ * Writes the command that prevents it. The effect differs in generic XDP (`is_generic`), where the
+ * kernel adds the tag again to whatever the program sends. */
 const char *hf_nic_vlan_strip_problem(const struct hf_nic *nic, bool is_generic,
 				      char command[HF_NIC_TEXT_SIZE]);
 
@@ -55,13 +58,14 @@ const char *hf_nic_vlan_strip_problem(const struct hf_nic *nic, bool is_generic,
  * another interface. */
 uint32_t hf_nic_cpus_dropping_redirects(const struct hf_nic *nic);
 
-/* Returns why a native program would not work although the driver accepts it, or NULL. The text
- * continues a sentence that begins with the interface. */
+/* Returns why a native XDP program would not work although the driver accepts it, or NULL. The text
+ * is meant to follow "interface NAME ". */
 const char *hf_nic_xdp_defect(const struct hf_nic *nic);
 
 /* Whether the NIC is a veth that is known to drop all that a native program sends. */
 bool hf_nic_drops_xdp_tx(const struct hf_nic *nic);
-/* Whether hf_nic_drops_xdp_tx() is true, and the NIC has already dropped frames. */
+/* Whether the NIC is a veth that drops all that native XDP sends, and its counters show that it has
+ * already dropped frames. */
 bool hf_nic_has_dropped_xdp_tx(const struct hf_nic *nic);
 
 /* Whether the driver sends only the beginning of a jumbo frame that XDP redirects to it. */
@@ -74,13 +78,15 @@ bool hf_nic_xdp_drawback(const struct hf_nic *nic, bool redirects, char text[HF_
 /* Returns false if the driver is expected to refuse a native program. */
 bool hf_nic_may_accept_xdp(const struct hf_nic *nic);
 
-/* Whether the driver is known to restart the NIC for a first program. */
+/* Whether the driver is known to restart the NIC when it gets an XDP program and had none
+ * before. */
 bool hf_nic_restarts_on_attach(const struct hf_nic *nic);
 /* Whether the driver restarts the NIC, or may do so, each time that the program is replaced. */
 bool hf_nic_may_restart_on_replace(const struct hf_nic *nic);
 
-/* Whether a test program should be attached only in the last step of a start. False if the driver
- * often refuses for reasons that can't be read, and trying it does no harm. */
+/* Whether a starting daemon should test native XDP on this NIC only after all else has worked, in
+ * case the NIC restarts. False for drivers such as virtio_net, which often refuse for reasons that
+ * can't be read, and which a test does not disturb. */
 bool hf_nic_should_attach_late(const struct hf_nic *nic);
 
 #endif

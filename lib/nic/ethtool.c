@@ -13,7 +13,8 @@
 
 #include "lib/kernel/interface_up.h"
 
-#define ANSWER_SIZE ((size_t)4 << 20) /* for 131,000 names: more than any NIC is known to have */
+/* Enough for 131,000 counter names, more than any NIC is known to have. */
+#define ANSWER_SIZE ((size_t)4 << 20)
 
 bool hf_ethtool_ioctl(const char *interface, void *command)
 {
@@ -52,10 +53,10 @@ static uint32_t count_names(const char *interface, enum ethtool_stringset set)
 }
 
 /*
- * Older kernels write as many names or values as the driver has at that moment, whatever size the
- * request declares. So each answer gets a buffer of the maximum size, followed by inaccessible
- * pages, at which the request would fail. Only pages that are written take memory. Returns NULL on
- * failure.
+ * Allocates a buffer for an ethtool reply, or returns NULL. Older kernels ignore the size in the
+ * request, and write as many names or values as the driver has at that moment. So the buffer is
+ * very large, and followed by guard pages, at which an overflow fails with an error. Only pages
+ * that are written use memory.
  */
 static void *map_answer(void)
 {
@@ -75,7 +76,8 @@ static void unmap_answer(void *answer)
 		munmap(answer, 2 * ANSWER_SIZE);
 }
 
-/* Returns false if the set is empty, or has changed meanwhile. */
+/* Reads the names in one of the driver's string sets. Returns false if the set is empty, or if its
+ * size has changed during the call. */
 static bool read_names(const char *interface, enum ethtool_stringset set,
 		       struct ethtool_gstrings *names)
 {

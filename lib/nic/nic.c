@@ -90,7 +90,8 @@ bool hf_nic_is_in_bond(const struct hf_nic *nic)
 	return strcmp(nic->mtu_interface, nic->interface) != 0;
 }
 
-/* In the mode active-backup, packets leave by the NIC on which they have arrived. */
+/* Whether the NIC is in a bond that may send its packets through another NIC. In the mode
+ * active-backup it does not: packets leave by the NIC on which they have arrived. */
 static bool shares_bond(const struct hf_nic *nic)
 {
 	HF_AUTO_FCLOSE FILE *file = NULL;
@@ -113,7 +114,8 @@ static void read_xdp_features(struct hf_nic *nic)
 		hf_veth_read(nic, features);
 }
 
-/* Calls `visit` for the interfaces whose links in sysfs match. Returns false if none does. */
+/* Calls `visit` for each lower device whose link in sysfs ("lower_NAME") matches the glob pattern.
+ * Returns false if none does. */
 static bool visit_lower_devices(const char *pattern, void (*visit)(void *context, const char *nic),
 				void *context)
 {
@@ -154,7 +156,8 @@ void hf_nic_read(struct hf_nic *nic, const char *interface)
 	read_queues(nic);
 	nic->is_striding = is_driver(nic, "mlx5_core") &&
 			   hf_ethtool_has_private_flag(interface, "rx_striding_rq");
-	/* The driver refuses this command only in GQI mode. */
+	/* gve has no headroom in its GQI queue format, which is recognised by the driver refusing
+	 * ETHTOOL_GCOALESCE. */
 	nic->lacks_headroom = is_driver(nic, "gve") && !hf_ethtool_ioctl(interface, &coalesce);
 	nic->strips_vlan_tags = strips_vlan_tags(interface);
 	nic->shares_bond = shares_bond(nic);

@@ -21,7 +21,9 @@
 
 #define NICS_MAX 64
 
-/* Values of arp_ignore. The second leaves out local routes, which are a backend's VIPs. */
+/* Values of the sysctl arp_ignore. With 1, a NIC answers only for its own addresses. With 3 it
+ * answers for those of all devices, but not for local routes, which is how a backend has its
+ * VIPs. */
 #define ONLY_OWN_ADDRESSES 1
 #define ONLY_ADDRESSES	   3
 
@@ -30,7 +32,8 @@
 struct nic_search {
 	const char *const *own;
 	uint32_t own_count;
-	/* If this host is a container: the namespace to which its own veths lead. */
+	/* If this host is a container: the id of the network namespace to which its own veths lead.
+	 * Other veths that lead there count as NICs. Otherwise -1. */
 	int outer_netns;
 	char name[NICS_MAX][IF_NAMESIZE];
 	uint32_t count;
@@ -45,7 +48,8 @@ static bool is_own(const struct nic_search *s, const char *name)
 	return false;
 }
 
-/* Only virtual devices have a kind. */
+/* Adds a link to the list if it is another NIC. Physical NICs are recognised by having no
+ * IFLA_INFO_KIND, which only virtual devices have. */
 static int parse_link(const struct nlmsghdr *message, void *context)
 {
 	const struct nlattr *a[IFLA_MAX + 1] = { 0 }, *info[IFLA_INFO_MAX + 1] = { 0 };
@@ -91,7 +95,8 @@ static bool write_setting(const char *interface, const char *name, int value)
 	return fd >= 0 && dprintf(fd, "%d", value) > 0;
 }
 
-/* A setting that somebody else has made stays. */
+/* Sets one of the interface's sysctls, and records the change so that it can be undone. A value
+ * other than 0 that somebody else has set is left alone. */
 static void ensure_setting(const char *instance, const char *interface, uint32_t ifindex,
 			   const char *name, int value)
 {
@@ -99,7 +104,7 @@ static void ensure_setting(const char *instance, const char *interface, uint32_t
 	const bool is_ours = hf_interface_change_is_recorded(instance, name, ifindex);
 
 	if (hf_sysctl_read(SETTING("all", name), 0))
-		value = 0; /* the kernel would use the higher value */
+		value = 0; /* `all` is set already, and a higher value here would override it */
 	if (old_value == value || (old_value && !is_ours))
 		return;
 	if (value)
@@ -114,7 +119,8 @@ static void ensure_setting(const char *instance, const char *interface, uint32_t
 			   interface, strerror(errno), interface, name, value);
 }
 
-/* An address may have a label, such as eth1:0. */
+/* Whether the address is on this interface. getifaddrs() may give a label such as "eth1:0" in place
+ * of the name. */
 static bool is_address_of(const struct ifaddrs *entry, const char *interface)
 {
 	const size_t length = strcspn(entry->ifa_name, ":");
@@ -122,10 +128,12 @@ static bool is_address_of(const struct ifaddrs *entry, const char *interface)
 	return length == strlen(interface) && strncmp(entry->ifa_name, interface, length) == 0;
 }
 
-/* What the host's other devices mean for one subnet of a NIC. Later values take precedence. */
+/* What the addresses of the host's other devices require of the ARP replies of a NIC, on one of its
+ * subnets. If several values apply, the highest wins. */
 enum neighbours {
 	NEED_NOTHING,
-	/* An address is on the loopback device, or is a single address of that subnet. */
+	/* The NIC must also answer for another device's address: one on the loopback device, or a
+	 * single address (/32) inside the NIC's subnet. */
 	NEED_OTHER_ADDRESSES,
 	REACH_OTHER_NIC, /* another NIC has that subnet, too */
 };
@@ -180,7 +188,8 @@ static void suppress_arp(const char *instance, const struct nic_search *s, const
 			       hf_ipv4_sysctl_read(interface, "arp_ignore") == ONLY_ADDRESSES);
 }
 
-/* A NIC below one of the instance's own bonds or bridges is left alone. */
+/* Suppresses ARP replies on a NIC and on the devices above it, and returns their number. A NIC
+ * below one of the instance's own bonds or bridges is left alone. */
 static uint32_t suppress_arp_on_nic(const char *instance, const struct nic_search *s,
 				    const char *nic)
 {
@@ -203,7 +212,9 @@ uint32_t hf_other_nics_suppress_arp(const char *instance, const char *const *int
 	uint32_t found = 0;
 
 	find_nics(&search);
-	if (search.outer_netns >= 0) /* some veths may have come before the own one */
+	/* In a container, list again: veths that came before our own were skipped, since
+	 * outer_netns was not known yet. */
+	if (search.outer_netns >= 0)
 		find_nics(&search);
 	if (!search.count || getifaddrs(&addresses) < 0)
 		return 0;

@@ -14,8 +14,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Sets these sysctls where they are 0, except on the instance's own interfaces and those above
- * them. Returns how many other devices there are. */
+/* Keeps the host's other NICs from answering ARP requests for VIPs, by setting arp_ignore and
+ * arp_filter where they are 0. It skips the instance's own `interfaces`, and the NICs below them.
+ * Returns how many other devices it has found. */
 uint32_t hf_other_nics_suppress_arp(const char *instance, const char *const *interfaces,
 				    uint32_t count);
 

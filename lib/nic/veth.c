@@ -18,8 +18,8 @@ static int parse_max_mtu(const struct nlmsghdr *message, void *max_mtu)
 	return MNL_CB_OK;
 }
 
-/* While a veth has a native program, veth_xdp_set() gives its peer another maximum MTU. GRO leaves
- * no such trace. */
+/* Whether the veth's peer has a native XDP program. The kernel then lowers this end's maximum MTU
+ * (veth_xdp_set()). GRO at the peer can't be detected in this way. */
 static bool has_program_at_peer(const char *interface)
 {
 	uint32_t max_mtu = 0;

@@ -49,7 +49,8 @@ static uint64_t query_genetlink(uint16_t family, uint8_t command, uint16_t key, 
 	return answer.value;
 }
 
-/* Queries only once: a kernel that lacks the family runs modprobe for it, and waits for that. */
+/* Returns the id of the generic netlink family "netdev", or 0 if the kernel lacks it. The result is
+ * cached, since such a kernel runs modprobe for each query, and waits for it. */
 static uint16_t find_netdev_family(void)
 {
 	static int family = -1;

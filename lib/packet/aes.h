@@ -15,14 +15,15 @@
 
 #define HF_AES_KEY_WORDS 44
 
-/* The S-box of one direction: with MixColumns, which follows in all rounds but the last, and
- * alone. */
+/* Lookup tables for one direction of AES. `mixed` is the S-box combined with MixColumns, for all
+ * rounds but the last. `plain` is the S-box alone, for the last round. */
 struct hf_aes_box {
 	__u32 mixed[256];
 	__u8 plain[256];
 };
 
-/* How far row 1 is shifted: encrypting to the left, decrypting to the right. */
+/* The value is how many columns ShiftRows rotates row 1 to the left: 1 to encrypt, and 3 (one to
+ * the right) to decrypt. */
 enum hf_aes_direction { HF_AES_ENCRYPT = 1, HF_AES_DECRYPT = 3 };
 
 HF_INLINE __u32 hf_aes_mixed(const volatile struct hf_aes_box *box, __u32 word, int row)

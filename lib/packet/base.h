@@ -54,7 +54,9 @@
 
 #define HF_GUE_PORT 6080 /* IANA's port for GUE */
 
-/* The widest prefixes that may be VIPs: no special range begins within one. */
+/* The shortest prefix lengths that a service's VIPs may have. No special address range, such as
+ * link-local, begins in the middle of a prefix this long, so validating its first address is
+ * enough. */
 #define HF_VIP_PREFIX_MIN_IPV4 16
 #define HF_VIP_PREFIX_MIN_IPV6 32
 

@@ -27,27 +27,31 @@
 #include "lib/packet/tcp_options.h"
 
 #define HF_COOKIE_BITS_MIN 1
-#define HF_COOKIE_BITS_MAX 16 /* 16 bits leave a maximum age of 57 s */
+/* With 16 bits for the backend's id, an echoed timestamp can be decoded for only 57 s. */
+#define HF_COOKIE_BITS_MAX 16
 
-/* In TCP's option: kind, length, TSval, TSecr. */
+/* The layout of TCP's timestamp option: kind, length, TSval, TSecr. */
 #define HF_TIMESTAMPS_BYTES 10
 #define HF_TSVAL_OFFSET	    2
 #define HF_TSECR_OFFSET	    6
 
-/* Returns the hash of a connection. `p` is one of its client's packets. */
+/* Returns the keyed hash that hides the backend's id in a connection's TCP timestamps. `p` is a
+ * packet from the client. */
 HF_INLINE __u32 hf_cookie_hash(const struct hf_packet *p, struct hf_sip_key key)
 {
 	return hf_flow_hash(p, key);
 }
 
-/* Returns the id's part of the constant that a backend adds to its timestamps. */
+/* Returns what a backend adds to its TCP timestamps to encode its id: the id in the top `bits`
+ * bits. */
 HF_INLINE __u32 hf_cookie_id_offset(__u32 id, __u32 bits)
 {
 	return id << (32 - bits);
 }
 
-/* Returns the id in an echo. `rest` is what remains of the echo without the hash and the time of
- * day in milliseconds. */
+/* Returns the backend's id from a timestamp that a client has echoed. `rest` is that timestamp
+ * minus the connection's hash and the time of day in ms. That leaves the id in the top bits, minus
+ * the timestamp's age, so it is rounded up. */
 HF_INLINE __u32 hf_cookie_id(__u32 rest, __u32 bits)
 {
 	__u32 ages = 1U << (32 - bits);
@@ -55,8 +59,8 @@ HF_INLINE __u32 hf_cookie_id(__u32 rest, __u32 bits)
 	return (rest + ages - ages / 8) >> (32 - bits);
 }
 
-/* Reads a timestamp, which is `field_offset` bytes after the beginning of its option. Returns its
- * offset in the options, or 0 if there is none. */
+/* Reads a field of TCP's timestamp option; `field_offset` is HF_TSVAL_OFFSET or HF_TSECR_OFFSET.
+ * Returns the field's offset in the options, or 0 if there is no such option. */
 HF_INLINE __u32 hf_read_timestamp(const struct hf_tcp_options *options, __u32 field_offset,
 				  __u32 *timestamp)
 {

@@ -22,7 +22,8 @@ HF_INLINE void *hf_bytes_at(const void *at, __u64 size, const void *end)
 	HF_OPAQUE(past_end);
 	if (!HF_LIKELY(past_end <= end))
 		return NULL;
-	/* Tells the compiler that the caller's check for NULL is the same comparison. */
+	/* Tells the compiler that the result is not NULL here, so it merges the caller's check for
+	 * NULL with the bounds check above. */
 	if (!(past_end - size))
 		__builtin_unreachable();
 	return (void *)(past_end - size);

@@ -43,9 +43,9 @@
 #include <bpf/bpf_endian.h>
 #include "lib/packet/siphash.h"
 
-/* A packet that is too large for an envelope goes to a node on the same link as it is. Its
- * EtherType is then this one plus the envelope's `hops`: the two that IEEE 802 leaves to local use.
- */
+/* Nodes pass packets to each other inside a GUE header with private data, the envelope. A packet
+ * that is too large for that goes to a node on the same link without one ("bare"). Its EtherType is
+ * then this value plus its hop count, 0 or 1. IEEE 802 reserves both EtherTypes for local use. */
 #define HF_BARE_ETHERTYPE 0x88b5
 
 #define HF_ENVELOPE_VERSION 1
@@ -64,7 +64,7 @@ enum hf_envelope_kind {
 #define HF_ENVELOPE_ICMP     1
 #define HF_ENVELOPE_FRAGMENT 2
 
-/* How many nodes a packet visits at most after the one that the spine chose. */
+/* How many more nodes a packet may visit after the first, which the router chose by ECMP. */
 #define HF_HOPS_MAX 2
 
 /* The GUE header, variant 0 (draft-ietf-intarea-gue-09 section 3.2). */
@@ -73,23 +73,26 @@ struct hf_gue_header {
 	__be16 flags;
 };
 
-/* The highest bit of `epoch`: if nobody knows the flow, the packet is to go back to its origin,
- * with one more hop. Older releases clear it. */
+/* A flag in the highest bit of hf_envelope.epoch. If the receiving nodes don't know the flow, they
+ * are to send the packet back to the first node (`origin`), which counts as one more hop. Older
+ * releases clear the flag. */
 #define HF_ENVELOPE_SEND_BACK 0x80000000U
 
 struct hf_envelope {
 	__u8 version;
 	__u8 kind;
-	__u8 hops; /* 0: from the node that the spine chose */
+	__u8 hops; /* 0: the sender is the node that got the packet from the router */
 	__u8 flags;
-	__be32 origin; /* the id of the node that the spine chose */
-	__be32 epoch;  /* epoch of the sender's table of owners */
-	__u32 tag[2];  /* SipHash's own order: little-endian */
+	__be32 origin; /* the id of the node that got the packet from the router */
+	/* The version of the sender's table that says which nodes store which flows. */
+	__be32 epoch;
+	__u32 tag[2]; /* the authentication tag from hf_envelope_tag(), little-endian */
 };
 
 #define HF_ENVELOPE_WORDS (sizeof(struct hf_envelope) / 4)
 
-/* Returns the tag: SipHash-2-4 of the 12 bytes before it and of the flow hash. */
+/* Returns the envelope's authentication tag: SipHash-2-4 of its first 12 bytes and of the flow
+ * hash. */
 HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, struct hf_sip_key key)
 {
 	__u64 first = (__u64)e->flags << 24 | (__u64)e->hops << 16 | (__u64)e->kind << 8 |
@@ -106,7 +109,7 @@ HF_INLINE __u64 hf_envelope_tag(const struct hf_envelope *e, __u64 flow_hash, st
 struct hf_last_chance4 {
 	__u8 version;
 	__u8 kind;
-	__be16 port; /* the other backend's GUE port */
+	__be16 port; /* the GUE port of the backend to which the packet is to be forwarded */
 	__be32 source;
 	__be32 address;
 };
@@ -122,7 +125,8 @@ struct hf_last_chance6 {
 #define HF_LAST_CHANCE4_WORDS (sizeof(struct hf_last_chance4) / 4)
 #define HF_LAST_CHANCE6_WORDS (sizeof(struct hf_last_chance6) / 4)
 
-/* SipHash's own order: little-endian. */
+/* A tag that a node sends to a backend with a query about a flow. The backend copies it into its
+ * reply, and so proves that it got the query. It is a little-endian SipHash. */
 struct hf_token {
 	__u32 word[2];
 };
@@ -143,7 +147,7 @@ struct hf_claim {
 	__u8 kind;
 	__u8 family; /* the flow's family: 4 or 6 */
 	__u8 reserved0;
-	__be16 port; /* the port at which the tunnel's packet arrived */
+	__be16 port; /* the UDP port at which the backend received the node's query */
 	__be16 reserved1;
 	__be16 source_port;
 	__be16 destination_port;
@@ -154,12 +158,13 @@ struct hf_claim {
 
 #define HF_CLAIM_WORDS (sizeof(struct hf_claim) / 4)
 
-/* Tokens are made for windows of 2^26 us. They are valid for one to two windows. */
-#define HF_TOKEN_SHIFT 26 /* 67 s */
+/* A token, which authenticates a backend's reply to a query, depends on the time in windows of 2^26
+ * us. It is accepted in its own window and in the next. */
+#define HF_TOKEN_SHIFT 26 /* a window is 67 s */
 
-/* Returns a token. Only the node that made it, `self`, checks it, so the window's number is by that
- * node's own clock. The token is the tag of an envelope of the kind "claim", with the window as its
- * epoch. */
+/* Returns the token that a node puts into a query about a flow, and expects in the backend's reply.
+ * Only that node, `self`, checks it, so `window` is a time by its own clock. It is computed as the
+ * tag of an envelope of the kind HF_ENVELOPE_CLAIM, with `window` as its epoch. */
 HF_INLINE __u64 hf_token_make(__u32 self, __u32 window, __u64 flow_hash, struct hf_sip_key key)
 {
 	const struct hf_envelope e = {

@@ -65,8 +65,8 @@ HF_INLINE __u64 hf_client_affinity_hash(const __u32 address[4], __u32 bits, stru
 
 /*
  * The slot hash determines a flow's slot (bucket) in a Maglev table. It is the upper half of the
- * flow hash or, if the pool keeps each client's flows together, of the client's hash. The slot is
- * computed by a multiplication, not by a division.
+ * flow hash or, in a pool with client affinity, of the client's hash. hf_slot_index() scales it to
+ * the table's size by a multiplication, which is faster than a modulo.
  */
 HF_INLINE __u32 hf_slot_hash(__u64 flow_hash)
 {

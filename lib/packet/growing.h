@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Hash maps that grow. The kernel allocates a map's buckets, and all entries of an LRU map, when it
- * is created. So such a map NAME is small, and the daemon puts a large one into NAME_extension when
- * that is needed (lib/bpf/growing_map.h). Nothing is copied, so no packet misses an entry
- * meanwhile.
+ * BPF hash maps that grow. The kernel allocates a map's buckets, and all entries of an LRU map,
+ * when the map is created. To save memory, the map NAME is small. When it is needed, the daemon
+ * adds a large second map, the extension, in the map of maps NAME_extension
+ * (lib/bpf/growing_map.h). Lookups try both. No entries are copied, so no packet misses one while
+ * the map grows.
  */
 #ifndef HF_PACKET_GROWING_H
 #define HF_PACKET_GROWING_H
@@ -47,8 +48,8 @@ HF_INLINE void *hf_growing_lookup_in(void *base, void *outer, const void *key)
 	return extension ? bpf_map_lookup_elem(extension, key) : NULL;
 }
 
-/* Updates an entry, which moves it to the extension if there is one. A lookup that misses it in the
- * base finds it there. */
+/* Stores an entry. Once the map has grown, the entry goes into the extension, and only then is
+ * deleted from the base map. So a concurrent lookup always finds it in one of the two. */
 HF_INLINE long hf_growing_update_in(void *base, void *outer, const void *key, const void *value)
 {
 	void *extension = hf_growing_extension(outer);

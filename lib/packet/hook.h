@@ -16,7 +16,7 @@ typedef struct __sk_buff hf_context;
 #define hf_load_bytes			      bpf_skb_load_bytes
 #define hf_store_bytes(ctx, at, from, length) bpf_skb_store_bytes(ctx, at, from, length, 0)
 #define hf_set_length(ctx, length)	      bpf_skb_change_tail(ctx, length, 0)
-/* In tc the head can only grow, so `by` must be negative. */
+/* In tc, bytes can only be added in front of a packet, so `by` must be negative. */
 #define hf_adjust_head(ctx, by) bpf_skb_change_head(ctx, -(by), 0)
 #else
 typedef struct xdp_md hf_context;

@@ -27,12 +27,14 @@ struct hf_icmp {
 	__u8 type, code;
 	__u16 checksum;
 	__be16 rest;
-	__be16 mtu; /* in IPv4's "fragmentation needed"; ICMPv6 has 32 bits, with `rest` */
+	/* The MTU in IPv4's "fragmentation needed". In ICMPv6's "packet too big" it has 32 bits, of
+	 * which `rest` is the upper half. */
+	__be16 mtu;
 };
 
 enum hf_icmp_kind {
 	HF_ICMP_OTHER,
-	HF_ICMP_IS_ECHO, /* a request */
+	HF_ICMP_IS_ECHO, /* an echo request, not a reply */
 	HF_ICMP_IS_ERROR,
 };
 
@@ -93,16 +95,17 @@ HF_INLINE enum hf_parsed hf_parse_quoted_ipv6(struct hf_packet *quoted, void *l3
 }
 
 /*
- * Reads the packet that the ICMP error `p`, in the frame at `data`, quotes: its addresses, protocol
- * and ports. Its lengths and checksum are not checked, because it is usually truncated.
- * HF_PARSED_OTHER: it is neither TCP nor UDP, and has no ports; HF_PARSED_MALFORMED: it is
- * truncated before the ports.
+ * Parses the packet that is quoted inside the ICMP error `p`, whose frame is at `data`. Sets the
+ * addresses, protocol and ports of `quoted`. Lengths and checksum are not checked, because a quoted
+ * packet is usually truncated. Returns HF_PARSED_OTHER if it is neither TCP nor UDP, and
+ * HF_PARSED_MALFORMED if it ends before the ports.
  */
 HF_INLINE enum hf_parsed hf_parse_quoted(const struct hf_packet *p, void *data, void *end,
 					 struct hf_packet *quoted)
 {
 	void *l3 = hf_l4_header(p, data) + sizeof(struct hf_icmp);
-	__u32 at = p->l4_offset + sizeof(struct hf_icmp); /* offset in the ICMP packet */
+	/* The quoted packet's offset from the outer IP header. */
+	__u32 at = p->l4_offset + sizeof(struct hf_icmp);
 	enum hf_parsed parsed;
 	const __be16 *ports;
 

@@ -7,11 +7,13 @@
 #include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
 
-/* Ethernet, an envelope over IPv6, and in it IPv6 and TCP with all of their options. */
+/* The most bytes of headers that a frame can have: Ethernet, a node-to-node GUE tunnel over IPv6,
+ * and in it IPv6 and TCP with all of their options. */
 #define HF_HEADERS_MAX 224
 
 #ifdef HF_IN_TC
-#define hf_pull_headers(ctx) false /* the Ethernet header can always be read */
+/* Not needed in tc, where the Ethernet header can always be read. */
+#define hf_pull_headers(ctx) false
 #else
 extern int LINUX_KERNEL_VERSION __kconfig;
 extern int bpf_xdp_pull_data(struct xdp_md *ctx, __u32 length) __ksym __weak;
@@ -35,7 +37,8 @@ HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 }
 #endif
 
-/* How many bytes after data_end a hot path accepts as part of the packet. */
+/* Returns how many bytes of the frame lie after data_end, in other buffers. In XDP this is always
+ * 0: the fast path handles only frames in one buffer. */
 #ifdef HF_IN_TC
 HF_INLINE __u32 hf_bytes_beyond_data_end(const struct __sk_buff *skb)
 {
@@ -49,8 +52,8 @@ HF_INLINE __u32 hf_bytes_beyond_data_end(const struct __sk_buff *skb)
 #define hf_bytes_beyond_data_end(ctx) 0
 #endif
 
-/* Parses a frame in any number of buffers. The hot path calls hf_parse(), which does not need to
- * ask for the length. */
+/* Parses a frame that may span several buffers. The fast path uses hf_parse() instead, which saves
+ * the helper call for the frame's length. */
 HF_INLINE enum hf_parsed hf_parse_frame(hf_context *ctx, struct hf_packet *p)
 {
 	return hf_parse_multi_buffer((void *)(long)ctx->data, (void *)(long)ctx->data_end,
@@ -61,7 +64,8 @@ struct hf_l2 {
 	__be16 word[HF_L2_LENGTH_MAX / 2];
 };
 
-/* `length` is constant where this is inlined. */
+/* Does the work of hf_shift_l2() for one header length. `length` must be a compile-time constant,
+ * for the copies and the verifier. */
 HF_INLINE bool hf_shift_l2_fixed(hf_context *ctx, __u32 length, int by, __be16 protocol)
 {
 	void *data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
@@ -81,10 +85,10 @@ HF_INLINE bool hf_shift_l2_fixed(hf_context *ctx, __u32 length, int by, __be16 p
 }
 
 /*
- * Moves the frame's start by `by` bytes, forwards, or backwards if that is negative, together with
- * the Ethernet header and its tags, which have `length` bytes. Sets the EtherType of what follows
- * them to `protocol`. All pointers into the packet are invalid after this. Returns false if the
- * kernel refused. In tc it can only move backwards, for a frame that is sent at once.
+ * Removes `by` bytes between the Ethernet header and the packet, or inserts them if `by` is
+ * negative, by moving that header. With its VLAN tags the header has `length` bytes. Sets its
+ * EtherType to `protocol`. All pointers into the packet become invalid. Returns false if the kernel
+ * refused. In tc it can only insert, and only in a frame that is sent at once.
  */
 HF_INLINE bool hf_shift_l2(hf_context *ctx, __u32 length, int by, __be16 protocol)
 {
@@ -115,9 +119,10 @@ HF_INLINE bool hf_adjust_room(struct __sk_buff *skb, int by, __be16 protocol, __
 				    0);
 }
 
-/* As hf_shift_l2(), but in both directions, for a frame that the kernel may go on to read. The
- * kernel has already removed the frame's VLAN tag. A change of the protocol adds or removes 20
- * bytes behind the Ethernet header. */
+/* Like hf_shift_l2(), but it can both insert and remove bytes in tc, and the kernel's stack can
+ * still process the frame afterwards. The kernel has already removed the frame's VLAN tag.
+ * Switching between IPv4 and IPv6 itself adds or removes 20 bytes, so `by` is corrected for
+ * that. */
 HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 protocol)
 {
 	const int growth = sizeof(struct ipv6hdr) - sizeof(struct iphdr);

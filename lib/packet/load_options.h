@@ -6,8 +6,9 @@
 #include "lib/packet/hook.h"
 #include "lib/packet/tcp_options.h"
 
-/* Returns false if the packet has no options. The verifier of Linux 6.1 needs the two comparisons
- * to be separate. */
+/* Copies the TCP options into `options`, and returns false if the packet has none. HF_OPAQUE()
+ * keeps the compiler from merging the two comparisons of the length, which the verifier of Linux
+ * 6.1 could not follow. */
 HF_INLINE bool hf_load_tcp_options(hf_context *ctx, const struct hf_packet *p,
 				   struct hf_tcp_options *options)
 {

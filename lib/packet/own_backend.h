@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A node that is a backend, too. lbnode has the interface's XDP hook, and lbhost works from tc. The
- * XDP program puts a packet for its own backend in a tunnel like any other, and passes it to the
- * kernel. tc can't run an XDP program, so lbhost returns it through a veth pair. For BPF and C
- * alike. A node in tc does the same, from a filter that runs before lbhost's (lib/bpf/tc_node.h).
+ * For a machine that is both a node and a backend. lbnode has the interface's XDP hook, so lbhost
+ * runs in tc. The XDP program puts a packet for its own backend in a tunnel like any other, and
+ * passes it to the kernel. To send a packet back to the XDP program, which tc can't run, lbhost
+ * uses a veth pair. For BPF and C alike. A node in tc does the same, from a filter that runs before
+ * lbhost's (lib/bpf/tc_node.h).
  *
  *	wire --> eth0: XDP --> tc: lbhost --> service
  *	                       ^     |
@@ -17,10 +18,12 @@
 #define HF_NODE_LINK "holdfast-node"
 #define HF_HOST_LINK "holdfast-host"
 
-/* The MAC address of HF_NODE_LINK, and the source of frames for the node's own backend. */
+/* The MAC address of the veth HF_NODE_LINK. It is also the source address of frames that a node
+ * passes to the backend on its own machine. */
 #define HF_NODE_LINK_MAC "\x02hf\0\0\x01"
 
-/* `at`: 0 for the frame's destination, ETH_ALEN for its source. */
+/* Whether one of the frame's MAC addresses is HF_NODE_LINK_MAC. `at` is 0 for the destination, and
+ * ETH_ALEN for the source. */
 HF_INLINE bool hf_has_node_link_mac(const void *frame, __u32 at, void *end)
 {
 	const __u8 *macs = hf_bytes_at(frame, 2 * ETH_ALEN, end);

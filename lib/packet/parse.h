@@ -21,8 +21,7 @@
 #include <linux/in.h>
 #include <linux/tcp.h>
 #include <linux/udp.h>
-#else /* these define the same names; the C library's headers and the kernel's don't go together \
-       */
+#else /* the C library's equivalents, which conflict with the kernel's headers */
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <netinet/udp.h>
@@ -51,12 +50,13 @@
 #define HF_PADDING_MAX 64
 
 enum hf_parsed {
-	HF_PARSED_FLOW,	      /* TCP or UDP: every field of struct hf_packet is set */
-	HF_PARSED_OTHER,      /* IP with another protocol: addresses and protocol are set */
-	HF_PARSED_FRAGMENT,   /* a part of a datagram: all but ports and flags are set */
-	HF_PARSED_EXTENSIONS, /* more IPv6 extension headers than we walk: addresses are set */
-	HF_PARSED_MALFORMED,  /* lengths, IPv4 checksum or TCP flags are wrong: addresses are set */
-	HF_PARSED_NOT_IP,     /* nothing is set */
+	HF_PARSED_FLOW,	    /* TCP or UDP: every field of struct hf_packet is set */
+	HF_PARSED_OTHER,    /* IP with another protocol: addresses and protocol are set */
+	HF_PARSED_FRAGMENT, /* a part of a datagram: all but ports and flags are set */
+	/* More IPv6 extension headers than the parser skips: only addresses are set. */
+	HF_PARSED_EXTENSIONS,
+	HF_PARSED_MALFORMED, /* lengths, IPv4 checksum or TCP flags are wrong: addresses are set */
+	HF_PARSED_NOT_IP,    /* nothing is set */
 };
 
 /* Whether the packet may belong to a flow. Packets of protocols other than TCP and UDP have the
@@ -78,7 +78,7 @@ struct hf_packet {
 			__be16 source_port;
 			__be16 destination_port;
 		};
-		__u32 ports; /* both ports, in one register */
+		__u32 ports; /* both ports as one word, to load or compare them at once */
 	};
 	__u16 length; /* length of the IP packet with its header; a frame may be padded beyond it */
 	__u16 l2_length;       /* bytes before the IP header: Ethernet header and VLAN tags */
@@ -95,7 +95,7 @@ struct hf_packet {
  * can be read there. */
 HF_INLINE void *hf_bounded_offset(void *at, __u32 offset)
 {
-	/* Otherwise the compiler omits the bound, because others imply it. */
+	/* Otherwise the compiler drops the mask as redundant, but the verifier needs it. */
 	if (!__builtin_constant_p(offset))
 		HF_OPAQUE(offset);
 	return at + (offset & HF_L4_OFFSET_MAX);
@@ -114,9 +114,9 @@ HF_INLINE void *hf_l4_header(const struct hf_packet *p, void *data)
 }
 
 /*
- * Returns `number`, which for the verifier may then have any value. The verifier follows each
- * number of extension headers separately, through all the code after them; this function merges its
- * paths again.
+ * Returns `number` unchanged, but makes the verifier forget its value. The verifier would otherwise
+ * check all later code once for each possible length of the IPv6 extension headers. After this
+ * call, it can merge those paths.
  */
 #ifdef __bpf__
 __attribute__((noinline)) __u32 hf_hide_from_verifier(__u32 number)
@@ -131,11 +131,11 @@ HF_INLINE __u32 hf_hide_from_verifier(__u32 number)
 }
 #endif
 
-/* Returns the distance of two pointers. Like hf_hide_from_verifier(), but at no cost: for the
- * verifier, such a distance may be any number. */
+/* Returns `to` - `from`. The verifier treats the result as an unknown number, as with
+ * hf_hide_from_verifier(), but without the cost of a call. */
 HF_INLINE __u32 hf_pointer_distance(const void *from, const void *to)
 {
-	HF_OPAQUE(to); /* otherwise the compiler computes the distance itself */
+	HF_OPAQUE(to); /* otherwise the compiler replaces the subtraction by its known result */
 	return to - from;
 }
 
@@ -152,8 +152,8 @@ struct hf_ipv6_extension {
 	__be16 rest;
 };
 
-/* Reads two words of an address at once, so that the hot path has half as many to keep. BPF can
- * read them at any offset, C needs them aligned. */
+/* Reads two 32-bit words of an address as one 64-bit number, which halves the registers that the
+ * hot path needs. BPF can load it from any offset; in C that would be an unaligned access. */
 HF_INLINE __u64 hf_get_word_pair(const __u32 *words)
 {
 #ifdef __bpf__
@@ -177,8 +177,8 @@ HF_INLINE void hf_set_word_pair(__u32 *words, __u64 value)
 #endif
 }
 
-/* Clears the fields that may stay unset. A compiler may copy them all the same, and the verifier
- * refuses reads of uninitialised memory. */
+/* Clears the fields that the parser does not set for every packet. The compiler may still copy
+ * them, and the verifier refuses reads of uninitialised memory. */
 HF_INLINE void hf_packet_clear_optional(struct hf_packet *p)
 {
 	p->l4_offset = 0;
@@ -189,9 +189,9 @@ HF_INLINE void hf_packet_clear_optional(struct hf_packet *p)
 }
 
 /*
- * Which of the combinations of FIN (1), SYN (2), RST (4) and ACK (16) exist: bit n stands for
- * flags n. Every segment but a reset and the first SYN has ACK, and SYN goes with neither FIN nor
- * RST (RFC 9293 section 3.10.7).
+ * A bitmap of the valid combinations of FIN (1), SYN (2), RST (4) and ACK (16): bit n is set if the
+ * flags n are valid. Every segment but a reset and the first SYN has ACK, and SYN goes with neither
+ * FIN nor RST (RFC 9293 section 3.10.7).
  */
 #define HF_TCP_VALID_FLAGS                                                                      \
 	(1U << HF_TCP_SYN | 1U << HF_TCP_RST | 1U << (HF_TCP_RST | HF_TCP_FIN) |                \
@@ -218,8 +218,9 @@ HF_INLINE enum hf_parsed hf_parse_tcp(struct hf_packet *p, void *l4, void *end)
 							       : HF_PARSED_MALFORMED;
 }
 
-/* Returns a number from the packet in host order. For the verifier of Linux 6.1 a byte-swapped
- * number may have any value, and the compiler would optimise an ordinary mask away. */
+/* Like bpf_ntohs(), but the verifier knows that the result has 16 bits. Linux 6.1 loses that bound
+ * in a byte swap. The mask that restores it is in assembly, since the compiler would optimise an
+ * ordinary one away. */
 HF_INLINE __u32 hf_ntohs(__be16 number)
 {
 	__u32 host = bpf_ntohs(number);
@@ -230,7 +231,8 @@ HF_INLINE __u32 hf_ntohs(__be16 number)
 	return host;
 }
 
-/* `is_whole`: not the first fragment of a datagram, whose length covers all fragments. */
+/* Parses the UDP header. `is_whole` is false for a first fragment, where UDP's length field covers
+ * all fragments, and so may exceed this packet. */
 HF_INLINE enum hf_parsed hf_parse_udp(struct hf_packet *p, void *l4, void *end, bool is_whole)
 {
 	const struct udphdr *udp = hf_bytes_at(l4, sizeof(*udp), end);
@@ -255,7 +257,8 @@ HF_INLINE enum hf_parsed hf_parse_l4(struct hf_packet *p, void *l4, void *end, b
 	return HF_PARSED_OTHER;
 }
 
-/* Not inlined, so that the verifier sees one state, however many options there are. */
+/* Returns the sum of the words of the IPv4 options, for the checksum. It is not inlined, so that
+ * the verifier continues with one state, however many options there are. */
 static __attribute__((noinline)) __u64 hf_sum_ipv4_options(const struct iphdr *ip, void *end)
 {
 	__u32 words = ip->ihl - 5;
@@ -379,8 +382,9 @@ HF_INLINE enum hf_parsed hf_walk_ipv6_extensions(struct hf_packet *p, void *l4, 
 	return HF_PARSED_EXTENSIONS;
 }
 
-/* Calls hf_walk_ipv6_extensions() from l3 + l4_offset on, after which the verifier has one state.
- * l4_offset is then at most HF_L4_OFFSET_MAX, or the result is HF_PARSED_EXTENSIONS. */
+/* Skips the IPv6 extension headers from l3 + l4_offset on, and hides the results from the verifier,
+ * so that it continues with one state. l4_offset is then at most HF_L4_OFFSET_MAX, or the result is
+ * HF_PARSED_EXTENSIONS. */
 HF_INLINE enum hf_parsed hf_skip_ipv6_extensions(struct hf_packet *p, void *l3, void *end)
 {
 	enum hf_parsed parsed = hf_hide_from_verifier(
@@ -428,7 +432,7 @@ HF_INLINE enum hf_parsed hf_parse_ipv6(struct hf_packet *p, void *l3, void *end,
 	p->tos = ip->priority << 4 | ip->flow_lbl[0] >> 4;
 	payload = bpf_ntohs(ip->payload_len);
 	p->length = payload + sizeof(*ip);
-	/* A payload length of 0 is a jumbogram (RFC 2675): no link of ours carries one. */
+	/* A payload length of 0 means a jumbogram (RFC 2675), which no Ethernet link can carry. */
 	if (ip->version != 6 || payload == 0 || p->length < payload ||
 	    !hf_packet_fits_frame(p, available))
 		return HF_PARSED_MALFORMED;
@@ -450,8 +454,8 @@ HF_INLINE void *hf_parse_ethernet(struct hf_packet *p, void *data, void *end, __
 
 	if (!ethernet)
 		return NULL;
-	*protocol =
-		ethernet[ETH_HLEN / 2 - 1]; /* struct ethhdr is packed: it would be read by bytes */
+	/* Not through struct ethhdr: it is packed, so the field would be loaded byte by byte. */
+	*protocol = ethernet[ETH_HLEN / 2 - 1];
 	hf_packet_clear_optional(p);
 	for (int i = 0; i < HF_MAX_VLAN_TAGS; i++) {
 		const struct hf_vlan_header *vlan;

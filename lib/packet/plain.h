@@ -10,7 +10,7 @@
 
 #include "lib/packet/parse.h"
 
-#define HF_IPV4_PLAIN 0x45 /* version and header length */
+#define HF_IPV4_PLAIN 0x45 /* the first byte of an IPv4 header without options */
 
 HF_INLINE __u32 hf_plain_available_bytes(void *l3, void *end, __u32 beyond)
 {

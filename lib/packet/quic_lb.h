@@ -16,20 +16,24 @@
 
 #include "lib/packet/aes.h"
 
-#define HF_QUIC_ROTATIONS     7 /* rotation 7: the ID names no server */
+/* Config rotation values 0 to 6 are usable; 7 marks a connection ID without a server ID. */
+#define HF_QUIC_ROTATIONS     7
 #define HF_QUIC_ID_MAX	      20
 #define HF_QUIC_SERVER_ID_MAX 15
 
 enum { HF_QUIC_RIGHT, HF_QUIC_LEFT };
 
-/* How to read the IDs of one rotation. */
+/* The format of the QUIC connection IDs that have one value in their config rotation bits. */
 struct hf_quic_format {
-	__u8 length;	   /* length of server ID and nonce; 0: there are no such IDs */
-	__u8 passes;	   /* 0: in clear; 1: one block; 3: the server ID is in the left half; 4 */
-	__u8 right_offset; /* offset of the right half, after the first byte */
+	__u8 length; /* bytes of server ID and nonce together; 0: this rotation is not configured */
+	/* AES passes to get the server ID. 0: not encrypted; 1: a single block; 4: the Feistel
+	 * network; 3: the same, if the server ID is within the left half. */
+	__u8 passes;
+	/* Where the Feistel network's right half begins, counted from the ID's second byte. */
+	__u8 right_offset;
 	__u8 reserved;
-	__u32 server_id[4]; /* mask of the server ID */
-	__u32 half[2][4];   /* masks of both halves */
+	__u32 server_id[4]; /* a mask that selects the server ID from the decrypted bytes */
+	__u32 half[2][4];   /* masks that select the Feistel network's right and left half */
 	__u32 key[HF_AES_KEY_WORDS];
 };
 
@@ -40,10 +44,11 @@ struct hf_quic_reader {
 /* A connection ID that is being read. */
 struct hf_quic_id {
 	__u8 byte[HF_QUIC_ID_MAX];
-	__u8 padding[16]; /* zeros, because reads by words go beyond the ID */
+	/* zeros, since the ID is read in blocks of 16 bytes, which may go beyond its end. */
+	__u8 padding[16];
 	__u32 half[2][4];
 	__u32 text[8];	    /* the decrypted bytes */
-	__u32 server_id[4]; /* the result: the bytes of the ID, and 0 after them */
+	__u32 server_id[4]; /* the result: the server ID, padded with zeros */
 };
 
 HF_INLINE __u8 hf_quic_rotation(const struct hf_quic_id *id)
@@ -51,7 +56,8 @@ HF_INLINE __u8 hf_quic_rotation(const struct hf_quic_id *id)
 	return id->byte[0] >> 5;
 }
 
-/* One pass, which is its own inverse: one half is XORed with a cipher of the other. */
+/* One pass of the Feistel network: one half is XORed with the AES encryption of the other. The same
+ * pass encrypts and decrypts. */
 HF_INLINE void hf_quic_feistel_pass(const struct hf_quic_reader *r, const struct hf_quic_format *f,
 				    struct hf_quic_id *id, __u32 pass)
 {
@@ -75,7 +81,8 @@ HF_INLINE void hf_quic_join_halves(const struct hf_quic_format *f, struct hf_qui
 		id->text[i] |= id->half[HF_QUIC_LEFT][i];
 }
 
-/* Fills id->server_id. All of id->byte must be set. */
+/* Extracts the server ID from the connection ID, and decrypts it if needed, into id->server_id. All
+ * of id->byte must be initialised. */
 HF_INLINE void hf_quic_read_server_id(const struct hf_quic_reader *r,
 				      const struct hf_quic_format *f, struct hf_quic_id *id)
 {

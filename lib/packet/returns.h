@@ -18,12 +18,15 @@
 
 #include "lib/packet/parse.h"
 
-#define HF_RETURN_TTL	    255
-#define HF_RETURN_TTL_MIN   224 /* the lowest TTL with which such a packet may arrive */
+#define HF_RETURN_TTL 255
+/* The lowest outer TTL on arrival that still asks a backend to return packets of unknown
+ * connections. */
+#define HF_RETURN_TTL_MIN   224
 #define HF_RETURNED_TTL	    192
 #define HF_RETURNED_TTL_MIN 160
 
-/* What a backend sends back. The numbers are also the versions of probes. */
+/* Which packets of unknown connections a backend's lbhost sends back to the node; each value
+ * includes those before it. Probes carry these numbers as their version. */
 enum hf_returns {
 	HF_RETURNS_NOTHING,
 	HF_RETURNS_TCP,
@@ -31,50 +34,61 @@ enum hf_returns {
 	HF_RETURNS_FRAGMENTS_TOO,
 };
 
-/* Whether lbhost can see the sockets of a service's connections. It can't behind NAT. These are
- * bits: it may have seen both kinds. */
+/* Whether lbhost can see the sockets of a service's connections. It can't if they are behind NAT.
+ * The values are bits, and both are set if lbhost has found connections of both kinds. */
 enum hf_socket_visibility { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
-/* In the reserved bits of a probe's `offset`. */
+/* Flags that lbhost sets in a probe that it returns to a node. They are in the reserved bits of
+ * TCP's data offset byte (hf_return_probe.offset). */
 enum hf_report_bits {
-	HF_HOST_REPORTS = 1, /* lbhost has reports (lib/backend/service_report.h) */
+	/* This lbhost can report on its services (lib/backend/service_report.h). */
+	HF_HOST_REPORTS = 1,
 	/* A service seems to be failing, and nodes should fetch a report. */
 	HF_HOST_SEEMS_FAILING = 2,
 	HF_HOST_SHUTS_DOWN = 4,	 /* the host is shutting down, and should be drained */
 	HF_HOST_LACKS_PROXY = 8, /* the host is a worker whose kube-proxy has stopped */
 };
 
-/* The TTL of checks inside the tunnel, by which lbhost distinguishes them from clients. */
+/* The inner TTL of health checks that go through the tunnel. By this value lbhost distinguishes
+ * them from clients' packets. */
 #define HF_CHECK_TTL 255
 
-/* Nodes send probes by GUE from one of the last 128 ports that only root can bind. */
+/* A node's GUE probes to lbhost come from one of the highest HF_PROBE_PORTS ports below 1024, which
+ * only root can bind. */
 #define HF_PRIVILEGED_PORTS 1024
 #define HF_PROBE_PORTS	    128
 
-/* A probe's TCP header. lbhost fills in `list_port`, `sockets` and, from version 2 on, `changes`,
- * `host_version` and `ticket`. A version of 0 stands for 1. */
+/* The TCP header of a probe, whose fields are reused. A node sends the probe to find out whether a
+ * backend runs lbhost. lbhost returns it with `list_port` and `sockets` filled in and, from version
+ * 2 on, also `changes`, `host_version` and `ticket`. A version of 0 stands for 1. */
 struct hf_return_probe {
-	__u16 backend; /* the source port: the node's id for the backend */
+	__u16 backend; /* in place of TCP's source port: the node's id for the backend */
 	__u16 zero;
-	__u32 secret;	  /* the sequence number */
-	__be16 list_port; /* the port where lbhost lists connections; 0: it does not run */
-	/* enum hf_socket_visibility for all services; HIDDEN if there are both kinds. */
+	/* In place of TCP's sequence number: a random number by which the node recognises its own
+	 * probe. */
+	__u32 secret;
+	/* The port at which lbhost serves its list of connections; 0: lbhost's daemon does not
+	 * run. */
+	__be16 list_port;
+	/* An enum hf_socket_visibility for all services together: HF_SOCKETS_HIDDEN if any
+	 * connection is behind NAT. */
 	__u8 sockets;
-	__u8 changes; /* rises when the socket visibility of a single service changes */
+	/* A counter that lbhost increases when any service's socket visibility changes. */
+	__u8 changes;
 	__u8 offset, flags;
 	__u8 node_version, host_version;
 	union {
 		__u16 checksum;
-		/* A random number, new whenever lbhost starts. It grants access to the connection
-		 * list, so users without privileges must not see it. */
+		/* A random number that lbhost chooses at its start. Nodes must present it to fetch
+		 * the list of connections, so unprivileged users must not see it. */
 		__u32 ticket;
 	};
 };
 
 _Static_assert(sizeof(struct hf_return_probe) == sizeof(struct tcphdr), "it is one");
 
-/* Returns the probe in the IP packet at `l3`, which a tunnel says is of `protocol`, or NULL if the
- * packet is no probe. */
+/* Returns the probe in the IP packet at `l3`, or NULL if the packet is no probe, which is a TCP
+ * reset to port 0. `protocol` is the tunnel's inner protocol: IPPROTO_IPIP or IPPROTO_IPV6. */
 HF_INLINE struct hf_return_probe *hf_find_return_probe(void *l3, __u8 protocol, void *end)
 {
 	struct hf_return_probe *probe = hf_bytes_at(

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Shards: 4,096 parts of the space of flow hashes, each with its owners. */
+/* The range of flow hashes is divided into 4,096 shards. Each shard has its owners: the nodes that
+ * store which backends its flows use. */
 #ifndef HF_PACKET_SHARD_H
 #define HF_PACKET_SHARD_H
 

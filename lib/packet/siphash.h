@@ -59,7 +59,7 @@ HF_INLINE __u64 hf_sip_final(struct hf_sip *s)
 	return s->v0 ^ s->v1 ^ s->v2 ^ s->v3;
 }
 
-/* SipHash-2-4. */
+/* Like hf_sip_update(), with the two rounds of SipHash-2-4. */
 HF_INLINE void hf_sip24_update(struct hf_sip *s, __u64 word)
 {
 	s->v3 ^= word;

@@ -16,12 +16,13 @@ HF_INLINE bool hf_summary_load(const void *frame, __u32 at, void *to, __u32 leng
 #define HF_SUMMARY_GUE_WORDS 0x1f /* mask for GUE's first byte: the length of its options */
 
 struct hf_summary_parser {
-	/* addresses, protocol and ports of the innermost IP header so far. */
+	/* Addresses, protocol and ports of the innermost packet that was parsed so far. */
 	struct hf_packet packet;
 	struct hf_packet_summary summary;
-	__u32 at;	/* offset in the frame of the IP header, then of what follows it */
-	__u16 rest;	/* bytes of the packet from `at` on */
-	bool is_tunnel; /* the packet is known to be a tunnel: UDP to any port is GUE */
+	__u32 at;   /* offset in the frame of the IP header, then of what follows it */
+	__u16 rest; /* bytes of the packet from `at` on */
+	/* The packet is known to be a tunnel's, so UDP is parsed as GUE whatever its port is. */
+	bool is_tunnel;
 };
 
 /* The EtherType after the VLAN tags. Stores in *at where the packet begins. */
@@ -68,14 +69,16 @@ HF_INLINE bool hf_summary_parse_ipv6(const void *frame, struct hf_summary_parser
 	return true;
 }
 
-/* An option of an unknown version or kind is ignored: the tunnel counts as plain GUE. */
+/* Parses the private data of a GUE header, `words` words at `at`. If its length or kind is unknown,
+ * it is ignored, and the tunnel counts as plain GUE. */
 HF_INLINE void hf_summary_parse_option(const void *frame, struct hf_packet_summary *g, __u32 at,
 				       __u32 words)
 {
 	const bool is_long = words >= HF_LAST_CHANCE6_WORDS;
 	struct hf_last_chance6 option = { 0 };
 
-	/* A last chance with a query has a token after it. */
+	/* The length shows the option's layout. One that names a second backend (struct
+	 * hf_last_chance4 or 6) may be followed by a token. */
 	if (words == HF_ENVELOPE_WORDS || words == HF_LAST_CHANCE4_WORDS ||
 	    words == HF_LAST_CHANCE4_WORDS + HF_TOKEN_WORDS) {
 		if (!hf_summary_load(frame, at, &option, sizeof(struct hf_last_chance4)))
@@ -122,7 +125,8 @@ HF_INLINE __u8 hf_summary_unwrap(const void *frame, struct hf_summary_parser *r)
 	return h.protocol;
 }
 
-/* Reads the ports and TCP's fields. `is_quoted`: there may be only 8 bytes of TCP's header. */
+/* Reads the ports and TCP's fields. `is_quoted`: the packet is quoted in an ICMP error, which may
+ * have only 8 bytes of TCP's header. */
 HF_INLINE bool hf_summary_parse_l4(const void *frame, struct hf_summary_parser *r, bool is_quoted)
 {
 	__u8 protocol = r->packet.protocol;
@@ -174,9 +178,10 @@ HF_INLINE bool hf_summary_parse_icmp_error(const void *frame, struct hf_summary_
 }
 
 /*
- * Reads the packet whose IP header is at r->at; the rest of `r` is 0. Returns true if it belongs to
- * a flow, or quotes one: then r->packet has the flow's addresses and ports. Otherwise r->packet has
- * only the addresses and the protocol, if they could be read.
+ * Parses the packet whose IP header is at r->at. The caller zeroes the other fields of `r`, except
+ * `is_tunnel`. Returns true if the packet belongs to a flow, or is an ICMP error about one: then
+ * r->packet has the flow's addresses and ports. Otherwise r->packet has only the addresses and the
+ * protocol, if they could be read.
  */
 HF_INLINE bool hf_summary_parse(const void *frame, struct hf_summary_parser *r, bool is_ipv6)
 {

@@ -15,7 +15,8 @@ enum hf_tcp_option {
 	HF_TCP_OPTION_MPTCP = 30,
 };
 
-/* The options, followed by zeros, because a truncated option is read beyond its end. */
+/* A copy of a packet's TCP options, padded with zeros, so that reading a truncated option stays
+ * within the buffer. */
 struct hf_tcp_options {
 	__u8 byte[64];
 };

@@ -25,7 +25,9 @@ struct hf_outer_header {
 	__u32 destination[4];
 	__u32 flow_label; /* IPv6 */
 	__u8 protocol;
-	__u8 ttl; /* HF_RETURN_TTL, or 0 for the usual one */
+	/* 0 for HF_TUNNEL_TTL, or HF_RETURN_TTL to ask the backend to return packets of unknown
+	 * connections. */
+	__u8 ttl;
 	__u8 tos; /* DSCP and ECN: the inner packet's (RFC 6040 section 4.1, normal mode) */
 };
 
@@ -40,7 +42,8 @@ HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer_header *o, 
 	word[3] = o->source[0];
 	word[0] = bpf_htonl((HF_TUNNEL_VERSION << 24 | o->tos << 16) + length);
 	word[1] = bpf_htonl(HF_IPV4_DF);
-	word[2] = o->protocol << 8 | o->ttl | HF_TUNNEL_TTL; /* little-endian */
+	/* TTL and protocol, in a little-endian word. */
+	word[2] = o->protocol << 8 | o->ttl | HF_TUNNEL_TTL;
 	word[2] |= (__u32)hf_checksum_fold(hf_sum_ipv4(ip)) << 16;
 }
 

@@ -17,8 +17,9 @@
 
 #define WARN_S 60
 
-/* The owner of a file may give it only to a group that it is a member of. syncd's unit forbids
- * chown(2) altogether, but its files are of the right group from the beginning. */
+/* Sets the file's group, unless it is right already. That test matters for syncd: its systemd unit
+ * forbids chown(2), but its files are created with the right group. Others succeed only if they are
+ * root, or members of the group. */
 static bool give_to_group(const char *path, gid_t group)
 {
 	struct stat status;
@@ -110,7 +111,8 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
 	case HOLDFAST__TO_NODE__BODY_PAST:
 	case HOLDFAST__TO_NODE__BODY_HISTORY:
-	case HOLDFAST__TO_NODE__BODY_WRITTEN: /* keys are not in the configuration */
+	/* The configuration has no secrets, only the paths of key files. */
+	case HOLDFAST__TO_NODE__BODY_WRITTEN:
 		return HF_CALLER_READER;
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
@@ -121,9 +123,12 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
 	case HOLDFAST__TO_NODE__BODY_SPREAD:
-	case HOLDFAST__TO_NODE__BODY_TRACE: /* shows clients' addresses, which are stored nowhere */
-	case HOLDFAST__TO_NODE__BODY_CLIENTS: /* shows clients' addresses */
-	case HOLDFAST__TO_NODE__BODY_PROBE:   /* sends packets */
+	/* Needs more than read access, since it shows clients' addresses. */
+	case HOLDFAST__TO_NODE__BODY_TRACE:
+	/* Needs more than read access, since it shows clients' addresses. */
+	case HOLDFAST__TO_NODE__BODY_CLIENTS:
+	/* Needs more than read access, since it sends packets. */
+	case HOLDFAST__TO_NODE__BODY_PROBE:
 		return HF_CALLER_SYNCD;
 	case HOLDFAST__TO_NODE__BODY_LEARN:
 	case HOLDFAST__TO_NODE__BODY_FORGET:
@@ -164,7 +169,8 @@ ProtobufCMessage *hf_caller_unpack_call(uint32_t program, const uint8_t *bytes, 
 	return NULL;
 }
 
-/* A call is a question if its message is one. */
+/* Returns the access level for a call, which is a request that syncd is to forward. Readers may
+ * send it only if the request inside is read-only. */
 static enum hf_caller needed_by_call(const Holdfast__CallAsk *call)
 {
 	ProtobufCMessage *m =

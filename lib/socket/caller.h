@@ -12,9 +12,10 @@
 
 /* Access levels. Each level may send what the levels before it may. */
 enum hf_caller {
-	HF_CALLER_NONE,	   /* may send nothing */
-	HF_CALLER_READER,  /* may send questions */
-	HF_CALLER_SYNCD,   /* may send what operators of other nodes may */
+	HF_CALLER_NONE,	  /* may send nothing */
+	HF_CALLER_READER, /* may send only read-only requests */
+	/* May also send the commands that syncd forwards from operators on other nodes. */
+	HF_CALLER_SYNCD,
 	HF_CALLER_OPERATOR /* may send all */
 };
 
@@ -29,8 +30,9 @@ enum hf_caller hf_caller_identify(int fd);
 /* Returns the lowest access level that may send this message (a ToSync, ToNode or ToBgp). */
 enum hf_caller hf_caller_required_for(const ProtobufCMessage *message);
 
-/* Unpacks the message of a call to a program, for the caller to free. Returns NULL if it is
- * invalid, or a call itself: a call within a call is never forwarded. */
+/* Unpacks the message inside a call, which is a request that syncd forwards to a program. The
+ * caller frees it. Returns NULL if it is invalid, or is itself a call: nested calls are never
+ * forwarded. */
 ProtobufCMessage *hf_caller_unpack_call(uint32_t program, const uint8_t *bytes, size_t length);
 
 #endif

@@ -10,7 +10,8 @@
 #include "lib/socket/seqpacket.h"
 
 #define RETRY_MS	  100
-#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get to run */
+#define MESSAGE_BATCH_MAX 64 /* messages per wakeup, so that the loop's other handles get to run \
+			      */
 
 struct hf_client {
 	const struct hf_client_callbacks *callbacks;
@@ -23,7 +24,8 @@ struct hf_client {
 	bool is_open;
 	bool is_ready;
 	bool is_deleted;
-	bool is_retained; /* on_message() retains the current message */
+	/* on_message() has called hf_client_retain_message(), so the message must not be freed. */
+	bool is_retained;
 };
 
 static void on_retry(uv_timer_t *timer);
@@ -62,8 +64,8 @@ static int receive_message(struct hf_client *c)
 	if (err)
 		return err;
 	c->is_retained = false;
-	/* syncd sends each client a hello message. Other programs are ready as soon as they are
-	 * connected. */
+	/* A connection to syncd is ready only after its hello message. Connections to other
+	 * programs are ready at once. */
 	if (c->is_ready) {
 		c->callbacks->on_message(c->context, message);
 	} else if (((Holdfast__FromSync *)message)->body_case == HOLDFAST__FROM_SYNC__BODY_HELLO) {
@@ -84,7 +86,8 @@ static void on_client_message(uv_poll_t *poll, int status, int events)
 	(void)events;
 	for (int i = 0; i < MESSAGE_BATCH_MAX && c->is_open && !err; i++)
 		err = receive_message(c);
-	/* libuv does not say which error it is, and has stopped polling. */
+	/* After a socket error libuv has stopped polling, without naming the error. So end the
+	 * connection, even if reading has not failed. */
 	if (status < 0 && (!err || err == -EAGAIN))
 		err = -ECONNRESET;
 	if (err && err != -EAGAIN)

@@ -7,8 +7,8 @@
 
 #define HF_LAST_ERROR_SIZE 512
 
-/* Saves the text, which is "" if the program has not failed. `program` is a name; does nothing for
- * one that has no socket. */
+/* Saves the error with which a program has ended, or "" after a clean exit. `program` is its name,
+ * such as "lbnode". Does nothing for a program without a control socket. */
 void hf_last_error_save(const char *program, const char *instance, const char *text);
 
 /* Copies the saved text, or "". Returns `text`. */

@@ -15,16 +15,18 @@
 #include "lib/daemon/preflight.h"
 #include "proto/node.pb-c.h"
 
-#define HF_SYNCD_DIRECTORY  HF_RUN_DIRECTORY "/syncd"
-#define HF_BGP_DIRECTORY    HF_RUN_DIRECTORY "/bgp"
-#define HF_SOCKET_PATH_SIZE 108 /* bytes of a path at most, as in sun_path (unix(7)) */
+#define HF_SYNCD_DIRECTORY HF_RUN_DIRECTORY "/syncd"
+#define HF_BGP_DIRECTORY   HF_RUN_DIRECTORY "/bgp"
+/* The maximum size of a socket's path, that of sun_path (unix(7)). */
+#define HF_SOCKET_PATH_SIZE 108
 
 /* The version of the protocol between syncd and lbnode, which they exchange in their hello
  * messages. */
 #define HF_NODE_PROTOCOL 1
 
-/* Syncd's answer when a program of another node ends a call without an answer, as older ones do
- * with unknown questions. lbctl looks for these words, so they stay. */
+/* syncd's error text when it forwards a request to a program on another node, and gets no answer.
+ * Older releases behave so for requests that they don't know. lbctl matches this text, so it must
+ * not change. */
 #define HF_PROGRAM_SILENT "the program does not run there, hangs, or has another version"
 
 struct hf_program {

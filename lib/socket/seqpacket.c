@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* Large enough for the records of tens of thousands of flows that wait to be read. */
+/* Large enough to queue the records of tens of thousands of flows until the receiver reads them. */
 #define SEND_BUFFER (1 << 20)
 
 static _Thread_local uint8_t packet[HF_PACKET_MAX];

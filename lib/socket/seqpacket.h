@@ -12,7 +12,9 @@
 
 #include <protobuf-c/protobuf-c.h>
 
-#define HF_PACKET_MAX 131072 /* bytes: 1,023 nodes and both tables of owners fit */
+/* The largest message, in bytes. It is enough for a list of 1,023 nodes with two tables of shard
+ * owners. */
+#define HF_PACKET_MAX 131072
 
 /* Connects to `path`, without waiting. Returns a descriptor, the caller's to close. Sending and
  * receiving then wait for `timeout_s` seconds at most, or, if that is 0, not at all. */

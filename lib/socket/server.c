@@ -14,10 +14,12 @@
 #include "lib/daemon/handle.h"
 #include "lib/socket/seqpacket.h"
 
-#define CONNECTIONS_MAX	  160 /* all calls that syncd serves at once, and some more of this node */
+/* Enough for all requests that syncd forwards at once, and for some local clients. */
+#define CONNECTIONS_MAX	  160
 #define BACKLOG		  64
-#define MESSAGE_BATCH_MAX 64 /* then other handles of the loop get to run */
-#define SEND_BUFFER	  (1 << 20)
+#define MESSAGE_BATCH_MAX 64 /* messages per wakeup, so that the loop's other handles get to run \
+			      */
+#define SEND_BUFFER (1 << 20)
 
 static int bind_path(const char *path)
 {
@@ -27,7 +29,8 @@ static int bind_path(const char *path)
 	if (fd < 0)
 		return -errno;
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
-	/* Nobody listens there, since this process has the instance's lock. */
+	/* Remove an old socket file. No process can still listen on it, since this one holds the
+	 * instance's lock. */
 	unlink(path);
 	if (bind(fd, (struct sockaddr *)&address, sizeof(address)) < 0 || listen(fd, BACKLOG) < 0)
 		err = -errno;
@@ -114,7 +117,8 @@ static void on_server_message(uv_poll_t *poll, int status, int events)
 
 	for (int i = 0; i < MESSAGE_BATCH_MAX && !c->is_closed && !err; i++)
 		err = serve_message(c);
-	/* libuv does not say which error it is, and has stopped polling. */
+	/* After a socket error libuv has stopped polling, without naming the error. So end the
+	 * connection, even if reading has not failed. */
 	if (status < 0 && (!err || err == -EAGAIN))
 		err = -ECONNRESET;
 	if (err && err != -EAGAIN)

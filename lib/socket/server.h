@@ -20,7 +20,7 @@ struct hf_connection {
 	void *data; /* for the owner of the server; NULL at first */
 	struct hf_server *server;
 	struct hf_connection *next;
-	uint64_t number; /* counts all connections of the server, from 1 on */
+	uint64_t number; /* identifies the connection: the server numbers them from 1 on */
 	enum hf_caller caller;
 	int fd;
 	bool is_closed, wants_writable;
@@ -66,8 +66,8 @@ void hf_server_close(struct hf_server *server);
  * slowly. The loop ends connections that are broken. */
 int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message);
 
-/* Like hf_connection_send(), for a message of program->reply_type that has only this body, in the
- * field of its type. */
+/* Wraps `body` in a message of program->reply_type, in the field that has the body's type, and
+ * sends it like hf_connection_send(). */
 int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body);
 
 /* Sets whether the loop wakes up as soon as the client can receive more. */
@@ -76,7 +76,8 @@ void hf_connection_watch_writable(struct hf_connection *connection, bool wants_w
 /* Ends the connection, and calls on_disconnect() with the reason. */
 void hf_connection_close(struct hf_connection *connection, const char *reason);
 
-/* An answer that is given later, at any time before the server is closed. */
+/* Identifies a connection whose request is answered later. It is safe to use after the client has
+ * gone, until the server is closed. */
 struct hf_deferred_reply {
 	struct hf_server *server;
 	uint64_t connection;

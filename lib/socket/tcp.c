@@ -9,7 +9,8 @@
 
 #include "lib/base/time.h"
 
-/* SO_SNDTIMEO would not do. With it, connect() fails with EINTR even without a signal, soon after
+/* Waits until a non-blocking connect() has finished, and returns its result. A blocking connect()
+ * with SO_SNDTIMEO would be simpler. But that fails with EINTR, even without a signal, soon after
  * the process has closed an io_uring, such as that of a libuv loop. */
 static int await_answer(int fd, int timeout_ms)
 {

@@ -3,8 +3,7 @@
 #ifndef HF_GROUPS_H
 #define HF_GROUPS_H
 
-/* This group's members may send questions to the daemons, but change nothing
- * (lib/socket/caller.h). */
+/* This group's members may send read-only requests to the daemons (lib/socket/caller.h). */
 #define HF_GROUP_READERS "holdfast"
 
 /* This group reads the cluster key. syncd's user is its only member. */

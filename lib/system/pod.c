@@ -32,7 +32,8 @@ static const char *rewrite_command(const char *command, const char *worker, char
 			  "--field-selector spec.nodeName=%s",
 			  is_host ? "host" : "node", worker);
 
-	/* lbhost's pod may not exist, or may still wait for its image. */
+	/* Show the pod's state instead of its log, since lbhost's pod may not exist, or may still
+	 * wait for its image. */
 	if (is_command(command, "systemctl status lbhost"))
 		return hf_format(out, "%s get %s", kubectl, pod);
 	if (is_command(command, "journalctl ") || is_command(command, "systemctl status "))
@@ -53,7 +54,9 @@ const char *hf_pod_remedy(const char *remedy, char out[HF_FORMAT_SIZE])
 	if (!own_worker[0])
 		return remedy;
 	sscanf(remedy, "on %63[a-z0-9.-]: %n", worker, &at);
-	if (second) /* the first command is for the worker itself */
+	/* In "A && systemctl ...", A must run on the host itself, so only the second command is
+	 * rewritten. */
+	if (second)
 		return hf_format(out, "%.*s&& %s", (int)(second - remedy), remedy,
 				 rewrite_command(second + strlen("&& "), at ? worker : own_worker,
 						 rewritten));
