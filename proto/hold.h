@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* How lbctl and lbnode name holds (lbnode/health/core/override.h). */
+/* Names of holds, for lbctl and lbnode. A hold is a drain of backends or of a node that has a name,
+ * so that several can be set and released independently (lbnode/health/core/override.h). */
 #ifndef HF_PROTO_HOLD_H
 #define HF_PROTO_HOLD_H
 
@@ -8,7 +9,8 @@
 #include "lib/base/text.h"
 
 #define HF_HOLD_NAME_MAX 63
-/* The target of a node's hold is this prefix, followed by the node's name. */
+/* A hold (a named drain) applies to a node if its target is this prefix, followed by the node's
+ * name. */
 #define HF_HOLD_NODE "node:"
 
 static inline bool hf_hold_name_is_valid(const char *name)
@@ -16,7 +18,8 @@ static inline bool hf_hold_name_is_valid(const char *name)
 	return strlen(name) <= HF_HOLD_NAME_MAX && hf_text_is_name(name, strlen(name));
 }
 
-/* Returns the name of the node that the target stands for; NULL: it stands for backends. */
+/* Returns the node's name if a hold's target is "node:NAME", or NULL if the target names
+ * backends. */
 static inline const char *hf_hold_node_of(const char *target)
 {
 	return strncmp(target, HF_HOLD_NODE, strlen(HF_HOLD_NODE)) == 0

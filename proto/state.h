@@ -11,10 +11,12 @@
 /* The state of a backend (lbnode/health/core/backend_state.h). */
 enum hf_usable_state {
 	HF_USABLE_UP,
-	HF_USABLE_STARTING, /* up, at a reduced weight */
-	HF_USABLE_DOWN,	    /* serves only if the pool fails open or panics */
-	HF_USABLE_DRAINED,  /* by an operator, or by the pool's member file */
-	HF_USABLE_DISABLED, /* by an operator */
+	HF_USABLE_STARTING, /* up, but in slow start, at a reduced weight */
+	/* Fails its health checks. It gets new flows only if the pool fails open or is in panic
+	 * mode. */
+	HF_USABLE_DOWN,
+	HF_USABLE_DRAINED,  /* drained by an operator, or by the pool's member file */
+	HF_USABLE_DISABLED, /* disabled by an operator */
 	/* The backend is new, or back from a drain, and has not passed a check since. */
 	HF_USABLE_PENDING,
 	HF_USABLE_REMOVED, /* removed from its pool's list; the backend keeps its flows */
@@ -30,9 +32,9 @@ enum hf_member_state { HF_MEMBER_ALIVE, HF_MEMBER_SUSPECT, HF_MEMBER_DEAD, HF_ME
 /* What happened to a packet. */
 enum hf_packet_fate {
 	HF_PACKET_FORWARDED,
-	HF_PACKET_PASSED,   /* to the kernel */
-	HF_PACKET_ANSWERED, /* by the node itself */
-	HF_PACKET_HELD,	    /* a fragment, until the first one comes */
+	HF_PACKET_PASSED,   /* passed to the kernel's network stack */
+	HF_PACKET_ANSWERED, /* the node has replied itself, as to a ping */
+	HF_PACKET_HELD, /* a fragment that is queued until its datagram's first fragment arrives */
 	HF_PACKET_CONSUMED, /* the packet was for the node itself */
 	HF_PACKET_DROPPED,
 };
