@@ -10,7 +10,7 @@
 #include "syncd/tcp.h"
 
 #define CALLS_MAX	256
-#define CALL_TIMEOUT_MS 20000 /* commands may give up sooner */
+#define CALL_TIMEOUT_MS 20000 /* the calling command may time out sooner */
 #define RETRY_MS	10
 #define TRIES_MAX	200
 

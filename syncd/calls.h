@@ -22,7 +22,7 @@ struct hf_calls {
 void hf_calls_start(struct hf_calls *calls, const Holdfast__CallAsk *request,
 		    struct hf_connection *client);
 
-/* Answers a call with a text that says why it has failed. */
+/* Sends `client` an error reply with `reason`, for the call whose request ID is `ticket`. */
 void hf_calls_refuse(struct hf_connection *client, uint32_t ticket, const char *reason);
 
 /* Ends the client's calls, without an answer. */

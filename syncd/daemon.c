@@ -52,7 +52,7 @@ struct daemon {
 	struct hf_daemon_options options;
 	struct hf_gossip_address endpoint;
 	struct hf_signals signals;
-	uv_timer_t timer;     /* the core's */
+	uv_timer_t timer;     /* fires at the gossip core's next deadline */
 	uv_prepare_t prepare; /* runs before the loop waits */
 	struct hf_udp udp;
 	struct hf_streams streams;
@@ -99,8 +99,9 @@ static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 	return 0;
 }
 
-/* For a node without a route to another seed. If it is the only seed, it needs no default route.
- * Otherwise the routes may just not be there yet. */
+/* Fallback for finding this node's gossip address when no other seed has a route: uses the source
+ * address of the default route. A node that is its own only seed needs no default route, and uses
+ * its seed address. */
 static int find_default_route(const struct hf_config *config, struct hf_seed_route *route)
 {
 	const bool is_only_seed = route->own_count && config->cluster.seed_count == 1;
@@ -136,8 +137,9 @@ static int find_endpoint(struct daemon *d, struct hf_seed_route *route)
 	return 0;
 }
 
-/* Moves gossip to this node's address in cluster.seeds, unless other nodes already know its current
- * address. */
+/* Called when another node contacts this one at its address in cluster.seeds, while it gossips at a
+ * different address. Moves gossip to the seed address, unless the cluster already knows the current
+ * one. */
 static void on_hello_at_seed(void *context, const struct hf_gossip_address *from, int fd)
 {
 	struct daemon *d = context;
@@ -179,7 +181,8 @@ static void listen_at_own_seed(struct daemon *d, const struct hf_seed_route *rou
 	hf_seed_listener_open(&d->seed_listener);
 }
 
-/* Warns if syncd's user could not read a file again. */
+/* Warns if the unprivileged user can't read the key file or the configuration, since a reload would
+ * then fail. */
 static void check_files(const struct daemon *d)
 {
 	const char *path = d->syncd.config->cluster.key_file;
@@ -225,8 +228,9 @@ static int create_core(struct daemon *d, const struct hf_seal_keys *keys, uint32
 	return d->syncd.sync ? 0 : -ENOMEM;
 }
 
-/* A start from a VM snapshot is detected when the machine's wall clock is corrected. If an operator
- * has set the clock instead, a new boot ID does no harm. */
+/* A jump of the wall clock by more than this suggests that the machine was restored from a VM
+ * snapshot, so syncd takes a new boot ID. That is harmless if an operator has only set the
+ * clock. */
 #define WALL_LEAP_MS 2000
 static void check_wall_clock(struct daemon *d)
 {
@@ -251,7 +255,8 @@ static void on_core_timer(uv_timer_t *timer)
 	hf_sync_tick(d->syncd.sync, hf_now_us());
 }
 
-/* Completes what the calls of the core since the last wait have left to do. */
+/* Runs before the event loop blocks: flushes output to local clients, stops the loop once this node
+ * has left the cluster, and sets the timer to the core's deadline. */
 static void before_waiting(uv_prepare_t *prepare)
 {
 	struct daemon *d = prepare->data;
@@ -326,7 +331,8 @@ static void on_reload(void *context)
 	reload_all(context, false);
 }
 
-/* Hands over all records first. A second signal stops at once. */
+/* Handles the stop signal: starts to hand this node's records over to other nodes and to leave the
+ * cluster. A second signal stops at once. */
 static void leave_cluster(void *context)
 {
 	struct daemon *d = context;

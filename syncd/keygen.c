@@ -17,8 +17,8 @@
 #include "lib/cluster/keys.h"
 #include "lib/system/groups.h"
 
-/* The line before a key that was added. `promote` needs it, and removes it, so a second `promote`
- * does not put the old key back in force. */
+/* Marker line in the key file, above a key that was added but is not used yet. `promote` requires
+ * and removes it, so that a second `promote` can't bring the old key back. */
 #define ADDED "# Added, and not yet in force:\n"
 
 static bool has_added(const char *path)

@@ -5,9 +5,9 @@
 
 enum hf_keygen_step {
 	HF_KEYGEN_NEW,	   /* creates a file with a cluster key and the key for flow hashes */
-	HF_KEYGEN_ADD,	   /* adds a key, but does not put it in force */
-	HF_KEYGEN_PROMOTE, /* puts the last key in force */
-	HF_KEYGEN_RETIRE,  /* removes all keys but the one in force */
+	HF_KEYGEN_ADD,	   /* adds a key that is accepted, but not yet used to encrypt */
+	HF_KEYGEN_PROMOTE, /* makes the added key the one that encrypts */
+	HF_KEYGEN_RETIRE,  /* removes all cluster keys but the one that encrypts */
 };
 
 /* Returns 0, or a negative errno, which is reported on standard error with a remedy. Files are

@@ -10,7 +10,8 @@
 #include "syncd/core/record_store.h"
 #include "syncd/node_message.h"
 
-/* The most credit that a client has, and how much must be missing before it gets more. */
+/* Flow control of lbnode's exports. A client may send up to CREDIT_MAX records without a new grant,
+ * and grants are at least CREDIT_STEP records. */
 #define CREDIT_MAX  16384
 #define CREDIT_STEP 2048
 #define KV_PAGE_MAX 64 /* KV entries in a packet */
@@ -39,7 +40,7 @@ static void send_credit(struct hf_node_client *c)
 	uint32_t capacity;
 
 	if (CREDIT_MAX < c->credit + CREDIT_STEP)
-		return; /* don't call hf_sync_export_capacity(): it visits all members */
+		return; /* skips hf_sync_export_capacity(), which visits all members */
 	capacity = hf_sync_export_capacity(c->syncd->sync) / 2;
 	if (capacity > CREDIT_MAX)
 		capacity = CREDIT_MAX;
@@ -65,7 +66,8 @@ void hf_record_outbox_add(struct hf_record_outbox *k, const struct hf_record *re
 {
 	uint32_t shard = hf_shard_of(record->key);
 
-	/* The whole shard will be read later. */
+	/* Skips the record if its whole shard is already due to be sent, and sending it has not
+	 * begun. */
 	if (hf_shard_set_has(&k->due, shard) && !(shard == k->shard && k->cursor))
 		return;
 	if (k->count < HF_NODE_RECORDS_MAX) {
@@ -77,8 +79,8 @@ void hf_record_outbox_add(struct hf_record_outbox *k, const struct hf_record *re
 		k->cursor = 0;
 }
 
-/* Prepares the next packet, from k->record on. Returns the number of its records; 0: there are
- * none. When they are sent, the caller sets k->count to 0. */
+/* Fills k->record with records of the shards that are due, up to one packet. Returns the number of
+ * records in it. The caller sets k->count to 0 after sending them. */
 static uint32_t prepare_records(struct hf_record_outbox *k, const struct hf_sync *sync)
 {
 	while (k->count < HF_NODE_RECORDS_MAX) {
@@ -192,8 +194,8 @@ bool hf_node_client_is_due(const struct hf_node_client *c)
 						 c->kv_groups_due));
 }
 
-/* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd
- * started. */
+/* The list of owners is held back until syncd has joined the cluster, so that the data plane keeps
+ * its previous list meanwhile. */
 void hf_node_client_flush(struct hf_node_client *c)
 {
 	if (c->hello_due && send_hello(c))

@@ -10,9 +10,9 @@
 
 #define HF_NODE_RECORDS_MAX 2048 /* records in a packet */
 
-/* The records of this node that must still be sent to lbnode. New ones are listed one by one. If
- * lbnode is too slow for that, whole shards are sent again, so the memory for a slow lbnode is
- * bounded. */
+/* The flow records that syncd must still send to lbnode. New records are buffered one by one. If
+ * the buffer is full, their shards are marked in `due` and sent whole later, which bounds the
+ * memory for a slow lbnode. */
 struct hf_record_outbox {
 	struct hf_record record[HF_NODE_RECORDS_MAX]; /* the next packet */
 	uint32_t count;
@@ -27,13 +27,14 @@ struct hf_node_client {
 	/* What must still be sent to the client. */
 	bool hello_due, owners_due, export_again_due;
 	struct hf_shard_set export_again;
-	uint32_t credit; /* number of records that the client may still export */
+	uint32_t credit; /* flow control: records that the client may still send to syncd */
 	struct hf_record_outbox outbox;
 	bool outbox_due;	/* the socket was full before the whole outbox was sent */
-	uint64_t kv_groups_due; /* a bit for each group of the KV store that must be sent */
+	uint64_t kv_groups_due; /* a bit for each hash group of KV entries that must be sent */
 };
 
-/* Call this when the client has identified itself as lbnode. All state becomes due to be sent. */
+/* Marks the client as lbnode, and schedules a full sync to it: the shards' owners, all records and
+ * all KV entries. */
 void hf_node_client_set_lbnode(struct hf_node_client *client);
 
 /* Adds a new record, to be sent later. */

@@ -12,12 +12,13 @@
 #include "syncd/core/channel.h"
 
 #define MEMBERS_MAX  1024 /* in one message */
-#define SHOWN_MAX    256  /* members with all details that fit a packet */
+#define SHOWN_MAX    256  /* members whose full details fit in one status packet */
 #define OWNERS_MAX   1023 /* members that a data plane can store */
 #define NO_OWNER     0xffff
 #define PROBLEM_TEXT 256
 #define PROBLEMS_MAX 32
-/* A problem that has not been seen for this long is over: refused nodes try again each second. */
+/* A refused node is reported as a problem for this long after its last attempt. Such nodes retry
+ * each second. */
 #define RECENT	  HF_SECONDS(10)
 #define REFRESHED HF_SECONDS(60) /* all records are refreshed within this time */
 
@@ -27,7 +28,8 @@ struct page {
 	Holdfast__NodeMember *list[MEMBERS_MAX];
 	char rival[SHOWN_MAX][HF_ADDRESS_TEXT];
 	uint32_t count;
-	uint16_t position[HF_MEMBERS_MAX]; /* by hf_member.index: in `member`, plus 1 */
+	/* For each hf_member.index: its index in `member` plus 1; 0: not included. */
+	uint16_t position[HF_MEMBERS_MAX];
 	char problem[PROBLEMS_MAX][PROBLEM_TEXT];
 	char *problems[PROBLEMS_MAX];
 	Holdfast__Problem problem_codes[PROBLEMS_MAX];
@@ -69,8 +71,8 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 
 static bool has_rival(const struct hf_member *m, struct hf_us now)
 {
-	/* A node that has moved to another address was a rival until its previous run was declared
-	 * dead. So its current address does not count. */
+	/* Ignores a conflict with the member's own current address: a node that restarts at a new
+	 * address looks like a name conflict until its old run is declared dead. */
 	return m->rival.address.family && now.us - m->rival_seen.us < RECENT.us &&
 	       !hf_endpoint_equal(&m->rival, &m->facts.endpoint);
 }
@@ -218,7 +220,7 @@ static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 	return hf_address_format(&last->from.address, text);
 }
 
-/* Why the node has not joined, or another one can't. */
+/* Adds the problems that keep this node, or another one, from joining the cluster. */
 static void find_join_problems(struct page *page, const struct hf_syncd *syncd, struct hf_us now)
 {
 	const struct hf_sync *sync = syncd->sync;

@@ -11,8 +11,8 @@
 #include "syncd/node_input.h"
 #include "syncd/node_message.h"
 
-/* How long this node stays an owner without lbnode, which may be restarting while its data plane
- * keeps forwarding. */
+/* How long this node remains an owner of flow records after lbnode disconnects. lbnode may only be
+ * restarting, while its data plane keeps forwarding. */
 #define GRACE_MS 10000
 
 static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hello, bool serving)
@@ -28,7 +28,8 @@ static void on_grace_timer(uv_timer_t *timer)
 	struct hf_node_socket *n = timer->data;
 	struct hf_ms now = hf_us_to_ms(hf_now_us());
 
-	/* If syncd itself was not running, lbnode may have come back in the meantime. */
+	/* If the timer fired late because syncd was stalled, wait a little longer: lbnode's new
+	 * connection may be waiting to be accepted. */
 	n->grace_until = hf_deadline_extend_if_late(n->grace_until, n->grace_until, now);
 	if (n->grace_until.ms > now.ms) {
 		uv_timer_start(timer, on_grace_timer, n->grace_until.ms - now.ms, 0);
@@ -175,7 +176,8 @@ static void send_done(struct hf_node_client *c, const char *error)
 	hf_connection_send_body(c->connection, &body.base);
 }
 
-/* Returns why the node can't be forgotten, or "". */
+/* Removes a dead node from the member table, for an operator. Returns an error text, or "" on
+ * success. */
 static const char *forget_node(struct hf_sync *sync, const Holdfast__Forget *forget)
 {
 	int err = hf_sync_forget(sync, forget->name, hf_now_us());

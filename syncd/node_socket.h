@@ -12,7 +12,8 @@
 
 #include "syncd/calls.h"
 
-/* A client's look-up that is in progress in the core. */
+/* A client's look-up of flow records that is in progress. `ticket` is the client's request ID, and
+ * `core_ticket` the one given to the core. */
 struct hf_client_lookup {
 	struct hf_node_client *client; /* NULL: the entry is free, or the client is gone */
 	uint32_t core_ticket, ticket;

@@ -25,7 +25,8 @@ struct hf_seed_listener {
 	uv_poll_t poll;
 };
 
-/* Binds the endpoint. A failure is only a warning, because the node may not need it. */
+/* Starts to listen on `endpoint`. A failure is only logged as a warning, because no node may ever
+ * contact that address. */
 void hf_seed_listener_open(struct hf_seed_listener *listener);
 
 #endif

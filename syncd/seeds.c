@@ -21,7 +21,8 @@ static bool is_other_node(const struct hf_config *config, const struct hf_gossip
 	       !hf_address_equal(&seed->address, &config->node.gossip_address);
 }
 
-/* Returns whether the seed is another node with a route. Otherwise it may be added to r->own. */
+/* Returns true, with the route in `r`, if the seed is another node and is routable. A seed that is
+ * this node itself is added to r->own. */
 static bool route_to_other(const struct hf_config *config, const struct hf_gossip_address *seed,
 			   struct hf_seed_route *r)
 {
@@ -55,8 +56,8 @@ static int find_route_to_seed(const struct hf_config *config, const struct hf_co
 	return err;
 }
 
-/* Names are only looked up if this node's address can't be found otherwise, because that may take
- * long. */
+/* Tries numeric seeds first. DNS may block for long, so names are resolved only if that fails and
+ * node.gossip_address is not set. */
 int hf_seeds_find_route(const struct hf_config *config, struct hf_seed_route *route)
 {
 	const struct hf_config_cluster *cluster = &config->cluster;
@@ -72,7 +73,8 @@ int hf_seeds_find_route(const struct hf_config *config, struct hf_seed_route *ro
 	return err;
 }
 
-/* Within one family, nodes with a second seed may find each other by that. */
+/* An own seed address of another IP family always needs a listener. One of the same family needs it
+ * only if it is the sole seed, since nodes can otherwise meet through another seed. */
 const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 						const struct hf_seed_route *route,
 						const struct hf_address *address)
@@ -93,8 +95,8 @@ static void pass_seeds_to_core(struct hf_seeds *s)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < s->count; i++) {
-		/* A seed without a known address counts, too: it shows that there are other
-		 * nodes. */
+		/* An unresolved seed is passed as an empty address, so that the core waits for
+		 * other nodes instead of starting a cluster alone. */
 		if (!s->names[i].count)
 			all[count++] = (struct hf_gossip_address){ .port = 0 };
 		for (uint32_t j = 0; j < s->names[i].count && count < HF_SYNC_SEEDS_MAX; j++)

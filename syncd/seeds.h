@@ -20,7 +20,8 @@ struct hf_seeds {
 	uv_timer_t timer;
 	uv_getaddrinfo_t request;
 	bool busy;
-	bool is_outdated; /* the list has changed since the look-up began */
+	/* The seeds were reloaded during the running DNS query, so its result is discarded. */
+	bool is_outdated;
 	struct hf_seed_name names[HF_CONFIG_SEEDS_MAX];
 	uint32_t count;
 	uint32_t next; /* index of the next name to look up */
@@ -29,8 +30,8 @@ struct hf_seeds {
 struct hf_seed_route {
 	struct hf_address source;
 	uint32_t datagram_size; /* maximum size of a datagram on the route, in bytes */
-	/* This node's own addresses among the seeds that precede the route's seed; among all seeds
-	 * if there is no route. */
+	/* Seed addresses that turned out to be this node's own, found before the search reached
+	 * another node's seed. */
 	struct hf_address own[HF_SYNC_SEEDS_MAX];
 	uint32_t own_count;
 };
@@ -39,8 +40,8 @@ struct hf_seed_route {
  * 0, or a negative errno if no seed is another node with a known address and a route. */
 int hf_seeds_find_route(const struct hf_config *config, struct hf_seed_route *route);
 
-/* Returns one of route->own at which other nodes may look for this one in vain, because it gossips
- * at `address`. NULL: there is none. */
+/* Returns one of this node's own seed addresses that other nodes may contact, although it gossips
+ * at `address` instead. Returns NULL if there is none. */
 const struct hf_address *hf_seeds_find_unserved(const struct hf_config *config,
 						const struct hf_seed_route *route,
 						const struct hf_address *address);

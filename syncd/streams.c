@@ -17,9 +17,10 @@
 
 #define BACKLOG	    128
 #define INBOUND_MAX 144
-#define CALLS_MAX   128	  /* for calls (`lbctl status` makes five); the rest is for snapshots */
-#define REQUEST_MS  3000  /* to receive a request, or to send a chunk */
-#define ANSWER_MS   20000 /* for a program to answer */
+/* Inbound streams for RPCs (`lbctl status` makes five); the rest is for snapshots. */
+#define CALLS_MAX  128
+#define REQUEST_MS 3000	 /* to receive a request, or to send a chunk */
+#define ANSWER_MS  20000 /* for a program to answer */
 
 /* A stream that another node opened. */
 struct inbound {
@@ -28,15 +29,16 @@ struct inbound {
 	LIST_ENTRY(inbound) link;
 	struct hf_request parsed;
 	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT */
-	ProtobufCMessage *question;   /* for HF_REQUEST_CALL */
-	struct hf_client *program; /* the program that gets the question; NULL: it has answered */
+	ProtobufCMessage *question;   /* the RPC's request message, for HF_REQUEST_CALL */
+	/* Connection to the local program that handles the RPC; NULL: it has answered. */
+	struct hf_client *program;
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
 	bool has_request;		  /* the request is complete */
 	uint8_t chunk[HF_CALL_REPLY_MAX]; /* a part of a snapshot, or the whole reply to a call */
 };
 
-/* The stream that this node opened. */
+/* The outgoing TCP stream over which this node fetches a snapshot of records. */
 struct outbound {
 	struct hf_tcp tcp;
 	struct hf_streams *streams;
@@ -107,7 +109,7 @@ static uint32_t count_relays(const struct hf_streams *streams)
 	return count;
 }
 
-/* Passes a call's question to a program of this node. Returns false if that is not possible. */
+/* Forwards another node's RPC to a local program. Returns false if that is not possible. */
 static bool start_relay(struct inbound *s, struct hf_syncd *syncd)
 {
 	static const struct hf_client_callbacks calls = {
@@ -118,8 +120,8 @@ static bool start_relay(struct inbound *s, struct hf_syncd *syncd)
 	};
 
 	s->question = hf_caller_unpack_call(s->parsed.program, s->parsed.message, s->parsed.length);
-	/* Only passes questions that operators ask. Other nodes must not send this node's programs
-	 * anything else, such as a lease, a hand-over or lbnode's hello. */
+	/* Forwards only the kinds of requests that operators make. A remote node must not be able
+	 * to send internal messages, such as lbnode's lease to lbbgp. */
 	if (s->question && hf_caller_required_for(s->question) <= HF_CALLER_SYNCD)
 		s->program =
 			hf_client_new(&syncd->loop, s->parsed.program, syncd->instance, &calls, s);
@@ -142,7 +144,8 @@ static bool handle_request(struct inbound *s, size_t length)
 	return s->snapshot && send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk));
 }
 
-/* Ends a stream that has anything but one valid request. */
+/* Collects the stream's length-prefixed request, and handles it when it is complete. Closes the
+ * stream if the request is invalid or more bytes follow. */
 static void on_request(void *inbound, const uint8_t *bytes, size_t got)
 {
 	struct inbound *s = inbound;
@@ -257,13 +260,14 @@ void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const
 	if (s->outbound)
 		close_outbound(s->outbound);
 	if (!f)
-		return; /* the core detects that the stream is silent */
+		return; /* the core's idle timeout will retry the fetch */
 	s->outbound = f;
 	f->streams = s;
 	memcpy(f->request, request, length);
 	f->tcp = (struct hf_tcp){ .on_data = on_stream_bytes, .on_error = fail_fetch };
 	hf_tcp_init(&f->tcp, &s->syncd->loop);
-	/* The core is calling, so the loop must report the failure. */
+	/* Reports a failure through a zero timeout, because this callback must not call back into
+	 * the core. */
 	if (hf_tcp_send_request(&f->tcp, from, f->request, length) < 0)
 		hf_tcp_set_timeout(&f->tcp, 0);
 }

@@ -23,7 +23,8 @@ int hf_streams_open(struct hf_streams *streams, struct hf_syncd *syncd,
  * which is logged. */
 int hf_streams_move(struct hf_streams *streams, const struct hf_gossip_address *endpoint);
 
-/* Implements hf_sync_output.fetch. `streams` is a struct hf_streams. */
+/* Opens a TCP stream to `from` and sends the request for a snapshot of records. Implements
+ * hf_sync_output.fetch; `streams` is a struct hf_streams. */
 void hf_streams_fetch(void *streams, const struct hf_gossip_address *from, const uint8_t *request,
 		      size_t length);
 

@@ -7,8 +7,9 @@
 
 #include "syncd/core/member.h"
 
-/* The first member of its owner's struct, which is on the heap. The owner sets the callbacks. They
- * are called from the loop, and not after hf_tcp_close(). */
+/* A TCP connection. It must be the first member of a heap-allocated struct, its owner, which is
+ * freed when the connection is closed. The owner sets the callbacks, which are never called after
+ * hf_tcp_close(). */
 struct hf_tcp {
 	void (*on_data)(void *owner, const uint8_t *bytes, size_t length);
 	/* `err`: UV_EOF, -ETIME if the time is up, or another error of libuv. */

@@ -16,7 +16,7 @@
 
 /* Up to BATCHES * HF_UDP_BATCH datagrams are read before the loop handles other events. */
 #define BATCHES 8
-/* Bytes in the socket's buffers: some 50 ms of records at full rate. */
+/* Size of each socket buffer in bytes: about 50 ms of flow records at the peak rate. */
 #define BUFFER	     (4 << 20)
 #define IPV4_HEADERS 28
 #define IPV6_HEADERS 48
@@ -130,8 +130,8 @@ void hf_udp_send(void *udp, const struct hf_gossip_address *to, const uint8_t *b
 		       (struct sockaddr *)&address, size);
 }
 
-/* Once an ICMP error has told the kernel of a smaller MTU, it fragments this datagram itself. So it
- * is lost again and again only where TCP's segments are. */
+/* Uses IP_PMTUDISC_WANT, as TCP does: the kernel sets DF, but fragments locally once ICMP has
+ * reported a smaller MTU. So the datagram keeps getting lost only on a true MTU black hole. */
 void hf_udp_send_unfragmented(void *udp, const struct hf_gossip_address *to, const uint8_t *bytes,
 			      size_t length)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Calls (RPCs): a command on one node sends a question to a program on another node (request.h,
- * frames.h). Only the syncd of these two nodes can decrypt the messages, and they do not interpret
- * them.
+ * Calls (RPCs): a command on one node sends a request to a program on another node. The syncd
+ * processes of the two nodes encrypt and relay the messages, without interpreting them (request.h,
+ * frames.h).
  */
 #ifndef HF_SYNC_CALL_H
 #define HF_SYNC_CALL_H
@@ -11,7 +11,7 @@
 #include "syncd/core/request.h"
 #include "syncd/core/settings.h"
 
-#define HF_CALL_MESSAGE_MAX 4096 /* maximum size of a question, in bytes */
+#define HF_CALL_MESSAGE_MAX 4096 /* maximum size of a call's request message, in bytes */
 #define HF_CALL_ANSWER_MAX  65536
 #define HF_CALL_REPLY_MAX   (HF_CALL_ANSWER_MAX + HF_FRAMES_CHUNK)
 

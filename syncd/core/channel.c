@@ -11,27 +11,28 @@
 #include "syncd/core/record_store.h"
 #include "syncd/core/state.h"
 
-#define QUEUE_INITIAL  16 /* records; doubles up to HF_CHANNEL_QUEUE */
-#define QUEUE_KEPT     64 /* a larger queue is freed when it is empty */
+#define QUEUE_INITIAL 16 /* records; doubles up to HF_CHANNEL_QUEUE */
+/* An empty queue's buffer is freed if it has room for more records than this. */
+#define QUEUE_KEPT     64
 #define WINDOW_INITIAL 32.0
 #define WINDOW_MIN     4.0
-/* How long a batch waits to fill up. In a large cluster few records go to each owner, and a
- * datagram costs more than its records. So a batch waits 7 ms longer for each member beyond ten,
- * and a node sends as many datagrams to 1,000 members as to ten. The delay is harmless: until
- * tables change, a flow that is not an exception goes to the same backend without its record. When
- * tables or owners change, all batches are sent at once. Exceptions never wait. */
+/* How long a partial batch of flow records waits to fill up. In a large cluster each member gets
+ * few records, so the delay grows by 7 ms for each member beyond ten, which keeps the datagram rate
+ * constant. The delay is harmless, because the Maglev table gives an ordinary flow the same backend
+ * without its record. Records of flows that deviate from the table never wait, and all batches are
+ * flushed when tables or owners change. */
 #define FLUSH_AFTER	 HF_MILLISECONDS(5)
 #define FLUSH_PER_MEMBER HF_MILLISECONDS(7)
 #define FLUSH_MAX	 HF_SECONDS(7)
 #define MEMBERS_FEW	 10
-/* Spreads what hf_channels_flush_soon() sends. */
+/* hf_channels_flush_soon() spreads its batches over this time, to avoid a burst. */
 #define FLUSH_SPREAD	 HF_MILLISECONDS(20)
 #define ACK_AFTER	 HF_MILLISECONDS(2)
 #define RESEND_MIN	 HF_MILLISECONDS(20)
 #define RESEND_MAX	 HF_SECONDS(1)
 #define ROUND_MIN	 HF_MILLISECONDS(5) /* shortest period in which losses are counted */
 #define ROUND_TRIP_MAX	 HF_MILLISECONDS(250)
-#define LOSS_TOLERATED	 8 /* one lost batch in this many */
+#define LOSS_TOLERATED	 8 /* the window shrinks if more than one batch in this many is lost */
 #define MESSAGE_OVERHEAD 16
 
 struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member)
@@ -263,8 +264,8 @@ static struct hf_us choose_flush_time(struct hf_sync *s)
 			     HF_US(max_delay / 2 + hf_random_below(&s->random, max_delay / 2)));
 }
 
-/* Sends what the window allows. A batch without exceptions waits until it is full or its time is
- * up. */
+/* Sends queued records as far as the congestion window allows. A partial batch waits until
+ * `flush_at`, unless the urgent queue (`exceptions`) has records. */
 static void send_queued(struct hf_sync *s, struct hf_member *member)
 {
 	struct hf_channel *c = member->channel;
@@ -391,8 +392,8 @@ void hf_channel_handle_acks(struct hf_sync *s, struct hf_member *member,
 	update_acked_until(s, c);
 	count_losses(s, c);
 	send_queued(s, member);
-	/* An exchange may wait for room in the queue or for these acknowledgements, and a node that
-	 * leaves waits for them, too. */
+	/* Wakes up what waits for acknowledgements or queue space: an anti-entropy push to this
+	 * member, and this node's departure from the cluster. */
 	if (member->exchange && member->exchange->state == HF_EXCHANGE_PUSHING)
 		hf_timer_heap_schedule(s, member, s->now);
 	if (s->joiner.readiness == HF_LEAVING)

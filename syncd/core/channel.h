@@ -19,9 +19,9 @@
 #include "syncd/core/clock.h"
 #include "lib/cluster/record.h"
 
-#define HF_CHANNEL_QUEUE     (1U << 16) /* records in each queue: 1 MB */
-#define HF_CHANNEL_WINDOW    512	/* batches */
-#define HF_CHANNEL_BATCH_MAX 688	/* records: as many as fit a jumbo frame */
+#define HF_CHANNEL_QUEUE     (1U << 16) /* maximum records in each queue (1 MB) */
+#define HF_CHANNEL_WINDOW    512	/* maximum batches in flight */
+#define HF_CHANNEL_BATCH_MAX 688	/* maximum records in a batch: a full jumbo frame */
 #define HF_CHANNEL_ACKS	     32
 
 struct hf_sync;
@@ -43,11 +43,13 @@ struct hf_batch {
 	struct hf_record records[];
 };
 
-/* A position in a channel's stream of records. */
+/* A position in a channel's two send queues, to find out later whether all records before it have
+ * been acknowledged. */
 struct hf_queue_mark {
-	uint64_t exceptions, others; /* number of records in each queue before the mark */
-	bool is_batched;	     /* all records before the mark have been put in batches */
-	uint32_t batch;		     /* all batches before the mark have lower sequence numbers */
+	/* Records that each queue had taken in when the mark was set. */
+	uint64_t exceptions, others;
+	bool is_batched; /* all records before the mark have been put in batches */
+	uint32_t batch;	 /* once `is_batched`: the first sequence number after those batches */
 };
 
 struct hf_channel {
@@ -56,39 +58,42 @@ struct hf_channel {
 	TAILQ_HEAD(, hf_batch) unacked; /* batches in flight, sorted by sequence number */
 	uint32_t oldest, next; /* sequence numbers: the first unacknowledged, the first unused */
 	uint32_t in_flight;
-	double window, threshold; /* the window grows by slow start up to the threshold */
+	double window, threshold; /* congestion window and slow-start threshold, in batches */
 	struct hf_us round_trip, variation;
 	bool measured;
 	struct hf_us next_resend;
 	struct hf_us round_ends; /* end of the round trip in which losses are counted */
 	uint32_t round_sent, round_lost;
 	struct hf_us acked_until; /* all records queued up to this time are acknowledged */
-	struct hf_us marked_at;	  /* when `mark` was set; later than `acked_until` */
+	/* When `mark` was set; becomes `acked_until` once the mark is acknowledged. */
+	struct hf_us marked_at;
 	struct hf_queue_mark mark;
 	uint32_t acks[HF_CHANNEL_ACKS];
 	uint32_t ack_count;
 	struct hf_us ack_at;
 };
 
-/* Returns the member's channel, and creates it if there is none. The member owns the channel.
- * Returns NULL if there is no memory, or the member is dead. */
+/* Returns the reliable send channel to a member, and creates it if needed. The member owns the
+ * channel. Returns NULL if there is no memory, or the member is dead. */
 struct hf_channel *hf_channel_get(struct hf_sync *s, struct hf_member *member);
 void hf_channel_delete(struct hf_channel *channel);
 
-/* Queues a record for sending. An exception goes out in the next tick, any other record when it
- * fills a batch or has waited long enough. Returns false, and drops the record, if the queue is
- * full or the member is dead. */
+/* Queues a flow record for the member. An exception (a flow whose backend differs from the Maglev
+ * table's) is sent in the next tick. Other records wait until a batch is full or its delay is over.
+ * Returns false, and drops the record, if the queue is full or the member is dead. */
 bool hf_channel_send(struct hf_sync *s, struct hf_member *member, const struct hf_record *record);
-/* Returns how long a record that is not an exception may wait, in a cluster of this size. */
+/* Returns the longest time that an ordinary record waits for its batch to fill. It grows with the
+ * size of the cluster. */
 struct hf_us hf_channel_max_delay(const struct hf_sync *s);
-/* Sends all records that wait for a fuller batch, to all members, within milliseconds. */
+/* Schedules the partial batches of all members to be sent within 20 ms, instead of waiting for them
+ * to fill. */
 void hf_channels_flush_soon(struct hf_sync *s);
 
 /* Queues a record, but does not schedule it for sending. Returns false if the queue is full. */
 bool hf_channel_enqueue(struct hf_channel *channel, const struct hf_record *record);
-/* In the queue for non-exceptions. */
+/* Returns how many more records fit in the queue of ordinary records (`others`). */
 uint32_t hf_channel_free_space(const struct hf_channel *channel);
-/* Records not yet acknowledged; 0 for NULL. */
+/* Returns the number of records that are queued or unacknowledged; 0 if `channel` is NULL. */
 uint32_t hf_channel_pending(const struct hf_channel *channel);
 
 /* Marks the end of what is queued now. hf_channel_is_acked() returns whether everything before the
@@ -100,8 +105,8 @@ bool hf_channel_is_acked(const struct hf_channel *channel, struct hf_queue_mark 
  * if the set is empty afterwards. */
 bool hf_channel_pending_shards(const struct hf_channel *channel, struct hf_shard_set *shards);
 
-/* Applies hf_records_shift() to all records that are queued or not yet acknowledged. `channel` may
- * be NULL. */
+/* Adds `tenths` of a second to the timestamps of all queued and unacknowledged records, after the
+ * cluster's clock has jumped. `channel` may be NULL. */
 void hf_channel_shift_stamps(struct hf_channel *channel, int64_t tenths);
 
 /* Sends everything that is queued, as far as the window allows. */
@@ -110,7 +115,8 @@ void hf_channel_tick(struct hf_sync *s, struct hf_member *member);
 
 void hf_channel_handle_acks(struct hf_sync *s, struct hf_member *member,
 			    const Holdfast__RecordsAck *acks);
-/* Acknowledges a batch from the member, together with others that arrive soon after. */
+/* Schedules a delayed acknowledgement of a batch received from the member, so that one datagram
+ * acknowledges several batches. */
 void hf_channel_acknowledge(struct hf_sync *s, struct hf_member *member, uint32_t sequence);
 
 #endif

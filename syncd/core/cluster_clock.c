@@ -16,11 +16,12 @@
 #define WARN_INTERVAL  HF_SECONDS(60)
 /* Wall clocks that are closer than this agree. */
 #define WALL_SKEW_MAX (60 * HF_STAMPS_PER_SECOND)
-/* How far the cluster's clock may drift from the wall clocks. Setting it makes all nodes export
- * their flows again. */
+/* How far the cluster's clock may drift from the wall clocks before it is reset. The limit is
+ * generous, because a reset makes all nodes resend their flow records. */
 #define DRIFT_MAX	    (300 * HF_STAMPS_PER_SECOND)
 #define WALL_CHECK_INTERVAL HF_SECONDS(1)
-/* Time enough to read a full socket buffer. */
+/* After a stall, received datagrams may be stale for this long: the time to drain a full socket
+ * buffer. */
 #define BACKLOG_READ_TIME HF_SECONDS(1)
 
 static void set_clock(struct hf_sync *s, struct hf_stamp clock)
@@ -29,7 +30,8 @@ static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 	s->clock.set_at = s->now;
 }
 
-/* Makes the clock jump by `step` tenths of a second. Records keep their ages. */
+/* Makes this node's copy of the cluster's clock jump by `step` tenths of a second. Shifts the
+ * timestamps of all records too, so that their ages stay the same. */
 static void step_clock(struct hf_sync *s, int64_t step)
 {
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + step));
@@ -41,7 +43,7 @@ static void step_clock(struct hf_sync *s, int64_t step)
 	hf_kv_expire(s->kv.store, hf_stamp_now(s));
 	s->expired_until = hf_stamp_now(s).tenths / HF_STAMPS_PER_SECOND;
 	hf_self_renew_boot_id(s);
-	/* No clock runs this slow: the machine must have been stopped in the meantime. */
+	/* A jump forward is too large for drift, so report it as a pause of this machine. */
 	if (step > 0)
 		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_NEW_BOOT_ID });
 	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
@@ -63,9 +65,9 @@ static bool advance_clock(struct hf_sync *s, int64_t ahead)
 	return true;
 }
 
-/* Returns how far the majority's clocks are ahead, in tenths of a second; 0: they agree with this
- * node's, or there is no majority. This is the distance to the nearest of them: if others are
- * further away, later calls get there. */
+/* Returns the offset, in tenths of a second, from this node's clock to the nearest clock of a
+ * majority that is far ahead or far behind. Returns 0 if there is no such majority. In a tie, the
+ * side that is ahead wins. */
 static int64_t find_majority_offset(const struct hf_sync *s)
 {
 	int64_t nearest_ahead = INT64_MAX, nearest_behind = INT64_MIN;
@@ -106,7 +108,8 @@ static bool wall_clocks_agree(const struct hf_sync *s, int64_t *ahead)
 	return earliest && latest - earliest <= WALL_SKEW_MAX;
 }
 
-/* Returns by how much this node's clock must jump, because a member's is far from it; or 0. */
+/* Returns by how many tenths of a second this node's clock must jump, or 0. Goes by the wall clocks
+ * if all of them agree, and otherwise by the majority of members. */
 static int64_t find_step(const struct hf_sync *s)
 {
 	int64_t ahead;
@@ -116,8 +119,9 @@ static int64_t find_step(const struct hf_sync *s)
 	return llabs(ahead) > HF_CLOCK_SKEW_MAX / 2 ? ahead : 0;
 }
 
-/* Sets the cluster's clock to the wall clocks if it has drifted too far from them. A node that has
- * lost all other members keeps their clock, because its own may have been wrong all along. */
+/* Resets the cluster's clock to the members' wall clocks, if these agree and it is more than
+ * DRIFT_MAX away. Skipped while this node is cut off from all other members, because its own wall
+ * clock may be wrong. */
 static void correct_by_wall_clocks(struct hf_sync *s)
 {
 	int64_t ahead;
@@ -133,7 +137,8 @@ static void correct_by_wall_clocks(struct hf_sync *s)
 void hf_sync_set_wall_clock(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
 {
 	s->now = now;
-	/* All times before the cluster's clock began are 1, and certainly wrong. */
+	/* A wall clock before the epoch of timestamps reads as 1. That is certainly wrong, so store
+	 * 0, which means unknown. */
 	s->self->wall = (struct hf_wall_reading){ wall.tenths > 1 ? wall : HF_STAMP(0), now };
 	correct_by_wall_clocks(s);
 }
@@ -168,8 +173,8 @@ static bool is_backlog(const struct hf_sync *s, struct hf_stamp clock)
 	       clock.tenths < hf_stamp_now(s).tenths;
 }
 
-/* Whether a later datagram has arrived first. A member's clock never goes back while its boot ID
- * stays the same. */
+/* Returns whether a datagram was reordered, because its clock reading is older than the member's
+ * last one. A member's clock never goes back without a new boot ID. */
 static bool is_reordered(const struct hf_member *from, struct hf_stamp clock)
 {
 	return from->clock_known && clock.tenths < from->clock.tenths;
@@ -191,8 +196,8 @@ void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 	if (!s->clock.known) {
 		set_clock(s, clock);
 		s->clock.known = true;
-		/* Verdicts that were stamped by this node's own clock would outrank their
-		 * corrections. */
+		/* Expires KV entries by the adopted clock. Health verdicts stamped by this node's
+		 * previous clock may lie in the future, and would then win over newer ones. */
 		hf_kv_expire(s->kv.store, clock);
 		return;
 	}

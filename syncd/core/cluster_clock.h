@@ -37,8 +37,8 @@ struct hf_sync;
 /* Processes the cluster time that a member reports, and adjusts this node's clock if needed.
  * `clock` is 0 if the member does not know the time yet. */
 void hf_clock_update(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
-/* Call this before a tick that runs late, and was due at `due`. After a stall of a second or more,
- * old times in datagrams that waited in the socket are ignored. */
+/* Call this before a tick that was due at `due` but runs late. If the process stalled for a second
+ * or more, the clock readings in datagrams that were queued meanwhile are ignored as stale. */
 void hf_clock_on_late_tick(struct hf_sync *s, struct hf_us due);
 
 /* Returns how far the member's clock is ahead of this node's, in tenths of a second; negative if it

@@ -17,17 +17,18 @@
 #define SPREAD		  HF_MILLISECONDS(20) /* so that exchanges do not all start at once */
 #define PUSH_BATCH	  64
 #define SOON		  HF_MILLISECONDS(50)
-/* A comparison reads all records. It reads at most this many per tick, so that it blocks the loop
- * for a few milliseconds only, and it runs less often if there are millions. */
+/* Computing shard digests reads every record. READS_PER_TICK limits how long that blocks the event
+ * loop. Each READS_PER_SECOND records in the store add a second between rounds. */
 #define READS_PER_TICK	 1000000
 #define READS_PER_SECOND 4000000
-/* Records that this node reads per microsecond for another member's comparisons, on average. */
+/* Rate limit for answering one member's digest comparisons: records read per microsecond. */
 #define PEER_READS_PER_US 32
-/* A record may reach one owner a second or two after the other, and later if it waits for its batch
+/* How much later a new record may reach one owner than another, not counting the wait for its batch
  * to fill. */
 #define TRANSIT_TIME HF_SECONDS(3)
 
-/* In units of EXCHANGE_INTERVAL: five minutes. All values of `backoff` are powers of two. */
+/* The longest backoff of a shard that keeps differing, in units of EXCHANGE_INTERVAL: about five
+ * minutes. */
 #define BACKOFF_MAX 64
 
 /* Whether this node holds records of the shard that its owner `peer` should have, too. */
@@ -80,9 +81,10 @@ static bool is_handed_over(const struct hf_sync *s, uint32_t shard, const struct
 	       !hf_owners_owns(previous, shard, m->identity.id);
 }
 
-/* Returns whether to skip the shard in this period. Periods are derived from the cluster's clock,
- * so both members compare the shard in the same ones. A shard that this node does not own is never
- * skipped, because it must be handed over. */
+/* Returns whether to skip comparing the shard in this interval, because it keeps differing
+ * (exponential backoff). Intervals are counted by the cluster's clock, so both members skip the
+ * same ones. A shard that this node does not own is never skipped, because it must be handed
+ * over. */
 static bool is_backed_off(const struct hf_sync *s, const struct hf_exchange *x, uint32_t shard)
 {
 	uint32_t period = hf_stamp_now(s).tenths / (EXCHANGE_INTERVAL.us / HF_STAMP_US);
@@ -91,7 +93,8 @@ static bool is_backed_off(const struct hf_sync *s, const struct hf_exchange *x, 
 	       hf_owners_owns(&s->view.current, shard, s->self->identity.id);
 }
 
-/* After a comparison: doubles the interval of each shard that differs again. */
+/* After a comparison, doubles the backoff of each shard that differed, and clears that of each
+ * equal one. */
 static void update_backoffs(struct hf_exchange *x)
 {
 	for (uint32_t shard = hf_shard_set_next(&x->shards, 0); shard < HF_SHARDS;
@@ -243,7 +246,7 @@ static void confirm_exchange(struct hf_sync *s, struct hf_exchange *x)
 	set_confirmed(s, x, !x->needs_next_round);
 	x->next = hf_time_after(s->now, x->needs_next_round ? SOON : choose_pause(s));
 	x->earliest = hf_time_after(s->now, HF_SECONDS(1));
-	hf_wake_at(s, s->now); /* the view may be settled now */
+	hf_wake_at(s, s->now); /* lets hf_view_tick() check whether the hand-over is complete */
 }
 
 /* Ends the comparison: all pages are answered. */
@@ -308,14 +311,16 @@ static bool push_shard(struct hf_sync *s, uint32_t shard, struct hf_channel *cha
 	return true;
 }
 
-/* Half of each queue is reserved for new records. */
+/* Returns whether the channel has room for repair traffic, which may fill only half of each queue.
+ * The other half is reserved for new records. */
 static bool can_push(const struct hf_channel *channel)
 {
 	return hf_channel_free_space(channel) > HF_CHANNEL_QUEUE / 2 &&
 	       channel->exceptions.in - channel->exceptions.out < HF_CHANNEL_QUEUE / 2;
 }
 
-/* Queues the shards that differ, and sets the mark when all are queued. */
+/* Queues the records of the shards that differ, as far as the channel has room. When all are
+ * queued, marks the queue position, to wait for their acknowledgement. */
 static void push_shards(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_channel *channel = hf_channel_get(s, m);
@@ -369,8 +374,8 @@ static void schedule_push(struct hf_sync *s, struct hf_member *m, uint32_t shard
 	if (!x || x->state == HF_EXCHANGE_PUSHING)
 		return;
 	hf_shard_set_add(&x->push, shard);
-	/* Don't start right after the last round, or a member could keep this node comparing
-	 * forever. */
+	/* Brings the next round forward, but not before `earliest`, so that a member can't keep
+	 * this node comparing without a pause. */
 	if (x->state == HF_EXCHANGE_IDLE && x->earliest.us < x->next.us && !x->backoff[shard])
 		x->next = x->earliest;
 	hf_timer_heap_schedule(s, m, x->next);
@@ -409,7 +414,8 @@ void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,
 	Holdfast__Differ differ = HOLDFAST__DIFFER__INIT;
 	uint8_t shards[HF_EXCHANGE_PAGE * 2];
 	size_t count = compare->shards.len / ENTRY_SIZE, differing = 0;
-	/* A member that hands records over must learn of every difference. */
+	/* before == UINT32_MAX means that the sender is handing records over. It must then learn of
+	 * every difference, so x is NULL and no shard is skipped for backoff. */
 	const struct hf_exchange *x = compare->before == UINT32_MAX ? NULL : from->exchange;
 
 	if (compare->shards.len != count * ENTRY_SIZE || count > HF_EXCHANGE_PAGE) {

@@ -39,7 +39,8 @@
 #include "syncd/core/clock.h"
 #include "lib/cluster/record.h"
 
-#define HF_EXCHANGE_PAGE  176 /* entries: their 1,056 bytes fit the smallest datagram */
+/* Shard digests per datagram: 1,056 bytes, which fit the smallest one. */
+#define HF_EXCHANGE_PAGE  176
 #define HF_EXCHANGE_PAGES ((HF_SHARDS + HF_EXCHANGE_PAGE - 1) / HF_EXCHANGE_PAGE)
 
 _Static_assert(HF_EXCHANGE_PAGES < 32, "unanswered has a bit for each");
@@ -48,9 +49,11 @@ enum hf_exchange_state { HF_EXCHANGE_IDLE, HF_EXCHANGE_COMPARING, HF_EXCHANGE_PU
 
 struct hf_exchange {
 	enum hf_exchange_state state;
-	/* The member has confirmed, since the view last changed, that it has all records. */
+	/* The member has confirmed, since the owners last changed, that it has all records that
+	 * this node holds for it. */
 	bool confirmed;
-	bool needs_next_round; /* records arrived after this round began */
+	/* Records for the member arrived after this round began, so another round must follow. */
+	bool needs_next_round;
 	struct hf_us next;     /* when to start a round, or to resend unanswered pages */
 	struct hf_us earliest; /* earliest start of the next round, whatever the member sends */
 	uint32_t round;
@@ -62,26 +65,28 @@ struct hf_exchange {
 	/* The shards compared in this round, in the order of the pages. */
 	struct hf_shard_set shards;
 	struct hf_shard_set push;
-	/* Compare the shard only in every n-th period; 0: it was equal. */
+	/* For each shard: n means that it is compared only in every n-th interval, since it keeps
+	 * differing; 0: it was equal. */
 	uint8_t backoff[HF_SHARDS];
 	bool is_pushed;		   /* all shards of `push` are queued */
 	struct hf_queue_mark mark; /* end of the pushed records in the channel's queues */
 };
 
-/* To be called when the owners have changed: starts again with every member that this node shares
- * shards with. */
+/* Restarts anti-entropy after the owners of shards have changed: discards all exchanges, and starts
+ * one with each member that owns a shard that this node owns or holds. */
 void hf_exchanges_restart(struct hf_sync *s);
-/* Starts an exchange with each member that shares shards with this node, unless there is one. */
+/* Starts an anti-entropy exchange with each member that owns a shard that this node owns or holds,
+ * unless one exists. */
 void hf_exchanges_start(struct hf_sync *s);
-/* Ends the member's exchange, if there is one. */
+/* Ends and frees the anti-entropy exchange with the member, if there is one. */
 void hf_exchange_end(struct hf_sync *s, struct hf_member *member);
 
-/* Starts a round soon, because this node holds records that the member, an owner, may lack.
- * `member` may be NULL. */
+/* Schedules an early anti-entropy round with `member`, because this node holds records of the
+ * member's shards that it may lack. `member` may be NULL. */
 void hf_exchange_schedule_soon(struct hf_sync *s, struct hf_member *member);
 
-/* Whether all owners have confirmed, since the view last changed, that they hold this node's
- * records. */
+/* Returns whether the owners of all records held here have confirmed that they have them, since the
+ * owners last changed. */
 bool hf_exchanges_are_confirmed(const struct hf_sync *s);
 
 void hf_exchange_handle_compare(struct hf_sync *s, struct hf_member *from,

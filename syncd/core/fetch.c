@@ -21,7 +21,7 @@
 
 struct hf_fetch {
 	struct hf_shard_set wanted;
-	struct hf_shard_set requested; /* requested from the current source */
+	struct hf_shard_set requested; /* the shards requested in the open stream */
 	uint32_t failures;
 	bool is_open; /* a stream is open */
 	struct hf_us deadline, last_received, retry_at;
@@ -64,7 +64,8 @@ static void end_fetch(struct hf_sync *s, enum hf_readiness readiness)
 	hf_readiness_set(s, readiness);
 }
 
-/* Asks the first wanted shard's owner for all wanted shards that it owns. */
+/* Opens the next snapshot stream: picks an owner of the first missing shard, and requests all
+ * missing shards that it owns. Ends the fetch if none is missing. */
 static void fetch_next(struct hf_sync *s)
 {
 	struct hf_fetch *f = s->fetch;
@@ -94,7 +95,8 @@ static void fetch_next(struct hf_sync *s)
 
 int hf_fetch_start(struct hf_sync *s)
 {
-	/* Apply pending changes first, so that members that have just become ready count, too. */
+	/* Updates the table of owners first, so that it includes members that have just become
+	 * ready. */
 	s->view.update_at = s->now;
 	hf_view_tick(s);
 	if (!s->view.current.count)

@@ -21,7 +21,8 @@ int hf_fetch_start(struct hf_sync *s);
 void hf_fetch_delete(struct hf_sync *s);
 
 void hf_fetch_tick(struct hf_sync *s);
-/* Extends the fetch's deadlines before a late tick; see hf_prober_extend_deadlines(). */
+/* Extends the fetch's timeouts if the tick that was due at `due` runs late, since data may be
+ * waiting unread. */
 void hf_fetch_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

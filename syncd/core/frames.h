@@ -25,7 +25,8 @@
 #define HF_FRAME_PLAIN	(HF_FRAME_MAX - HF_CIPHER_FRAME)
 #define HF_FRAME_NONCE	32
 
-/* The purpose of a stream: 8 bytes that go into its key. */
+/* Labels of 8 bytes that go into a stream's key derivation, so that snapshots and calls get
+ * different keys. */
 #define HF_FRAMES_SNAPSHOT "snapshot"
 #define HF_FRAMES_CALL	   "\0\0\0\0call"
 

@@ -55,8 +55,8 @@ static bool may_answer(struct hf_sync *s, const struct hf_identity *identity)
 	return true;
 }
 
-/* Completes a hello and sends it. The caller has set its token, echo and conflict. `about` is the
- * receiver, or NULL. */
+/* Adds this node's own state to a hello, and sends it. The caller has set token, echo and conflict.
+ * If `about` is not NULL, also adds this node's view of that member, the receiver. */
 static void send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 		       const struct hf_identity *identity, Holdfast__Hello hello,
 		       const struct hf_member *about)
@@ -88,9 +88,9 @@ static bool is_member_endpoint(const struct hf_sync *s, const struct hf_gossip_a
 	return false;
 }
 
-/* The answer is longer than many datagrams, so replays with a forged source address could use this
- * node as an amplifier. So only endpoints of members are answered. A node that is not a member yet
- * sends a hello without being asked. */
+/* Answers only endpoints of known members. A hello is longer than many datagrams, so replays with a
+ * forged source address could otherwise use this node as an amplifier. New nodes need no challenge,
+ * since they send a hello first. */
 void hf_handshake_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			    const struct hf_identity *identity)
 {
@@ -155,8 +155,9 @@ static void admit_member(struct hf_sync *s, const struct hf_member_claim *claim)
 	hf_state_pull_send(s, m);
 }
 
-/* Returns the sender as this node knows it, if that is not alive or has another boot id, so that
- * the sender can refute it. NULL: there is nothing to refute. */
+/* Returns `m` if this node's view of it is outdated: it counts as not alive, or has another boot ID
+ * than the sender's. The answer then carries that view, for the sender to refute. Otherwise returns
+ * NULL. */
 static const struct hf_member *find_claim_to_refute(const struct hf_member *m,
 						    const struct hf_identity *identity)
 {
@@ -201,9 +202,9 @@ static bool parse_hello(struct hf_sync *s, struct received_hello *v)
 	return true;
 }
 
-/* Another live node has this node's name, so this node must not join. hello->receiver describes the
- * other one. The answer proves that this node is alive, so that the other side reports the
- * conflict, too. */
+/* Handles a hello which says that another live node already has this node's name. hello->receiver
+ * describes that node. Echoes the token, so that the sender knows the conflict is real and logs it
+ * too. */
 static void handle_name_conflict(struct hf_sync *s, const struct received_hello *v)
 {
 	struct hf_member_claim holder;
@@ -215,8 +216,9 @@ static void handle_name_conflict(struct hf_sync *s, const struct received_hello 
 			   (Holdfast__Hello){ .echo = v->hello->token }, NULL);
 }
 
-/* Refuses a sender whose name is in use. The sender is first informed of the conflict. The conflict
- * is reported once the sender has proved that it is alive. */
+/* Refuses a sender whose name a live member already has. The first hello is answered with
+ * `conflict` and a token. The conflict is logged only when the sender echoes that token, which
+ * rules out a replay. */
 static void refuse_rival(struct hf_sync *s, const struct received_hello *v)
 {
 	if (v->is_fresh)
@@ -229,9 +231,8 @@ static void refuse_rival(struct hf_sync *s, const struct received_hello *v)
 			   v->m);
 }
 
-/* Applies the sender's claim about this node, if the hello has one (find_claim_to_refute()). An
- * unaddressed hello may be a recording from before this node started, unless its claim has this
- * node's current boot id. */
+/* Applies the sender's view of this node, if the hello has one, so that this node can refute being
+ * suspect or dead. Ignores it if the hello may be a replay from before this node started. */
 static void apply_claim_about_self(struct hf_sync *s, const struct received_hello *v)
 {
 	struct hf_member_claim claim;
@@ -244,7 +245,8 @@ static void apply_claim_about_self(struct hf_sync *s, const struct received_hell
 		hf_claim_apply(s, &claim, v->sealed->sender.id);
 }
 
-/* Sends no answer when both sides know everything, or the handshake would never end. */
+/* Answers a hello, unless there is no token to echo and nothing to tell the sender. That ends the
+ * handshake. */
 static void answer_hello(struct hf_sync *s, const struct received_hello *v, bool refuted)
 {
 	const Holdfast__Hello hello = { .token = v->is_known ? 0 : token_at(s, s->now),

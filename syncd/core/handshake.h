@@ -30,17 +30,19 @@
 
 struct hf_sync;
 
-/* Sends a hello to an endpoint, whichever node is there. `about` is the member that is expected
- * there, or NULL. That member learns from the hello how this node sees it. */
+/* Sends a hello (the first message of a handshake) to an endpoint, for whichever node is there. If
+ * `about` is not NULL, the hello includes this node's view of that member, so that the member can
+ * refute being suspect or dead. */
 void hf_handshake_send_hello(struct hf_sync *s, const struct hf_gossip_address *to,
 			     const struct hf_member *about);
 
-/* Handles a received hello. Returns true if the sender is a member with this boot id, and has
- * proved that it is alive now. */
+/* Handles a received hello (a handshake message). Returns true if the sender is now a known member
+ * with this boot ID, and has proved that it is alive by echoing this node's token. */
 bool hf_handshake_handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 			       const struct hf_seal_header *sealed, const Holdfast__Hello *hello);
 
-/* Answers an authentic datagram with an unknown boot id, so that its sender sends a hello. */
+/* Starts a handshake with the sender of an authentic datagram whose boot ID is unknown, as after a
+ * restart of the sender. */
 void hf_handshake_challenge(struct hf_sync *s, const struct hf_gossip_address *from,
 			    const struct hf_identity *identity);
 

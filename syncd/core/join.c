@@ -22,8 +22,8 @@ void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
 	if (readiness != s->joiner.readiness) {
 		s->joiner.readiness = readiness;
 		s->joiner.readiness_since = s->now;
-		/* This node may have to hand over what it has fetched, even if it does not become
-		 * an owner. */
+		/* Restarts anti-entropy, so that fetched records reach their owners even if this
+		 * node does not become one. */
 		hf_exchanges_restart(s);
 		hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_READINESS });
 	}
@@ -45,8 +45,8 @@ static bool is_live_at(const struct hf_member *m, const struct hf_gossip_address
 	return hf_member_is_live(m) && hf_endpoint_equal(&m->facts.endpoint, endpoint);
 }
 
-/* Whether a live member is at the seed's endpoint. Tries the one that was last found there
- * first. */
+/* Returns whether a live member is at the seed's endpoint. `at_seed` caches the member found last
+ * time. */
 static bool has_member_at_seed(struct hf_sync *s, uint32_t seed)
 {
 	const struct hf_gossip_address *endpoint = &s->joiner.seeds[seed];
@@ -161,8 +161,9 @@ static void joining_tick(struct hf_sync *s)
 	err = hf_fetch_start(s);
 	if (err == -ENOMEM)
 		return;
-	/* The nodes found so far may have just started, too, while the running cluster is at the
-	 * seeds that have not answered yet. */
+	/* There is nobody to fetch records from, but wait for the silent seeds until the timeout:
+	 * the running cluster may be there, and the nodes found so far may have just started
+	 * too. */
 	if (err == -ENOENT && s->now.us - j->began.us < s->settings.join_timeout.us &&
 	    !seeds_have_answered(s)) {
 		hf_wake_at(s, hf_time_after(j->began, s->settings.join_timeout));
@@ -171,7 +172,8 @@ static void joining_tick(struct hf_sync *s)
 	hf_readiness_set(s, err ? HF_READY_FIRST : HF_FETCHING);
 }
 
-/* Whether all records have left this node, those of its own flows included. */
+/* Returns whether other nodes have acknowledged all records that this node has queued or holds, so
+ * that it can leave. */
 static bool all_is_sent(const struct hf_sync *s)
 {
 	for (uint32_t i = 0; i < s->members.live_count; i++)
@@ -189,7 +191,8 @@ static void leaving_tick(struct hf_sync *s)
 		return;
 	}
 	hf_self_mark_left(s);
-	/* Tell more members than usual, because this node can't repeat the rumour. */
+	/* Announces the departure to more members than a usual rumour, because this node won't be
+	 * there to repeat it. */
 	for (uint32_t i = 0; i < s->members.live_count && i < HF_FAREWELLS; i++)
 		hf_send_to_member(s, s->members.live[i], NULL);
 	hf_readiness_set(s, HF_GONE);

@@ -17,12 +17,12 @@
 struct hf_sync;
 
 void hf_join_tick(struct hf_sync *s);
-/* Extends the deadlines of joining and leaving before a late tick; see
- * hf_prober_extend_deadlines(). */
+/* Extends the timeouts of joining and leaving if the tick that was due at `due` runs late, since
+ * answers may be waiting unread. */
 void hf_join_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
-/* Sets the readiness. Other nodes are informed when this node starts or stops being ready to own
- * records, which also depends on whether its data plane serves. */
+/* Sets this node's stage in joining or leaving the cluster. Tells other nodes if that changes
+ * whether it can own flow records, which also requires a serving data plane. */
 void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness);
 
 #endif

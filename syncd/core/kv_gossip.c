@@ -13,12 +13,12 @@
 #include "syncd/core/sync.h"
 
 #define PULL_INTERVAL HF_MILLISECONDS(40)
-#define QUIET_TIME                                                                               \
-	HF_MILLISECONDS(20) /* after a change, while the entry may still be on its way to others \
-			     */
+/* After a change, while the entry may still be on its way to others. */
+#define QUIET_TIME   HF_MILLISECONDS(20)
 #define ANSWER_BYTES (96 * 1024)
-/* A store that keeps changing for longer than this is repaired anyway. A missing entry may be the
- * very reason why nodes keep publishing. */
+/* Missing entries are normally pulled only after the KV store has been quiet for QUIET_TIME. If it
+ * keeps changing for longer than this, they are pulled anyway, because a missing entry may be why
+ * nodes keep publishing. */
 #define CHANGING_MAX HF_MILLISECONDS(100)
 
 struct entry_page {
@@ -68,8 +68,8 @@ static void record_store_change(struct hf_sync *s)
 	s->kv.changed_at = s->now;
 }
 
-/* Schedules an early ping. A ping and its answer carry both digests, and so show whether an entry
- * was lost. */
+/* Schedules an early ping. The ping and its answer carry both nodes' digests of the KV store, which
+ * reveal a lost entry. */
 static void compare_stores_soon(struct hf_sync *s)
 {
 	hf_prober_ping_soon(s, hf_time_after(s->now, QUIET_TIME));
@@ -124,8 +124,8 @@ void hf_kv_gossip_handle_entries(struct hf_sync *s, const Holdfast__Notices *mes
 	}
 }
 
-/* Sends the entries of groups that differ, beginning with a random group. Entries that do not fit
- * are sent at a later pull. */
+/* Answers a pull with the KV entries of each hash group whose digest differs from the requester's,
+ * up to ANSWER_BYTES. Starts at a random group, so that repeated pulls reach all groups. */
 void hf_kv_gossip_handle_pull(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__NoticesPull *pull)
 {

@@ -7,10 +7,11 @@
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 
-#define TEST_INTERVAL	HF_SECONDS(5)
-#define ROUND_MIN	HF_MILLISECONDS(250)
-#define ROUNDS_MAX	40
-#define EVIDENCE_NEEDED 9.0 /* six pairs on a path without other loss */
+#define TEST_INTERVAL HF_SECONDS(5)
+#define ROUND_MIN     HF_MILLISECONDS(250)
+#define ROUNDS_MAX    40
+/* To declare an MTU black hole: six lost large pings on an otherwise lossless path. */
+#define EVIDENCE_NEEDED 9.0
 
 void hf_large_ping_init(struct hf_sync *s)
 {
@@ -31,8 +32,8 @@ static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool o
 	return NULL;
 }
 
-/* Paths that are known to be bad get every other test, so that a large cluster soon sees their
- * repair. */
+/* Chooses the member to test next. Every other test goes to a path that is known to lose large
+ * datagrams, so that its repair is noticed soon even in a large cluster. */
 static struct hf_member *choose_member(struct hf_sync *s)
 {
 	struct hf_large_ping *t = &s->large_ping;
@@ -73,8 +74,8 @@ static void start_test(struct hf_sync *s)
 	send_round(s, m);
 }
 
-/* What has changed on one path may have changed on others, so two more tests follow at once: one of
- * a known bad path, and one of the next path. */
+/* Records whether the path to the member loses large datagrams. A change may affect other paths
+ * too, so it triggers two more tests at once. */
 static void set_result(struct hf_sync *s, struct hf_member *m, bool loses_large)
 {
 	if (m->loses_large == loses_large)

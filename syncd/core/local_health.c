@@ -6,12 +6,12 @@
 #include <math.h>
 #include <sys/param.h>
 
-/* Below TIMEOUT_MIN, scheduling on the machines delays answers more than the network does. Nodes
- * with round trips longer than TIMEOUT_MAX are too far apart for a cluster. */
+/* Bounds of the ping timeout. A shorter one would mistake scheduling delays for loss. Nodes that
+ * need a longer one are too far apart for a cluster. */
 #define TIMEOUT_MIN HF_MILLISECONDS(50)
 #define TIMEOUT_MAX HF_MILLISECONDS(500)
-/* The lowest loss rate that is assumed. It limits what one ping proves, since losses come in
- * bursts. */
+/* Lower bound of the assumed loss rate. Losses come in bursts, so one unanswered ping must not
+ * count as too strong evidence of a death. */
 #define LOSS_MIN    0.03
 #define LOSS_MAX    0.9
 #define LOSS_SMOOTH (1.0 / 64)

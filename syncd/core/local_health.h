@@ -18,7 +18,8 @@
 #define HF_AWARENESS_MAX 8
 
 struct hf_local_health {
-	uint32_t awareness; /* 0: healthy */
+	/* Lifeguard's local health multiplier, which stretches timeouts; 0: healthy. */
+	uint32_t awareness;
 	double loss;
 	struct hf_us round_trip, variation; /* round-trip time of pings, smoothed (RFC 6298) */
 };
@@ -35,8 +36,8 @@ void hf_local_health_add_rtt(struct hf_local_health *health, struct hf_us elapse
 /* Returns how long to wait for the answer to a ping. */
 struct hf_us hf_local_health_timeout(const struct hf_local_health *health);
 
-/* Returns the weight of an unanswered ping as evidence, in powers of ten: 1 if one in ten gets
- * lost. */
+/* Returns how strongly one unanswered ping suggests that a member is dead: -log10 of the measured
+ * loss rate, so 1 at 10 % loss. */
 double hf_local_health_evidence(const struct hf_local_health *health);
 
 #endif

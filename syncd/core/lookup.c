@@ -18,7 +18,8 @@
 #define ATTEMPTS    8
 _Static_assert(ATTEMPTS > 2 * HF_REPLICAS_MAX, "owners and previous owners are asked");
 
-/* Returns the member to query about a flow at this attempt, or NULL. */
+/* Returns the member to query about a flow: the first attempts go to the current owners of its
+ * shard, by rank, and later ones to the previous owners. NULL: that one is not a live peer. */
 static struct hf_member *find_candidate(struct hf_sync *s, uint64_t flow_hash, uint32_t attempt)
 {
 	const struct hf_owners *owners = &s->view.current;

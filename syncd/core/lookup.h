@@ -14,7 +14,8 @@ void hf_lookup_handle_request(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__Lookup *lookup);
 void hf_lookup_handle_answer(struct hf_sync *s, const Holdfast__Answer *answer);
 void hf_lookups_tick(struct hf_sync *s);
-/* Extends the look-ups' deadlines before a late tick; see hf_prober_extend_deadlines(). */
+/* Extends the look-ups' timeouts if the tick that was due at `due` runs late, since answers may be
+ * waiting unread. */
 void hf_lookups_extend_deadlines(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -13,8 +13,8 @@ bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip
 	return a->port == b->port && hf_address_equal(&a->address, &b->address);
 }
 
-/* Returns the run that has the member's current boot id, creating it if needed, and moves it to the
- * front of the list. Returns NULL if there is no memory. */
+/* Returns the anti-replay state for the member's current boot ID, creating it if needed, and moves
+ * it to the front of `runs`. Returns NULL if there is no memory. */
 static struct hf_member_run *get_current_run(struct hf_member *member)
 {
 	struct hf_member_run **runs = member->runs, *run = NULL;

@@ -42,12 +42,14 @@
 #define HF_MEMBER_NAME_MAX 63
 #define HF_MEMBER_ACCUSERS 3
 
-/* Protocol 2: the gossip of version 1, from a node whose lbnode supports settled slots. */
+/* Protocol 2 has the wire format of protocol 1. It signals that the node's lbnode supports settled
+ * slots: Maglev slots whose new and existing connections have the same backend. */
 #define HF_PROTOCOL_SETTLES 2
-/* Protocol 3: like 2, and lbnode exports the ends of connections (lbnode/flows/core/sharing.h). */
+/* Protocol 3 also signals that the node's lbnode tells other nodes when a connection has ended
+ * (lbnode/flows/core/sharing.h). */
 #define HF_PROTOCOL_SHARES_ENDS 3
-/* Protocol 4: like 3, and lbnode compares tables pool by pool
- * (lbnode/forwarding/table_digests.c). */
+/* Protocol 4 also signals that the node's lbnode compares Maglev tables with other nodes per pool,
+ * not as a whole (lbnode/forwarding/table_digests.c). */
 #define HF_PROTOCOL_COMPARES_POOLS 4
 
 struct hf_gossip_address {
@@ -58,15 +60,18 @@ struct hf_gossip_address {
 /* What a member reports about itself. */
 struct hf_member_facts {
 	char name[HF_MEMBER_NAME_MAX + 1];
-	char version[24]; /* truncated: a longer one would be refused */
+	char version[24]; /* truncated to fit, since receivers refuse a longer text */
 	struct hf_gossip_address endpoint;
 	uint32_t protocol_min, protocol_max;
 	uint32_t weight;
-	bool ready;	   /* the member is ready to own records */
+	bool ready;	   /* the member has joined and serves, so it can own flow records */
 	bool can_announce; /* the member can announce VIPs to a router */
-	/* The VIPs that the member can't announce (lib/cluster/speakers.h). */
+	/* The VIPs that the member can't announce, as one hashed bit per VIP
+	 * (lib/cluster/speakers.h). */
 	uint64_t lacking_vips;
-	uint64_t config, tables, homes; /* digests of its configuration, tables and homes */
+	/* Digests of its configuration, its Maglev tables, and its homes (the backends that hold
+	 * each slot's existing flows). */
+	uint64_t config, tables, homes;
 };
 
 /* A claim: a gossiped statement of a member's state. */
@@ -79,20 +84,22 @@ struct hf_member_claim {
 	struct hf_member_facts facts;
 };
 
-/* A member that is being probed and has not answered yet (probe.h). */
+/* The state of the failure detector's probe of one member, until the member answers (probe.h). */
 struct hf_probe {
 	bool active;
 	uint32_t first, last; /* sequence numbers of the first and last ping so far */
 	struct hf_us began, sent, round_ends;
-	uint32_t rounds;	/* rounds that ended without an answer */
-	uint32_t relays, nacks; /* relays requested, and nacks received, in this round */
-	double evidence;	/* evidence that the member is dead, in powers of ten */
+	uint32_t rounds; /* rounds that ended without an answer */
+	/* Indirect pings requested in this round, and negative answers to them. */
+	uint32_t relays, nacks;
+	/* -log10 of the probability that a live member would have stayed this silent. */
+	double evidence;
 	uint64_t accusers[HF_MEMBER_ACCUSERS];
 };
 
-/* The replay window of one run of a member, that is, of one boot id. Windows are retained after a
- * restart: if claims about two runs arrive out of order, this node may treat the previous run as
- * the current one for a while. */
+/* Anti-replay windows are kept for a member's last few runs (boot IDs). Gossip about a restart may
+ * arrive out of order, so this node may briefly return to an earlier run, and must still reject its
+ * replays. */
 #define HF_MEMBER_RUNS 3
 struct hf_member_run {
 	uint64_t boot_id;
@@ -115,26 +122,28 @@ struct hf_member {
 	/* Another endpoint from which the member has sent a hello, as through NAT; family 0:
 	 * none. */
 	struct hf_gossip_address alias;
-	/* The member's view (view.h), as it last reported it. */
+	/* As the member last reported: the number and digest of its table of shard owners, and
+	 * whether it has handed over its records (view.h). */
 	uint32_t epoch;
 	uint64_t view;
 	bool settled;
 	/* The member missed records while it was considered dead (view.c). */
 	bool has_missed_records;
 
-	/* The runs from which datagrams have arrived, the current one first. */
+	/* Anti-replay windows of the member's recent boot IDs, the current one first. */
 	struct hf_member_run *runs[HF_MEMBER_RUNS];
 	struct hf_probe probe;
 	struct hf_channel *channel;   /* NULL: there were no records for the member yet */
-	struct hf_exchange *exchange; /* NULL: no exchange with the member */
+	struct hf_exchange *exchange; /* anti-entropy with the member; NULL: none */
 	/* Another node that uses the member's name; family 0: none. */
 	struct hf_gossip_address rival;
 	struct hf_us rival_seen, rival_reported;
 	struct hf_us last_state_pull; /* when the member last sent a StatePull; 0: never */
-	struct hf_us last_kv_pull;    /* when the member last sent a NoticesPull; 0: never */
-	struct hf_us compare_limit;   /* rate limit of the member's comparisons (exchange.c) */
-	struct hf_us clock_warned;    /* when the member's clock was last found wrong; 0: never */
-	struct hf_stamp clock;	      /* the latest cluster time that the member has reported */
+	struct hf_us last_kv_pull;    /* when the member last requested KV entries; 0: never */
+	/* Leaky bucket that limits the member's digest comparisons (exchange.c). */
+	struct hf_us compare_limit;
+	struct hf_us clock_warned; /* when the member's clock was last found wrong; 0: never */
+	struct hf_stamp clock;	   /* the latest cluster time that the member has reported */
 	int64_t clock_ahead; /* how far `clock` was ahead of this node's, in tenths of a second */
 	bool clock_known;
 	/* The member's wall clock, which older releases don't report. */
@@ -147,13 +156,15 @@ struct hf_member {
 	struct hf_us due;
 	uint32_t heap_position;
 	struct hf_member *due_next;
-	/* The rumour about the member (rumour.h). */
+	/* Gossip about the member: how many more times to send it, whether it is urgent, and its
+	 * link in the queue (rumour.h). */
 	uint32_t rumour_left;
 	bool rumour_urgent;
 	TAILQ_ENTRY(hf_member) rumour;
 };
 
-/* Members are divided into groups by id, so that nodes can find out which ones they disagree on. */
+/* Members are hashed by ID into this many groups, each with its own digest. Two nodes then exchange
+ * only the groups whose digests differ. */
 #define HF_MEMBER_GROUPS 64
 
 /* The table of all known members. Starts zeroed. */
@@ -188,9 +199,9 @@ static inline bool hf_member_may_own(const struct hf_member *member)
 	return hf_member_is_live(member) && member->facts.ready;
 }
 
-/* A dead member is *lost* for this long: perhaps its syncd was only not scheduled, or the network
- * was partitioned. Its data plane keeps forwarding, and still knows its flows. Stalls of machines
- * are shorter than this, and connections can't wait any longer. */
+/* For this long after it is declared dead, a member counts as *lost*: its syncd may only be stalled
+ * or cut off, while its data plane still knows its flows. The time is longer than usual stalls, and
+ * as long as connections can wait. */
 #define HF_MEMBER_LOST_TIME HF_MILLISECONDS(2000)
 static inline bool hf_member_is_lost(const struct hf_member *member, struct hf_us now)
 {
@@ -198,14 +209,16 @@ static inline bool hf_member_is_lost(const struct hf_member *member, struct hf_u
 	       now.us - member->since.us < HF_MEMBER_LOST_TIME.us;
 }
 
-/* Calls hf_replay_accept() for the member's current boot id. Also returns false if there is no
- * memory. */
+/* Checks a datagram's counter against the anti-replay window of the member's current boot ID, and
+ * marks it as seen. Returns false for a replay, or if there is no memory. */
 bool hf_member_accept_counter(struct hf_member *member, uint64_t counter);
 
-/* Whether the claim replaces what is known of the member. */
+/* Returns whether a gossiped claim overrides the member's known state: by incarnation, then state,
+ * then boot ID. */
 bool hf_claim_supersedes(const struct hf_member_claim *claim, const struct hf_member *known);
 
-/* Adds a member to the digests, or removes it from them. Only live members count. */
+/* Adds a member's share to the digests of the member table, or subtracts it. Does nothing unless
+ * the member is live. */
 void hf_members_update_digest(struct hf_members *members, const struct hf_member *member,
 			      bool is_added);
 
@@ -218,7 +231,7 @@ bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip
 
 /* What all live members have in common. */
 struct hf_common_facts {
-	uint64_t tables, homes; /* the members' digests; 0: they differ */
+	uint64_t tables, homes; /* the digests that all live members report; 0: they differ */
 	uint32_t protocol;	/* the highest protocol that all of them support */
 };
 

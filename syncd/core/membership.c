@@ -34,9 +34,9 @@ void hf_self_changed(struct hf_sync *s)
 	raise_incarnation(s, s->self->incarnation, true);
 }
 
-/* The boot id must change, because others may have seen higher counters with the previous one, and
- * nonces must not repeat. If a snapshot is started twice, it gets the same random numbers each
- * time, so the time goes into the id, too. */
+/* A new boot ID is needed because a machine restored from a VM snapshot would repeat datagram
+ * counters, and so nonces. The time is mixed in, since a snapshot that is started twice also
+ * repeats its random numbers. */
 void hf_self_renew_boot_id(struct hf_sync *s)
 {
 	if (s->self->state == HF_MEMBER_LEFT)
@@ -87,8 +87,8 @@ static void handle_claim_about_self(struct hf_sync *s, const struct hf_member_cl
 					       .accuser = claim->accuser });
 }
 
-/* Ends the probe of a member, its channel and its exchange. Records that it has not acknowledged
- * may be nowhere else, so they are exported again. */
+/* Frees the probe, send channel and anti-entropy state for a member. Records that it has not
+ * acknowledged may exist on no other owner, so lbnode is asked to export their shards again. */
 static void release_member_state(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_shard_set lost = { { 0 } };
@@ -109,7 +109,8 @@ static void reset_after_restart(struct hf_sync *s, struct hf_member *m)
 	m->clock_known = false;
 }
 
-/* Reports a claim that was applied. With `is_new`, the member had no `old_state`. */
+/* Emits the events for a change of a member's state. `old_state` is meaningless if `is_new` is
+ * set. */
 static void report_claim(struct hf_sync *s, const struct hf_member *m,
 			 enum hf_member_state old_state, bool is_new, bool restarted,
 			 const char *reason)
@@ -139,7 +140,7 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 	if (claim->has_facts)
 		m->facts = claim->facts;
 	m->state = claim->state;
-	/* `since` stays when a member is suspected, and when it refutes that. */
+	/* Changes between ALIVE and SUSPECT don't reset `since`. */
 	if (has_restarted || hf_member_is_live(m) != was_live)
 		m->since = s->now;
 	hf_members_update_digest(&s->members, m, true);
@@ -147,7 +148,7 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 	s->convergence.changed_at = s->now;
 }
 
-/* Returns whether both sets of facts lead to the same choice of the nodes that announce each
+/* Returns whether two reports of a member agree in all fields that decide which nodes announce each
  * VIP. */
 static bool has_same_announcing(const struct hf_member_facts *a, const struct hf_member_facts *b)
 {
@@ -163,8 +164,8 @@ static bool has_same_common_facts(const struct hf_sync *s, struct hf_common_fact
 	       now.protocol == before.protocol;
 }
 
-/* Applies a claim that supersedes what is known. A member that was just added has no boot id
- * yet. */
+/* Updates a member from a gossiped claim that overrides its known state, and spreads the claim. A
+ * boot ID of 0 means that the member has only just been added. */
 static void accept_claim(struct hf_sync *s, struct hf_member *m,
 			 const struct hf_member_claim *claim, const char *reason)
 {
@@ -219,8 +220,8 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 		 * be contacted. */
 		if (!c.has_facts || c.state == HF_MEMBER_LEFT)
 			return;
-		/* Members known only from others must leave room for those that send a hello
-		 * themselves. */
+		/* Members known only by hearsay may fill only half of the table. The rest is
+		 * reserved for nodes that contact this one directly. */
 		if (sender != c.identity.id && s->members.count >= HF_MEMBERS_MAX / 2)
 			return;
 		m = hf_members_add(&s->members, c.identity.id);
@@ -228,9 +229,9 @@ void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint
 			accept_claim(s, m, &c, NULL);
 		return;
 	}
-	/* Rumours of a death have no facts. With facts, this is what the sender has known for a
-	 * while, perhaps on the other side of a partition. Here the member is considered alive, so
-	 * it is probed at once, and can refute the claim. */
+	/* A DEAD claim with facts is not a fresh rumour, but comes from the sender's member table,
+	 * perhaps from across a healed partition. As the member is alive here, downgrade the claim
+	 * to SUSPECT and probe the member, so that it can refute it. */
 	if (c.state == HF_MEMBER_DEAD && c.has_facts && hf_member_is_live(m)) {
 		c.state = HF_MEMBER_SUSPECT;
 		c.accuser = sender;

@@ -12,21 +12,24 @@
 
 struct hf_sync;
 
-/* Applies a claim that the node `sender` made or passed on. */
+/* Applies a claim (a gossiped statement of a member's state) that was received from the node
+ * `sender`. */
 void hf_claim_apply(struct hf_sync *s, const struct hf_member_claim *claim, uint64_t sender);
 
 /* Declares another member suspect or dead. `reason` is a constant string. */
 void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state state,
 	       const char *reason);
 
-/* Call this after this node's facts have changed, to spread them to the other nodes. */
+/* Call this after changing what this node reports about itself. Raises its incarnation and gossips
+ * the new state. */
 void hf_self_changed(struct hf_sync *s);
 
 /* Gives this node a new boot id, so that others treat it as restarted. This is for a machine that
  * was stopped for a while or started from a snapshot, and for a clock that jumps. */
 void hf_self_renew_boot_id(struct hf_sync *s);
 
-/* Marks this node as having left. The caller then sends a farewell to HF_FAREWELLS members. */
+/* The number of members that a leaving node tells directly, after hf_self_mark_left() has set its
+ * state to LEFT. */
 #define HF_FAREWELLS 16
 void hf_self_mark_left(struct hf_sync *s);
 

@@ -157,7 +157,8 @@ static Holdfast__Datagram wrap_body(const ProtobufCMessage *body)
 	return datagram;
 }
 
-/* A datagram that does not fit would be a bug in this node, and is sealed without contents. */
+/* Adds this node's state summary to the datagram, and encrypts it into s->sealed. Returns the
+ * length. An oversized datagram, which would be a bug, is sent empty. */
 static size_t seal_datagram(struct hf_sync *s, const struct hf_identity *recipient,
 			    Holdfast__Datagram datagram)
 {
@@ -195,9 +196,10 @@ static void send_datagram(struct hf_sync *s, const struct hf_gossip_address *to,
 		s->output.datagram(s->output.udp, to, s->sealed, length);
 }
 
-/* About has 40 bytes at most: 5 + 6 + 9 + 2 + 9 + 9. Its tag and length have 2. */
+/* Maximum encoded size of the About message (the sender's state summary): fields of 5 + 6 + 9 + 2 +
+ * 9 + 9 bytes, and 2 for its tag and length. */
 #define ABOUT_SIZE 42
-#define WALL_SIZE  5 /* additional bytes in pings and their answers */
+#define WALL_SIZE  5 /* bytes for the wall clock time, which only pings and acks carry */
 
 uint32_t hf_body_capacity(const struct hf_sync *s)
 {

@@ -10,7 +10,7 @@
 /* Whether the node is ready to own records (replicated flow table entries), and why. */
 enum hf_readiness {
 	HF_JOINING,	   /* no seed has answered yet */
-	HF_FETCHING,	   /* the snapshot is on its way */
+	HF_FETCHING,	   /* the node is fetching the records that it will own */
 	HF_READY_FIRST,	   /* there was nobody to fetch records from */
 	HF_READY_SNAPSHOT, /* all records were fetched */
 	HF_READY_TIMEOUT,  /* the snapshot took too long: some records may be missing */
@@ -22,18 +22,19 @@ enum hf_event_kind {
 	HF_EVENT_JOINED,    /* the member is new */
 	HF_EVENT_MEMBER,    /* the member's state has changed from `old_state` */
 	HF_EVENT_RESTART,   /* the member has restarted */
-	HF_EVENT_CONFLICT,  /* `rival` claims the member's name, which may be this node's */
-	HF_EVENT_REFUTED,   /* this node has refuted `accuser`, which claimed `old_state` for it */
+	HF_EVENT_CONFLICT,  /* another node, at the member's `rival` address, uses the same name */
+	HF_EVENT_REFUTED,   /* this node has refuted that it is `old_state`, as `accuser` claimed */
 	HF_EVENT_READINESS, /* this node's readiness has changed */
 	HF_EVENT_VIEW,	    /* the set of owners has changed */
-	/* The previous owners' records are handed over, or time is up (`reason`). */
+	/* The hand-over of records to their new owners has ended. `reason` is set if it timed
+	 * out. */
 	HF_EVENT_SETTLED,
 	HF_EVENT_FETCH,	      /* a snapshot's stream failed; see `reason` */
 	HF_EVENT_CLOCK,	      /* the member's clock is wrong, and is ignored */
 	HF_EVENT_NEW_BOOT_ID, /* this node's machine was stopped, or started from a snapshot */
 	HF_EVENT_CLOCK_SET,   /* this node's clock has jumped; `reason`: forward or back */
 	HF_EVENT_PROTOCOL,    /* a node with an incompatible protocol was refused */
-	HF_EVENT_PATH,	      /* the member's `loses_large` has changed */
+	HF_EVENT_PATH, /* the path to the member has begun or ceased to lose large datagrams */
 };
 
 struct hf_event {
@@ -44,7 +45,8 @@ struct hf_event {
 	const char *reason; /* a constant string, or NULL */
 };
 
-/* The last datagram that could not be decrypted, for one kind of fault. */
+/* Sender and time of the last datagram that was rejected for one kind of fault, such as an unknown
+ * key. */
 struct hf_refusal {
 	struct hf_gossip_address from;
 	uint64_t sender; /* the sender's id, as the datagram claims it */
@@ -71,9 +73,10 @@ struct hf_sync_output {
 
 	void *node; /* context of the callbacks for this node's data plane and log */
 	void (*event)(void *node, const struct hf_event *event);
-	/* A look-up has ended, and these records were found. `is_complete` means that no node knows
-	 * the other flows. This is certain only if all owners have answered, none has come, gone or
-	 * restarted for a while, and all nodes have the same tables or compare them by pool. */
+	/* Delivers the records that a look-up has found. `is_complete` means that the remaining
+	 * flows are certainly unknown in the cluster. That requires that all owners have answered,
+	 * that the owners have been stable for a while, and that the nodes' Maglev tables are equal
+	 * or are compared per pool. */
 	void (*lookup_done)(void *node, uint32_t ticket, const struct hf_record *records,
 			    uint32_t count, bool is_complete);
 	/* This node has stored a new or newer record, which its data plane must know. May be
@@ -81,9 +84,11 @@ struct hf_sync_output {
 	void (*record)(void *node, const struct hf_record *record);
 	/* A new KV entry has arrived from another node. May be NULL. */
 	void (*kv_entry)(void *node, const struct hf_kv_entry *entry);
-	/* The owners or the previous owners have changed, or which VIPs a member can announce. */
+	/* Called when lbnode needs a new list of owners and members: the owners of shards have
+	 * changed, or something that a member reports. */
 	void (*owners_changed)(void *node);
-	/* Members that held records of these shards are gone: export their flows again. */
+	/* Asks lbnode to export its flows of these shards again, because their records may have
+	 * been lost with an owner. */
 	void (*export_again)(void *node, const struct hf_shard_set *shards);
 };
 

@@ -16,8 +16,9 @@
 #define ROUNDS_SUSPECT 2
 #define EVIDENCE_DEAD  12.0
 #define SILENCE_DEAD   HF_MILLISECONDS(300)
-/* The time from the other node's ping to this one's, in an idle cluster of two nodes. Up to
- * PAIR_JITTER is added, so that two pings that have crossed don't cross again. */
+/* In an idle two-node cluster the nodes take turns: each pings this long after receiving the
+ * other's ping. Up to PAIR_JITTER is added, so that two pings that have crossed don't cross
+ * again. */
 #define PAIR_INTERVAL	   HF_MILLISECONDS(155)
 #define PAIR_JITTER	   HF_MILLISECONDS(10)
 #define MEMBER_LOSS_SMOOTH (1.0 / 32)
@@ -112,7 +113,8 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	}
 	if (m->probe.rounds == ROUNDS_SUSPECT && m->state == HF_MEMBER_ALIVE)
 		hf_accuse(s, m, HF_MEMBER_SUSPECT, "it answered neither pings nor relays");
-	/* The member may be unable to accept this node's pings until a handshake (handshake.h). */
+	/* Also sends a hello: a member that doesn't know this node's boot ID drops its pings until
+	 * a handshake. */
 	if (m->last_received.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
 		hf_handshake_send_hello(s, &m->facts.endpoint, NULL);
 	start_round(s, m);
@@ -142,8 +144,8 @@ static bool is_idle_pair(const struct hf_sync *s)
 	       s->now.us - s->convergence.changed_at.us >= IDLE_AFTER.us;
 }
 
-/* In an idle pair, schedules this node's next ping after the other node's. Only the first ping
- * counts, so that a node that pings more often is still probed. */
+/* In an idle two-node cluster, schedules this node's next ping relative to the one just received.
+ * Further pings don't postpone it, or a peer that pings often would never be probed. */
 static void schedule_pair_ping(struct hf_sync *s)
 {
 	struct hf_prober *p = &s->prober;
@@ -236,7 +238,7 @@ void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from,
 		.member = m->identity.id,
 		.request_sequence = request->sequence,
 		.sequence = ++s->prober.sequence,
-		/* The answer must arrive before the requester's round ends. */
+		/* Time out early, so that a nack reaches the requester before its own timeout. */
 		.until = HF_US(s->now.us + hf_local_health_timeout(&s->health).us * 3 / 4),
 	};
 	hf_wake_at(s, relay->until);
@@ -247,7 +249,7 @@ void hf_probe_handle_nack(struct hf_sync *s, const Holdfast__Nack *nack)
 {
 	struct hf_member *m = hf_members_find(&s->members, nack->member);
 
-	/* A late nack counts in the next round. */
+	/* Accepts a nack for any ping of this probe, and counts it in the current round. */
 	if (m && m->probe.active && nack->sequence >= m->probe.first &&
 	    nack->sequence <= m->probe.last && m->probe.nacks < m->probe.relays)
 		m->probe.nacks++;

@@ -51,8 +51,8 @@ void hf_probe_handle_ack(struct hf_sync *s, struct hf_member *from, const Holdfa
 void hf_probe_handle_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *relay);
 void hf_probe_handle_nack(struct hf_sync *s, const Holdfast__Nack *nack);
 void hf_prober_tick(struct hf_sync *s);
-/* Makes an idle pair of nodes ping at `at` at the latest. Pings get no more frequent than in a
- * larger cluster. */
+/* Brings the next ping forward to `at` in an idle two-node cluster, which otherwise pings at a
+ * reduced rate. Never pings faster than the normal rate. */
 void hf_prober_ping_soon(struct hf_sync *s, struct hf_us at);
 
 /* Call this before a tick that runs late, and was due at `due`. Answers may have arrived without

@@ -17,7 +17,8 @@
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
-#define EPOCH_JUMP_MAX	 (1U << 20) /* larger jumps are ignored: no cluster changes that often */
+/* A larger jump of the epoch (the count of owner changes) is implausible, and ignored. */
+#define EPOCH_JUMP_MAX	 (1U << 20)
 #define PULL_AFTER_QUIET HF_MILLISECONDS(250)
 #define PULL_AFTER_MAX	 HF_SECONDS(3)
 
@@ -50,8 +51,9 @@ static void check_member_digest(struct hf_sync *s, struct hf_member *from, uint6
 		hf_state_pull_send(s, from);
 }
 
-/* Each datagram carries a summary of its sender's state: the clock, the view, and digests of its
- * members and its KV store. If this node's members differ, it asks for what it lacks. */
+/* Applies the state summary that each datagram carries: the sender's clock, its view of the shards'
+ * owners, and its digest of the member table. Pulls member states if that digest keeps
+ * differing. */
 static void apply_state_summary(struct hf_sync *s, struct hf_member *from,
 				const Holdfast__About *about)
 {
@@ -141,7 +143,8 @@ static void handle_datagram(struct hf_sync *s, struct hf_member *m,
 	}
 	m->last_received = s->now;
 	apply_rumours(s, m, d);
-	/* The rumours may have included the sender's own restart. */
+	/* Stop if the rumours have reported a restart of the sender: the datagram is then from its
+	 * previous run. */
 	if (m->identity.boot_id != boot_id)
 		return;
 	if (d->about && hf_carries_wall(d))
@@ -169,8 +172,8 @@ static void count_fault(struct hf_sync *s, const struct hf_gossip_address *from,
 	s->refused[fault] = (struct hf_refusal){ *from, sender, s->now };
 }
 
-/* Handles a hello. With a known boot id it is accepted once, like all datagrams. With an unknown
- * one, the sender may become a member through it. */
+/* Handles a hello (a handshake message). If the sender's boot ID is known, replays are rejected as
+ * for any datagram. Otherwise the handshake may admit the sender as a member. */
 static void handle_hello(struct hf_sync *s, const struct hf_gossip_address *from,
 			 const struct hf_seal_header *sealed, const Holdfast__Datagram *d)
 {

@@ -12,14 +12,14 @@
 #define SLOTS_MIN 8
 #define SHARD_MAX 32768
 
-/* A bit of HF_RECORD_LOCAL_BITS: the flow is not new, because the record was refreshed after a
- * while. */
+/* Node-local flag in a record's key: the record was refreshed at least ESTABLISHED_AFTER after its
+ * previous version, so all owners should know the flow, and digests always include it. */
 #define ESTABLISHED	  0x80
 #define ESTABLISHED_AFTER HF_AGE(3 * HF_STAMPS_PER_SECOND)
-/* A bit of HF_RECORD_LOCAL_BITS: records have named different backends for the flow. */
+/* Node-local flag in a record's key: records with different backends were merged for this flow. */
 #define DISPUTED 0x40
-/* Records of idle flows are refreshed each minute, too, but with an age of 100 s. An older record
- * has missed a refresh, and expires within half a minute. */
+/* A record older than this has missed a refresh, and expires within 30 s. Live flows stay below it,
+ * because even an idle flow's record is refreshed each minute, backdated by 100 s. */
 #define MISSED_REFRESH_AGE HF_AGE(HF_RECORD_LIFETIME.tenths - 30 * HF_STAMPS_PER_SECOND)
 
 struct hf_record_store *hf_record_store_new(uint64_t capacity)

@@ -46,15 +46,14 @@ enum hf_merge hf_record_store_merge(struct hf_record_store *store, const struct 
 const struct hf_record *hf_record_store_find(const struct hf_record_store *store,
 					     uint64_t flow_hash);
 
-/* Returns whether the flow's records have named different backends since the last call. The flow's
- * record must be in the store. */
+/* Returns whether records with different backends were merged for the flow since the last call, and
+ * clears that flag. The flow's record must be in the store. */
 bool hf_record_store_end_dispute(struct hf_record_store *store, uint64_t flow_hash);
 
-/* Returns a digest of a shard that is equal on all nodes that hold the same backends for the same
- * flows; 0: there are none. Owners learn of a flow, and of its refreshes, at different times. So
- * flows that are newer than `before` are left out. The time of the last refresh only matters if the
- * record is about to expire. All versions must compute the same digests, or owners send each other
- * whole shards. */
+/* Returns a digest of the shard's flows and their backends, for comparison with other owners; 0 if
+ * there are none. New flows stamped at or after `before` are left out, since they may not have
+ * reached all owners yet. Timestamps count only as to whether a record is about to expire. All
+ * releases must compute the same digest, or owners keep sending each other whole shards. */
 uint32_t hf_record_store_digest(const struct hf_record_store *store, uint32_t shard,
 				struct hf_stamp before);
 
@@ -70,7 +69,8 @@ uint32_t hf_record_store_expire(struct hf_record_store *store, uint32_t shard,
 
 void hf_record_store_drop(struct hf_record_store *store, uint32_t shard);
 
-/* Adds `tenths` of a second to all stamps, after the cluster's clock was set. */
+/* Adds `tenths` of a second to the timestamps of all records, after the cluster's clock has
+ * jumped. */
 void hf_record_store_shift(struct hf_record_store *store, int64_t tenths);
 /* Adds `tenths` of a second to the stamps of records that are not in a store. */
 void hf_records_shift(struct hf_record *records, uint32_t count, int64_t tenths);

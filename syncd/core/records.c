@@ -14,7 +14,8 @@
  * has expired. */
 #define EXPIRY_GROUPS 16
 
-/* A stamp that is further ahead of the cluster's clock, in tenths of a second, is a mistake. */
+/* How far a record's timestamp may be ahead of the cluster's clock, in tenths of a second. Later
+ * ones are refused. */
 #define STAMP_AHEAD_MAX (HF_CLOCK_SKEW_MAX + HF_STAMPS_PER_SECOND)
 
 static bool has_valid_stamp(const struct hf_sync *s, const struct hf_record *r)
@@ -33,9 +34,9 @@ static void send_to(struct hf_sync *s, uint64_t id, const struct hf_record *r)
 		s->counters.records_overflowed++;
 }
 
-/* Informs the other nodes that a flow has a new backend, because a client has reused a port. Nodes
- * that saw the previous connection may keep its pin for hours, and refresh its record. Those that
- * are not owners learn of the new connection only in this way. */
+/* If this node owns the record's shard, forwards the record to all nodes that don't. This is for a
+ * flow whose backend has changed because the client reused its port: any node may still have the
+ * old connection in its flow table, and would not learn of the new one otherwise. */
 static void send_to_non_owners(struct hf_sync *s, const struct hf_record *r)
 {
 	uint32_t shard = hf_shard_of(r->key);
@@ -47,7 +48,8 @@ static void send_to_non_owners(struct hf_sync *s, const struct hf_record *r)
 			send_to(s, s->members.live[i]->identity.id, r);
 }
 
-/* Sends `from` the newer record if its own is outdated. `from` may be this node. */
+/* If the stored record supersedes `r`, sends it back to the node that `r` came from, which may be
+ * this node's own lbnode. */
 static void correct_sender(struct hf_sync *s, struct hf_member *from, const struct hf_record *r)
 {
 	const struct hf_record *held = hf_record_store_find(s->store, r->key);
@@ -60,9 +62,9 @@ static void correct_sender(struct hf_sync *s, struct hf_member *from, const stru
 		s->output.record(s->output.node, held);
 }
 
-/* Returns true for the first record that is not silent after a flow's records have named different
- * backends. A node keeps its pin if only a silent record (lib/cluster/record.h) contradicts it. So
- * it must also get this record, although the owners already hold the same backend. */
+/* Returns true if `r` resolves a conflict: the flow's records have named different backends, and
+ * `r` is the first since then that is not silent (from an idle flow, lib/cluster/record.h). Nodes
+ * don't change their flow table entries for silent records, so `r` must be forwarded to them. */
 static bool end_dispute(struct hf_sync *s, const struct hf_record *r)
 {
 	return !hf_record_is_silent(r, hf_stamp_age(r->stamp, hf_stamp_now(s))) &&
@@ -87,8 +89,8 @@ static void apply_record(struct hf_sync *s, const struct hf_record *r)
 		send_to_non_owners(s, r);
 }
 
-/* Handles records of a shard that this node does not own, although the sender thinks so. The
- * records are stored, and handed over to the owners. */
+/* Schedules the hand-over of a shard to its owners, after this node has received records of it
+ * without owning it. */
 static void hand_over_foreign(struct hf_sync *s, uint32_t shard)
 {
 	const struct hf_owners *owners = &s->view.current;
@@ -105,7 +107,8 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 		uint32_t shard = hf_shard_of(records[i].key);
 
 		apply_record(s, &records[i]);
-		/* Records that are fetched belong to shards that this node will own. */
+		/* While a joining node fetches its snapshot, it keeps records of shards that it
+		 * does not own yet. */
 		if (!s->fetch && !hf_owners_owns(&s->view.current, shard, s->self->identity.id))
 			hand_over_foreign(s, shard);
 	}

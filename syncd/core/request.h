@@ -24,9 +24,11 @@ enum hf_request_kind { HF_REQUEST_SNAPSHOT, HF_REQUEST_CALL };
 struct hf_request {
 	enum hf_request_kind kind;
 	uint8_t key[HF_CIPHER_KEY]; /* key of the answer's frames */
-	struct hf_shard_set shards; /* HF_REQUEST_SNAPSHOT */
-	uint32_t program;	    /* HF_REQUEST_CALL: the program that gets the question */
-	const uint8_t *message;	    /* the question; valid until the core is called again */
+	/* HF_REQUEST_SNAPSHOT: the shards whose records are requested. */
+	struct hf_shard_set shards;
+	uint32_t program; /* HF_REQUEST_CALL: the local program that the RPC is for */
+	/* HF_REQUEST_CALL: the RPC's payload; valid until the core is called again. */
+	const uint8_t *message;
 	size_t length;
 };
 
@@ -39,8 +41,9 @@ size_t hf_request_length(const uint8_t *bytes);
 bool hf_request_open(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now,
 		     struct hf_request *request);
 
-/* Seals `body` into s->sealed, preceded by its length, with a new nonce in its field `nonce`.
- * Derives the `key` of the answer for this `purpose` (frames.h). Returns the number of bytes. */
+/* Encrypts a request for the member `to` into s->sealed, preceded by its length, and returns the
+ * total size. `nonce` points to the body's nonce field, which gets a new value. Writes the key for
+ * decrypting the answer to `key`. */
 size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
 		       ProtobufCBinaryData *nonce, const char purpose[8],
 		       uint8_t key[HF_CIPHER_KEY]);

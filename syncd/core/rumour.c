@@ -107,8 +107,8 @@ void hf_state_pull_send(struct hf_sync *s, struct hf_member *from)
 	if (s->now.us < s->convergence.next_pull.us)
 		return;
 	s->convergence.next_pull = hf_time_after(s->now, PULL_INTERVAL);
-	/* The digests cover live members only. A new node also needs the others, so it asks for
-	 * all. */
+	/* A node whose member table has never matched another's sends no digests, and so gets all
+	 * members. It needs the dead ones too, which digests don't cover. */
 	if (s->convergence.was_equal) {
 		pull.groups.data = (uint8_t *)s->members.group;
 		pull.groups.len = sizeof(s->members.group);

@@ -22,7 +22,8 @@ struct hf_sync;
 void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent);
 void hf_rumour_stop(struct hf_sync *s, struct hf_member *about);
 
-/* Storage for a datagram's rumours, which point into members. */
+/* The rumours (membership updates) for one datagram, up to HF_RUMOURS_MAX. Their texts point into
+ * the member table. */
 #define HF_RUMOURS_MAX 64
 struct hf_rumour_page {
 	Holdfast__Member members[HF_RUMOURS_MAX];
@@ -30,22 +31,22 @@ struct hf_rumour_page {
 	uint32_t count;
 };
 
-/* Fills a page with rumours for a member, up to `capacity` bytes. */
+/* Fills `page` with pending rumours (membership updates) to send to the member `to`, up to
+ * `capacity` bytes. */
 void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rumour_page *page,
 		    size_t capacity);
 void hf_rumours_tick(struct hf_sync *s);
 
-/* Requests the member states that differ from `from`, unless this node sent such a request a moment
- * ago. */
+/* Asks `from` for the states of the members on which the two nodes disagree. Rate-limited. */
 void hf_state_pull_send(struct hf_sync *s, struct hf_member *from);
 
-/* Sends all members of the groups that differ, with their facts, in as many datagrams as needed. */
+/* Answers a pull with the full state of every member in the hash groups whose digests differ from
+ * the requester's, in as many datagrams as needed. */
 void hf_state_pull_answer(struct hf_sync *s, struct hf_member *requester,
 			  const Holdfast__StatePull *pull);
 
-/* Returns whether to ignore a pull, because it follows the one at *last sooner than any syncd would
- * send it. `interval` is the time between a syncd's pulls. Otherwise sets *last to the current
- * time. */
+/* Rate-limits a member's pull requests. Returns true if less than half of `interval` has passed
+ * since *last. Otherwise sets *last to the current time. */
 bool hf_pull_is_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us interval);
 
 #endif

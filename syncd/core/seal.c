@@ -50,8 +50,7 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	return length + HF_SEAL_OVERHEAD;
 }
 
-/* Tries all keys that have the datagram's key id. In one of 256 rings with two keys, both have the
- * same id. */
+/* Tries each key whose ID matches the datagram's. IDs have one byte, so two keys may share one. */
 static enum hf_seal_fault open_with_any_key(const struct hf_seal_keys *keys, const uint8_t *bytes,
 					    size_t length, const uint8_t *aad, uint8_t *plain,
 					    struct hf_seal_header *sealed)

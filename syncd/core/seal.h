@@ -36,7 +36,7 @@ struct hf_seal_key {
 	uint8_t bytes[HF_CIPHER_KEY];
 };
 
-/* The first key seals, all keys open. */
+/* The key ring. The first key encrypts; any key may decrypt. */
 struct hf_seal_keys {
 	struct hf_seal_key key[HF_KEYS_MAX];
 	uint32_t count;
@@ -71,9 +71,9 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	       uint64_t counter, const struct hf_identity *recipient, const uint8_t *plain,
 	       size_t length, uint8_t *out);
 
-/* Opens a datagram for `self`. `plain` has room for `length` bytes; *plain_length is how many were
- * written. sealed->key points into `keys`. Unless the datagram is malformed, sealed->sender is set
- * even if it can't be opened, and is then only a claim. */
+/* Decrypts and authenticates a datagram addressed to `self`. `plain` needs room for `length` bytes,
+ * and *plain_length gets the number written. sealed->key points into `keys`. If decryption fails,
+ * sealed->sender is still set, unauthenticated, unless the datagram is malformed. */
 enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluster,
 				const struct hf_identity *self, const uint8_t *bytes, size_t length,
 				struct hf_seal_header *sealed, uint8_t *plain,

@@ -13,8 +13,9 @@
 
 struct hf_snapshot;
 
-/* Starts to serve a snapshot, which must be deleted before `sync`. Returns NULL if the request is
- * refused; that is counted, and the caller must close the stream. */
+/* Starts to send the records of the requested shards to a joining node. Delete the result before
+ * `sync`. Returns NULL if too many snapshots are being served or memory runs out; the caller must
+ * then close the stream. */
 struct hf_snapshot *hf_snapshot_new(struct hf_sync *sync, const struct hf_request *request);
 void hf_snapshot_delete(struct hf_snapshot *snapshot);
 

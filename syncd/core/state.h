@@ -30,7 +30,7 @@ struct hf_relayed_ping {
 struct hf_prober {
 	struct hf_us next;	/* when the next probe begins */
 	struct hf_us pair_next; /* when the next probe begins in an idle cluster of two */
-	bool awaits_ping;	/* in an idle pair: the other node is to ping next */
+	bool awaits_ping;	/* in an idle cluster of two: it is the other node's turn to ping */
 	uint32_t position;	/* index in members.live of the next member to probe */
 	uint32_t sequence;
 	struct hf_member *active[64]; /* members that are being probed */
@@ -38,15 +38,17 @@ struct hf_prober {
 	struct hf_relayed_ping relayed[HF_RELAYED_PINGS];
 };
 
-/* The test of the path to one member (large_ping.h). */
+/* The state of the test for MTU black holes, which checks the path to one member at a time
+ * (large_ping.h). */
 struct hf_large_ping {
 	struct hf_us next;     /* when the round ends, or the next test begins */
 	uint64_t member;       /* id of the member under test; 0: no test runs */
-	uint32_t large, small; /* the sequences of this round's pings */
+	uint32_t large, small; /* sequence numbers of this round's large and small ping */
 	bool is_small_answered;
 	uint32_t rounds;
 	double evidence;
-	/* Indexes in members.all: the last member tested, and the last bad path. */
+	/* Round-robin positions in members.all: of the last regular test, and of the last retest of
+	 * a path that loses large datagrams. */
 	uint32_t position, bad_position;
 	uint32_t tests;
 	uint32_t immediate_tests; /* number of tests that follow without a pause */
@@ -71,7 +73,8 @@ struct hf_joiner {
 	struct hf_us leave_until;
 };
 
-/* Limits on the answers that datagrams of unknown senders can cause. */
+/* Rate limits for handshake answers to unverified senders: in total, and for each of the last
+ * HF_RECENT_SENDERS senders. */
 #define HF_RECENT_SENDERS 256
 struct hf_handshake_limits {
 	uint32_t answers_left; /* answers still allowed in this second */
@@ -81,7 +84,7 @@ struct hf_handshake_limits {
 		uint64_t sender_hash;
 		struct hf_us when;
 	} answered[HF_RECENT_SENDERS];
-	/* When another version was last reported; HF_NEVER: never. */
+	/* When a node with an incompatible protocol was last logged; HF_NEVER: never. */
 	struct hf_us protocol_reported;
 };
 
@@ -100,7 +103,8 @@ struct hf_cluster_clock {
 	int64_t advanced_tenths; /* how far the clock was moved forward since `advanced_since` */
 	struct hf_us advanced_since;
 	struct hf_us next_wall_check; /* when to compare with the members' wall clocks again */
-	/* After a stall: until when datagrams may be old, and the earliest time in them. */
+	/* After a stall of this process, until `backlog_until`, clock readings between
+	 * `backlog_from` and now are ignored: their datagrams may have waited in the socket. */
 	struct hf_us backlog_until;
 	struct hf_stamp backlog_from;
 };
@@ -116,27 +120,32 @@ struct hf_kv_gossip {
 struct hf_view {
 	struct hf_owners current;
 	struct hf_owners *previous; /* the owners before the change; NULL: the hand-over is done */
-	/* This view's number, and the highest that any node reported. */
+	/* The sequence number of the current table of owners, and the highest such number that any
+	 * node has reported. */
 	uint32_t epoch, highest_epoch;
 	struct hf_us since;
-	struct hf_us update_at;	 /* when to apply pending changes; HF_NEVER: there are none */
-	struct hf_us last_delay; /* how long the last change was delayed */
+	struct hf_us update_at; /* when to apply pending changes; HF_NEVER: there are none */
+	/* The last delay for coalescing changes, which doubles while they continue. */
+	struct hf_us last_delay;
 	struct hf_us changed_at; /* when the owners, or the records that they hold, last changed */
-	bool has_lost;		 /* an owner of `previous` is lost */
+	/* A previous owner has just died, but its data plane may still know its flows. */
+	bool has_lost;
 	struct hf_us next_lost_check; /* when to update `has_lost` again */
 	bool settled;
-	uint32_t awaited; /* index in members.live of a member that was not settled */
-	bool gave_up;	  /* the last hand-over took too long, and was ended */
+	/* Index in members.live of the member last found still handing over records. */
+	uint32_t awaited;
+	bool gave_up;			 /* the last hand-over took too long, and was ended */
 	struct hf_shard_set lost_shards; /* shards whose flows must be exported again */
 	bool has_foreign; /* there are records of shards that this node does not own */
 };
 
 #define HF_LOOKUPS 64
 struct hf_lookup {
-	uint32_t index;	  /* index in hf_sync.lookups */
-	uint32_t ticket;  /* the caller's ID for this look-up */
-	uint32_t left;	  /* number of flows without an answer */
-	uint32_t attempt; /* selects the owners that are being queried */
+	uint32_t index;	 /* index in hf_sync.lookups */
+	uint32_t ticket; /* the caller's ID for this look-up */
+	uint32_t left;	 /* number of flows without an answer */
+	/* Rank of the owners being queried: current ones first, then previous ones. */
+	uint32_t attempt;
 	uint32_t awaited; /* answers still missing in this attempt */
 	struct hf_us until;
 	bool has_timed_out; /* a member did not answer in time */
@@ -162,7 +171,8 @@ struct hf_sync {
 	bool serving;
 	struct hf_members members;
 	struct hf_timer_heap timers;
-	uint32_t unconfirmed;	  /* number of exchanges that are not confirmed */
+	/* anti-entropy exchanges whose peer has not yet confirmed having our records. */
+	uint32_t unconfirmed;
 	struct hf_us next_forget; /* when to check for members to forget */
 	struct hf_convergence convergence;
 	struct hf_local_health health;

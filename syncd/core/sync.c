@@ -153,8 +153,8 @@ void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint3
 	s->now = now;
 	s->serving = serving;
 	if (f->config != config || f->tables != tables || f->weight != weight) {
-		/* Flows that the previous tables placed may be exceptions from now on, so send
-		 * their records soon. */
+		/* When the Maglev tables change, other nodes can no longer derive existing flows'
+		 * backends from them, so send the queued records soon. */
 		if (f->tables != tables)
 			hf_channels_flush_soon(s);
 		f->config = config;

@@ -82,19 +82,20 @@ void hf_sync_leave(struct hf_sync *sync, struct hf_us now);
  * -EAGAIN while its records are still being handed over. */
 int hf_sync_forget(struct hf_sync *sync, const char *name, struct hf_us now);
 
-/* To be called if the machine may have been started from a snapshot: makes others treat this node
- * as restarted. */
+/* Gives this node a new boot ID, so that others treat it as restarted. Call it if the machine may
+ * have been restored from a VM snapshot. */
 void hf_sync_renew_boot_id(struct hf_sync *sync, struct hf_us now);
 
-/* Sends records to their owners. If there are more than hf_sync_export_capacity(), those that are
- * not exceptions may be lost, which is counted. */
+/* Sends flow records from the local data plane to the nodes that own their shards. Records beyond
+ * hf_sync_export_capacity() may overflow a send queue; they are then dropped and counted. Records
+ * of flows that deviate from the Maglev table have a queue of their own. */
 void hf_sync_export(struct hf_sync *sync, const struct hf_record *records, uint32_t count,
 		    struct hf_us now);
 uint32_t hf_sync_export_capacity(const struct hf_sync *sync);
 
-/* Queries the owners for the records of at most HF_SYNC_LOOKUP_MAX flows. output->lookup_done() is
- * called once with the ticket, perhaps from within this call. Returns 0, or -EAGAIN if too many
- * look-ups are open; then the callback is not called. */
+/* Queries the owners for the records of at most HF_SYNC_LOOKUP_MAX flows. `ticket` is the caller's
+ * request ID, which output->lookup_done() gets once, perhaps from within this call. Returns 0, or
+ * -EAGAIN if too many look-ups are open; then the callback is not called. */
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *hashes, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
@@ -108,9 +109,9 @@ void hf_sync_publish(struct hf_sync *sync, const struct hf_kv_entry *entries, ui
 bool hf_sync_receive_snapshot(struct hf_sync *sync, const uint8_t *bytes, size_t length,
 			      struct hf_us now);
 
-/* Sets the digest of this node's homes, and the highest protocol that it advertises. The protocol
- * shows other nodes what this node's lbnode can do, since older versions pass on no unknown
- * fields. */
+/* Sets two things that this node gossips. `homes` is a digest of which backends hold each Maglev
+ * slot's existing flows. `protocol` is the highest protocol number, which signals lbnode's
+ * features: older releases would not relay a new field for that. */
 void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, uint32_t protocol, struct hf_us now);
 
 /* Returns false while this node has just started, and does not know the other nodes yet. */

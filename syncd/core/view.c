@@ -19,12 +19,13 @@
  * delay doubles each time. Otherwise records would be handed to nodes that are owners only briefly.
  * OSPF delays its route computation in the same way (RFC 8405). */
 #define COALESCE_MIN HF_MILLISECONDS(10)
-/* The longest delay grows with the number of members, up to COALESCE_MAX. */
+/* The cap on the coalescing delay: COALESCE_PER_MEMBER for each live member, but at most
+ * COALESCE_MAX. */
 #define COALESCE_PER_MEMBER HF_MILLISECONDS(1)
 #define COALESCE_MAX	    HF_MILLISECONDS(300)
 #define QUIET_TIME	    HF_SECONDS(1)
-/* After a change it takes some time until the owners have all records: nodes export them again
- * within two passes of their sweepers, which take longer on a busy machine. */
+/* For this long after the owners change, a missing record proves nothing. Nodes need up to two
+ * sweeps of their flow tables to export their flows again. */
 #define AUTHORITATIVE_AFTER HF_SECONDS(5)
 #define HAND_OVER_TIMEOUT   HF_SECONDS(30)
 /* How long the answer to a ping shows that a member is alive, in addition to a round trip. */
@@ -49,9 +50,9 @@ void hf_view_schedule_update(struct hf_sync *s)
 	hf_wake_at(s, s->view.update_at);
 }
 
-/* Returns whether all nodes have the same tables. A node with other tables chooses other backends,
- * and nobody else knows its youngest flows. If all nodes compare their pools, lbnode decides this
- * for each pool. */
+/* Returns whether all ready nodes have the same Maglev tables. Otherwise a node may have new flows
+ * on backends that no other node would choose or has a record of. Also returns true if all nodes
+ * compare tables per pool, since lbnode then does this check. */
 static bool have_same_tables(const struct hf_sync *s)
 {
 	if (hf_members_common(&s->members).protocol >= HF_PROTOCOL_COMPARES_POOLS)
@@ -78,9 +79,9 @@ bool hf_view_is_authoritative(const struct hf_sync *s)
 	       s->now.us - s->view.changed_at.us >= AUTHORITATIVE_AFTER.us && have_same_tables(s);
 }
 
-/* All nodes export their flows of a lost owner's shards again. It is hard to know whether another
- * node still holds them, and merging costs little. This includes shards that it owned before: it
- * may have been about to hand them over. */
+/* Marks all shards that the member owned, so that this node exports its flows of them again. That
+ * is cheaper than finding out whether another copy exists. Shards of the previous table count too,
+ * since their hand-over may be unfinished. */
 void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner)
 {
 	const struct hf_owners *previous = s->view.previous;
@@ -103,9 +104,9 @@ static void request_lost_shards(struct hf_sync *s)
 	memset(&s->view.lost_shards, 0, sizeof(s->view.lost_shards));
 }
 
-/* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
- * neither table then, so hf_view_on_member_lost() would miss the records that it takes with it if
- * it dies. Their flows are exported again at once. `old` is the table before the last change. */
+/* Marks shards for export again if a member gained and lost them within one hand-over. That member
+ * is in neither the current nor the previous table, so if it died with the records,
+ * hf_view_on_member_lost() would not notice. `old` is the table before the last change. */
 static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 {
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
@@ -119,8 +120,9 @@ static void mark_interim_shards(struct hf_view *v, const struct hf_owners *old)
 	}
 }
 
-/* A member that was considered dead has missed refreshes. A hand-over does not compare stamps, so
- * its old copies would expire before the next refresh. */
+/* Marks the shards of an owner that has returned from being declared dead, so that their flows are
+ * exported again. It has missed refreshes, which anti-entropy does not repair, so its records would
+ * expire. */
 static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 {
 	if (!m->has_missed_records || !hf_owners_has(&v->current, m->identity.id))
@@ -131,8 +133,9 @@ static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
 			hf_shard_set_add(&v->lost_shards, shard);
 }
 
-/* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
- * Returns false, and changes nothing, if there is no memory. */
+/* Computes the table of owners for the members `ids`. The current table becomes `previous`, unless
+ * a hand-over from an older one is still running. Returns false, and changes nothing, if there is
+ * no memory. */
 static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 {
 	struct hf_view *v = &s->view;
@@ -191,8 +194,8 @@ static void change_view(struct hf_sync *s)
 
 static bool is_settled(const struct hf_sync *s, const struct hf_member *m)
 {
-	/* Wait for previous owners, too: a node that leaves is not ready, and has the most to hand
-	 * over. */
+	/* A member is done if it reports that for the current owners, or has nothing to hand over.
+	 * A previous owner is awaited even if it is not ready, because it may be leaving. */
 	return (m->view == s->view.current.view && m->settled) ||
 	       !(m->facts.ready || hf_owners_has(s->view.previous, m->identity.id));
 }
@@ -211,7 +214,8 @@ static bool all_are_settled(struct hf_sync *s)
 	return s->view.settled;
 }
 
-/* Whether the member has answered a ping just now. Pings it if its last answer is getting old. */
+/* Returns whether the member has answered a ping within the last ACK_VALIDITY plus one round trip.
+ * Pings it again when half of that time has passed. */
 static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
 {
 	const int64_t max_age = ACK_VALIDITY.us + s->health.round_trip.us;
@@ -244,7 +248,7 @@ static void drop_foreign_shards(struct hf_sync *s)
 {
 	const struct hf_shard_set *held = &s->store->held;
 
-	/* The records that a joining node holds are those that it will own. */
+	/* A joining node keeps its records: they belong to shards that it is about to own. */
 	if (!hf_owners_has(&s->view.current, s->self->identity.id) &&
 	    s->joiner.readiness < HF_LEAVING)
 		return;
@@ -272,8 +276,9 @@ static void end_hand_over(struct hf_sync *s, const char *reason)
 	hf_report_event(s, &(struct hf_event){ .kind = HF_EVENT_SETTLED, .reason = reason });
 }
 
-/* Whether a previous owner is lost (member.h). `previous` is kept while it is, because if no other
- * owner is left, only the lost one's data plane knows the flows. */
+/* Returns whether a previous owner was declared dead less than HF_MEMBER_LOST_TIME ago. The
+ * previous table is kept that long, because that node's data plane may be the only one that still
+ * knows its flows. */
 static bool has_lost_owner(struct hf_sync *s)
 {
 	const struct hf_owners *previous = s->view.previous;

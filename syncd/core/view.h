@@ -15,14 +15,16 @@
 struct hf_member;
 struct hf_sync;
 
-/* To be called when a member has joined, died, or become ready. The owners change a moment
- * later. */
+/* Schedules a recomputation of the shards' owners, after a short delay. Call it when a member has
+ * joined, died, or become ready. */
 void hf_view_schedule_update(struct hf_sync *s);
-/* To be called when a member, perhaps an owner, has died, left or restarted. */
+/* Call this when a member has died, left or restarted. Marks the shards that it owned, so that
+ * their flows are exported again, and schedules a recomputation of the owners. */
 void hf_view_on_member_lost(struct hf_sync *s, const struct hf_member *owner);
 void hf_view_tick(struct hf_sync *s);
 
-/* Returns whether a flow that no owner knows is certainly unknown to all other nodes. */
+/* Returns whether a negative look-up can be trusted: if no owner has a flow's record, no node knows
+ * the flow. */
 bool hf_view_is_authoritative(const struct hf_sync *s);
 
 #endif
