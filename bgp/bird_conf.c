@@ -14,9 +14,9 @@
 #include "lib/kernel/next_hop.h"
 #include "lib/kernel/subnet.h"
 
-#define PASSWORD_MAX  80    /* maximum length of a TCP-MD5 key in Linux */
-#define KERNEL_METRIC 65535 /* higher than the route metrics of DHCP clients and network managers \
-			     */
+#define PASSWORD_MAX 80 /* maximum length of a TCP-MD5 key in Linux */
+/* Higher than the route metrics of DHCP clients and network managers. */
+#define KERNEL_METRIC 65535
 
 /* Names that an operator might give a session, but that are BIRD's keywords or name other protocols
  * in the generated file. */

@@ -6,8 +6,8 @@
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
 
-#define SETTLE_MS 15000 /* nodes may differ for this long after a reload, until all have reloaded \
-			 */
+/* Nodes may differ for this long after a reload, until all have reloaded. */
+#define SETTLE_MS 15000
 
 static int compare_services(const void *left, const void *right)
 {

@@ -9,9 +9,9 @@
 #include "lib/daemon/handle.h"
 #include "lib/socket/seqpacket.h"
 
-#define RETRY_MS	  100
-#define MESSAGE_BATCH_MAX 64 /* messages per wakeup, so that the loop's other handles get to run \
-			      */
+#define RETRY_MS 100
+/* Messages per wakeup, so that the loop's other handles get to run. */
+#define MESSAGE_BATCH_MAX 64
 
 struct hf_client {
 	const struct hf_client_callbacks *callbacks;

@@ -15,11 +15,11 @@
 #include "lib/socket/seqpacket.h"
 
 /* Enough for all requests that syncd forwards at once, and for some local clients. */
-#define CONNECTIONS_MAX	  160
-#define BACKLOG		  64
-#define MESSAGE_BATCH_MAX 64 /* messages per wakeup, so that the loop's other handles get to run \
-			      */
-#define SEND_BUFFER (1 << 20)
+#define CONNECTIONS_MAX 160
+#define BACKLOG		64
+/* Messages per wakeup, so that the loop's other handles get to run. */
+#define MESSAGE_BATCH_MAX 64
+#define SEND_BUFFER	  (1 << 20)
 
 static int bind_path(const char *path)
 {
