@@ -1,4 +1,4 @@
-# What decides and talks, without I/O: tests and the fuzzer link it, too.
+# Decisions and BIRD's control protocol, without I/O: tests and the fuzzer link it, too.
 add_library(bgp_core STATIC
     core/announce.c
     core/apply.c

@@ -1,4 +1,4 @@
-# What is asked of a source, and what its answers mean. Without I/O.
+# Requests to a source, and what its replies mean. Without I/O.
 add_library(feed_core STATIC
     core/allocate.c
     core/consul.c

@@ -1,6 +1,8 @@
-# A library a room. Its link line says which others it may use (scripts/rooms looks at what is included).
+# One library for each folder. Its link line says which others it may use (scripts/rooms checks the
+# includes).
 
-# What the daemons of all nodes say, and what follows from it. Only query.c, gather.c and logs.c do I/O.
+# Queries the daemons of all nodes, and evaluates their replies.
+# Only query.c, gather.c and logs.c do I/O.
 add_library(lbctl_client STATIC
     client/query.c
     client/client_sums.c

@@ -1,5 +1,5 @@
-# A library a room. Its link line says which others it may use: a wrong arrow does not link
-# (scripts/rooms looks at what is included, too).
+# One library for each folder. Its link line says which others it may use, so a forbidden dependency
+# does not link (scripts/rooms checks the includes, too).
 bpf_object(lb_bpf bpf/lb.bpf.c)
 bpf_object(lb_tc_bpf bpf/lb_tc.bpf.c)
 bpf_object(probe_bpf bpf/probe.bpf.c)
@@ -63,7 +63,7 @@ add_library(lbnode_dataplane STATIC
 target_link_libraries(lbnode_dataplane PUBLIC lbnode_plan_core holdfast_bpf lb_bpf lb_tc_bpf probe_bpf trace_bpf
                       trace_tc_bpf sample_bpf sample_tc_bpf)
 
-# How backends are: checks, opinions, verdicts, overrides. Without I/O.
+# How backends are: checks, votes, verdicts, overrides. Without I/O.
 add_library(lbnode_health_core STATIC
     health/core/active.c
     health/core/verdict.c
@@ -144,7 +144,7 @@ add_library(lbnode_plan STATIC
     plan/planner.c)
 target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
 
-# Pins as they age, and what is told of them. Without I/O.
+# Pins as they age, and which of them are exported. Without I/O.
 add_library(lbnode_flows_core STATIC
     flows/core/answer_rates.c
     flows/core/arbiter.c
@@ -166,7 +166,7 @@ add_library(lbnode_flows STATIC
     flows/old_host.c)
 target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 
-# Which slots need no pins, and the backends' lists of connections. Without I/O.
+# Which slots need no pins, and the backends' connection lists. Without I/O.
 add_library(lbnode_homes_core STATIC
     homes/core/returning_backends.c
     homes/core/comparison.c
@@ -181,7 +181,7 @@ add_library(lbnode_homes_core STATIC
     homes/core/summary.c)
 target_link_libraries(lbnode_homes_core PUBLIC lbnode_plan_core lbnode_flows_core)
 
-# Probes lbhosts, and fetches their lists.
+# Probes lbhosts, and fetches their connection lists.
 add_library(lbnode_homes STATIC
     homes/host_client.c
     homes/home_updater.c)
@@ -274,7 +274,7 @@ add_library(lbnode_passive_core STATIC
     passive/core/penalty.c)
 target_link_libraries(lbnode_passive_core PUBLIC lbnode_health_core)
 
-# Gathers the evidence for that.
+# Gathers the evidence on whether a backend fails its clients.
 add_library(lbnode_passive STATIC
     passive/passive.c
     passive/reports.c)
@@ -286,7 +286,7 @@ add_library(lbnode_reach_core STATIC
     reach/core/vip_probe_frame.c)
 target_link_libraries(lbnode_reach_core PUBLIC holdfast)
 
-# Sends the probes for that.
+# Sends the probes that show whether routers deliver packets for VIPs.
 add_library(lbnode_reach STATIC reach/vip_probes.c)
 target_link_libraries(lbnode_reach PUBLIC lbnode_plan lbnode_network lbnode_reach_core)
 
@@ -307,7 +307,7 @@ add_library(lbnode_config_core STATIC
     config/core/rollout_tick.c)
 target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
 
-# Puts configurations in force, and takes them back.
+# Puts configurations in force, and rolls them back.
 add_library(lbnode_config STATIC
     config/catch_up.c
     config/changes.c
@@ -323,7 +323,7 @@ add_library(lbnode_config STATIC
     config/rollback_file.c)
 target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core)
 
-# Past rates, and the busiest clients. Without I/O.
+# The history of rates, and the busiest clients. Without I/O.
 add_library(lbnode_control_core STATIC
     control/core/rate_history.c
     control/core/sampled_packet.c
@@ -331,7 +331,7 @@ add_library(lbnode_control_core STATIC
     control/core/top_clients.c)
 target_link_libraries(lbnode_control_core PUBLIC lbnode_flows_core)
 
-# What operators ask, and tell.
+# Answers operators' queries and commands.
 add_library(lbnode_control STATIC
     control/backend_answers.c
     control/client_filter.c

@@ -74,7 +74,7 @@ add_library(holdfast STATIC
 target_link_libraries(holdfast PUBLIC PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
 add_dependencies(holdfast version)
 
-# What programs ask the kernel now and then.
+# Occasional queries to the kernel.
 add_library(holdfast_next_hop STATIC
     nic/nic.c
     nic/other_nics.c
@@ -86,7 +86,7 @@ add_library(holdfast_next_hop STATIC
     kernel/uppers.c)
 target_link_libraries(holdfast_next_hop PUBLIC holdfast PkgConfig::MNL)
 
-# How programs of a node talk to each other: both ends.
+# The sockets between a node's programs: both ends.
 add_library(holdfast_socket STATIC
     socket/caller.c
     socket/client.c
