@@ -42,14 +42,14 @@ struct socket_watch {
 };
 
 /* A query in progress. */
-struct question {
+struct dns_query {
 	struct hf_dns_client *dns;
 	uint32_t id;
 	int type;
 	enum transport transport;
 	uint8_t *udp_answer; /* owned copy of the UDP answer that TCP is to confirm, or NULL */
 	int udp_length;
-	char text[]; /* the name to look up */
+	char name[]; /* the name to look up */
 };
 
 static void set_timeout(struct hf_dns_client *dns);
@@ -161,10 +161,10 @@ static bool may_be_truncated(const uint8_t *answer, int length)
 	return true;
 }
 
-static void send_query(struct question *q);
+static void send_query(struct dns_query *q);
 
 /* Sends the query again over another transport if needed. Returns whether it did. */
-static bool retry_on_next_transport(struct question *q, int status, const uint8_t *answer,
+static bool retry_on_next_transport(struct dns_query *q, int status, const uint8_t *answer,
 				    int length)
 {
 	if (q->transport == BY_EDNS && !is_answer(status)) {
@@ -183,7 +183,7 @@ static bool retry_on_next_transport(struct question *q, int status, const uint8_
 
 /* Compares the TCP answer with the earlier UDP answer. If TCP has failed, uses the UDP answer,
  * unless this server is known to omit records over UDP. */
-static void reconcile_tcp_answer(const struct question *q, struct hf_dns_answer *answer)
+static void reconcile_tcp_answer(const struct dns_query *q, struct hf_dns_answer *answer)
 {
 	struct hf_dns_client *dns = q->dns;
 
@@ -198,7 +198,7 @@ static void reconcile_tcp_answer(const struct question *q, struct hf_dns_answer 
 	}
 }
 
-static void finish_query(const struct question *q, int status, const uint8_t *message, int length)
+static void finish_query(const struct dns_query *q, int status, const uint8_t *message, int length)
 {
 	struct hf_dns_answer answer = {
 		.query_id = q->id,
@@ -215,7 +215,7 @@ static void finish_query(const struct question *q, int status, const uint8_t *me
 	q->dns->on_answer(q->dns->context, &answer);
 }
 
-static void handle_dns_answer(struct question *q, int status, const uint8_t *answer, int length)
+static void handle_dns_answer(struct dns_query *q, int status, const uint8_t *answer, int length)
 {
 	if (status != ARES_EDESTRUCTION && !q->dns->closing) {
 		if (retry_on_next_transport(q, status, answer, length))
@@ -247,7 +247,7 @@ static void on_dns_answer(void *context, ares_status_t status, size_t timeouts,
 	ares_free_string(answer);
 }
 
-static void search_name(ares_channel channel, const char *name, int type, void *question)
+static void search_name(ares_channel channel, const char *name, int type, void *query)
 {
 	ares_dns_record_t *record = NULL;
 
@@ -255,21 +255,21 @@ static void search_name(ares_channel channel, const char *name, int type, void *
 				   ARES_RCODE_NOERROR) != ARES_SUCCESS ||
 	    ares_dns_record_query_add(record, name, (ares_dns_rec_type_t)type, ARES_CLASS_IN) !=
 		    ARES_SUCCESS)
-		on_dns_answer(question, ARES_ENOMEM, 0, NULL);
+		on_dns_answer(query, ARES_ENOMEM, 0, NULL);
 	else
-		ares_search_dnsrec(channel, record, on_dns_answer, question);
+		ares_search_dnsrec(channel, record, on_dns_answer, query);
 	ares_dns_record_destroy(record);
 }
 
-static void send_query(struct question *q)
+static void send_query(struct dns_query *q)
 {
 	ares_channel channel = q->dns->channel[q->transport];
 
-	if (strchr(q->text, '.'))
-		ares_query_dnsrec(channel, q->text, ARES_CLASS_IN, (ares_dns_rec_type_t)q->type,
+	if (strchr(q->name, '.'))
+		ares_query_dnsrec(channel, q->name, ARES_CLASS_IN, (ares_dns_rec_type_t)q->type,
 				  on_dns_answer, q, NULL);
 	else
-		search_name(channel, q->text, q->type, q);
+		search_name(channel, q->name, q->type, q);
 }
 #else
 static void on_dns_answer(void *context, int status, int timeouts, unsigned char *answer,
@@ -279,24 +279,24 @@ static void on_dns_answer(void *context, int status, int timeouts, unsigned char
 	handle_dns_answer(context, status, answer, length);
 }
 
-static void send_query(struct question *q)
+static void send_query(struct dns_query *q)
 {
-	(strchr(q->text, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->text,
+	(strchr(q->name, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->name,
 							  ns_c_in, q->type, on_dns_answer, q);
 }
 #endif
 
 void hf_dns_client_query(struct hf_dns_client *dns, const char *name, int type, uint32_t query_id)
 {
-	struct question *query = malloc(sizeof(*query) + strlen(name) + 1);
+	struct dns_query *query = malloc(sizeof(*query) + strlen(name) + 1);
 
 	if (!query) {
 		dns->on_answer(dns->context,
 			       &(struct hf_dns_answer){ query_id, .failure = "out of memory" });
 		return;
 	}
-	*query = (struct question){ .dns = dns, .id = query_id, .type = type };
-	memcpy(query->text, name, strlen(name) + 1);
+	*query = (struct dns_query){ .dns = dns, .id = query_id, .type = type };
+	memcpy(query->name, name, strlen(name) + 1);
 	dns->outstanding++;
 	send_query(query);
 	set_timeout(dns);
@@ -325,7 +325,7 @@ static bool open_channel(struct hf_dns_client *dns, enum transport transport)
 	/* From version 1.31 on, c-ares caches answers for up to an hour. Setting this option, with
 	 * its value left at 0 seconds, turns the cache off. */
 #ifdef ARES_OPT_QUERY_CACHE
-	given |= ARES_OPT_QUERY_CACHE;
+	option_mask |= ARES_OPT_QUERY_CACHE;
 #endif
 	return ares_library_init(ARES_LIB_INIT_ALL) == ARES_SUCCESS &&
 	       ares_init_options(&dns->channel[transport], &options, option_mask) == ARES_SUCCESS;
