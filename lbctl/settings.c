@@ -52,7 +52,8 @@ const struct hf_setting hf_settings[] = {
 	{ "write", "FILE", NULL, SETS(TEXT, file), 'w' },
 };
 
-_Static_assert(sizeof(hf_settings) / sizeof(hf_settings[0]) == HF_SETTING_COUNT, "HF_SETTINGS");
+_Static_assert(sizeof(hf_settings) / sizeof(hf_settings[0]) == HF_SETTING_COUNT,
+	       "HF_SETTING_COUNT");
 
 const struct hf_setting *hf_setting_find(const char *name)
 {

@@ -27,7 +27,7 @@ struct udp_slots_key {
 	uint64_t pool, node;
 } __attribute__((packed));
 
-_Static_assert(sizeof(struct hf_slot_set) <= HF_KV_BODY_MAX, "it fits a notice");
+_Static_assert(sizeof(struct hf_slot_set) <= HF_KV_BODY_MAX, "it fits a KV entry");
 
 static void add_slot(struct hf_slot_set *set, uint32_t slot)
 {

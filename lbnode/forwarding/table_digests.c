@@ -38,7 +38,7 @@ struct digests {
 	struct hf_digest_report tables, homes;
 };
 
-_Static_assert(sizeof(struct digests) <= HF_KV_BODY_MAX, "it fits a notice");
+_Static_assert(sizeof(struct digests) <= HF_KV_BODY_MAX, "it fits a KV entry");
 
 static const struct hf_kv_entry *find_digests_entry(const struct hf_kv_store *store, uint64_t node)
 {

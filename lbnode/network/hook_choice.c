@@ -28,7 +28,7 @@
 
 #define NATIVE_FILE "native"
 
-_Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "a trial has room for all interfaces");
+_Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "an attempt covers all interfaces");
 
 /* Whether an older release, up to 0.3.0, ran here before the last boot. Those releases wrote no
  * NATIVE_FILE, and used native XDP wherever the driver accepted it. Such a node is treated as if it

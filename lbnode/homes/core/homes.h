@@ -21,8 +21,8 @@
  * A pool is **stable** once all nodes have had the same table and services for it for
  * HF_POOL_STABLE_MS.
  */
-#ifndef HF_LBNODE_SETTLE_HOMES_H
-#define HF_LBNODE_SETTLE_HOMES_H
+#ifndef HF_LBNODE_HOMES_HOMES_H
+#define HF_LBNODE_HOMES_HOMES_H
 
 #include "lbnode/homes/core/hosts.h"
 

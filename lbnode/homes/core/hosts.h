@@ -20,8 +20,8 @@
  * after the pool became **stable**, which means that all nodes have had the same table for a moment
  * (homes.h). After the next change of the pool, the backend must be reconciled again.
  */
-#ifndef HF_LBNODE_SETTLE_HOSTS_H
-#define HF_LBNODE_SETTLE_HOSTS_H
+#ifndef HF_LBNODE_HOMES_HOSTS_H
+#define HF_LBNODE_HOMES_HOSTS_H
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/homes/core/conn_list.h"

@@ -13,8 +13,8 @@
  * In all functions, `summary` may be NULL. `size` is the size of the Maglev table, and never
  * changes for one summary.
  */
-#ifndef HF_LBNODE_SETTLE_SUMMARY_H
-#define HF_LBNODE_SETTLE_SUMMARY_H
+#ifndef HF_LBNODE_HOMES_SUMMARY_H
+#define HF_LBNODE_HOMES_SUMMARY_H
 
 #include <stdint.h>
 

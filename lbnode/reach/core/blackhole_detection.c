@@ -41,7 +41,7 @@
 	"a node does not report probes: it is older, has other services, or its lbnode does not " \
 	"run"
 
-_Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_KV_BODY_MAX, "a bit for each in one notice");
+_Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_KV_BODY_MAX, "a bit for each in one KV entry");
 
 const char *hf_reach_name(enum hf_reach reach)
 {
