@@ -110,6 +110,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 	t->fast_fail_until = old->fast_fail_until;
 	t->has_node_died = old->has_node_died;
 	t->failover = old->failover;
+	t->awaits_clients = old->awaits_clients;
 	t->recheck_until = old->recheck_until;
 	t->reference_until = old->reference_until;
 	t->incarnation = old->incarnation;

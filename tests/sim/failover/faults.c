@@ -135,6 +135,8 @@ static void lose_standby(void)
 /* The active server keeps the clients. All other nodes still see each other, and a router. */
 static void cut_off_standbys(void)
 {
+	uint32_t duration;
+
 	if (!world.pool.has_one_active || world.server != world.host ||
 	    world.sim->count > HF_CHECKERS_MAX + 1)
 		return;
@@ -142,7 +144,13 @@ static void cut_off_standbys(void)
 	EACH_NODE (n)
 		n->host->is_on_island = n != &world.node[world.active];
 	rewire();
-	run_for(draw(20000));
+	duration = draw(20000);
+	run_for(duration / 2);
+	/* A reload, or a change of discovered members, replaces all targets. */
+	EACH_NODE (n)
+		if (n->health)
+			node_reload(n, n->file);
+	run_for(duration - duration / 2);
 	sim_note(world.sim, "the partition heals");
 	EACH_NODE (n)
 		n->host->is_on_island = false;
