@@ -25,16 +25,16 @@ struct hf_removal {
 	/* The removed member is forgotten after this time. */
 	struct hf_ms retain_until;
 	/* Until when it can be a fallback; 0: this node did not see when the member was removed. */
-	struct hf_ms fallback_until;
+	struct hf_ms initial_fallback_until;
 	/* hf_config_check_digest() of the member's health check at its removal. */
 	uint64_t check_digest;
 	/* This node saw the pool's current discovery source drop the member. */
 	bool is_dropped_by_source;
 	/* The member came from the pool's current discovery source, and can still be checked and
 	 * used. */
-	bool can_be_fallback;
+	bool is_fallback_allowed;
 	/* When this node learned of the removed member, another node was using it as a fallback. */
-	bool is_in_use_elsewhere;
+	bool was_fallback_elsewhere;
 	bool has_flows; /* the member has flows on this node */
 };
 

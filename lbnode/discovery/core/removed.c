@@ -66,7 +66,7 @@ static void append_removed_member(struct hf_pool_members *pool, struct hf_pool_m
 	m.is_unchecked |= m.removal.check_digest != check_digest;
 	/* A fallback must be checked, must not be drained, and must have the tunnel that the pool
 	 * now uses. The identity is a hash of the tunnel's endpoint. */
-	m.removal.can_be_fallback &=
+	m.removal.is_fallback_allowed &=
 		config->check.type && !m.is_unchecked && !m.is_drained &&
 		m.identity ==
 			hf_backend_identity(&m.address, config->encapsulation, config->gue_port);
@@ -104,7 +104,7 @@ int hf_removed_deduplicate(struct hf_pool_members *pool)
 			continue;
 		if (m->is_removed && tfind(m, &names, compare_names)) {
 			hf_endpoint_default_name(&m->address, m->name);
-			m->removal.can_be_fallback = false;
+			m->removal.is_fallback_allowed = false;
 		}
 		has_memory = tsearch(m, &addresses, compare_addresses) &&
 			     tsearch(m, &names, compare_names);
@@ -142,9 +142,9 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 	m.removal = (struct hf_removal){
 		.removed_at = now,
 		.retain_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
-		.fallback_until = HF_MS(pool->source.has_gap ? 0 : now.ms + HF_FALLBACK_MS),
+		.initial_fallback_until = HF_MS(pool->source.has_gap ? 0 : now.ms + HF_FALLBACK_MS),
 		.is_dropped_by_source = i >= old->config->backend_count && !pool->source.has_gap,
-		.can_be_fallback = i >= old->config->backend_count,
+		.is_fallback_allowed = i >= old->config->backend_count,
 		.has_flows = true,
 	};
 	return m;
@@ -171,7 +171,7 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 			m.removal.check_digest = old_check_digest;
 		}
 		m.removal.is_dropped_by_source &= has_same_source;
-		m.removal.can_be_fallback &= has_same_source;
+		m.removal.is_fallback_allowed &= has_same_source;
 		if (now.ms < m.removal.retain_until.ms)
 			append_removed_member(pool, m, check_digest);
 	}

@@ -125,7 +125,7 @@ static const struct hf_pool_member *find_matching_member(const struct preference
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
 		const struct hf_pool_member *m = &pool->member[i];
 
-		if ((!m->is_removed || m->removal.can_be_fallback) &&
+		if ((!m->is_removed || m->removal.is_fallback_allowed) &&
 		    match_member(p, m) > (found ? match_member(p, found) : NO_MATCH))
 			found = m;
 	}

@@ -61,11 +61,12 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 	       (pool->source.is_empty || has_had_fallbacks(usable, pool));
 }
 
-/* Whether a removed member qualifies: it was removed only recently (can_be_fallback), is not
+/* Whether a removed member qualifies: it was removed only recently (is_fallback_candidate), is not
  * drained, is up, and is not waiting for a check after a drain (is_undrained). */
 bool hf_fallback_can_serve(const struct hf_usable *u)
 {
-	return u->can_be_fallback && !hf_backend_is_drained_or_disabled(&u->member, &u->override) &&
+	return u->is_fallback_candidate &&
+	       !hf_backend_is_drained_or_disabled(&u->member, &u->override) &&
 	       hf_verdict_is_up(&u->verdict) && !u->is_undrained;
 }
 

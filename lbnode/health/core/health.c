@@ -326,8 +326,8 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 
 	*u = (struct hf_usable){
 		.is_undrained = t && t->pending.reason == HF_REASON_RETURNED,
-		.can_be_fallback =
-			t && pool->member[i].is_removed && hf_removed_can_be_fallback(t, now),
+		.is_fallback_candidate =
+			t && pool->member[i].is_removed && hf_removed_is_fallback_candidate(t, now),
 		.is_replaced_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
 		.was_fallback = t && t->is_fallback,
 		.joined_at = hf_slow_start_read(h, pool->config, key),

@@ -156,7 +156,7 @@ struct hf_health_target {
 	bool is_unneeded;	/* the backend is removed, and no node needs it */
 	/* Whether a removed backend could serve as a fallback, and whether it did, when weights
 	 * were last computed. */
-	bool can_be_fallback, is_fallback;
+	bool was_fallback_candidate, is_fallback;
 	/* Until when a removed backend can serve as a fallback. */
 	struct hf_ms fallback_until;
 	/* When the backend last served although its discovery source did not list it; 0: never. */

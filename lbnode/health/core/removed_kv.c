@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Encodes, validates and decodes the entry of the cluster's KV store that describes a removed pool
  * member to other nodes. Such a backend has left its pool's list, but still has flows, or can serve
- * as a fallback if the list has no usable member left. A `fallback_until` of 0 means that it
+ * as a fallback if the list has no usable member left. A `fallback_until_stamp` of 0 means that it
  * can't. */
 #include "lbnode/health/core/removed_kv.h"
 
@@ -17,12 +17,13 @@ void hf_removed_kv_encode(struct hf_removed_kv_body *body, const char *pool,
 {
 	*body = (struct hf_removed_kv_body){ .identity = m->identity,
 					     .check_digest = m->removal.check_digest,
-					     .fallback_until = fallback_until,
+					     .fallback_until_stamp = fallback_until,
 					     .weight = m->weight,
 					     .port = m->port,
 					     .family = m->address.family,
 					     .is_unchecked = m->is_unchecked,
-					     .is_dropped = m->removal.is_dropped_by_source };
+					     .is_dropped_by_source =
+						     m->removal.is_dropped_by_source };
 	memcpy(body->address, m->address.word, sizeof(body->address));
 	snprintf(body->pool, sizeof(body->pool), "%s", pool);
 	snprintf(body->name, sizeof(body->name), "%s", m->name);
@@ -72,9 +73,9 @@ struct hf_pool_member hf_removed_kv_to_member(const struct hf_removed_kv_body *b
 	m.is_unchecked = body->is_unchecked;
 	m.is_removed = true;
 	m.removal.check_digest = body->check_digest;
-	m.removal.is_in_use_elsewhere = body->is_in_use;
-	m.removal.is_dropped_by_source = body->is_dropped;
-	m.removal.can_be_fallback =
-		body->fallback_until.tenths && hf_config_has_discovery(&pool->discover);
+	m.removal.was_fallback_elsewhere = body->is_fallback;
+	m.removal.is_dropped_by_source = body->is_dropped_by_source;
+	m.removal.is_fallback_allowed =
+		body->fallback_until_stamp.tenths && hf_config_has_discovery(&pool->discover);
 	return m;
 }

@@ -27,17 +27,17 @@
 #define LINGER_MS 60000
 /* In tenths of a second. If this node's fallback_until is later than the published one by more than
  * this, the KV entry is published again at once. */
-#define FALLBACK_END_TOLERANCE (20 * HF_STAMPS_PER_SECOND)
+#define REPUBLISH_THRESHOLD (20 * HF_STAMPS_PER_SECOND)
 
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
 			   struct hf_ms now)
 {
-	return m->removal.has_flows || (t && hf_removed_can_be_fallback(t, now));
+	return m->removal.has_flows || (t && hf_removed_is_fallback_candidate(t, now));
 }
 
-bool hf_removed_can_be_fallback(const struct hf_health_target *t, struct hf_ms now)
+bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct hf_ms now)
 {
-	return t->member->removal.can_be_fallback && !t->is_replaced_primary &&
+	return t->member->removal.is_fallback_allowed && !t->is_replaced_primary &&
 	       now.ms < t->fallback_until.ms;
 }
 
@@ -57,7 +57,7 @@ static bool has_listed_primary(const struct hf_usable *usable, const struct hf_p
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_usable *usable, struct hf_ms now)
 {
-	const bool is_replaced = pool->removed_count && has_listed_primary(usable, pool);
+	const bool has_new_primary = pool->removed_count && has_listed_primary(usable, pool);
 
 	for (const struct hf_usable *u = usable; u < usable + hf_members_total(pool); u++) {
 		struct hf_health_target *t;
@@ -67,11 +67,11 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 		t = hf_targets_find(h, hf_health_key(pool->config->name, u->member.identity));
 		if (!t)
 			continue;
-		t->can_be_fallback = u->can_be_fallback;
+		t->was_fallback_candidate = u->is_fallback_candidate;
 		t->is_fallback = u->is_fallback;
 		/* Only a dropped primary that is still up and not drained needs to be marked as
 		 * replaced. */
-		if (!is_replaced || !u->member.removal.is_dropped_by_source ||
+		if (!has_new_primary || !u->member.removal.is_dropped_by_source ||
 		    !hf_verdict_is_up(&u->verdict) ||
 		    hf_backend_is_drained_or_disabled(&u->member, &u->override))
 			t->replaced_since.ms = 0;
@@ -105,11 +105,11 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 }
 
 /* Converts the published fallback_until to local time. Returns 0 if it has passed. */
-static struct hf_ms read_fallback_end(const struct hf_health *h,
-				      const struct hf_removed_kv_body *body, struct hf_ms now)
+static struct hf_ms read_fallback_until(const struct hf_health *h,
+					const struct hf_removed_kv_body *body, struct hf_ms now)
 {
 	const int64_t remaining =
-		hf_stamp_age(hf_health_stamp(h, now), body->fallback_until).tenths;
+		hf_stamp_age(hf_health_stamp(h, now), body->fallback_until_stamp).tenths;
 
 	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
 }
@@ -117,13 +117,13 @@ static struct hf_ms read_fallback_end(const struct hf_health *h,
 /* Extends the time until which the member can be a fallback. Nodes may have seen the removal at
  * different times, or not at all, so the later of this node's time and the published one
  * applies. */
-static void update_fallback(struct hf_health *h, struct hf_health_target *t,
-			    const struct hf_removed_kv_body *published, struct hf_ms now)
+static void update_fallback_until(struct hf_health *h, struct hf_health_target *t,
+				  const struct hf_removed_kv_body *published, struct hf_ms now)
 {
 	if (t->is_fallback)
 		t->fallback_until.ms = MAX(t->fallback_until.ms, now.ms + LINGER_MS);
-	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_end(h, published, now).ms);
-	if (t->can_be_fallback != hf_removed_can_be_fallback(t, now))
+	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_until(h, published, now).ms);
+	if (t->was_fallback_candidate != hf_removed_is_fallback_candidate(t, now))
 		h->callbacks.on_change(h->context);
 }
 
@@ -138,28 +138,28 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 	struct hf_health_target *t = hf_targets_find(h, key.member);
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_removed_kv_body published, body;
-	struct hf_stamp end = HF_STAMP(0);
+	struct hf_stamp until_stamp = HF_STAMP(0);
 
 	if (!entry || !hf_removed_kv_decode(entry, &published))
-		published.fallback_until = HF_STAMP(0);
+		published.fallback_until_stamp = HF_STAMP(0);
 	if (t) {
 		update_replaced_primary(h, t, now);
-		update_fallback(h, t, &published, now);
+		update_fallback_until(h, t, &published, now);
 	}
 	if (entry || is_needed_here(t, m, now))
 		m->removal.retain_until.ms = MAX(m->removal.retain_until.ms, now.ms + LINGER_MS);
 	if (!is_needed_here(t, m, now) || (!entry && !*quota))
 		return;
-	if (t && hf_removed_can_be_fallback(t, now))
-		end.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
+	if (t && hf_removed_is_fallback_candidate(t, now))
+		until_stamp.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
 	/* The published entry is good enough if it does not expire soon, and its fallback_until is
 	 * about right. */
 	if (hf_health_is_entry_fresh(entry, stamp) &&
-	    end.tenths <= published.fallback_until.tenths + FALLBACK_END_TOLERANCE)
+	    until_stamp.tenths <= published.fallback_until_stamp.tenths + REPUBLISH_THRESHOLD)
 		return;
 	*quota -= !entry;
-	hf_removed_kv_encode(&body, pool, m, end);
-	body.is_in_use = t && t->is_fallback;
+	hf_removed_kv_encode(&body, pool, m, until_stamp);
+	body.is_fallback = t && t->is_fallback;
 	hf_health_publish_member_entry(h, key, &body, sizeof(body), MEMBER_ENTRY_TTL, now);
 }
 
@@ -173,10 +173,10 @@ static struct hf_pool_members *find_pool(const struct hf_all_members *members, c
 
 /* If the entry describes a removed member that its pool lacks here, sets *m and returns that pool.
  * Otherwise returns NULL. */
-static struct hf_pool_members *find_pool_missing_member(const struct hf_health *h,
-							const struct hf_all_members *members,
-							const struct hf_kv_entry *entry,
-							struct hf_pool_member *m, struct hf_ms now)
+static struct hf_pool_members *read_unknown_member(const struct hf_health *h,
+						   const struct hf_all_members *members,
+						   const struct hf_kv_entry *entry,
+						   struct hf_pool_member *m, struct hf_ms now)
 {
 	struct hf_pool_members *pool;
 	struct hf_removed_kv_body body;
@@ -189,7 +189,7 @@ static struct hf_pool_members *find_pool_missing_member(const struct hf_health *
 	*m = hf_removed_kv_to_member(&body, pool->config);
 	m->removal.removed_at = now;
 	m->removal.retain_until.ms = now.ms + LINGER_MS;
-	m->removal.fallback_until = read_fallback_end(h, &body, now);
+	m->removal.initial_fallback_until = read_fallback_until(h, &body, now);
 	if (hf_pool_find_member(pool, &m->address) ||
 	    !hf_node_has_tunnel_source(&members->config->node, m->address.family))
 		return NULL;
@@ -206,7 +206,7 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	int err = 0;
 
 	for (uint64_t cursor = 0; !err && (entry = hf_kv_next(h->store, &cursor));) {
-		struct hf_pool_members *pool = find_pool_missing_member(h, members, entry, &m, now);
+		struct hf_pool_members *pool = read_unknown_member(h, members, entry, &m, now);
 
 		if (!pool)
 			continue;
@@ -230,7 +230,7 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (hf_member_kv_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) &&
 		    !hf_targets_find(h, key.member) &&
-		    find_pool_missing_member(h, members, entry, &m, now))
+		    read_unknown_member(h, members, entry, &m, now))
 			return true;
 	return false;
 }

@@ -270,8 +270,8 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 			.pool_health = pool_health,
 			.rules = { check->interval_ms, check->timeout_ms, check->fall,
 				   check->rise },
-			.is_fallback = member->removal.is_in_use_elsewhere,
-			.fallback_until = member->removal.fallback_until,
+			.is_fallback = member->removal.was_fallback_elsewhere,
+			.fallback_until = member->removal.initial_fallback_until,
 		};
 		old = find_old_target(h, pool->config, old_pool, member);
 		t->is_relisted = old && !was_in_pool(old) && !member->is_removed;

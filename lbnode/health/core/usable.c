@@ -117,7 +117,7 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 	       a->is_reset == b->is_reset && a->has_stopped == b->has_stopped &&
 	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
 	       a->is_half_open == b->is_half_open && a->index == b->index &&
-	       a->can_be_fallback == b->can_be_fallback &&
+	       a->is_fallback_candidate == b->is_fallback_candidate &&
 	       a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&

@@ -52,11 +52,11 @@ struct hf_usable {
 	bool is_local_verdict;
 	/* Down, but given a small share of connections to test whether it has recovered. */
 	bool is_half_open;
-	bool is_preferred;    /* preferred as the pool's one active backend */
-	bool is_undrained;    /* the backend's drain has ended, and no check has passed since */
-	bool can_be_fallback; /* removed so recently that it may still serve as a fallback */
-	bool is_fallback;     /* removed, but serving as a fallback */
-	bool was_fallback;    /* served as a fallback when weights were last computed */
+	bool is_preferred; /* preferred as the pool's one active backend */
+	bool is_undrained; /* the backend's drain has ended, and no check has passed since */
+	bool is_fallback_candidate; /* removed so recently that it may still serve as a fallback */
+	bool is_fallback;	    /* removed, but serving as a fallback */
+	bool was_fallback;	    /* served as a fallback when weights were last computed */
 	/* A removed member of a pool with `role: primary`, which a listed member has replaced as
 	 * the primary. */
 	bool is_replaced_primary;
@@ -83,8 +83,8 @@ struct hf_usable {
  * clock, and `drain_ms` is the duration of a drain.
  *
  * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
- * override, reported, is_preferred, is_undrained, joined_at, can_be_fallback, was_fallback and
- * is_replaced_primary.
+ * override, reported, is_preferred, is_undrained, joined_at, is_fallback_candidate, was_fallback
+ * and is_replaced_primary.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *

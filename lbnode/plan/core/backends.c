@@ -238,7 +238,7 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 			err = mark_serving(b, pool->config, u);
 	/* The pool's removed backends follow its first `backend_count` in the same array. */
 	for (; pass == PASS_REMOVED && u < pool->backends + hf_plan_total_backends(pool); u++)
-		if (u->can_be_fallback)
+		if (u->is_fallback_candidate)
 			reserve_backend(b, pool->config, &u->member);
 	return err;
 }

@@ -261,7 +261,7 @@ static void a_fallback_keeps_its_id_without_flows(void **state)
 	(void)state;
 	config.pool_count = 1;
 	plan = plan_removal();
-	plan->pools[WEB].backends[2].can_be_fallback = true;
+	plan->pools[WEB].backends[2].is_fallback_candidate = true;
 	apply_plan(plan, selves, 1, 0);
 	hf_backends_on_sweep_done(backends, pins, HF_MS(20000), HF_MS(21000), fail_if_gone, NULL);
 	assert_int_not_equal(id_of(2), HF_NO_BACKEND);
