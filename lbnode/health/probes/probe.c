@@ -13,18 +13,18 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lib/daemon/child.h"
 #include "lib/packet/returns.h"
 
-struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *program)
+struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *child_path)
 {
 	struct hf_prober *prober = calloc(1, sizeof(*prober));
 
 	if (!prober)
 		return NULL;
 	prober->loop = loop;
-	prober->program = program;
+	prober->child_path = child_path;
 	return prober;
 }
 
@@ -37,7 +37,7 @@ void hf_prober_delete(struct hf_prober *prober)
 	free(prober);
 }
 
-static const struct hf_probe_kind *kind_of(enum hf_config_check_type type)
+static const struct hf_probe_ops *ops_for_type(enum hf_config_check_type type)
 {
 	switch (type) {
 	case HF_CONFIG_CHECK_HTTP:
@@ -84,15 +84,15 @@ static int open_probe_socket(const struct hf_probe_target *target, int type)
 	return -1;
 }
 
-static struct hf_probe *start_kind(const struct hf_probe_kind *kind, struct hf_prober *prober,
-				   const struct hf_probe_target *target, int socket,
-				   hf_probe_done_fn done, void *context)
+static struct hf_probe *start_with_ops(const struct hf_probe_ops *ops, struct hf_prober *prober,
+				       const struct hf_probe_target *target, int socket,
+				       hf_probe_done_fn done, void *context)
 {
-	struct hf_probe *probe = kind->start(prober, target, socket);
+	struct hf_probe *probe = ops->start(prober, target, socket);
 
 	if (!probe)
 		return NULL;
-	probe->kind = kind;
+	probe->ops = ops;
 	probe->target = target;
 	probe->socket_copy = -1;
 	probe->weight = (struct hf_reported_weight){ .is_known = false };
@@ -105,27 +105,28 @@ struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
 					   const struct hf_probe_target *target, int socket,
 					   hf_probe_done_fn done, void *context)
 {
-	return start_kind(kind_of(target->check->type), prober, target, socket, done, context);
+	return start_with_ops(ops_for_type(target->check->type), prober, target, socket, done,
+			      context);
 }
 
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done_fn done, void *context)
 {
 	/* The lbhost kind sends nothing, and only reports a result that is already known. */
-	const struct hf_probe_kind *kind =
-		target->known_failure ? &hf_probe_lbhost : kind_of(target->check->type);
-	int fd = kind->socket_type ? open_probe_socket(target, kind->socket_type) : -1,
+	const struct hf_probe_ops *ops =
+		target->known_failure ? &hf_probe_lbhost : ops_for_type(target->check->type);
+	int fd = ops->socket_type ? open_probe_socket(target, ops->socket_type) : -1,
 	    socket_copy = -1;
 	struct hf_probe *probe;
 
-	if (kind->socket_type && fd < 0)
+	if (ops->socket_type && fd < 0)
 		return NULL;
 	/* The kind takes the socket away. A duplicate lets hf_probe_cancel() read the TCP state. */
-	if (kind->reads_answers && kind->socket_type == SOCK_STREAM)
+	if (ops->needs_sandbox && ops->socket_type == SOCK_STREAM)
 		socket_copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-	if (prober->program && kind->reads_answers)
-		kind = &hf_probe_in_child;
-	probe = start_kind(kind, prober, target, fd, done, context);
+	if (prober->child_path && ops->needs_sandbox)
+		ops = &hf_probe_in_child;
+	probe = start_with_ops(ops, prober, target, fd, done, context);
 	if (probe)
 		probe->socket_copy = socket_copy;
 	else if (socket_copy >= 0)
@@ -137,7 +138,7 @@ static void end_probe(struct hf_probe *probe)
 {
 	if (probe->socket_copy >= 0)
 		close(probe->socket_copy);
-	probe->kind->end(probe);
+	probe->ops->end(probe);
 }
 
 /* Ends the probe without a result. Returns how far it had got, to explain a timeout: whether its
@@ -150,8 +151,8 @@ struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe)
 
 	getsockopt(probe->socket_copy, IPPROTO_TCP, TCP_INFO, &info, &size);
 	progress.is_accepted = info.tcpi_state == TCP_ESTABLISHED;
-	if (probe->kind->read_output)
-		probe->kind->read_output(probe, progress.output);
+	if (probe->ops->read_output)
+		probe->ops->read_output(probe, progress.output);
 	end_probe(probe);
 	return progress;
 }

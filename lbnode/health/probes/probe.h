@@ -47,7 +47,7 @@ struct hf_probe;
  * process (prober_process.h). `program` is the path of its executable, which must call
  * hf_prober_main(). If `program` is NULL, this process parses the answers. Returns NULL if out of
  * memory. The caller frees the result with hf_prober_delete(). */
-struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *program);
+struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *child_path);
 /* Frees the prober. All probes must have ended. The event loop must then run until all handles are
  * closed. */
 void hf_prober_delete(struct hf_prober *prober);

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/supervisor.h"
 #include "lib/base/format.h"
 #include "lib/daemon/handle.h"
@@ -110,6 +110,6 @@ static void end_command(struct hf_probe *probe)
 	hf_supervisor_cancel(&c->supervisor);
 }
 
-const struct hf_probe_kind hf_probe_command = { .start = start_command,
-						.end = end_command,
-						.read_output = read_command_output };
+const struct hf_probe_ops hf_probe_command = { .start = start_command,
+					       .end = end_command,
+					       .read_output = read_command_output };

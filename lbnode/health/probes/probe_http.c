@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/probe_tls.h"
 #include "lib/daemon/curl_loop.h"
 #include "lib/daemon/handle.h"
@@ -292,4 +292,4 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 }
 
 /* The `true` is `reads_answers`: this kind of probe parses untrusted data. */
-const struct hf_probe_kind hf_probe_http = { start_http, end_http, SOCK_STREAM, true, NULL };
+const struct hf_probe_ops hf_probe_http = { start_http, end_http, SOCK_STREAM, true, NULL };

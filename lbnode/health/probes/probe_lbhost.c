@@ -5,7 +5,7 @@
  * because a result must not be delivered from within the call that starts the probe. */
 #include <stdlib.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 
 struct lbhost_probe {
 	struct hf_probe probe;
@@ -46,5 +46,5 @@ static void end_lbhost_probe(struct hf_probe *probe)
 	uv_close((uv_handle_t *)&((struct lbhost_probe *)probe)->timer, free_lbhost_probe);
 }
 
-const struct hf_probe_kind hf_probe_lbhost = { .start = start_lbhost_probe,
-					       .end = end_lbhost_probe };
+const struct hf_probe_ops hf_probe_lbhost = { .start = start_lbhost_probe,
+					      .end = end_lbhost_probe };

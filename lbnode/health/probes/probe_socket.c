@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/core/failure.h"
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lib/daemon/handle.h"
 #include "lib/net/sockaddr.h"
 
@@ -186,7 +186,7 @@ static void end_socket_probe(struct hf_probe *probe)
 }
 
 /* The boolean is `reads_answers`: only UDP probes parse untrusted data. */
-const struct hf_probe_kind hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM,
-					    false, NULL };
-const struct hf_probe_kind hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,
-					    NULL };
+const struct hf_probe_ops hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM, false,
+					   NULL };
+const struct hf_probe_ops hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,
+					   NULL };

@@ -9,7 +9,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lib/daemon/child.h"
 #include "proto/probe.pb-c.h"
 
@@ -90,7 +90,7 @@ static bool ensure_child_running(struct hf_prober *p)
 
 	if (!p->child && hf_now().ms >= p->child_started_at.ms + RESTART_INTERVAL_MS) {
 		p->child_started_at = hf_now();
-		p->child = hf_child_start(p->loop, p->program, &callbacks, p);
+		p->child = hf_child_start(p->loop, p->child_path, &callbacks, p);
 	}
 	return p->child;
 }
@@ -195,4 +195,4 @@ void hf_prober_flush(struct hf_prober *p, void (*on_flushed)(void *context), voi
 
 /* A kind of probe that stands in for another, which runs in the process. It opens no socket and
  * reads no answers itself. */
-const struct hf_probe_kind hf_probe_in_child = { start_in_child, end_in_child, 0, false, NULL };
+const struct hf_probe_ops hf_probe_in_child = { start_in_child, end_in_child, 0, false, NULL };

@@ -2,8 +2,8 @@
 /* The interface that each kind of probe (TCP, UDP, HTTP, command, lbhost) implements, and the state
  * that they share. A probe is a single health check. Only the files probe*.c include this
  * header. */
-#ifndef HF_LBNODE_HEALTH_PROBE_KIND_H
-#define HF_LBNODE_HEALTH_PROBE_KIND_H
+#ifndef HF_LBNODE_HEALTH_PROBES_PROBE_OPS_H
+#define HF_LBNODE_HEALTH_PROBES_PROBE_OPS_H
 
 #include <sys/queue.h>
 #include <sys/socket.h>
@@ -18,7 +18,7 @@ struct hf_prober {
 	struct hf_curl_loop *curl;	   /* NULL until HTTP is first needed */
 	LIST_HEAD(, http_probe) transfers; /* HTTP transfers; some outlive their probes */
 	/* Executable of the child process; NULL: all probes run in this process. */
-	const char *program;
+	const char *child_path;
 	/* The unprivileged child process, which reads backends' answers: */
 	struct hf_child *child;		     /* NULL: the process is not running */
 	struct hf_ms child_started_at;	     /* when the process was last started */
@@ -29,7 +29,7 @@ struct hf_prober {
 	void *context;
 };
 
-struct hf_probe_kind {
+struct hf_probe_ops {
 	/* Starts a probe on this socket, and takes ownership of the socket even on failure. Each
 	 * kind has its own struct, which begins with a struct hf_probe; returns a pointer to that.
 	 * Returns NULL if this node lacks sockets or memory. */
@@ -38,13 +38,13 @@ struct hf_probe_kind {
 	/* Closes the probe, and frees it now or when the event loop allows. */
 	void (*end)(struct hf_probe *probe);
 	int socket_type;    /* SOCK_STREAM or SOCK_DGRAM; 0: the kind needs no socket */
-	bool reads_answers; /* the kind parses backends' answers, which are untrusted */
+	bool needs_sandbox; /* the kind parses backends' answers, which are untrusted */
 	/* Writes what a command has printed so far. NULL for other kinds. */
 	void (*read_output)(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT]);
 };
 
 struct hf_probe {
-	const struct hf_probe_kind *kind;
+	const struct hf_probe_ops *ops;
 	const struct hf_probe_target *target;
 	/* A duplicate of the probe's TCP socket, to read its state on a timeout; -1: none. */
 	int socket_copy;
@@ -55,10 +55,10 @@ struct hf_probe {
 	void *context;
 };
 
-extern const struct hf_probe_kind hf_probe_tcp, hf_probe_udp, hf_probe_http, hf_probe_command,
+extern const struct hf_probe_ops hf_probe_tcp, hf_probe_udp, hf_probe_http, hf_probe_command,
 	hf_probe_lbhost;
 /* A proxy for any kind that reads answers: it runs the probe in the unprivileged process. */
-extern const struct hf_probe_kind hf_probe_in_child;
+extern const struct hf_probe_ops hf_probe_in_child;
 
 /* Like hf_probe_start(), but always runs the probe in this process, on a socket that the caller has
  * opened. */
