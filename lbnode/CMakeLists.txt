@@ -90,7 +90,7 @@ add_library(lbnode_health_core STATIC
     health/core/restore.c
     health/core/fast_fail.c
     health/core/targets.c
-    health/core/usable.c
+    health/core/weights.c
     health/core/verification.c
     health/core/voting.c
     health/core/reported_weight.c)

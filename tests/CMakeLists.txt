@@ -570,7 +570,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
     set(seeds ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained)
     hf_fuzz(kept ${seeds},${CMAKE_CURRENT_SOURCE_DIR}/fuzz/holds.notices,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/decisions.drained
-            ${health}/core/verdict.c ${health}/core/rise_fall.c ${health}/core/health.c ${health}/core/override.c ${health}/core/self_isolation.c ${health}/core/fast_fail.c ${health}/core/usable.c
+            ${health}/core/verdict.c ${health}/core/rise_fall.c ${health}/core/health.c ${health}/core/override.c ${health}/core/self_isolation.c ${health}/core/fast_fail.c ${health}/core/weights.c
             ${health}/core/active.c ${health}/core/override_lifecycle.c ${health}/core/restore.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/reported_weight.c
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/override_renames.c ${health}/core/split_brain.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/failover_delay.c
             ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_kv.c ${health}/core/slow_start.c ${health}/core/verification.c

@@ -9,9 +9,9 @@
  * - its traffic, and what lbhost, the agent on the backend, has reported;
  * - any override (a drain or weight set by an operator).
  *
- * struct hf_usable is a pool's backend with its current state and weight. struct hf_evidence is
- * what this node has observed of it; diagnoses turn that into a cause and a remedy for the
- * operator.
+ * struct hf_backend_status is a pool's backend with its current state and weight. struct
+ * hf_evidence is what this node has observed of it; diagnoses turn that into a cause and a remedy
+ * for the operator.
  */
 #include "lbnode/control/backend_answers.h"
 
@@ -47,7 +47,7 @@ static struct {
 /* Returns the seconds until a backend that is down is checked again, at least 1. Returns 0 if it is
  * not down, or is half-open (it already gets a few connections as a test). */
 static uint32_t seconds_to_next_try(const struct hf_health_target *target,
-				    const struct hf_usable *backend)
+				    const struct hf_backend_status *backend)
 {
 	if (backend->state != HF_USABLE_DOWN || backend->is_half_open)
 		return 0;
@@ -79,7 +79,7 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 /* Fills in the backend's verdict and this node's own health check, in entry `row` of the page. Only
  * some nodes check each backend (`is_checked_here`). */
 static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
-		       const struct hf_usable *backend, const struct hf_evidence *evidence,
+		       const struct hf_backend_status *backend, const struct hf_evidence *evidence,
 		       uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
@@ -92,7 +92,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	if (!target)
 		return;
 	to->verification = fill_verification(target, row);
-	to->awaits_check = hf_usable_awaits_check(backend) || target->pending.reason;
+	to->awaits_check = hf_backend_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
 	/* `verdict_passed` means that a verdict was ever issued. Each one raises the
 	 * incarnation. */
@@ -160,7 +160,7 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
  * the cause and the times. The backend is shown as down if the penalties cover all services of its
  * pool. */
 static void fill_penalty(const struct hf_backend_answers_deps *deps,
-			 const struct hf_plan_pool *pool, const struct hf_usable *backend,
+			 const struct hf_plan_pool *pool, const struct hf_backend_status *backend,
 			 const struct hf_evidence *evidence, uint32_t row)
 {
 	const struct hf_penalty_summary penalties =
@@ -222,20 +222,20 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
  * lbhost. That can happen while a node is missing from the cluster: that node may only be
  * partitioned, and still use the backend. */
 static void fill_gets_clients(const struct hf_backend_answers_deps *deps,
-			      const struct hf_usable *backend, Holdfast__BackendState *to)
+			      const struct hf_backend_status *backend, Holdfast__BackendState *to)
 {
 	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
 					[HF_ARRIVALS_REQUESTED] = "asking",
 					[HF_ARRIVALS_SEEN] = "yes",
 					[HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_usable_is_out_of_service(backend) && hf_changes_is_node_missing(deps->changes))
+	if (hf_backend_is_out_of_service(backend) && hf_changes_is_node_missing(deps->changes))
 		to->gets_clients = labels[hf_passive_query_arrivals(deps->passive, backend)];
 }
 
 /* Fills in entry `row` of the page. */
 static void fill_backend(const struct hf_backend_answers_deps *deps,
-			 const struct hf_plan_pool *pool, const struct hf_usable *backend,
+			 const struct hf_plan_pool *pool, const struct hf_backend_status *backend,
 			 uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
@@ -308,7 +308,7 @@ static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf
 		hf_passive_select_pool(deps->passive, pool);
 	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
 		const uint32_t row = body->n_backends + body->n_removed;
-		const struct hf_usable *backend = &pool->backends[i];
+		const struct hf_backend_status *backend = &pool->backends[i];
 
 		if ((*index)++ < start || row == PAGE_ENTRIES)
 			continue;

@@ -140,7 +140,7 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 
 	for (uint32_t i = 0; i < manual->backend_count; i++) {
 		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
-		const struct hf_usable *backend;
+		const struct hf_backend_status *backend;
 
 		if ((uint64_t)from + i >= pool->backend_count)
 			return false;

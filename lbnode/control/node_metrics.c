@@ -5,8 +5,8 @@
  *
  * A pin is a flow table entry. A verdict is the health of a backend on which the nodes have agreed.
  * A penalty is the ejection of a backend from one service by passive health checks. The plan holds
- * the current pools and their backends, and struct hf_usable is one of these backends with its
- * state and weight.
+ * the current pools and their backends, and struct hf_backend_status is one of these backends with
+ * its state and weight.
  */
 #include "lbnode/control/node_metrics.h"
 
@@ -106,7 +106,7 @@ static void put_flows(const struct hf_flows *flows, FILE *out)
 struct backend_ref {
 	const struct hf_node_metrics_deps *deps;
 	const struct hf_config_pool *pool;
-	const struct hf_usable *backend;
+	const struct hf_backend_status *backend;
 	uint16_t id;
 };
 
@@ -260,7 +260,7 @@ static void put_backends(const struct hf_node_metrics_deps *deps,
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
 		for (uint32_t j = 0; j < pool->backend_count; j++) {
-			const struct hf_usable *backend = &pool->backends[j];
+			const struct hf_backend_status *backend = &pool->backends[j];
 			const uint16_t id =
 				hf_backends_id(deps->backends, backend->member.identity);
 
@@ -375,7 +375,7 @@ static void put_primaries(const struct hf_plan *plan, FILE *out)
 		if (pool->config->role != HF_CONFIG_ROLE_PRIMARY)
 			continue;
 		for (uint32_t b = 0; b < pool->backend_count; b++)
-			count += hf_usable_is_up(&pool->backends[b]);
+			count += hf_backend_is_up(&pool->backends[b]);
 		hf_metric_write_value(out, "holdfast_pool_primaries", count, "pool",
 				      pool->config->name, (char *)NULL);
 	}

@@ -47,7 +47,8 @@ static void add_entry(struct request_effect *effect, const struct hf_kv_entry *e
 
 /* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
  */
-static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, const char *target)
+static const struct hf_backend_status *find_in_pool(const struct hf_plan_pool *pool,
+						    const char *target)
 {
 	const char *slash = strchr(target, '/'), *name = pool->config->name;
 	size_t length = slash - target;
@@ -68,7 +69,7 @@ static bool has_target(const struct hf_plan *plan, const char *target, bool incl
 	if (hf_hold_node_of(target))
 		return true;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_usable *backend = find_in_pool(&plan->pools[i], target);
+		const struct hf_backend_status *backend = find_in_pool(&plan->pools[i], target);
 
 		if (backend &&
 		    (include_removed || !backend->member.is_removed || backend->is_fallback))
@@ -103,7 +104,7 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
-		const struct hf_usable *backend = find_in_pool(pool, request->target);
+		const struct hf_backend_status *backend = find_in_pool(pool, request->target);
 		/* Read from the KV store, since the plan may lack an override that was set a moment
 		 * ago. */
 		struct hf_override latest;
@@ -111,7 +112,7 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 		if (!backend || !pool->config->has_one_active)
 			continue;
 		latest = hf_health_find_override(health, pool->config->name, &backend->member);
-		if (!hf_usable_is_up(backend) || hf_override_is_drain_or_disable(&latest))
+		if (!hf_backend_is_up(backend) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
 		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
 		add_entry(effect,

@@ -7,8 +7,8 @@
  *
  * The probes go to the VIP, through the probe tunnel: BPF programs that encapsulate a socket's
  * packets for a given backend. `flows->arrivals` has the activity of each service's clients. The
- * plan holds the current services and pools, and struct hf_usable is a pool's backend with its
- * current weight.
+ * plan holds the current services and pools, and struct hf_backend_status is a pool's backend with
+ * its current weight.
  */
 #include "lbnode/control/service_probes.h"
 
@@ -48,7 +48,7 @@ static void open_probes(struct hf_service_probes *probes, const struct hf_plan_p
 
 	for (uint32_t i = 0; i < pool->backend_count && probes->open_count < HF_AUTOMATIC_PROBES;
 	     i++) {
-		const struct hf_usable *backend = &pool->backends[i];
+		const struct hf_backend_status *backend = &pool->backends[i];
 
 		if (!backend->weight ||
 		    hf_forwarding_is_own_backend(

@@ -54,7 +54,7 @@ static void add_pool_rates(const struct hf_traffic_history *history,
 			   const struct hf_backends *backends, const struct hf_plan_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *backend = &pool->backends[i];
+		const struct hf_backend_status *backend = &pool->backends[i];
 		uint16_t id = hf_backends_id(backends, backend->member.identity);
 		Holdfast__PastRates *to = add_entry(&history->backends[id]);
 

@@ -370,7 +370,7 @@ static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan,
 			   const struct staged_plan *staged)
 {
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		p->dataplane->has_failed_over[staged->pool_ids[i]] = hf_usable_has_failed_over(
+		p->dataplane->has_failed_over[staged->pool_ids[i]] = hf_pool_has_failed_over(
 			plan->pools[i].backends, plan->pools[i].backend_count);
 }
 

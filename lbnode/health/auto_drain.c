@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Starts and ends automatic drains of backends. A drained backend keeps its flows but gets no new
  * ones. A drain is an **override**: an administrative state of a backend, which is published to all
- * nodes through the cluster's KV store. A struct hf_usable is a backend of a pool, with its current
- * state. */
+ * nodes through the cluster's KV store. A struct hf_backend_status is a backend of a pool, with its
+ * current state. */
 #include "lbnode/health/auto_drain.h"
 
 #include <stdio.h>
@@ -13,20 +13,22 @@
 #include "lib/base/log.h"
 
 static struct hf_override find_override(const struct hf_drainer *drainer,
-					const struct hf_plan_pool *pool, const struct hf_usable *u)
+					const struct hf_plan_pool *pool,
+					const struct hf_backend_status *backend)
 {
 	return hf_override_find(hf_health_kv_store(drainer->runner->health), pool->config->name,
-				u->member.name);
+				backend->member.name);
 }
 
 /* Publishes the override, which starts or ends a drain. `ttl` is in tenths of a second; 0: no
  * expiry. */
 static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-			  const struct hf_usable *u, struct hf_override o, uint32_t ttl)
+			  const struct hf_backend_status *backend, struct hf_override o,
+			  uint32_t ttl)
 {
 	if (ttl)
 		o.expires.tenths = hf_health_stamp(drainer->runner->health, hf_now()).tenths + ttl;
-	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
+	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, backend->member.name);
 	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
 	if (hf_health_set_override(drainer->runner->health, &o, hf_now()) < 0)
 		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
@@ -34,49 +36,51 @@ static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan
 }
 
 void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-			 const struct hf_usable *u, const char *reason, uint32_t ttl)
+			 const struct hf_backend_status *backend, const char *reason, uint32_t ttl)
 {
 	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .is_automatic = true };
-	const struct hf_override current = find_override(drainer, pool, u);
+	const struct hf_override current = find_override(drainer, pool, backend);
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
 	/* Skips a backend that is already drained or disabled. An operator's holds (additional
 	 * drains with a name) are no reason to skip it, because a hold may end before this drain
 	 * does. */
-	if (!hf_backend_is_drained_or_disabled(&u->member, &current))
-		publish_drain(drainer, pool, u, o, ttl);
+	if (!hf_backend_is_drained_or_disabled(&backend->member, &current))
+		publish_drain(drainer, pool, backend, o, ttl);
 }
 
 /* Ends the backend's drain only if it is an automatic one with this reason. */
 void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-		       const struct hf_usable *u, const char *reason)
+		       const struct hf_backend_status *backend, const char *reason)
 {
-	struct hf_override o = find_override(drainer, pool, u);
+	struct hf_override o = find_override(drainer, pool, backend);
 
 	if (o.action != HF_OVERRIDE_DRAIN || !o.is_automatic || strcmp(o.reason, reason) != 0)
 		return;
 	o.action = HF_OVERRIDE_NONE;
-	publish_drain(drainer, pool, u, o, 0);
+	publish_drain(drainer, pool, backend, o, 0);
 }
 
 /* Whether another backend of the pool is up. If not, the last backend is not drained, and serves
  * for as long as it can. */
-static bool has_other_backend_up(const struct hf_plan_pool *pool, const struct hf_usable *stopping)
+static bool has_other_backend_up(const struct hf_plan_pool *pool,
+				 const struct hf_backend_status *stopping)
 {
-	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
-	     u++)
-		if (u != stopping && hf_usable_is_up(u))
+	for (const struct hf_backend_status *backend = pool->backends;
+	     backend < pool->backends + pool->backend_count; backend++)
+		if (backend != stopping && hf_backend_is_up(backend))
 			return true;
 	return false;
 }
 
 static void update_shutdown_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-				  const struct hf_usable *u, const struct hf_backend_host *host)
+				  const struct hf_backend_status *backend,
+				  const struct hf_backend_host *host)
 {
 	if (!host->wants_drain)
-		hf_auto_drain_end(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN);
-	else if (has_other_backend_up(pool, u))
-		hf_auto_drain_start(drainer, pool, u, HF_DRAIN_SHUTTING_DOWN,
+		hf_auto_drain_end(drainer, pool, backend, HF_DRAIN_SHUTTING_DOWN);
+	else if (has_other_backend_up(pool, backend))
+		hf_auto_drain_start(drainer, pool, backend, HF_DRAIN_SHUTTING_DOWN,
 				    HF_SHUTDOWN_DRAIN_TTL);
 }
 
@@ -92,11 +96,11 @@ void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *
 	for (const struct hf_plan_pool *pool = plan->pools;
 	     pool < plan->pools + plan->config->pool_count; pool++)
 		for (uint32_t i = 0; i < pool->backend_count; i++) {
-			const struct hf_usable *u = &pool->backends[i];
-			const uint16_t id = hf_backends_id(f->backends, u->member.identity);
+			const struct hf_backend_status *backend = &pool->backends[i];
+			const uint16_t id = hf_backends_id(f->backends, backend->member.identity);
 
 			if (hosts->host[id].has_drain_changed)
-				update_shutdown_drain(drainer, pool, u, &hosts->host[id]);
+				update_shutdown_drain(drainer, pool, backend, &hosts->host[id]);
 		}
 	hf_hosts_clear_drain_changes(hosts, f->backends->id_end);
 }

@@ -23,9 +23,9 @@ struct hf_drainer {
 /* Start and end a backend's automatic drain. `ttl` is in tenths of a second; 0 means that the drain
  * does not expire. hf_auto_drain_end() ends only an automatic drain that has the same reason. */
 void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-			 const struct hf_usable *backend, const char *reason, uint32_t ttl);
+			 const struct hf_backend_status *backend, const char *reason, uint32_t ttl);
 void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-		       const struct hf_usable *backend, const char *reason);
+		       const struct hf_backend_status *backend, const char *reason);
 
 /* Drains the backends whose agent, lbhost, reports a shutdown (`lbhost --leave`), and undrains
  * those that are back. Call it 20 times a second. */

@@ -47,15 +47,15 @@
  * reports its connections every 5 s. */
 #define FRESH_COUNT_WAIT_MS 6000
 
-static bool is_own_member(const struct hf_own_backend *o, const struct hf_usable *backend)
+static bool is_own_member(const struct hf_own_backend *o, const struct hf_backend_status *backend)
 {
 	return hf_forwarding_is_own_backend(
 		o->deps.forwarding, hf_backends_id(o->deps.backends, backend->member.identity));
 }
 
 /* Returns the member of the pool that is this machine, or NULL. */
-static const struct hf_usable *find_own_member(const void *own_backend,
-					       const struct hf_plan_pool *pool)
+static const struct hf_backend_status *find_own_member(const void *own_backend,
+						       const struct hf_plan_pool *pool)
 {
 	const struct hf_own_backend *o = own_backend;
 
@@ -309,7 +309,7 @@ static void supervise_lbhost(struct hf_own_backend *o)
  * the node leaves the cluster, it may never come back to undrain its backend, so that drain gets a
  * TTL. */
 static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_pool *pool,
-				 const struct hf_usable *backend)
+				 const struct hf_backend_status *backend)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 	const struct hf_drainer drainer = { deps->check_runner, deps->lbnode->config->node.name };
@@ -448,9 +448,9 @@ static bool gets_new_flows(const struct hf_own_backend *o)
 	const struct hf_plan *plan = hf_planner_plan(o->deps.planner);
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_usable *own = find_own_member(o, &plan->pools[i]);
+		const struct hf_backend_status *own = find_own_member(o, &plan->pools[i]);
 
-		if (own && own->weight && !hf_usable_is_out_of_service(own))
+		if (own && own->weight && !hf_backend_is_out_of_service(own))
 			return true;
 	}
 	return false;

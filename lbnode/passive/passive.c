@@ -8,9 +8,9 @@
  * clients gets a **penalty**: it is ejected from a service, and later tested with a small share of
  * new connections (half-open). Penalties are written to a map of the data plane.
  *
- * A member (struct hf_usable) is a backend of a pool with its current state. Its weight is 0 if it
- * gets no new connections. Most functions here work on the pool that hf_passive_select_pool() has
- * selected.
+ * A member (struct hf_backend_status) is a backend of a pool with its current state. Its weight is
+ * 0 if it gets no new connections. Most functions here work on the pool that
+ * hf_passive_select_pool() has selected.
  */
 #include "lbnode/passive/passive.h"
 
@@ -67,17 +67,17 @@ struct hf_passive {
 	uint16_t peers[HF_PEERS_MAX + 1];
 };
 
-static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_usable *u)
+static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	return hf_backends_id(passive->deps.forwarding->backends, u->member.identity);
 }
 
-static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_usable *u)
+static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_backend_status *u)
 {
 	return hf_health_key(pool->config->name, u->member.identity);
 }
 
-static bool has_penalty(const struct hf_passive *passive, const struct hf_usable *u)
+static bool has_penalty(const struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	const struct hf_penalty *penalty;
 
@@ -99,7 +99,7 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 {
 	for (uint32_t i = 0;
 	     i < passive->pool->backend_count && passive->peer_count <= HF_PEERS_MAX; i++) {
-		const struct hf_usable *u = &passive->pool->backends[i];
+		const struct hf_backend_status *u = &passive->pool->backends[i];
 		const uint16_t id = id_of_member(passive, u);
 		const struct hf_backend_host *host =
 			hf_home_updater_host(passive->deps.home_updater, id);
@@ -150,7 +150,8 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 
 /* Returns what is known about a member of the selected pool. Only the time since its health verdict
  * last changed counts. */
-struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const struct hf_usable *u)
+struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
+				       const struct hf_backend_status *u)
 {
 	const uint16_t id = id_of_member(passive, u);
 	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
@@ -186,7 +187,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive, const s
 }
 
 static struct hf_suspect describe_suspect(const struct hf_passive *passive,
-					  const struct hf_usable *u)
+					  const struct hf_backend_status *u)
 {
 	const struct hf_plan_pool *pool = passive->pool;
 
@@ -203,7 +204,7 @@ static struct hf_suspect describe_suspect(const struct hf_passive *passive,
 
 struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 						     const struct hf_plan_pool *pool,
-						     const struct hf_usable *u)
+						     const struct hf_backend_status *u)
 {
 	const struct hf_penalty *first;
 	struct hf_suspect suspect;
@@ -219,7 +220,7 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
  * the report then also explains why. With passive health enabled, it is also so if its lbhost
  * signals failures, or none of its recent connections was answered. */
 static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_pool *pool,
-		       const struct hf_usable *u)
+		       const struct hf_backend_status *u)
 {
 	const uint16_t id = id_of_member(passive, u);
 	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
@@ -251,7 +252,7 @@ static struct hf_report_key key_of_service(const struct hf_config_service *servi
 /* Requests reports from the member and its peers. A request can name only a few services, so the
  * most important come first: those with a penalty, the one that health checks go to, those that
  * seem to fail, and then the pool's other TCP services that have a single VIP and port. */
-static void request_member_reports(struct hf_passive *passive, const struct hf_usable *u)
+static void request_member_reports(struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
 	const struct hf_penalty *penalty;
@@ -301,7 +302,7 @@ static bool has_recent_clients(const struct hf_service_report *service)
 /* Returns whether the member's report shows recent new connections, and requests the next
  * report. */
 enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
-						   const struct hf_usable *u)
+						   const struct hf_backend_status *u)
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
 	enum hf_backend_arrivals arrivals = HF_ARRIVALS_UNKNOWN;
@@ -357,7 +358,7 @@ static void log_penalty(const struct hf_suspect *suspect, const struct hf_penalt
 
 /* Logs that a backend without a penalty is certainly failing its clients, at most once in
  * LOG_INTERVAL_MS. */
-static void log_failure(struct hf_passive *passive, const struct hf_usable *u,
+static void log_failure(struct hf_passive *passive, const struct hf_backend_status *u,
 			const struct hf_evidence *evidence)
 {
 	const struct hf_config_pool *pool = passive->pool->config;
@@ -407,7 +408,7 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 				  penalty);
 }
 
-static void evaluate_member(struct hf_passive *passive, const struct hf_usable *u)
+static void evaluate_member(struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	const struct hf_suspect suspect = describe_suspect(passive, u);
 	const struct hf_penalty *penalty;
@@ -426,7 +427,8 @@ static void evaluate_member(struct hf_passive *passive, const struct hf_usable *
 
 /* Calls visit() for each suspect member of each pool, with that pool selected. */
 static void visit_suspects(struct hf_passive *passive,
-			   void (*visit)(struct hf_passive *passive, const struct hf_usable *u))
+			   void (*visit)(struct hf_passive *passive,
+					 const struct hf_backend_status *u))
 {
 	const struct hf_plan *plan = hf_planner_plan(passive->deps.planner);
 

@@ -16,7 +16,7 @@
 
 struct hf_passive;
 struct hf_plan_pool;
-struct hf_usable;
+struct hf_backend_status;
 
 struct hf_passive_deps {
 	const struct hf_planner *planner;
@@ -51,7 +51,7 @@ void hf_passive_tick(struct hf_passive *passive);
  * loop. */
 void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_pool *pool);
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
-				       const struct hf_usable *member);
+				       const struct hf_backend_status *member);
 
 /* Whether new connections arrive at a backend. REQUESTED: its report is still awaited. UNKNOWN: no
  * report can be had. */
@@ -66,12 +66,12 @@ enum hf_backend_arrivals {
  * also requests the next report. The member's pool must be selected with
  * hf_passive_select_pool(). */
 enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
-						   const struct hf_usable *member);
+						   const struct hf_backend_status *member);
 
 /* Summarises the member's penalties. The caller need not select the pool, but this call may replace
  * the current selection. */
 struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 						     const struct hf_plan_pool *pool,
-						     const struct hf_usable *member);
+						     const struct hf_backend_status *member);
 
 #endif

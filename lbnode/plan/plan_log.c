@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Logs the differences between two plans. A plan is a snapshot of all pools, in which a struct
- * hf_usable has each backend's state and weight. Logged are backends that go up or down or are
- * drained, and pools that fail open, panic, or switch to their backups.
+ * hf_backend_status has each backend's state and weight. Logged are backends that go up or down or
+ * are drained, and pools that fail open, panic, or switch to their backups.
  *
  * A **removed** backend is no longer listed by the configuration or by service discovery, but still
  * has flows. A **fallback** is a removed backend that serves again because no listed one is usable.
@@ -15,8 +15,9 @@
 
 #include "lib/base/log.h"
 
-static void log_removed_backend(const struct hf_config_pool *pool, const struct hf_usable *old,
-				const struct hf_usable *next)
+static void log_removed_backend(const struct hf_config_pool *pool,
+				const struct hf_backend_status *old,
+				const struct hf_backend_status *next)
 {
 	if (next->is_reset && !old->is_reset && next->is_replaced_primary)
 		hf_warning("removed backend %s of pool %s is no longer the primary; its "
@@ -30,8 +31,8 @@ static void log_removed_backend(const struct hf_config_pool *pool, const struct 
 			  next->member.name, pool->name, next->verdict.cause);
 }
 
-static void log_backend(const struct hf_config_pool *pool, const struct hf_usable *old,
-			const struct hf_usable *next)
+static void log_backend(const struct hf_config_pool *pool, const struct hf_backend_status *old,
+			const struct hf_backend_status *next)
 {
 	const char *name = next->member.name;
 
@@ -103,13 +104,13 @@ static void log_pool_state(const struct hf_config_pool *pool, enum hf_pool_state
  * backups (true) or the other backends (false). */
 static bool is_on_backups(const struct hf_plan_pool *pool)
 {
-	return hf_usable_count_serving(pool->backends, pool->backend_count, true);
+	return hf_pool_count_serving(pool->backends, pool->backend_count, true);
 }
 
 static bool is_serving(const struct hf_plan_pool *pool)
 {
 	return is_on_backups(pool) ||
-	       hf_usable_count_serving(pool->backends, pool->backend_count, false);
+	       hf_pool_count_serving(pool->backends, pool->backend_count, false);
 }
 
 static void log_serving_change(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
@@ -138,7 +139,7 @@ static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_po
 		return;
 	for (uint32_t i = 0; i < hf_plan_total_backends(old); i++)
 		position[old->backends[i].index] = i;
-	for (const struct hf_usable *u = next->backends;
+	for (const struct hf_backend_status *u = next->backends;
 	     u < next->backends + hf_plan_total_backends(next); u++)
 		log_backend(next->config, &old->backends[position[u->index]], u);
 	free(position);

@@ -28,7 +28,7 @@ static struct harness h;
 /* Its only backend is drained. */
 static void drain(void)
 {
-	struct hf_usable *b = &h.plan->pools[0].backends[0];
+	struct hf_backend_status *b = &h.plan->pools[0].backends[0];
 
 	b->state = HF_USABLE_DRAINED;
 	b->weight = 0;

@@ -126,7 +126,7 @@ static void one_that_is_down_loses_the_one_pools_flows(void **state)
 static void one_that_is_disabled_too(void **state)
 {
 	struct flows before = begin_flows();
-	struct hf_usable *b = &h.plan->pools[DNS_POOL].backends[1];
+	struct hf_backend_status *b = &h.plan->pools[DNS_POOL].backends[1];
 
 	(void)state;
 	b->state = HF_USABLE_DISABLED;

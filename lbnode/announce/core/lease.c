@@ -28,7 +28,7 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
 	/* If backup backends are serving (the argument `true` counts only those), one backend is
 	 * enough: backups exist to keep the service going below min_backends. */
-	if (hf_usable_count_serving(pool->backends, pool->backend_count, true))
+	if (hf_pool_count_serving(pool->backends, pool->backend_count, true))
 		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
 		enum hf_usable_state state = pool->backends[b].state;

@@ -38,9 +38,9 @@ bool hf_obstacle_is_down(const struct hf_plan_pool *pool)
 	bool has_down = false;
 
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *backend = &pool->backends[i];
+		const struct hf_backend_status *backend = &pool->backends[i];
 
-		if (backend->weight && hf_usable_is_up(backend))
+		if (backend->weight && hf_backend_is_up(backend))
 			return false;
 		has_down |= backend->state == HF_USABLE_DOWN;
 	}

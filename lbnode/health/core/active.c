@@ -132,15 +132,16 @@ static const struct hf_pool_member *find_matching_member(const struct preference
 	return found;
 }
 
-static const struct hf_usable *find_matching_state(const struct preference *p,
-						   const struct hf_usable *usable, uint32_t count)
+static const struct hf_backend_status *
+find_matching_status(const struct preference *p, const struct hf_backend_status *statuses,
+		     uint32_t count)
 {
-	const struct hf_usable *found = NULL;
+	const struct hf_backend_status *found = NULL;
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if (match_member(p, &u->member) >
+	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		if (match_member(p, &s->member) >
 		    (found ? match_member(p, &found->member) : NO_MATCH))
-			found = u;
+			found = s;
 	return found;
 }
 
@@ -193,11 +194,12 @@ bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_st
 	return true;
 }
 
-static const struct hf_usable *find_active(const struct hf_usable *usable, uint32_t count)
+static const struct hf_backend_status *find_active(const struct hf_backend_status *statuses,
+						   uint32_t count)
 {
-	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if (u->weight && hf_usable_is_up(u))
-			return u;
+	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		if (s->weight && hf_backend_is_up(s))
+			return s;
 	return NULL;
 }
 
@@ -205,15 +207,16 @@ static const struct hf_usable *find_active(const struct hf_usable *usable, uint3
  * Does nothing after a failover, when the active backend is not the preferred one;
  * hf_active_find_successor() handles that case. */
 bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 const struct hf_config_pool *pool, const struct hf_usable *usable,
-				 uint32_t count)
+				 const struct hf_config_pool *pool,
+				 const struct hf_backend_status *statuses, uint32_t count)
 {
 	struct preference preference = read_preference(store, pool);
-	const struct hf_usable *preferred = find_matching_state(&preference, usable, count);
-	const struct hf_usable *active = find_active(usable, count);
+	const struct hf_backend_status *preferred =
+		find_matching_status(&preference, statuses, count);
+	const struct hf_backend_status *active = find_active(statuses, count);
 
 	/* If the entry names no member, the preferred backend is the first one, usable[0]. */
-	if (!has_no_preemption(pool) || !active || active != (preferred ?: usable) ||
+	if (!has_no_preemption(pool) || !active || active != (preferred ?: statuses) ||
 	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
 	preference = make_preference(&active->member, !preferred || preference.is_default);
@@ -287,23 +290,24 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 
 /* Returns the backend that has taken over and should become the preferred one, or NULL. Reads the
  * preference from the KV store, which may be newer than the states in `usable`. */
-const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
-						 const struct hf_config_pool *pool,
-						 const struct hf_usable *usable, uint32_t count)
+const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_store *store,
+							 const struct hf_config_pool *pool,
+							 const struct hf_backend_status *statuses,
+							 uint32_t count)
 {
 	const struct preference preference = read_preference(store, pool);
-	const struct hf_usable *preferred =
-		find_matching_state(&preference, usable, count) ?: usable;
-	const struct hf_usable *active = find_active(usable, count);
+	const struct hf_backend_status *preferred =
+		find_matching_status(&preference, statuses, count) ?: statuses;
+	const struct hf_backend_status *active = find_active(statuses, count);
 
 	/* is_local_verdict: only this node finds the backend down, and this node may be cut off. */
-	if (!has_no_preemption(pool) || !active || hf_usable_is_up(preferred) ||
+	if (!has_no_preemption(pool) || !active || hf_backend_is_up(preferred) ||
 	    preferred->is_local_verdict)
 		return NULL;
 	/* A preferred backend that was just added or undrained may be about to pass its health
 	 * check, so wait for that. With `role: primary` there is no need to wait: only one backend
 	 * can pass, and the active one does. */
-	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
+	if (hf_backend_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
 		return NULL;
 	return active;
 }

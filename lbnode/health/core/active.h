@@ -33,7 +33,7 @@
 #ifndef HF_LBNODE_HEALTH_ACTIVE_H
 #define HF_LBNODE_HEALTH_ACTIVE_H
 
-#include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/weights.h"
 
 /* Returns the member that the KV store names as preferred, or NULL if it names none of the
  * pool's. */
@@ -71,8 +71,8 @@ bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_st
  * only if the stored entry names no member of the pool, or has an outdated name or address for that
  * backend. Returns whether it built one. */
 bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 const struct hf_config_pool *pool, const struct hf_usable *usable,
-				 uint32_t count);
+				 const struct hf_config_pool *pool,
+				 const struct hf_backend_status *statuses, uint32_t count);
 
 /* Builds the entry that keeps the same backend preferred after a configuration edit. `old` and
  * `next` are the pool before and after the edit. Returns false if no entry is needed. */
@@ -83,8 +83,9 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 /* In a pool without preemption, returns the backend that has taken over from the preferred one, and
  * so should be preferred from now on; or NULL. Also returns NULL if only this node finds the
  * preferred backend down, since this node may be cut off from the network. */
-const struct hf_usable *hf_active_find_successor(const struct hf_kv_store *store,
-						 const struct hf_config_pool *pool,
-						 const struct hf_usable *usable, uint32_t count);
+const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_store *store,
+							 const struct hf_config_pool *pool,
+							 const struct hf_backend_status *statuses,
+							 uint32_t count);
 
 #endif

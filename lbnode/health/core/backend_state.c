@@ -9,9 +9,9 @@
  */
 #include "lbnode/health/core/backend_state.h"
 
-#define STATE(state, reason) ((struct hf_backend_status){ HF_USABLE_##state, HF_REASON_##reason })
+#define STATE(state, reason) ((struct hf_state_and_reason){ HF_USABLE_##state, HF_REASON_##reason })
 
-struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_inputs *in)
+struct hf_state_and_reason hf_backend_derive_state(const struct hf_backend_state_inputs *in)
 {
 	if (in->override->action == HF_OVERRIDE_DISABLE)
 		return STATE(DISABLED, OVERRIDE);

@@ -24,8 +24,8 @@
  * or DOWN. A backend is also never PENDING if no other backend of its pool is up, since waiting
  * would leave clients without one.
  *
- * usable.h turns the states of a pool into weights. It calls an UP backend STARTING during its slow
- * start.
+ * weights.h turns the states of a pool into weights. It calls an UP backend STARTING during its
+ * slow start.
  */
 #ifndef HF_LBNODE_HEALTH_BACKEND_STATE_H
 #define HF_LBNODE_HEALTH_BACKEND_STATE_H
@@ -56,12 +56,12 @@ struct hf_backend_state_inputs {
 	bool is_fallback;
 };
 
-struct hf_backend_status {
+struct hf_state_and_reason {
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
 };
 
-struct hf_backend_status hf_backend_derive_state(const struct hf_backend_state_inputs *inputs);
+struct hf_state_and_reason hf_backend_derive_state(const struct hf_backend_state_inputs *inputs);
 
 /* Whether the backend is DRAINED or DISABLED. */
 bool hf_backend_is_drained_or_disabled(const struct hf_pool_member *member,

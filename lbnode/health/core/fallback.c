@@ -14,10 +14,11 @@
 #include <string.h>
 
 /* Whether any removed member served as a fallback when weights were last computed. */
-static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool has_had_fallbacks(const struct hf_backend_status *statuses,
+			      const struct hf_pool_members *pool)
 {
 	for (uint32_t i = pool->count; i < hf_members_total(pool); i++)
-		if (usable[i].was_fallback)
+		if (statuses[i].was_fallback)
 			return true;
 	return false;
 }
@@ -25,28 +26,29 @@ static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_po
 /* Whether a listed member can serve. One that waits for a check after a drain (HF_REASON_RETURNED)
  * counts, since it serves if no other is up. So does a new member that waits for its first check,
  * if the pool fails open. */
-static bool is_usable(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool is_usable(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	return hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
-	       (u->state == HF_USABLE_PENDING && !pool->fails_closed);
+	return hf_backend_is_up(s) || s->reason == HF_REASON_RETURNED ||
+	       (s->state == HF_USABLE_PENDING && !pool->fails_closed);
 }
 
 /* Whether the pool's listed members are too few, so that removed ones must serve. */
-static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool needs_fallback(const struct hf_backend_status *statuses,
+			   const struct hf_pool_members *pool)
 {
 	bool has_backup = false, has_configured = false, has_only_drained = true;
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
-		const struct hf_usable *u = &usable[i];
-		const bool is_counted = is_usable(u, pool->config) && !u->member.is_backup;
+		const struct hf_backend_status *s = &statuses[i];
+		const bool is_counted = is_usable(s, pool->config) && !s->member.is_backup;
 
 		count += is_counted;
-		has_backup |= hf_usable_is_up(u) && u->member.is_backup;
+		has_backup |= hf_backend_is_up(s) && s->member.is_backup;
 		if (i < pool->config->backend_count)
 			has_configured |= is_counted;
 		else
-			has_only_drained &= hf_usable_is_out_of_service(u);
+			has_only_drained &= hf_backend_is_out_of_service(s);
 	}
 	/* No discovered member is in service, and a backup can take over. */
 	if (has_only_drained && has_backup)
@@ -58,23 +60,23 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 	/* Below `min_backends`, fallbacks start only if the source is empty, but those in use
 	 * continue. */
 	return count < pool->config->min_backends &&
-	       (pool->source.is_empty || has_had_fallbacks(usable, pool));
+	       (pool->source.is_empty || has_had_fallbacks(statuses, pool));
 }
 
 /* Whether a removed member qualifies: it was removed only recently (is_fallback_candidate), is not
  * drained, is up, and is not waiting for a check after a drain (is_undrained). */
-bool hf_fallback_can_serve(const struct hf_usable *u)
+bool hf_fallback_can_serve(const struct hf_backend_status *s)
 {
-	return u->is_fallback_candidate &&
-	       !hf_backend_is_drained_or_disabled(&u->member, &u->override) &&
-	       hf_verdict_is_up(&u->verdict) && !u->is_undrained;
+	return s->is_fallback_candidate &&
+	       !hf_backend_is_drained_or_disabled(&s->member, &s->override) &&
+	       hf_verdict_is_up(&s->verdict) && !s->is_undrained;
 }
 
 /* Sorts members in use before unused removed ones, and then by address. So all nodes get the same
  * order, even if they disagree on which members are still listed. */
 static int compare_by_use(const void *a, const void *b)
 {
-	const struct hf_usable *x = a, *y = b;
+	const struct hf_backend_status *x = a, *y = b;
 	const bool is_x_unused = x->member.is_removed && !x->is_fallback;
 	const bool is_y_unused = y->member.is_removed && !y->is_fallback;
 
@@ -84,20 +86,20 @@ static int compare_by_use(const void *a, const void *b)
 }
 
 /* Marks the fallbacks, sorts them in among the discovered members, and returns their number. */
-uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool)
+uint32_t hf_fallback_select(struct hf_backend_status *statuses, const struct hf_pool_members *pool)
 {
 	const uint32_t first = pool->config->backend_count, total = hf_members_total(pool);
 	uint32_t count = 0;
 
-	if (!needs_fallback(usable, pool))
+	if (!needs_fallback(statuses, pool))
 		return 0;
 	for (uint32_t i = pool->count; i < total; i++) {
 		/* A pool can't use more members than its Maglev table has slots. */
-		usable[i].is_fallback = hf_fallback_can_serve(&usable[i]) &&
-					pool->count + count < pool->config->table_size;
-		count += usable[i].is_fallback;
+		statuses[i].is_fallback = hf_fallback_can_serve(&statuses[i]) &&
+					  pool->count + count < pool->config->table_size;
+		count += statuses[i].is_fallback;
 	}
 	if (count)
-		qsort(usable + first, total - first, sizeof(*usable), compare_by_use);
+		qsort(statuses + first, total - first, sizeof(*statuses), compare_by_use);
 	return count;
 }

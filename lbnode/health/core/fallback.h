@@ -16,19 +16,19 @@
  *  - A member that was drained stays drained.
  *  - With `role: primary`, a primary that another backend has replaced never serves again.
  *
- * A struct hf_usable is a member with its current state and weight.
+ * A struct hf_backend_status is a member with its current state and weight.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H
 
-#include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/weights.h"
 
 /* Whether this removed member would serve if its pool needed fallbacks. */
-bool hf_fallback_can_serve(const struct hf_usable *usable);
+bool hf_fallback_can_serve(const struct hf_backend_status *statuses);
 
 /* Sets is_fallback for the removed members that must serve, moves them in among the listed members,
  * and returns their number. `usable` has all members of the pool, in the pool's order and with
  * their states set. */
-uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool);
+uint32_t hf_fallback_select(struct hf_backend_status *statuses, const struct hf_pool_members *pool);
 
 #endif

@@ -6,9 +6,9 @@
  *
  * A target is a backend with a health check. A few nodes check it, and agree on its verdict, up or
  * down, which all nodes use. An override is an operator's drain, disable or weight. A stamp is a
- * time on the cluster's shared clock, in tenths of a second (STAMP_MS each). A struct hf_usable is
- * a backend with its current state and weight. The callback on_change() makes lbnode compute the
- * weights again.
+ * time on the cluster's shared clock, in tenths of a second (STAMP_MS each). A struct
+ * hf_backend_status is a backend with its current state and weight. The callback on_change() makes
+ * lbnode compute the weights again.
  */
 #include "lbnode/health/core/health.h"
 
@@ -255,10 +255,11 @@ void hf_health_set_preferred(struct hf_health *h, const char *pool,
  * as the preferred one. Otherwise a node that serves clients renews a preference that was only
  * restored from disk. */
 void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool *pool,
-				const struct hf_usable *usable, uint32_t count, bool has_clients,
-				struct hf_ms now)
+				const struct hf_backend_status *statuses, uint32_t count,
+				bool has_clients, struct hf_ms now)
 {
-	const struct hf_usable *successor = hf_active_find_successor(h->store, pool, usable, count);
+	const struct hf_backend_status *successor =
+		hf_active_find_successor(h->store, pool, statuses, count);
 	struct hf_health_kv_buf buf;
 
 	if (successor)
@@ -269,11 +270,12 @@ void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool
 
 /* Publishes the active backend as the preferred one, if the KV store does not describe it yet. */
 void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
-			     const struct hf_usable *usable, uint32_t count, struct hf_ms now)
+			     const struct hf_backend_status *statuses, uint32_t count,
+			     struct hf_ms now)
 {
 	struct hf_health_kv_buf buf;
 
-	if (hf_active_build_for_current(&buf, h->store, pool, usable, count))
+	if (hf_active_build_for_current(&buf, h->store, pool, statuses, count))
 		hf_health_publish(h, buf.entry, now);
 }
 
@@ -318,13 +320,13 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 
 /* Fills in the inputs for the weight of the pool's i-th member, from the KV store and this node's
  * checks. */
-static void fill_usable(const struct hf_health *h, const struct hf_pool_members *pool, uint32_t i,
-			struct hf_usable *u, struct hf_ms now)
+static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_members *pool,
+			       uint32_t i, struct hf_backend_status *s, struct hf_ms now)
 {
 	const uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
-	*u = (struct hf_usable){
+	*s = (struct hf_backend_status){
 		.is_undrained = t && t->pending.reason == HF_REASON_RETURNED,
 		.is_fallback_candidate =
 			t && pool->member[i].is_removed && hf_removed_is_fallback_candidate(t, now),
@@ -334,27 +336,28 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
 	};
 	if (hf_targets_is_checked(pool, i))
-		u->verdict = current_verdict(h, key, &u->is_local_verdict, now);
-	u->is_half_open = hf_verdict_is_half_open(h->store, key, &u->verdict);
+		s->verdict = current_verdict(h, key, &s->is_local_verdict, now);
+	s->is_half_open = hf_verdict_is_half_open(h->store, key, &s->verdict);
 	if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
-		u->reported = hf_reported_weight_read(h->store, key);
+		s->reported = hf_reported_weight_read(h->store, key);
 }
 
 /* Whether the backend is up by the cluster's verdict, but this node's own check fails. Unlike
  * hf_health_fails_only_here(), this is true at once. */
-static bool fails_only_locally(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
+static bool fails_only_locally(const struct hf_health *h, uint64_t key,
+			       const struct hf_backend_status *s)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
-	return hf_usable_is_up(u) && t && t->is_checked_here && !hf_health_is_locally_up(t);
+	return hf_backend_is_up(s) && t && t->is_checked_here && !hf_health_is_locally_up(t);
 }
 
 /* Fills `usable` with the states and weights of one pool's members, and returns the pool's
  * state. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 					     const struct hf_all_members *members,
-					     uint32_t pool_index, struct hf_usable *usable,
-					     struct hf_ms now)
+					     uint32_t pool_index,
+					     struct hf_backend_status *statuses, struct hf_ms now)
 {
 	const struct hf_pool_members *pool = &members->pools[pool_index];
 	const struct hf_pool_member *preferred =
@@ -362,16 +365,16 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 	enum hf_pool_state state;
 
 	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
-		fill_usable(h, pool, i, &usable[i], now);
-		usable[i].is_preferred = &pool->member[i] == preferred;
+		fill_status_inputs(h, pool, i, &statuses[i], now);
+		statuses[i].is_preferred = &pool->member[i] == preferred;
 	}
-	state = hf_usable_compute_weights(usable, pool, members->config->timeouts.drain_ms,
-					  hf_health_stamp(h, now), &h->next_weight_change);
+	state = hf_pool_compute_weights(statuses, pool, members->config->timeouts.drain_ms,
+					hf_health_stamp(h, now), &h->next_weight_change);
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		usable[i].fails_only_locally = fails_only_locally(
-			h, hf_health_key(pool->config->name, usable[i].member.identity),
-			&usable[i]);
-	hf_removed_on_weights_computed(h, pool, usable, now);
+		statuses[i].fails_only_locally = fails_only_locally(
+			h, hf_health_key(pool->config->name, statuses[i].member.identity),
+			&statuses[i]);
+	hf_removed_on_weights_computed(h, pool, statuses, now);
 	hf_schedule_wake_for_weights(h, hf_health_stamp(h, now), now);
 	return state;
 }

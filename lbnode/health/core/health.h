@@ -25,8 +25,8 @@
 #include "lbnode/health/core/node_presence.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/self_isolation.h"
-#include "lbnode/health/core/usable.h"
 #include "lbnode/health/core/verdict.h"
+#include "lbnode/health/core/weights.h"
 #include "lib/base/time.h"
 #include "lib/cluster/kv_store.h"
 
@@ -337,13 +337,14 @@ void hf_health_set_preferred(struct hf_health *health, const char *pool,
  * members with their states. `has_clients` says whether this node has forwarded packets since it
  * started. */
 void hf_health_update_preferred(struct hf_health *health, const struct hf_config_pool *pool,
-				const struct hf_usable *usable, uint32_t count, bool has_clients,
-				struct hf_ms now);
+				const struct hf_backend_status *statuses, uint32_t count,
+				bool has_clients, struct hf_ms now);
 /* In an active/standby pool without preemption, publishes the active backend as preferred if the KV
  * store names none of the pool's members. Call it only while all nodes have the same members;
  * otherwise the store may name a backend that only this node lacks. */
 void hf_health_record_active(struct hf_health *health, const struct hf_config_pool *pool,
-			     const struct hf_usable *usable, uint32_t count, struct hf_ms now);
+			     const struct hf_backend_status *statuses, uint32_t count,
+			     struct hf_ms now);
 /* Returns when an override was last set or ended, on this node or by another node's entry; 0:
  * never. */
 struct hf_ms hf_health_last_override_time(const struct hf_health *health);
@@ -368,10 +369,10 @@ const struct hf_health_counters *hf_health_counters(const struct hf_health *heal
 const struct hf_health_target *hf_health_find_target(const struct hf_health *health, uint64_t key);
 
 /* Fills `usable` with the current states and weights of the i-th pool's members, including removed
- * ones (usable.h). Returns whether the pool is normal, fails open or panics. If a slow start will
+ * ones (weights.h). Returns whether the pool is normal, fails open or panics. If a slow start will
  * change the weights later, on_change() is called at that time. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *health,
 					     const struct hf_all_members *members, uint32_t i,
-					     struct hf_usable *usable, struct hf_ms now);
+					     struct hf_backend_status *statuses, struct hf_ms now);
 
 #endif

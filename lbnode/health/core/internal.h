@@ -175,7 +175,7 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct hf_ms now);
 /* Call it when the pool's weights have been computed. */
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
-				    const struct hf_usable *usable, struct hf_ms now);
+				    const struct hf_backend_status *statuses, struct hf_ms now);
 
 /* override_renames.c */
 /* Moves overrides to the new names of backends that a configuration edit has renamed. Returns 0,

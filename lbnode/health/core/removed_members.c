@@ -10,8 +10,8 @@
  * member that no node needs is neither checked nor shown.
  *
  * A target (`t`) is the health check state of a member; it is NULL for a member without a check. A
- * struct hf_usable is a member with its current state and weight. Stamps are times on the cluster's
- * clock, in tenths of a second.
+ * struct hf_backend_status is a member with its current state and weight. Stamps are times on the
+ * cluster's clock, in tenths of a second.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -42,12 +42,14 @@ bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct h
 }
 
 /* Whether the pool uses only a primary (`role: primary`), and a listed member serves as that. */
-static bool has_listed_primary(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool has_listed_primary(const struct hf_backend_status *statuses,
+			       const struct hf_pool_members *pool)
 {
 	if (pool->config->role != HF_CONFIG_ROLE_PRIMARY)
 		return false;
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		if (!usable[i].member.is_removed && usable[i].weight && hf_usable_is_up(&usable[i]))
+		if (!statuses[i].member.is_removed && statuses[i].weight &&
+		    hf_backend_is_up(&statuses[i]))
 			return true;
 	return false;
 }
@@ -55,25 +57,26 @@ static bool has_listed_primary(const struct hf_usable *usable, const struct hf_p
 /* Records which removed members are fallbacks, and since when a removed primary has had a
  * successor. */
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
-				    const struct hf_usable *usable, struct hf_ms now)
+				    const struct hf_backend_status *statuses, struct hf_ms now)
 {
-	const bool has_new_primary = pool->removed_count && has_listed_primary(usable, pool);
+	const bool has_new_primary = pool->removed_count && has_listed_primary(statuses, pool);
 
-	for (const struct hf_usable *u = usable; u < usable + hf_members_total(pool); u++) {
+	for (const struct hf_backend_status *s = statuses; s < statuses + hf_members_total(pool);
+	     s++) {
 		struct hf_health_target *t;
 
-		if (!u->member.is_removed)
+		if (!s->member.is_removed)
 			continue;
-		t = hf_targets_find(h, hf_health_key(pool->config->name, u->member.identity));
+		t = hf_targets_find(h, hf_health_key(pool->config->name, s->member.identity));
 		if (!t)
 			continue;
-		t->was_fallback_candidate = u->is_fallback_candidate;
-		t->is_fallback = u->is_fallback;
+		t->was_fallback_candidate = s->is_fallback_candidate;
+		t->is_fallback = s->is_fallback;
 		/* Only a dropped primary that is still up and not drained needs to be marked as
 		 * replaced. */
-		if (!has_new_primary || !u->member.removal.is_dropped_by_source ||
-		    !hf_verdict_is_up(&u->verdict) ||
-		    hf_backend_is_drained_or_disabled(&u->member, &u->override))
+		if (!has_new_primary || !s->member.removal.is_dropped_by_source ||
+		    !hf_verdict_is_up(&s->verdict) ||
+		    hf_backend_is_drained_or_disabled(&s->member, &s->override))
 			t->replaced_since.ms = 0;
 		else if (!t->replaced_since.ms)
 			t->replaced_since = now;

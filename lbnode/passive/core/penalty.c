@@ -259,7 +259,7 @@ static bool can_pool_afford(const struct hf_penalties *penalties, const struct h
 		}
 	}
 	return s->pool->passive == HF_CONFIG_PASSIVE_DOWN ||
-	       hf_usable_can_lose(s->members, s->member_count, ejected);
+	       hf_pool_can_lose(s->members, s->member_count, ejected);
 }
 
 static double share_of_pool(const struct hf_suspect *s)

@@ -23,7 +23,7 @@
 #define HF_LBNODE_HEALTH_PENALTY_H
 
 #include "lbnode/bpf/maps/types.h"
-#include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/weights.h"
 #include "lbnode/passive/core/outlier_detection.h"
 
 enum hf_penalty_state {
@@ -61,7 +61,7 @@ struct hf_penalty {
 struct hf_suspect {
 	const struct hf_config_pool *pool;
 	/* All `member_count` members of the pool, and the one under evaluation. */
-	const struct hf_usable *members, *member;
+	const struct hf_backend_status *members, *member;
 	uint32_t member_count;
 	struct hf_evidence evidence;
 	struct hf_stamp undrained_at; /* when an operator last undrained the member */

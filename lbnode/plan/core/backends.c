@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Assigns 16-bit ids to the backends of the plan (the pools' current members, each a struct
- * hf_usable). **Pins**, the entries of the flow table, refer to backends by these ids. No I/O.
+ * hf_backend_status). **Pins**, the entries of the flow table, refer to backends by these ids. No
+ * I/O.
  *
  * An id goes from FREE to SERVING, and to DRAINING when its backend leaves the plan or is taken out
  * of service. When the drain ends the id is GONE, and it becomes FREE again once a **sweep** (a
@@ -166,7 +167,7 @@ static uint16_t assign_id(struct hf_backends *b, const struct hf_config_pool *po
 }
 
 static int mark_serving(struct hf_backends *b, const struct hf_config_pool *pool,
-			const struct hf_usable *usable)
+			const struct hf_backend_status *usable)
 {
 	uint16_t id = assign_id(b, pool, &usable->member);
 	struct hf_backend_info *info = &b->info[id];
@@ -174,8 +175,8 @@ static int mark_serving(struct hf_backends *b, const struct hf_config_pool *pool
 	if (id == HF_NO_BACKEND)
 		return -ENOSPC;
 	/* A backend counts as down only if none of its pools can use it. */
-	info->is_down =
-		hf_usable_is_unused(usable) && (info->state != HF_BACKEND_SERVING || info->is_down);
+	info->is_down = hf_backend_is_unused(usable) &&
+			(info->state != HF_BACKEND_SERVING || info->is_down);
 	info->state = HF_BACKEND_SERVING;
 	return 0;
 }
@@ -183,7 +184,7 @@ static int mark_serving(struct hf_backends *b, const struct hf_config_pool *pool
 /* Drains a backend that an operator has taken out of service. If its drain is over and it has lost
  * its id, it gets no new one. */
 static int drain_backend(struct hf_backends *b, const struct hf_config_pool *pool,
-			 const struct hf_usable *usable, struct hf_ms now)
+			 const struct hf_backend_status *usable, struct hf_ms now)
 {
 	uint16_t id = hf_backends_id(b, usable->member.identity);
 	struct hf_backend_info *info;
@@ -226,11 +227,11 @@ enum pass { PASS_SERVING_WITH_ID, PASS_ALL_SERVING, PASS_OUT_OF_SERVICE, PASS_RE
 static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum pass pass,
 		      struct hf_ms now)
 {
-	const struct hf_usable *u = pool->backends;
+	const struct hf_backend_status *u = pool->backends;
 	int err = 0;
 
 	for (; u < pool->backends + pool->backend_count && !err; u++)
-		if (hf_usable_is_out_of_service(u))
+		if (hf_backend_is_out_of_service(u))
 			err = pass == PASS_OUT_OF_SERVICE ? drain_backend(b, pool->config, u, now)
 							  : 0;
 		else if (pass == PASS_ALL_SERVING ||

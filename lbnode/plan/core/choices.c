@@ -30,8 +30,8 @@ static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 {
 	uint32_t scale = 1;
 
-	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
-	     u++) {
+	for (const struct hf_backend_status *u = pool->backends;
+	     u < pool->backends + pool->backend_count; u++) {
 		if (u->weight > HF_MAGLEV_WEIGHT_MAX / HF_HALF_OPEN_DIVISOR)
 			return 1;
 		if (u->is_half_open && u->weight && u->full_weight < HF_HALF_OPEN_DIVISOR)
@@ -42,7 +42,7 @@ static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
 
 /* Returns the weight to use in the Maglev table. With a scale, a half-open backend's tenth,
  * multiplied by ten, is its full weight. */
-static uint32_t scale_weight(const struct hf_usable *u, uint32_t scale)
+static uint32_t scale_weight(const struct hf_backend_status *u, uint32_t scale)
 {
 	return u->is_half_open && u->weight && scale > 1 ? u->full_weight : u->weight * scale;
 }
@@ -59,7 +59,7 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 	if (!candidates)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_backend_status *u = &pool->backends[i];
 
 		if (u->weight)
 			candidates[count++] =
@@ -87,7 +87,7 @@ uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 	crypto_generichash_update(&state, (const uint8_t *)&pool->config->table_size,
 				  sizeof(pool->config->table_size));
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_backend_status *u = &pool->backends[i];
 		const uint64_t inputs[] = { u->member.identity, scale_weight(u, scale) };
 		const char *name = u->member.name;
 

@@ -27,7 +27,7 @@ char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_ow
 {
 	const struct hf_config *c = plan->config;
 	/* For each pool, the member that is this machine, or NULL. */
-	const struct hf_usable *own[HF_CONFIG_POOLS_MAX];
+	const struct hf_backend_status *own[HF_CONFIG_POOLS_MAX];
 	bool is_written[HF_CONFIG_SERVICES_MAX] = { false };
 	char *options = NULL, text[HF_ADDRESS_TEXT];
 	size_t size;

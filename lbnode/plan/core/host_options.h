@@ -11,8 +11,8 @@
 #include "lbnode/plan/core/plan.h"
 
 /* Returns this machine's member of the pool, or NULL. */
-typedef const struct hf_usable *(*hf_own_member_fn)(const void *context,
-						    const struct hf_plan_pool *pool);
+typedef const struct hf_backend_status *(*hf_own_member_fn)(const void *context,
+							    const struct hf_plan_pool *pool);
 
 typedef bool (*hf_vip_predicate)(void *context, const struct hf_prefix *vips);
 

@@ -4,9 +4,10 @@
  * from index 1 on, in one linked list for each backend, which starts at first[backend]. No I/O.
  *
  * The set is rebuilt from each **plan**, the snapshot of the pools' current backends (struct
- * hf_usable). Backends that a pool has lost are carried over as draining (HF_IN_POOL_DRAINING), and
- * are remembered for a while after that (HF_IN_POOL_REMOVED). They are carried over into the pool's
- * **successors**: the pools that now have its services, which normally is just the pool itself.
+ * hf_backend_status). Backends that a pool has lost are carried over as draining
+ * (HF_IN_POOL_DRAINING), and are remembered for a while after that (HF_IN_POOL_REMOVED). They are
+ * carried over into the pool's **successors**: the pools that now have its services, which normally
+ * is just the pool itself.
  */
 #include "lbnode/plan/core/memberships.h"
 
@@ -111,19 +112,19 @@ uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_m
 
 /* Derives a membership's state from the backend's state in the plan. `is_reset` means that the
  * backend's connections are being reset, so it gets no drain. */
-static struct hf_membership membership_of(const struct hf_usable *usable, struct hf_ms now)
+static struct hf_membership membership_of(const struct hf_backend_status *usable, struct hf_ms now)
 {
 	struct hf_membership m = { .member_state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
 
 	if (usable->is_reset) {
 		m.member_state = HF_IN_POOL_REMOVED;
 		m.until = now;
-	} else if (hf_usable_is_out_of_service(usable)) {
+	} else if (hf_backend_is_out_of_service(usable)) {
 		m.member_state =
 			usable->drain_left.ms > 0 ? HF_IN_POOL_DRAINING : HF_IN_POOL_REMOVED;
 		m.until.ms = now.ms + usable->drain_left.ms;
 		m.has_no_server = usable->has_stopped;
-	} else if (hf_usable_is_unused(usable)) {
+	} else if (hf_backend_is_unused(usable)) {
 		m.member_state = HF_IN_POOL_DOWN;
 	} else if (usable->fails_only_locally) {
 		m.member_state = HF_IN_POOL_CUT_OFF;
@@ -137,7 +138,7 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 	int err = 0;
 
 	for (uint32_t i = 0; i < pool->backend_count && !err; i++) {
-		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_backend_status *u = &pool->backends[i];
 		struct hf_membership membership = membership_of(u, now);
 
 		membership.pool = pool_id;
@@ -199,7 +200,7 @@ static uint32_t list_terminated_servers(struct server *servers, const struct hf_
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
 		for (uint32_t i = 0; i < hf_plan_total_backends(&plan->pools[p]); i++) {
-			const struct hf_usable *u = &plan->pools[p].backends[i];
+			const struct hf_backend_status *u = &plan->pools[p].backends[i];
 
 			if (u->is_reset || u->state == HF_USABLE_DISABLED)
 				servers[count++] =
@@ -247,7 +248,7 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 			 uint16_t pool_id, const struct hf_backends *backends)
 {
 	for (uint32_t i = pool->backend_count; i < hf_plan_total_backends(pool); i++) {
-		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_backend_status *u = &pool->backends[i];
 		const struct hf_membership *member = hf_memberships_find(
 			m, pool_id, hf_backends_id(backends, u->member.identity));
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds a plan: a snapshot of all pools' backends (their "members"), each a struct hf_usable with
- * its current state and weight. Also computes the plan's digests, the hashes by which nodes compare
- * their tables. No I/O. */
+/* Builds a plan: a snapshot of all pools' backends (their "members"), each a struct
+ * hf_backend_status with its current state and weight. Also computes the plan's digests, the hashes
+ * by which nodes compare their tables. No I/O. */
 #include "lbnode/plan/core/plan.h"
 
 #include <netinet/in.h>
@@ -26,9 +26,9 @@ static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *me
 		return false;
 	pool->state =
 		health ? hf_health_compute_weights(health, members, i, pool->backends, now)
-		       : hf_usable_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);
+		       : hf_pool_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);
 	/* Removed backends, which only keep their flows, come last in the array. */
-	pool->backend_count = hf_usable_count_in_pool(pool->backends, total);
+	pool->backend_count = hf_pool_count_in_use(pool->backends, total);
 	pool->removed_count = total - pool->backend_count;
 	return true;
 }
@@ -150,7 +150,7 @@ bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b)
 		if (left->state != right->state)
 			return false;
 		for (uint32_t j = 0; j < hf_plan_total_backends(left); j++)
-			if (!hf_usable_equal(&left->backends[j], &right->backends[j]))
+			if (!hf_backend_status_equal(&left->backends[j], &right->backends[j]))
 				return false;
 	}
 	return true;

@@ -16,7 +16,7 @@ struct hf_plan_pool {
 	enum hf_pool_state state;
 	/* Each backend with its state and weight: `backend_count` current ones, and then
 	 * `removed_count` removed ones. */
-	struct hf_usable *backends;
+	struct hf_backend_status *backends;
 	/* Backends that the configuration or service discovery lists, plus fallbacks (see
 	 * below). */
 	uint32_t backend_count;

@@ -41,7 +41,7 @@ void judge_moment(void)
 static void judge_rest(void)
 {
 	EACH_NODE (n) {
-		if (!hf_usable_is_up(&n->plan[0]) || !hf_usable_is_up(&n->plan[1]) ||
+		if (!hf_backend_is_up(&n->plan[0]) || !hf_backend_is_up(&n->plan[1]) ||
 		    !n->plan[world.active].weight)
 			sim_break(world.sim, "%s has not recovered", n->gossip->name);
 		if (n->steady.addrs[0].is_held != (n == world.gets_clients))

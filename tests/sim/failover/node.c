@@ -199,7 +199,7 @@ static void send_probes(struct node *n)
 
 static void make_plan(struct node *n)
 {
-	struct hf_usable before[SERVERS], planned[SERVERS];
+	struct hf_backend_status before[SERVERS], planned[SERVERS];
 
 	n->needs_plan = false;
 	memcpy(before, n->plan, sizeof(before));
@@ -211,11 +211,11 @@ static void make_plan(struct node *n)
 		n->plan[server_of(&planned[i].member)] = planned[i];
 	n->steady.addrs[0].active_node = 0;
 	for (uint32_t i = 0; i < SERVERS; i++) {
-		const struct hf_usable *u = &n->plan[i];
+		const struct hf_backend_status *u = &n->plan[i];
 
 		if (world.pool.has_one_active && u->weight && world.server == world.host)
 			n->steady.addrs[0].active_node = world.node[i].gossip->id;
-		if (!hf_usable_equal(u, &before[i]))
+		if (!hf_backend_status_equal(u, &before[i]))
 			sim_note(world.sim, "%s: db%u is %s%s%s, weight %u", n->gossip->name, i,
 				 hf_usable_state_name(u->state),
 				 u->is_local_verdict ? ", doubted" : "",

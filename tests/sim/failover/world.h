@@ -46,7 +46,7 @@ struct node {
 	struct hf_presences presences;
 	struct hf_speakers speakers;
 	const struct file *file;
-	struct hf_usable plan[SERVERS];	 /* by server, whatever the file's order */
+	struct hf_backend_status plan[SERVERS]; /* by server, whatever the file's order */
 	int64_t sends_probe_at[SERVERS]; /* by server: for the first time, or again; 0: none is
 					    under way */
 	bool has_news;			 /* on syncd's board */

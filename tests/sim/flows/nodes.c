@@ -116,7 +116,8 @@ static void apply_checks(struct hf_plan_pool *pool, uint32_t members)
 	if (!(members & ~w.down))
 		return;
 	pool->digest += digest_members(members);
-	for (struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count; u++)
+	for (struct hf_backend_status *u = pool->backends; u < pool->backends + pool->backend_count;
+	     u++)
 		if (w.down >> (ntohl(u->member.address.word[0]) & 0xff) & 1) {
 			u->state = HF_USABLE_DOWN;
 			u->weight = 0;

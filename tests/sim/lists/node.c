@@ -51,7 +51,7 @@ static void note_change(void *node)
 	((struct node *)node)->needs_plan = true;
 }
 
-const struct hf_usable *node_backend(const struct node *n, uint32_t server)
+const struct hf_backend_status *node_backend(const struct node *n, uint32_t server)
 {
 	const struct hf_plan_pool *pool = n->plan->pools;
 
@@ -70,8 +70,8 @@ static void make_plan(struct node *n)
 	if (!plan)
 		abort();
 	for (uint32_t i = 0; n->plan && i < hf_plan_total_backends(plan->pools); i++) {
-		const struct hf_usable *u = &plan->pools->backends[i];
-		const struct hf_usable *before = node_backend(n, server_of(&u->member));
+		const struct hf_backend_status *u = &plan->pools->backends[i];
+		const struct hf_backend_status *before = node_backend(n, server_of(&u->member));
 
 		if (!before || before->state != u->state || before->weight != u->weight)
 			sim_note(world.sim, "%s: %s is %s%s, weight %u", n->gossip->name,

@@ -39,7 +39,7 @@ void check_always(void)
 	EACH_NODE (n)
 		for (uint32_t i = n->plan->pools->backend_count;
 		     i < hf_plan_total_backends(n->plan->pools); i++) {
-			const struct hf_usable *u = &n->plan->pools->backends[i];
+			const struct hf_backend_status *u = &n->plan->pools->backends[i];
 			const uint32_t at = server_of(&u->member);
 			const struct server *s = &world.server[at];
 
@@ -53,7 +53,7 @@ void check_always(void)
 		}
 }
 
-static void check_removed(const struct node *n, uint32_t at, const struct hf_usable *u)
+static void check_removed(const struct node *n, uint32_t at, const struct hf_backend_status *u)
 {
 	const struct server *s = &world.server[at];
 	bool was_used = false;
@@ -89,7 +89,7 @@ static void check_fallback(const struct node *n, uint32_t at, bool serves)
 
 static void check_server(const struct node *n, uint32_t at)
 {
-	const struct hf_usable *u = node_backend(n, at);
+	const struct hf_backend_status *u = node_backend(n, at);
 	const bool serves = u && u->weight;
 
 	if (!is_listed(n, at)) {
@@ -119,7 +119,7 @@ void check_forgotten(void)
 		const struct hf_kv_store *board = hf_health_kv_store(n->health);
 
 		for (uint32_t i = 1; i < SERVERS; i++) {
-			const struct hf_usable *u = node_backend(n, i);
+			const struct hf_backend_status *u = node_backend(n, i);
 
 			require(now_ms().ms - world.server[i].probed > RECOVERED_MS, n, i,
 				"has no flows, but is still checked");

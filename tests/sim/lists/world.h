@@ -83,7 +83,7 @@ void node_start(struct node *n);
 void node_stop(struct node *n);
 void node_tick(struct node *n);
 /* NULL: the node does not know the server. */
-const struct hf_usable *node_backend(const struct node *n, uint32_t server);
+const struct hf_backend_status *node_backend(const struct node *n, uint32_t server);
 
 /* events.c */
 void world_begin(uint64_t seed, uint32_t nodes);

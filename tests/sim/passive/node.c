@@ -30,7 +30,7 @@ static const struct hf_all_members all = { .config = &config, .pools = &members 
 
 static struct hf_health *health;
 static struct hf_penalties penalties;
-static struct hf_usable usable[BACKENDS];
+static struct hf_backend_status usable[BACKENDS];
 static const struct hf_host_report *report[BACKENDS];
 static uint32_t probing;	  /* a bit for each target */
 static struct hf_random arrivals; /* the same in both runs of a cell */
@@ -156,7 +156,7 @@ static void ignore_change(void *context)
 
 static void turn_node(void)
 {
-	const uint32_t serving = hf_usable_count_serving(usable, members.count, false);
+	const uint32_t serving = hf_pool_count_serving(usable, members.count, false);
 
 	hf_health_tick(health, run.now);
 	for (uint32_t t = 0; t < members.count; t++)
@@ -167,7 +167,7 @@ static void turn_node(void)
 				HF_CAUSE_REFUSED, run.now);
 	probing = 0;
 	hf_health_compute_weights(health, &all, 0, usable, run.now);
-	run.outcome.udp_moves += hf_usable_count_serving(usable, members.count, false) < serving;
+	run.outcome.udp_moves += hf_pool_count_serving(usable, members.count, false) < serving;
 	/* It learns of trouble from its next probe, and fetches the report after that. */
 	if (run.now.ms % 1000 != 900)
 		return;

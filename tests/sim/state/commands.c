@@ -99,7 +99,7 @@ bool command_activate(struct node *at, uint32_t server)
 {
 	const char *pool = at->layout->pools[1].name;
 
-	if (!hf_usable_is_up(&at->usable[server]))
+	if (!hf_backend_is_up(&at->usable[server]))
 		return false;
 	hf_health_set_preferred(at->health, pool, &at->usable[server].member, now_at(at));
 	spread(at, hf_active_find_entry(hf_health_kv_store(at->health), pool), NULL);

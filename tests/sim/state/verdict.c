@@ -91,7 +91,7 @@ static void expect_effect(const struct node *n, const struct decision *d)
 	if (d->subject < WEB_BACKENDS)
 		expect_action(n, d->subject, has_ended ? HF_OVERRIDE_NONE : d->override.action);
 	if ((d->subject == BACKEND_HOLD &&
-	     (drains ? !hf_usable_is_out_of_service(&n->usable[HELD_BACKEND])
+	     (drains ? !hf_backend_is_out_of_service(&n->usable[HELD_BACKEND])
 		     : n->usable[HELD_BACKEND].override.hold[0])) ||
 	    (d->subject == NODE_HOLD && drains == !hf_health_find_node_hold(n->health, HELD_NODE)))
 		sim_break(world.sim, "%s does not follow decision %td", n->host->name,

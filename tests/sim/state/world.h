@@ -115,8 +115,8 @@ struct node {
 	int64_t answer_at[BACKENDS], fetched_at, ready_at, staged_at; /* ms; 0: none */
 	uint64_t checkers[NODES_MOST];
 	uint32_t checker_count;
-	struct hf_usable planned[BACKENDS]; /* in the order of the text */
-	struct hf_usable usable[BACKENDS];  /* the same, by server */
+	struct hf_backend_status planned[BACKENDS]; /* in the order of the text */
+	struct hf_backend_status usable[BACKENDS];  /* the same, by server */
 	struct hf_us met[NODES_MOST]; /* since when it has reached each other one; HF_NEVER: it does
 					 not */
 };

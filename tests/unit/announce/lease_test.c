@@ -26,7 +26,7 @@ static struct hf_config_pool pools[] = {
 	{ .name = "dns", .min_backends = 1 },
 	{ .name = "none" },
 };
-static struct hf_usable web[3], dns[2];
+static struct hf_backend_status web[3], dns[2];
 static struct hf_plan_pool planned[] = {
 	{ .config = &pools[0], .backends = web, .backend_count = 3 },
 	{ .config = &pools[1], .backends = dns, .backend_count = 2 },

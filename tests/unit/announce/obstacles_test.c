@@ -44,13 +44,13 @@ static void a_shared_bit_proves_nothing(void **state)
 
 static void a_pool_is_down_if_only_dead_backends_get_flows(void **state)
 {
-	struct hf_usable backends[] = { { .state = HF_USABLE_DOWN, .weight = 100 },
-					{ .state = HF_USABLE_DRAINED } };
+	struct hf_backend_status backends[] = { { .state = HF_USABLE_DOWN, .weight = 100 },
+						{ .state = HF_USABLE_DRAINED } };
 	const struct hf_plan_pool pool = { .backends = backends, .backend_count = 2 };
 
 	(void)state;
 	assert_true(hf_obstacle_is_down(&pool));
-	backends[1] = (struct hf_usable){ .state = HF_USABLE_UP, .weight = 100 };
+	backends[1] = (struct hf_backend_status){ .state = HF_USABLE_UP, .weight = 100 };
 	assert_false(hf_obstacle_is_down(&pool));
 }
 

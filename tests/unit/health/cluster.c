@@ -24,7 +24,7 @@ static struct node {
 	struct hf_health *health;
 	const struct hf_config *config;
 	struct hf_all_members *members;
-	struct hf_usable usable[BACKENDS_MAX];
+	struct hf_backend_status usable[BACKENDS_MAX];
 	struct hf_kv_store *outbox;
 	struct hf_endpoint_list list; /* of the first pool's source */
 	bool is_source_empty;
@@ -129,7 +129,7 @@ static bool find_flows(void *context, const struct hf_config_pool *pool,
 
 static uint32_t count_in_pool(const struct node *n)
 {
-	return hf_usable_count_in_pool(n->usable, hf_members_total(n->members->pools));
+	return hf_pool_count_in_use(n->usable, hf_members_total(n->members->pools));
 }
 
 static void run_node(int i)
@@ -293,7 +293,7 @@ void node_override(int node, const char *target, struct hf_override override)
 	send_notices(node);
 }
 
-const struct hf_usable *node_backend(int node, const char *name)
+const struct hf_backend_status *node_backend(int node, const char *name)
 {
 	struct node *n = &nodes[node];
 

@@ -39,7 +39,7 @@ struct hf_ms cluster_now(void);
 void node_override(int node, const char *target, struct hf_override override);
 
 /* Returns the backend of the first pool as the node would plan it now. */
-const struct hf_usable *node_backend(int node, const char *name);
+const struct hf_backend_status *node_backend(int node, const char *name);
 /* On how many nodes the backend gets new flows. */
 int count_serving_nodes(const char *name);
 

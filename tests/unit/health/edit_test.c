@@ -24,7 +24,7 @@ static uint32_t find_serving(int node)
 	uint32_t serving = 0;
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const struct hf_usable *u = node_backend(node, names[i]);
+		const struct hf_backend_status *u = node_backend(node, names[i]);
 
 		if (u && u->weight)
 			serving |= 1U << (ntohl(u->member.address.word[0]) & 15);

@@ -521,7 +521,7 @@ static uint32_t can_not_probe(void *context, uint32_t target)
 
 static bool is_down(struct hf_health *h, struct hf_ms now)
 {
-	struct hf_usable usable;
+	struct hf_backend_status usable;
 
 	hf_health_compute_weights(h, &all, 0, &usable, now);
 	return usable.state == HF_USABLE_DOWN;
@@ -560,7 +560,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	struct hf_pool_members both = { &checked, two, .count = 2 };
 	const struct hf_all_members grown = { &one_pool, &both };
 	const uint64_t key = hf_health_key("web", 6);
-	struct hf_usable usable[2];
+	struct hf_backend_status usable[2];
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
 	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
@@ -790,7 +790,7 @@ static void reported_weights_are_rounded(void **state)
 /* Returns the backend's weight after all its answers have had that header for so long. */
 static uint32_t weight_after(struct hf_health *h, struct hf_ms *now, const char *text, int seconds)
 {
-	struct hf_usable usable;
+	struct hf_backend_status usable;
 
 	for (int i = 0; i < seconds * 10; i++) {
 		run_for(h, now, 100);

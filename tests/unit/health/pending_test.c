@@ -34,7 +34,7 @@ static void a_server_that_died_in_its_drain_gets_no_client(void **state)
 	servers[2] = REFUSING;
 	node_override(1, "+/b", none);
 	assert_int_equal(node_backend(3, "b")->state, HF_USABLE_PENDING);
-	assert_false(hf_usable_is_unused(node_backend(3, "b")));
+	assert_false(hf_backend_is_unused(node_backend(3, "b")));
 	assert_never_serves("b", 30000);
 	assert_int_equal(node_backend(3, "b")->state, HF_USABLE_DOWN);
 }

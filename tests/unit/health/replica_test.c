@@ -125,7 +125,7 @@ static void reload_in_turn(const struct hf_all_members *all)
 
 static bool serves_on(int n)
 {
-	struct hf_usable usable[SERVERS];
+	struct hf_backend_status usable[SERVERS];
 
 	hf_health_compute_weights(w.node[n], &checked, 0, usable, w.now);
 	return usable[REPLICA].weight;

@@ -3,14 +3,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/weights.h"
 #include "lib/cluster/record.h"
 #include "tests/unit/unit.h"
 
 static struct hf_config_pool pool;
 static struct hf_pool_member ten[10];
 static const struct hf_pool_members members = { &pool, ten, .count = 10 };
-static struct hf_usable usable[10];
+static struct hf_backend_status usable[10];
 
 static void all_up(void)
 {
@@ -38,7 +38,7 @@ static enum hf_pool_state weigh(uint32_t stamp)
 {
 	struct hf_stamp again = HF_STAMP(UINT32_MAX);
 
-	return hf_usable_compute_weights(usable, &members, 0, HF_STAMP(stamp), &again);
+	return hf_pool_compute_weights(usable, &members, 0, HF_STAMP(stamp), &again);
 }
 
 static void the_dead_do_not_serve(void **state)
@@ -135,8 +135,8 @@ static void half_of_those_that_may_serve_can_be_lost(void **state)
 	usable[8].override.action = HF_OVERRIDE_DRAIN;
 	usable[9].override.action = HF_OVERRIDE_DISABLE;
 	weigh(9000);
-	assert_true(hf_usable_can_lose(usable, 10, 1));
-	assert_false(hf_usable_can_lose(usable, 10, 2));
+	assert_true(hf_pool_can_lose(usable, 10, 1));
+	assert_false(hf_pool_can_lose(usable, 10, 2));
 }
 
 static void many_at_once_panic(void **state)
@@ -173,20 +173,20 @@ static void slow_starts(void **state)
 	all_up();
 	pool.slow_start_ms = 30000;
 	usable[0].verdict = (struct hf_verdict){ .incarnation = 2, .since = HF_STAMP(1000) };
-	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1000), &again);
+	hf_pool_compute_weights(usable, &members, 0, HF_STAMP(1000), &again);
 	assert_int_equal(usable[0].weight, 10);
 	assert_int_equal(usable[0].state, HF_USABLE_STARTING);
 	assert_int_equal(usable[1].weight, 100);
 	assert_int_equal(again.tenths, 1030);
-	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1151), &again);
+	hf_pool_compute_weights(usable, &members, 0, HF_STAMP(1151), &again);
 	assert_int_equal(usable[0].weight, 60);
 	again.tenths = UINT32_MAX;
-	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(1300), &again);
+	hf_pool_compute_weights(usable, &members, 0, HF_STAMP(1300), &again);
 	assert_int_equal(usable[0].weight, 100);
 	assert_int_equal(usable[0].state, HF_USABLE_UP);
 	assert_int_equal(again.tenths, UINT32_MAX);
 	/* A clock that was set back, or another's that is ahead. */
-	hf_usable_compute_weights(usable, &members, 0, HF_STAMP(900), &again);
+	hf_pool_compute_weights(usable, &members, 0, HF_STAMP(900), &again);
 	assert_int_equal(usable[0].weight, 10);
 }
 
@@ -201,13 +201,13 @@ static void drains_end_at_the_same_time_everywhere(void **state)
 	usable[0].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 2000 };
 	usable[1].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 6000 };
 	usable[2].override = (struct hf_override){ HF_OVERRIDE_DISABLE, .set_at = now };
-	hf_usable_compute_weights(usable, &members, 5000, HF_STAMP(1000), &again);
+	hf_pool_compute_weights(usable, &members, 5000, HF_STAMP(1000), &again);
 	assert_int_equal(usable[0].drain_left.ms, 3000);
 	assert_int_equal(usable[1].drain_left.ms, 0);
 	assert_int_equal(usable[2].drain_left.ms, 0);
-	assert_true(hf_usable_is_out_of_service(&usable[0]) &&
-		    hf_usable_is_out_of_service(&usable[2]));
-	assert_false(hf_usable_is_out_of_service(&usable[3]));
+	assert_true(hf_backend_is_out_of_service(&usable[0]) &&
+		    hf_backend_is_out_of_service(&usable[2]));
+	assert_false(hf_backend_is_out_of_service(&usable[3]));
 }
 
 static void a_pool_that_fails_closed_uses_none(void **state)
@@ -237,9 +237,9 @@ static void only_a_failed_check_resets_connections(void **state)
 	weigh(9000);
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(usable[i].is_reset, i < 2);
-	assert_true(hf_usable_has_failed_over(usable, 3));
-	assert_false(hf_usable_has_failed_over(usable, 4));
-	assert_false(hf_usable_has_failed_over(usable + 2, 1));
+	assert_true(hf_pool_has_failed_over(usable, 3));
+	assert_false(hf_pool_has_failed_over(usable, 4));
+	assert_false(hf_pool_has_failed_over(usable + 2, 1));
 	/* Backends that serve because the pool fails open keep theirs. */
 	memset(usable, 0, sizeof(usable));
 	for (int i = 0; i < 10; i++)
@@ -260,7 +260,7 @@ static void backups_serve_while_too_few_others_do(void **state)
 	weigh(2000);
 	assert_int_equal(serving(), 2);
 	assert_int_equal(usable[3].state, HF_USABLE_UP);
-	assert_false(hf_usable_is_unused(&usable[3]));
+	assert_false(hf_backend_is_unused(&usable[3]));
 	usable[1].override.action = HF_OVERRIDE_DRAIN;
 	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
 	assert_int_equal(serving(), 1 + 6);
@@ -309,7 +309,7 @@ static void reported_weights_count_less_than_overrides_and_verdicts(void **state
 	weigh(2000);
 	for (int i = 0; i < 8; i++)
 		assert_int_equal(usable[i].weight, ((uint32_t[]){ 2, 6, 0, 0, 7, 4, 2, 1 })[i]);
-	assert_false(hf_usable_is_unused(&usable[2]));
+	assert_false(hf_backend_is_unused(&usable[2]));
 }
 
 static void a_pool_serves_although_all_report_0(void **state)

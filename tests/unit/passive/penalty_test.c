@@ -10,7 +10,7 @@ enum clients { NONE, UNANSWERED, ANSWERED };
 
 static struct hf_penalties penalties;
 static struct hf_config_pool pool;
-static struct hf_usable usable[2];
+static struct hf_backend_status usable[2];
 static struct hf_suspect suspect;
 static struct hf_stamp stamp;
 static int changes;
@@ -29,7 +29,7 @@ static int begin(void **state)
 	penalties.on_change = count_change;
 	pool = (struct hf_config_pool){ .name = "web", .passive = HF_CONFIG_PASSIVE_HALF };
 	for (int i = 0; i < 2; i++)
-		usable[i] = (struct hf_usable){ .member.identity = i + 1, .weight = 100 };
+		usable[i] = (struct hf_backend_status){ .member.identity = i + 1, .weight = 100 };
 	suspect = (struct hf_suspect){ &pool, usable, usable, .member_count = 2 };
 	stamp.tenths = 1000;
 	return 0;

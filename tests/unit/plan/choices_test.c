@@ -9,7 +9,7 @@
 
 #define SIZE 4099
 
-static struct hf_usable backends[4];
+static struct hf_backend_status backends[4];
 static struct hf_config_pool config = { .name = "p", .table_size = SIZE };
 static struct hf_plan_pool pool = { .config = &config, .backends = backends };
 

@@ -125,8 +125,8 @@ static void find_outcome(struct outcome *o, const struct hf_all_members *members
 	for (const struct hf_plan_pool *pool = plan->pools; pool < plan->pools + POOLS; pool++) {
 		const uint32_t p = pool->config->name[1] - '0';
 
-		for (const struct hf_usable *u = pool->backends; u < pool->backends + BACKENDS;
-		     u++) {
+		for (const struct hf_backend_status *u = pool->backends;
+		     u < pool->backends + BACKENDS; u++) {
 			o->backend[p][u->member.name[1] - '0'].state = u->state;
 			o->backend[p][u->member.name[1] - '0'].weight = u->weight;
 		}

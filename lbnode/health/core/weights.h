@@ -2,8 +2,8 @@
 /*
  * Decides which members (backends) of a pool serve now, and with which weights. The inputs are the
  * same on all nodes: the configuration, the verdicts (the health results that the nodes agree on)
- * and overrides (operators' drains, disables and weights). The result is one struct hf_usable for
- * each member. No I/O.
+ * and overrides (operators' drains, disables and weights). The result is one struct
+ * hf_backend_status for each member. No I/O.
  *
  * backend_state.h gives each member its state. Members that are up serve. Members that are down
  * serve in two cases:
@@ -27,8 +27,8 @@
  * (reported_weight.h), or else the configured one. A backend that has recovered, or that discovery
  * has added, starts with a tenth of its weight, and reaches all of it after `slow_start`.
  */
-#ifndef HF_LBNODE_HEALTH_USABLE_H
-#define HF_LBNODE_HEALTH_USABLE_H
+#ifndef HF_LBNODE_HEALTH_WEIGHTS_H
+#define HF_LBNODE_HEALTH_WEIGHTS_H
 
 #include "lbnode/health/core/backend_state.h"
 #include "lbnode/health/core/reported_weight.h"
@@ -39,7 +39,7 @@
 #define HF_PANIC_WINDOW	     100 /* the ten seconds of the panic rule, in tenths of a second */
 
 /* A pool member with its current state and weight, whether it serves or not. */
-struct hf_usable {
+struct hf_backend_status {
 	struct hf_pool_member member;
 	uint32_t index; /* index among the pool's members */
 	struct hf_verdict verdict;
@@ -91,40 +91,42 @@ struct hf_usable {
  * During a slow start, weights change with time. *next_change is then lowered to the time at which
  * to call this function again.
  */
-enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
-					     const struct hf_pool_members *pool, uint32_t drain_ms,
-					     struct hf_stamp stamp, struct hf_stamp *next_change);
+enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
+					   const struct hf_pool_members *pool, uint32_t drain_ms,
+					   struct hf_stamp stamp, struct hf_stamp *next_change);
 
 /* Returns the number of entries without the trailing removed members that are not in use. */
-uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total);
+uint32_t hf_pool_count_in_use(const struct hf_backend_status *statuses, uint32_t total);
 
 /* Whether at least half of the pool would not be down if `extra_down` more backends went down.
  * Backends that are out of service don't count. */
-bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down);
+bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count,
+		      uint32_t extra_down);
 
 /* Whether a failure has left at most one backend that may have connections: at least one is down
  * and has its connections reset, and so have all others but one. The reset of a standby does not
  * count as a failure, because this node may just not know yet that the standby is active. */
-bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
+bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t count);
 
 /* Whether the backend is drained, disabled or removed. */
-bool hf_usable_is_out_of_service(const struct hf_usable *usable);
+bool hf_backend_is_out_of_service(const struct hf_backend_status *status);
 
 /* Whether the backend has no weight, and is neither spare nor pending. Spare and pending backends
  * have no weight either, but keep all their flows. */
-bool hf_usable_is_unused(const struct hf_usable *usable);
+bool hf_backend_is_unused(const struct hf_backend_status *status);
 
 /* Whether the backend was just added or undrained, and waits for a new health check. */
-bool hf_usable_awaits_check(const struct hf_usable *usable);
+bool hf_backend_awaits_check(const struct hf_backend_status *status);
 
 /* Whether the backend is up, including during its slow start. */
-bool hf_usable_is_up(const struct hf_usable *usable);
+bool hf_backend_is_up(const struct hf_backend_status *status);
 
 /* Counts the backups that have a weight or, if `are_backups` is false, the other backends that have
  * one. */
-uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups);
+uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_t count,
+			       bool are_backups);
 
 /* Compares two states of the same member. Ignores drain_left, which decreases all the time. */
-bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b);
+bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_backend_status *b);
 
 #endif

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Computes the state and weight of each member (backend) of a pool, in an array of struct
- * hf_usable. The inputs are each member's verdict (the health result that the nodes agree on) and
- * its override (an operator's drain, disable or weight). A member **serves** if it has a weight.
- * Normally those that are up do, with these exceptions:
+ * hf_backend_status. The inputs are each member's verdict (the health result that the nodes agree
+ * on) and its override (an operator's drain, disable or weight). A member **serves** if it has a
+ * weight. Normally those that are up do, with these exceptions:
  *
  *     fail open   if all members are down, they serve anyway, unless the pool fails closed
  *     panic       if too many went down within HF_PANIC_WINDOW, they serve anyway
@@ -16,7 +16,7 @@
  * and waits for a check. A **tentative** "down" verdict is not certain enough to end connections.
  * Stamps are times on the cluster's clock, in tenths of a second.
  */
-#include "lbnode/health/core/usable.h"
+#include "lbnode/health/core/weights.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,66 +31,67 @@
  * overflow. */
 #define DRAIN_UNLIMITED HF_MS(HF_NEVER / 2)
 
-bool hf_usable_is_out_of_service(const struct hf_usable *u)
+bool hf_backend_is_out_of_service(const struct hf_backend_status *s)
 {
-	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED ||
-	       u->state == HF_USABLE_REMOVED;
+	return s->state == HF_USABLE_DRAINED || s->state == HF_USABLE_DISABLED ||
+	       s->state == HF_USABLE_REMOVED;
 }
 
-bool hf_usable_is_up(const struct hf_usable *u)
+bool hf_backend_is_up(const struct hf_backend_status *s)
 {
-	return u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING;
+	return s->state == HF_USABLE_UP || s->state == HF_USABLE_STARTING;
 }
 
-bool hf_usable_is_unused(const struct hf_usable *u)
+bool hf_backend_is_unused(const struct hf_backend_status *s)
 {
-	return !u->weight && !u->is_spare && u->state != HF_USABLE_PENDING;
+	return !s->weight && !s->is_spare && s->state != HF_USABLE_PENDING;
 }
 
-bool hf_usable_awaits_check(const struct hf_usable *u)
+bool hf_backend_awaits_check(const struct hf_backend_status *s)
 {
-	return u->reason == HF_REASON_ADDED || u->reason == HF_REASON_RETURNED;
+	return s->reason == HF_REASON_ADDED || s->reason == HF_REASON_RETURNED;
 }
 
-uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups)
+uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_t count,
+			       bool are_backups)
 {
 	uint32_t serving = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		serving += usable[i].weight && !usable[i].is_half_open &&
-			   usable[i].member.is_backup == are_backups;
+		serving += statuses[i].weight && !statuses[i].is_half_open &&
+			   statuses[i].member.is_backup == are_backups;
 	return serving;
 }
 
 /* Returns the number of entries without the unused removed members, which come last. */
-uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total)
+uint32_t hf_pool_count_in_use(const struct hf_backend_status *statuses, uint32_t total)
 {
-	while (total && usable[total - 1].member.is_removed && !usable[total - 1].is_fallback)
+	while (total && statuses[total - 1].member.is_removed && !statuses[total - 1].is_fallback)
 		total--;
 	return total;
 }
 
 /* Whether at most half of the members in service would be down if `extra_down` more failed. */
-bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t extra_down)
+bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count, uint32_t extra_down)
 {
 	uint32_t candidates = 0, down = extra_down;
 
 	for (uint32_t i = 0; i < count; i++) {
-		candidates += !hf_usable_is_out_of_service(&usable[i]);
-		down += usable[i].state == HF_USABLE_DOWN;
+		candidates += !hf_backend_is_out_of_service(&statuses[i]);
+		down += statuses[i].state == HF_USABLE_DOWN;
 	}
 	return 2 * down <= candidates;
 }
 
 /* Whether a failed member has its connections reset, and at most one member is left whose
  * connections are not reset. */
-bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count)
+bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t count)
 {
 	uint32_t failed = 0, remaining = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		failed += usable[i].is_reset && !usable[i].is_spare;
-		remaining += !usable[i].is_reset;
+		failed += statuses[i].is_reset && !statuses[i].is_spare;
+		remaining += !statuses[i].is_reset;
 	}
 	return failed && remaining <= 1;
 }
@@ -110,7 +111,7 @@ static bool is_same_override(const struct hf_override *a, const struct hf_overri
 	       strcmp(a->author, b->author) == 0 && strcmp(a->reason, b->reason) == 0;
 }
 
-bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
+bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_backend_status *b)
 {
 	return a->state == b->state && a->reason == b->reason && a->full_weight == b->full_weight &&
 	       a->weight == b->weight && a->fails_only_locally == b->fails_only_locally &&
@@ -126,27 +127,28 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 
 /* Returns the remaining time of the backend's drain. It is measured on the cluster's clock, so that
  * the drain ends at the same time on all nodes. */
-static struct hf_ms remaining_drain_time(const struct hf_usable *u, uint32_t drain_ms,
+static struct hf_ms remaining_drain_time(const struct hf_backend_status *s, uint32_t drain_ms,
 					 struct hf_stamp stamp)
 {
-	const int64_t left = (int64_t)(u->override.set_at + drain_ms - hf_stamp_to_ms(stamp));
+	const int64_t left = (int64_t)(s->override.set_at + drain_ms - hf_stamp_to_ms(stamp));
 
-	if (u->reason == HF_REASON_LIST)
+	if (s->reason == HF_REASON_LIST)
 		return DRAIN_UNLIMITED;
-	return HF_MS(u->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
+	return HF_MS(s->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
 }
 
 /* Returns the part of `weight` that a slow start allows now, in steps of a tenth and rounded up.
  * During a slow start, also sets the state to STARTING and lowers *next_change. */
-static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t slow_start_ms,
-				 struct hf_stamp stamp, struct hf_stamp *next_change)
+static uint32_t apply_slow_start(struct hf_backend_status *s, uint32_t weight,
+				 uint32_t slow_start_ms, struct hf_stamp stamp,
+				 struct hf_stamp *next_change)
 {
 	uint32_t step_length = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age,
 		 steps;
 	/* The slow start begins when the verdict last changed to up, or when discovery added the
 	 * backend. An incarnation of 0 means that the verdict has never changed. */
 	const struct hf_stamp start = HF_STAMP(
-		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined_at.tenths));
+		MAX(s->verdict.incarnation ? s->verdict.since.tenths : 0, s->joined_at.tenths));
 
 	/* A start time far in the future is ignored: the clock has been set back since. */
 	if (!slow_start_ms || !start.tenths ||
@@ -160,25 +162,25 @@ static uint32_t apply_slow_start(struct hf_usable *u, uint32_t weight, uint32_t 
 		return weight;
 	if (start.tenths + steps * step_length < next_change->tenths)
 		next_change->tenths = start.tenths + steps * step_length;
-	u->state = HF_USABLE_STARTING;
+	s->state = HF_USABLE_STARTING;
 	return (weight * steps + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
 /* Sets each backend's state and reason, and returns whether any is up. Backends can be pending only
  * if `is_another_up` is set. */
-static bool set_states(struct hf_usable *usable, uint32_t count, bool is_another_up)
+static bool set_states(struct hf_backend_status *statuses, uint32_t count, bool is_another_up)
 {
 	bool is_any_up = false;
 
-	for (struct hf_usable *u = usable; u < usable + count; u++) {
-		const struct hf_backend_state_inputs inputs = { &u->member,    &u->override,
-								&u->verdict,   u->is_undrained,
-								is_another_up, u->is_fallback };
-		const struct hf_backend_status status = hf_backend_derive_state(&inputs);
+	for (struct hf_backend_status *s = statuses; s < statuses + count; s++) {
+		const struct hf_backend_state_inputs inputs = { &s->member,    &s->override,
+								&s->verdict,   s->is_undrained,
+								is_another_up, s->is_fallback };
+		const struct hf_state_and_reason derived = hf_backend_derive_state(&inputs);
 
-		u->state = status.state;
-		u->reason = status.reason;
-		is_any_up |= u->state == HF_USABLE_UP;
+		s->state = derived.state;
+		s->reason = derived.reason;
+		is_any_up |= s->state == HF_USABLE_UP;
 	}
 	return is_any_up;
 }
@@ -192,17 +194,17 @@ struct reported_sums {
 	bool is_any_nonzero; /* false: all backends report 0, so the reports are ignored */
 };
 
-static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_t count)
+static struct reported_sums sum_reported(const struct hf_backend_status *statuses, uint32_t count)
 {
 	struct reported_sums sums = { 0 };
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++) {
-		if (u->state != HF_USABLE_UP)
+	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++) {
+		if (s->state != HF_USABLE_UP)
 			continue;
-		sums.is_any_nonzero |= !u->reported.is_known || u->reported.value ||
-				       u->override.action == HF_OVERRIDE_WEIGHT;
-		sums.reported += u->reported.value;
-		sums.configured += u->reported.value ? u->member.weight : 0;
+		sums.is_any_nonzero |= !s->reported.is_known || s->reported.value ||
+				       s->override.action == HF_OVERRIDE_WEIGHT;
+		sums.reported += s->reported.value;
+		sums.configured += s->reported.value ? s->member.weight : 0;
 	}
 	return sums;
 }
@@ -211,29 +213,31 @@ static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_
  * else the configured one. Backends may report on any scale, so a configured weight is converted to
  * the scale of the others' reports. Otherwise a backend with a configured 100 would get nearly all
  * flows beside two that report 2 and 3. */
-static uint32_t compute_full_weight(const struct hf_usable *u, const struct reported_sums *sums)
+static uint32_t compute_full_weight(const struct hf_backend_status *s,
+				    const struct reported_sums *sums)
 {
 	uint64_t scaled;
 
-	if (u->override.action == HF_OVERRIDE_WEIGHT)
-		return u->override.weight;
-	if (u->reported.is_known && sums->is_any_nonzero)
-		return u->reported.value;
+	if (s->override.action == HF_OVERRIDE_WEIGHT)
+		return s->override.weight;
+	if (s->reported.is_known && sums->is_any_nonzero)
+		return s->reported.value;
 	if (!sums->configured)
-		return u->member.weight;
-	scaled = (u->member.weight * sums->reported + sums->configured / 2) / sums->configured;
+		return s->member.weight;
+	scaled = (s->member.weight * sums->reported + sums->configured / 2) / sums->configured;
 	return scaled > HF_MAGLEV_WEIGHT_MAX ? HF_MAGLEV_WEIGHT_MAX : scaled ? scaled : 1;
 }
 
 /* Sets each backend's full weight, and the current weight of those that are up. */
-static void set_weights_of_up(struct hf_usable *usable, const struct hf_pool_members *pool,
-			      struct hf_stamp stamp, struct hf_stamp *next_change)
+static void set_weights_of_up(struct hf_backend_status *statuses,
+			      const struct hf_pool_members *pool, struct hf_stamp stamp,
+			      struct hf_stamp *next_change)
 {
-	const struct reported_sums sums = sum_reported(usable, pool->count);
+	const struct reported_sums sums = sum_reported(statuses, pool->count);
 
-	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		u->full_weight = compute_full_weight(u, &sums);
-		u->weight = u->state == HF_USABLE_UP ? apply_slow_start(u, u->full_weight,
+	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		s->full_weight = compute_full_weight(s, &sums);
+		s->weight = s->state == HF_USABLE_UP ? apply_slow_start(s, s->full_weight,
 									pool->config->slow_start_ms,
 									stamp, next_change)
 						     : 0;
@@ -263,21 +267,22 @@ static uint32_t max_down_in_window(uint32_t *since, uint32_t count)
 	return max_count;
 }
 
-static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool is_in_panic(const struct hf_backend_status *statuses,
+			const struct hf_pool_members *pool)
 {
 	uint32_t *since = calloc(pool->count + 1, sizeof(*since));
 	uint32_t down = 0, candidates = 0;
 	bool panics;
 
 	for (uint32_t i = 0; since && i < pool->count; i++) {
-		if (hf_usable_is_out_of_service(&usable[i]) || usable[i].member.is_backup)
+		if (hf_backend_is_out_of_service(&statuses[i]) || statuses[i].member.is_backup)
 			continue;
 		candidates++;
 		/* A new backend that has never passed a check did not "go down". */
-		if (usable[i].state != HF_USABLE_DOWN ||
-		    hf_verdict_awaits_first_pass(&usable[i].verdict))
+		if (statuses[i].state != HF_USABLE_DOWN ||
+		    hf_verdict_awaits_first_pass(&statuses[i].verdict))
 			continue;
-		since[down++] = usable[i].verdict.since.tenths;
+		since[down++] = statuses[i].verdict.since.tenths;
 	}
 	panics = since && (uint64_t)max_down_in_window(since, down) * 100 >
 				  (uint64_t)candidates * pool->config->panic_threshold;
@@ -285,29 +290,30 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 	return panics;
 }
 
-static bool needs_backups(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool needs_backups(const struct hf_backend_status *statuses,
+			  const struct hf_pool_members *pool)
 {
-	const uint32_t others = hf_usable_count_serving(usable, pool->count, false);
+	const uint32_t others = hf_pool_count_serving(statuses, pool->count, false);
 
 	return !others || others < pool->config->min_backends;
 }
 
-static enum hf_pool_state evaluate_pool_state(const struct hf_usable *usable,
+static enum hf_pool_state evaluate_pool_state(const struct hf_backend_status *statuses,
 					      const struct hf_pool_members *pool)
 {
 	uint32_t candidates = 0, down = 0;
 
 	/* A backup that can take over is better than using backends that are down. */
 	if (pool->config->fails_closed ||
-	    (needs_backups(usable, pool) && hf_usable_count_serving(usable, pool->count, true)))
+	    (needs_backups(statuses, pool) && hf_pool_count_serving(statuses, pool->count, true)))
 		return HF_POOL_NORMAL;
 	for (uint32_t i = 0; i < pool->count; i++) {
-		candidates += !hf_usable_is_out_of_service(&usable[i]);
-		down += usable[i].state == HF_USABLE_DOWN;
+		candidates += !hf_backend_is_out_of_service(&statuses[i]);
+		down += statuses[i].state == HF_USABLE_DOWN;
 	}
 	if (candidates && down == candidates)
 		return HF_POOL_FAIL_OPEN;
-	return is_in_panic(usable, pool) ? HF_POOL_PANIC : HF_POOL_NORMAL;
+	return is_in_panic(statuses, pool) ? HF_POOL_PANIC : HF_POOL_NORMAL;
 }
 
 /* The evidence that a backend is down, from weakest to strongest. */
@@ -322,157 +328,161 @@ enum down_evidence {
 	EVIDENCE_NOT_DOWN,
 };
 
-static enum down_evidence evidence_against(const struct hf_usable *u)
+static enum down_evidence evidence_against(const struct hf_backend_status *s)
 {
-	if (hf_verdict_is_up(&u->verdict))
+	if (hf_verdict_is_up(&s->verdict))
 		return EVIDENCE_NOT_DOWN;
-	if (u->is_local_verdict)
+	if (s->is_local_verdict)
 		return EVIDENCE_LOCAL_ONLY;
-	if (strncmp(u->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
+	if (strncmp(s->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
 		return EVIDENCE_CHECK_NOT_RUN;
-	if (hf_failure_classify(u->verdict.cause) == HF_FAILURE_NO_PROXY)
+	if (hf_failure_classify(s->verdict.cause) == HF_FAILURE_NO_PROXY)
 		return EVIDENCE_PROXY_UNHEALTHY;
-	return hf_verdict_is_refusal(&u->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
+	return hf_verdict_is_refusal(&s->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
 }
 
 /* Gives weights to backends that are down, because the pool fails open or panics. Failing open uses
  * those with the weakest evidence against them; a panic uses all that do not refuse connections. */
-static void use_down_backends(struct hf_usable *usable, uint32_t count, enum hf_pool_state state)
+static void use_down_backends(struct hf_backend_status *statuses, uint32_t count,
+			      enum hf_pool_state state)
 {
 	enum down_evidence threshold = EVIDENCE_NOT_DOWN;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) < threshold)
-			threshold = evidence_against(&usable[i]);
+		if (statuses[i].state == HF_USABLE_DOWN &&
+		    evidence_against(&statuses[i]) < threshold)
+			threshold = evidence_against(&statuses[i]);
 	if (state == HF_POOL_PANIC)
 		threshold = EVIDENCE_FAILED;
 	for (uint32_t i = 0; i < count; i++) {
-		usable[i].is_half_open = false;
-		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) <= threshold)
-			usable[i].weight = usable[i].full_weight;
+		statuses[i].is_half_open = false;
+		if (statuses[i].state == HF_USABLE_DOWN &&
+		    evidence_against(&statuses[i]) <= threshold)
+			statuses[i].weight = statuses[i].full_weight;
 	}
 }
 
-static bool is_tentatively_down(const struct hf_usable *u)
+static bool is_tentatively_down(const struct hf_backend_status *s)
 {
-	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
+	return s->state == HF_USABLE_DOWN && s->verdict.is_tentative;
 }
 
 /* If no backend has a weight, uses those whose "down" verdict is only tentative. Otherwise the pool
  * would reject packets, and so reset the very connections that a tentative verdict must
  * preserve. */
-static void use_tentative_if_none_serves(struct hf_usable *usable, uint32_t count)
+static void use_tentative_if_none_serves(struct hf_backend_status *statuses, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
-		if (usable[i].weight)
+		if (statuses[i].weight)
 			return;
-	for (struct hf_usable *u = usable; u < usable + count; u++)
-		if (is_tentatively_down(u))
-			u->weight = u->full_weight;
+	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		if (is_tentatively_down(s))
+			s->weight = s->full_weight;
 }
 
 /* Whether the backend is a candidate for the active one of an active/standby pool. A tentative
  * "down" verdict does not disqualify it. In a pool without preemption, the preferred backend also
  * stays a candidate while it waits for a check, as after a change of its address. */
-static bool may_be_active(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool may_be_active(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	return u->weight || is_tentatively_down(u) ||
-	       (u->is_preferred && !pool->preempts && hf_usable_awaits_check(u));
+	return s->weight || is_tentatively_down(s) ||
+	       (s->is_preferred && !pool->preempts && hf_backend_awaits_check(s));
 }
 
 /* Leaves a weight only to the preferred candidate, or else to the first. */
-static void select_one_active(struct hf_usable *usable, const struct hf_pool_members *pool)
+static void select_one_active(struct hf_backend_status *statuses,
+			      const struct hf_pool_members *pool)
 {
-	const struct hf_usable *active = NULL;
+	const struct hf_backend_status *active = NULL;
 	const uint32_t count = pool->count;
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if (may_be_active(u, pool->config) && (!active || u->is_preferred))
-			active = u;
-	for (struct hf_usable *u = usable; u < usable + count; u++)
-		if (!active || u != active)
-			u->weight = 0;
-		else if (!u->weight)
-			u->weight = u->full_weight;
+	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		if (may_be_active(s, pool->config) && (!active || s->is_preferred))
+			active = s;
+	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		if (!active || s != active)
+			s->weight = 0;
+		else if (!s->weight)
+			s->weight = s->full_weight;
 }
 
 /* Whether the backend has passed a check before, and the cluster now finds that its check runs and
  * fails. */
-static bool has_really_failed(const struct hf_usable *u)
+static bool has_really_failed(const struct hf_backend_status *s)
 {
-	const enum down_evidence evidence = evidence_against(u);
+	const enum down_evidence evidence = evidence_against(s);
 
 	return (evidence == EVIDENCE_FAILED || evidence == EVIDENCE_REFUSED) &&
-	       !hf_verdict_awaits_first_pass(&u->verdict);
+	       !hf_verdict_awaits_first_pass(&s->verdict);
 }
 
 /* Whether a removed backend that fails its check may still be finishing its connections. One that
  * shuts down gracefully may close its port or fail its check first. As long as its machine answers,
  * no reset is needed: once the process has exited, its own kernel resets the connections. */
-static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool may_be_finishing(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	return u->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
-	       hf_failure_classify(u->verdict.cause) != HF_FAILURE_SILENCE;
+	return s->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
+	       hf_failure_classify(s->verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* Whether the backend's connections must be reset. A reset can't be undone, so it needs a check
  * that has really failed; then it applies even to a drained backend. */
-static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool must_reset(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
+	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || s->weight)
 		return false;
 	/* In an active/standby pool, only the active backend may have connections. */
-	if (u->is_spare || u->is_replaced_primary)
+	if (s->is_spare || s->is_replaced_primary)
 		return pool->has_one_active;
-	return has_really_failed(u) && !u->verdict.is_tentative && !may_be_finishing(u, pool);
+	return has_really_failed(s) && !s->verdict.is_tentative && !may_be_finishing(s, pool);
 }
 
 /* Whether the failed check of a drained or removed backend shows that it has shut down. One that
  * still answers with an HTTP status may be finishing its flows. */
-static bool has_server_stopped(const struct hf_usable *u, const struct hf_config_pool *pool)
+static bool has_server_stopped(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	const enum hf_failure failure = hf_failure_classify(u->verdict.cause);
+	const enum hf_failure failure = hf_failure_classify(s->verdict.cause);
 
-	if (u->state == HF_USABLE_DRAINED)
-		return strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
-	return u->state == HF_USABLE_REMOVED &&
+	if (s->state == HF_USABLE_DRAINED)
+		return strncmp(s->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
+	return s->state == HF_USABLE_REMOVED &&
 	       (failure == HF_FAILURE_SILENCE || failure == HF_FAILURE_REFUSAL ||
 		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
 }
 
 /* Sets has_stopped, which moves the UDP flows of a drained or removed backend elsewhere. Nothing is
  * marked if no backend passes the check, since the check itself may then be wrong. */
-static void mark_stopped(struct hf_usable *usable, uint32_t count,
+static void mark_stopped(struct hf_backend_status *statuses, uint32_t count,
 			 const struct hf_config_pool *pool)
 {
 	bool is_any_up = false;
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		is_any_up |= u->weight && hf_usable_is_up(u);
-	for (struct hf_usable *u = usable; u < usable + count; u++)
-		u->has_stopped = is_any_up && has_really_failed(u) && has_server_stopped(u, pool);
+	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		is_any_up |= s->weight && hf_backend_is_up(s);
+	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
+		s->has_stopped = is_any_up && has_really_failed(s) && has_server_stopped(s, pool);
 }
 
 /* Sets has_other_role for backends that are down only because they lack the pool's `role` (primary
  * or replica). In a pool of replicas, only one backend can be the primary. If several fail the
  * check, nothing shows which one that is, so none is marked. */
-static void mark_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
+static void mark_other_roles(struct hf_backend_status *statuses, const struct hf_pool_members *pool)
 {
 	uint32_t count = 0;
 
-	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		u->has_other_role = u->state == HF_USABLE_DOWN &&
-				    hf_failure_indicates_other_role(u->verdict.cause, pool->config);
-		count += u->has_other_role;
+	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		s->has_other_role = s->state == HF_USABLE_DOWN &&
+				    hf_failure_indicates_other_role(s->verdict.cause, pool->config);
+		count += s->has_other_role;
 	}
 	if (pool->config->role == HF_CONFIG_ROLE_REPLICA && count > 1)
 		for (uint32_t i = 0; i < pool->count; i++)
-			usable[i].has_other_role = false;
+			statuses[i].has_other_role = false;
 }
 
 /* Computes the states and weights of the first pool->count entries, which are the listed members
  * and the fallbacks in use. */
-static enum hf_pool_state compute_pool_weights(struct hf_usable *usable,
+static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuses,
 					       const struct hf_pool_members *pool,
 					       uint32_t drain_ms, struct hf_stamp stamp,
 					       struct hf_stamp *next_change)
@@ -482,54 +492,54 @@ static enum hf_pool_state compute_pool_weights(struct hf_usable *usable,
 
 	/* First assume that some backend is up. If none is, repeat without letting any backend wait
 	 * as pending. */
-	if (!set_states(usable, pool->count, true))
-		set_states(usable, pool->count, false);
-	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		u->drain_left = remaining_drain_time(u, drain_ms, stamp);
-		u->is_half_open &= u->state == HF_USABLE_DOWN;
+	if (!set_states(statuses, pool->count, true))
+		set_states(statuses, pool->count, false);
+	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		s->drain_left = remaining_drain_time(s, drain_ms, stamp);
+		s->is_half_open &= s->state == HF_USABLE_DOWN;
 	}
-	set_weights_of_up(usable, pool, stamp, next_change);
-	state = evaluate_pool_state(usable, pool);
+	set_weights_of_up(statuses, pool, stamp, next_change);
+	state = evaluate_pool_state(statuses, pool);
 	if (state != HF_POOL_NORMAL)
-		use_down_backends(usable, pool->count, state);
+		use_down_backends(statuses, pool->count, state);
 	if (pool->config->has_one_active)
-		select_one_active(usable, pool);
+		select_one_active(statuses, pool);
 	else
-		use_tentative_if_none_serves(usable, pool->count);
-	are_backups_spare = !needs_backups(usable, pool);
-	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
-		if (u->is_half_open)
-			u->weight =
-				(u->full_weight + HF_HALF_OPEN_DIVISOR - 1) / HF_HALF_OPEN_DIVISOR;
-		if (u->member.is_backup && are_backups_spare)
-			u->weight = 0;
-		u->is_spare = !u->weight && hf_usable_is_up(u);
-		u->is_reset = must_reset(u, pool->config);
+		use_tentative_if_none_serves(statuses, pool->count);
+	are_backups_spare = !needs_backups(statuses, pool);
+	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		if (s->is_half_open)
+			s->weight =
+				(s->full_weight + HF_HALF_OPEN_DIVISOR - 1) / HF_HALF_OPEN_DIVISOR;
+		if (s->member.is_backup && are_backups_spare)
+			s->weight = 0;
+		s->is_spare = !s->weight && hf_backend_is_up(s);
+		s->is_reset = must_reset(s, pool->config);
 	}
-	mark_other_roles(usable, pool);
+	mark_other_roles(statuses, pool);
 	return state;
 }
 
-enum hf_pool_state hf_usable_compute_weights(struct hf_usable *usable,
-					     const struct hf_pool_members *pool, uint32_t drain_ms,
-					     struct hf_stamp stamp, struct hf_stamp *next_change)
+enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
+					   const struct hf_pool_members *pool, uint32_t drain_ms,
+					   struct hf_stamp stamp, struct hf_stamp *next_change)
 {
 	const uint32_t total = hf_members_total(pool);
 	struct hf_pool_members in_use = *pool;
 	enum hf_pool_state state;
 
 	for (uint32_t i = 0; i < total; i++) {
-		usable[i].member = pool->member[i];
-		usable[i].index = i;
+		statuses[i].member = pool->member[i];
+		statuses[i].index = i;
 	}
 	/* Fallbacks are moved to the front of the array, and then count like listed members. */
 	if (pool->removed_count) {
-		set_states(usable, total, true);
-		in_use.count += hf_fallback_select(usable, pool);
+		set_states(statuses, total, true);
+		in_use.count += hf_fallback_select(statuses, pool);
 	}
-	state = compute_pool_weights(usable, &in_use, drain_ms, stamp, next_change);
+	state = compute_pool_weights(statuses, &in_use, drain_ms, stamp, next_change);
 	for (uint32_t i = in_use.count; i < total; i++)
-		usable[i].is_reset = must_reset(&usable[i], pool->config);
-	mark_stopped(usable, total, pool->config);
+		statuses[i].is_reset = must_reset(&statuses[i], pool->config);
+	mark_stopped(statuses, total, pool->config);
 	return state;
 }
