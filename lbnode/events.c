@@ -126,7 +126,7 @@ static void run_once_a_second(struct hf_parts *p)
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_draining_flows, p);
-	hf_health_setup_mark_local_backends(&p->checks.runner, p->forwarding);
+	hf_health_setup_mark_own_backends(&p->checks.runner, p->forwarding);
 	hf_own_backend_tick(&p->own_backend);
 	report_to_feed(p);
 }

@@ -61,8 +61,8 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 	 * KV store. If the pool has only one active backend, the VIP should go to that node. */
 	return (struct hf_lease_path){
 		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
-		.passes_checks =
-			!is_checked || !hf_health_fails_only_here(deps->health, target, hf_now()),
+		.passes_checks = !is_checked ||
+				 !hf_health_keeps_failing_here(deps->health, target, hf_now()),
 		.is_silent = is_path_silent(deps, id, is_checked ? target : NULL),
 		.node_id = pool->has_one_active
 				   ? hf_self_checker_read(hf_health_kv_store(deps->health), key)

@@ -143,18 +143,18 @@ void hf_health_setup_release_tunnel(struct hf_health_setup *setup)
 
 /* Marks the checked backends that run on this machine, since their answers don't show that the
  * network works. `own_backend_ifindex` is 0 unless this machine is a backend. */
-void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
-					 const struct hf_forwarding *f)
+void hf_health_setup_mark_own_backends(struct hf_check_runner *runner,
+				       const struct hf_forwarding *f)
 {
 	struct hf_health *health = runner->health;
 
 	for (uint32_t i = 0; i < hf_health_target_count(health); i++) {
 		const uint64_t identity = hf_health_target(health, i)->member->identity;
-		const bool is_local =
+		const bool is_own_host =
 			f->own_backend_ifindex &&
 			hf_forwarding_is_own_backend(f, hf_backends_id(f->backends, identity));
 
-		hf_health_set_local(health, i, is_local, hf_now());
+		hf_health_set_own_host(health, i, is_own_host, hf_now());
 	}
 	hf_check_runner_reschedule(runner);
 }

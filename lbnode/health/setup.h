@@ -56,8 +56,8 @@ void hf_health_setup_release_tunnel(struct hf_health_setup *setup);
 
 /* Marks the checked backends that run on this machine, since their answers don't show that the
  * network works. Call it after each change of the pools' members, and once a second. */
-void hf_health_setup_mark_local_backends(struct hf_check_runner *runner,
-					 const struct hf_forwarding *forwarding);
+void hf_health_setup_mark_own_backends(struct hf_check_runner *runner,
+				       const struct hf_forwarding *forwarding);
 /* Reports to the health logic that clients' packets have been forwarded, which shows that this
  * node's network works. */
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup);

@@ -123,7 +123,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->last_planned = hf_now();
-	hf_health_setup_mark_local_backends(planner->deps.check_runner, planner->deps.forwarding);
+	hf_health_setup_mark_own_backends(planner->deps.check_runner, planner->deps.forwarding);
 	return 0;
 }
 

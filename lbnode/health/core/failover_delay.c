@@ -29,7 +29,7 @@ static bool may_be_silence(const struct hf_health_target *t,
 	 * it if this node is alone and the backend is another machine: without a network, a command
 	 * fails at once. */
 	return now.ms - t->check.probe_started.ms >= SLOW_FAILURE_MS || t->failover.is_silent ||
-	       (!t->is_local && isolation->node_count == 1);
+	       (!t->is_own_host && isolation->node_count == 1);
 }
 
 /* Returns the time from which the target's silence counts: when it began or, if that is later, when

@@ -143,8 +143,8 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 }
 
 /* Whether this node's check keeps failing although the cluster finds the backend up. */
-bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,
-			       struct hf_ms now)
+bool hf_health_keeps_failing_here(const struct hf_health *h, const struct hf_health_target *t,
+				  struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
@@ -343,7 +343,7 @@ static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_m
 }
 
 /* Whether the backend is up by the cluster's verdict, but this node's own check fails. Unlike
- * hf_health_fails_only_here(), this is true at once. */
+ * hf_health_keeps_failing_here(), this is true at once. */
 static bool fails_only_locally(const struct hf_health *h, uint64_t key,
 			       const struct hf_backend_status *s)
 {

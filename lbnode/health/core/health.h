@@ -104,7 +104,7 @@ struct hf_health_target {
 	struct hf_pool_health *pool_health;
 	struct hf_rise_fall_rules rules;
 	bool is_checked_here; /* this node checks the target */
-	bool is_local;	      /* the backend is this machine */
+	bool is_own_host;     /* the backend is this machine */
 	bool has_passed;      /* a probe has passed since this node started checking it */
 	/* The result predates a new "up" verdict, so this node does not vote until its next probe
 	 * ends. */
@@ -150,7 +150,7 @@ struct hf_health_target {
 	struct hf_ms reference_until;
 	/* One of the few targets that this node probes to test its own connectivity after it has
 	 * lost other nodes. */
-	bool is_reference_candidate;
+	bool is_connectivity_target;
 	bool awaits_slow_start; /* the backend's slow start begins once it is up (slow_start.c) */
 	bool is_relisted;	/* the backend was removed, and has just returned to the list */
 	bool is_unneeded;	/* the backend is removed, and no node needs it */
@@ -173,7 +173,7 @@ struct hf_health_target {
  * node of the cluster. */
 static inline bool hf_health_probes_host_only(const struct hf_health_target *t)
 {
-	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_local;
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_own_host;
 }
 
 /* Returns a digest of all settings that decide whether a probe of the target passes. It is never
@@ -254,8 +254,8 @@ void hf_health_on_node_presence(struct hf_health *health, const struct hf_addres
 void hf_health_set_all_nodes_suspect(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Answers from such a target do not show that the network
  * works. */
-void hf_health_set_local(struct hf_health *health, uint32_t target, bool is_local,
-			 struct hf_ms now);
+void hf_health_set_own_host(struct hf_health *health, uint32_t target, bool is_own_host,
+			    struct hf_ms now);
 /* Records that packets from clients have just arrived. `is_backend` says whether this node is
  * itself a backend. If so, the packets count as proof that its network works, since no other
  * backend may be left to answer a probe. */
@@ -301,8 +301,8 @@ bool hf_health_has_lost_cluster(const struct hf_health *health);
 /* Whether this node's check fails although the verdict is up, which means that this node may be
  * unable to reach the backend. Uses the latest verdict from the KV store, rather than the plan's
  * copy. */
-bool hf_health_fails_only_here(const struct hf_health *health,
-			       const struct hf_health_target *target, struct hf_ms now);
+bool hf_health_keeps_failing_here(const struct hf_health *health,
+				  const struct hf_health_target *target, struct hf_ms now);
 /* Whether this node's result has differed from the verdict for so long that the other checkers
  * would have reached the same result by now. */
 bool hf_health_disagrees_with_verdict(const struct hf_health_target *target,

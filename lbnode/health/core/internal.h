@@ -32,7 +32,7 @@
 #define STAMP_MS       (1000 / HF_STAMPS_PER_SECOND)
 #define DEPARTURES_MAX 1024
 /* How many targets this node probes to test its own connectivity, after it has lost other nodes. */
-#define REFERENCE_CANDIDATES_MAX 16
+#define CONNECTIVITY_TARGETS_MAX 16
 
 /* For KV entries that announce removed members or request checkers: their TTL in tenths of a
  * second, and the maximum number of each kind. */

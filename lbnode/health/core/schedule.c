@@ -111,7 +111,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
  * `fall: 2` would mark the backend down within a millisecond. */
 static bool needs_full_intervals(const struct hf_health_target *t)
 {
-	return t->is_local && t->pool->has_one_active &&
+	return t->is_own_host && t->pool->has_one_active &&
 	       t->pool->check.through == HF_CONFIG_THROUGH_LOCAL;
 }
 
@@ -174,7 +174,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 		hf_voting_update(h, t, now);
 		h->callbacks.on_change(h->context);
 	}
-	if (has_answered(passed, cause) && !t->is_local)
+	if (has_answered(passed, cause) && !t->is_own_host)
 		hf_voting_confirm_connectivity(h, now);
 	/* Any answer shows that the pool as a whole is reachable, even if the check has failed. */
 	if (!t->failover.is_silent && (passed || hf_failure_classify(cause) != HF_FAILURE_NOT_RUN))

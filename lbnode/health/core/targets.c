@@ -81,7 +81,7 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 /* Copies the state that belongs to the backend itself, and so stays valid under a new key. */
 static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
-	t->is_local = old->is_local;
+	t->is_own_host = old->is_own_host;
 	t->is_out_of_service = old->is_out_of_service;
 	t->out_of_service_since = old->out_of_service_since;
 	t->pending = old->pending;
@@ -325,11 +325,11 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 
 /* Selects the first few listed targets as references: this node probes them to test its own
  * connectivity after it has lost other nodes. */
-static void select_reference_candidates(struct hf_health_target *targets, uint32_t count)
+static void select_connectivity_targets(struct hf_health_target *targets, uint32_t count)
 {
-	for (uint32_t i = 0, chosen = 0; i < count && chosen < REFERENCE_CANDIDATES_MAX; i++) {
-		targets[i].is_reference_candidate = !targets[i].member->is_removed;
-		chosen += targets[i].is_reference_candidate;
+	for (uint32_t i = 0, chosen = 0; i < count && chosen < CONNECTIVITY_TARGETS_MAX; i++) {
+		targets[i].is_connectivity_target = !targets[i].member->is_removed;
+		chosen += targets[i].is_connectivity_target;
 	}
 }
 
@@ -354,7 +354,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), compare_targets);
-	select_reference_candidates(targets, count);
+	select_connectivity_targets(targets, count);
 	record_departures(h, targets, count, hf_health_stamp(h, now));
 	free(h->targets);
 	free(h->pools);

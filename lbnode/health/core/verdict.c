@@ -304,9 +304,9 @@ static bool is_same_failure(const char *a, const char *b)
 
 /* Builds a "down" vote that proposes a new cause for a "down" verdict. That is needed if this node
  * sees another kind of failure than the verdict, or than its own previous vote. */
-bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			    uint64_t member_key, uint64_t self, const char *cause,
-			    struct hf_stamp stamp, uint64_t version)
+bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			     uint64_t member_key, uint64_t self, const char *cause,
+			     struct hf_stamp stamp, uint64_t version)
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	const struct hf_vote own_vote = hf_vote_read(store, member_key, self);
@@ -324,8 +324,8 @@ bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_sto
 
 /* Whether a majority votes for the kind of failure in `cause`, while the verdict has another
  * kind. */
-bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_key,
-			       const uint64_t *checkers, uint32_t count, const char *cause)
+bool hf_verdict_needs_new_cause(const struct hf_kv_store *store, uint64_t member_key,
+				const uint64_t *checkers, uint32_t count, const char *cause)
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	uint32_t same_cause_votes = 0;

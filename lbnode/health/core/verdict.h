@@ -153,13 +153,13 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 /* Builds a vote on the cause of a "down" verdict, with the parameters of hf_vote_build(). Returns
  * false unless `cause` is another kind of failure (failure.h) than that in the verdict, or in this
  * node's previous vote. */
-bool hf_vote_build_revision(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			    uint64_t member_key, uint64_t self, const char *cause,
-			    struct hf_stamp stamp, uint64_t version);
+bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
+			     uint64_t member_key, uint64_t self, const char *cause,
+			     struct hf_stamp stamp, uint64_t version);
 /* Whether a majority of the checkers vote for the kind of failure in `cause`, while the verdict has
  * another kind. */
-bool hf_verdict_needs_revision(const struct hf_kv_store *store, uint64_t member_key,
-			       const uint64_t *checkers, uint32_t count, const char *cause);
+bool hf_verdict_needs_new_cause(const struct hf_kv_store *store, uint64_t member_key,
+				const uint64_t *checkers, uint32_t count, const char *cause);
 
 /* Marks a "down" vote or verdict that was just built as tentative. */
 void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out);

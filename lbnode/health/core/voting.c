@@ -35,7 +35,7 @@
 /* Whether the target is this machine, and only this machine can run its check. */
 static bool is_self_checked(const struct hf_health_target *t)
 {
-	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_local;
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own_host;
 }
 
 /* Calls on_change() if the target is down by this node's own checks. Call it before that result is
@@ -139,7 +139,7 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 static bool needs_probe_as_non_checker(const struct hf_health *h, const struct hf_health_target *t,
 				       struct hf_ms now)
 {
-	return (h->isolation.nodes_before_loss && t->is_reference_candidate) ||
+	return (h->isolation.nodes_before_loss && t->is_connectivity_target) ||
 	       now.ms < t->reference_until.ms ||
 	       (t->pending.reason && !hf_health_probes_host_only(t));
 }
@@ -303,8 +303,8 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
  * flows stay: a backend that shuts down first fails its check but still answers, and later stops
  * answering. Pools in which a live backend may fail its check (by its role, or its lbhost agent)
  * are left to should_update_down_verdict(). */
-static void revise_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
-			 uint32_t count, struct hf_ms now)
+static void vote_on_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
+			  uint32_t count, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_kv_buf buf;
@@ -314,10 +314,10 @@ static void revise_cause(struct hf_health *h, struct hf_health_target *t, const 
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
-	if (hf_vote_build_revision(&buf, h->store, t->key, h->self, t->cause, stamp,
-				   hf_health_version_now(h, now)))
+	if (hf_vote_build_for_cause(&buf, h->store, t->key, h->self, t->cause, stamp,
+				    hf_health_version_now(h, now)))
 		hf_health_put_and_send(h, &buf.entry);
-	if (hf_verdict_needs_revision(h->store, t->key, checkers, count, t->cause) &&
+	if (hf_verdict_needs_new_cause(h->store, t->key, checkers, count, t->cause) &&
 	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
 		publish_verdict(h, t, &buf.entry, now);
 }
@@ -382,7 +382,7 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 		return;
 	publish_vote(h, t, now);
 	update_verdict(h, t, checkers, count, now);
-	revise_cause(h, t, checkers, count, now);
+	vote_on_cause(h, t, checkers, count, now);
 }
 
 void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
@@ -476,7 +476,7 @@ static void discard_silence(struct hf_health *h, struct hf_health_target *t, str
 void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now)
 {
-	bool needs_references = false;
+	bool needs_connectivity_test = false;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
@@ -484,22 +484,24 @@ void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *ho
 		if (presence == HF_PRESENCE_ALIVE)
 			discard_silence(h, t, now);
 		hf_fast_fail_on_node_presence(t, presence, now);
-		needs_references = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
+		needs_connectivity_test =
+			presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake_at(h, now);
 	}
-	for (uint32_t i = 0; needs_references && i < h->target_count; i++)
-		if (h->targets[i].is_reference_candidate)
+	for (uint32_t i = 0; needs_connectivity_test && i < h->target_count; i++)
+		if (h->targets[i].is_connectivity_target)
 			h->targets[i].check.next_probe = now;
 }
 
 /* Sets whether the target with this index is this machine. */
-void hf_health_set_local(struct hf_health *h, uint32_t target, bool is_local, struct hf_ms now)
+void hf_health_set_own_host(struct hf_health *h, uint32_t target, bool is_own_host,
+			    struct hf_ms now)
 {
 	struct hf_health_target *t = &h->targets[target];
 
-	if (t->is_local == is_local)
+	if (t->is_own_host == is_own_host)
 		return;
-	t->is_local = is_local;
+	t->is_own_host = is_own_host;
 	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
 		stop_checking(h, t); /* checking then restarts with the other kind of probe */
 	hf_voting_update(h, t, now);
@@ -576,7 +578,7 @@ void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
 static void recheck_failures(struct hf_health *h, struct hf_ms now)
 {
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
-		if (t->is_local || !fails_without_verdict(h, t))
+		if (t->is_own_host || !fails_without_verdict(h, t))
 			continue;
 		t->check.streak = 0;
 		hf_voting_require_recheck(

@@ -64,8 +64,8 @@ void node_reload(struct node *n, const struct file *file)
 	n->file = file;
 	n->needs_plan = true;
 	for (uint32_t t = 0; t < SERVERS; t++)
-		hf_health_set_local(n->health, t, &world.server[server_of_target(n, t)] == n->host,
-				    now_ms());
+		hf_health_set_own_host(n->health, t,
+				       &world.server[server_of_target(n, t)] == n->host, now_ms());
 }
 
 void node_boot(struct node *n)

@@ -129,7 +129,7 @@ static void an_active_server_checks_itself_at_full_intervals(void **state)
 	(void)state;
 	pool.has_one_active = true;
 	pool.check.through = HF_CONFIG_THROUGH_LOCAL;
-	hf_health_set_local(health, 0, true, now);
+	hf_health_set_own_host(health, 0, true, now);
 	answer(HF_CAUSE_REFUSED);
 	first = now;
 	answer(HF_CAUSE_REFUSED);

@@ -406,7 +406,7 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 		hf_health_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
 		assert_int_equal(hf_health_configure(i ? other : own, &all, now), 0);
 	}
-	hf_health_set_local(own, 0, true, now);
+	hf_health_set_own_host(own, 0, true, now);
 	pass_or_fail(own, &now, 3, "the command ended with 1");
 	assert_false(is_verdict_up(own)); /* although that is only one opinion of two */
 	copy_board(own, other, now);
@@ -465,7 +465,7 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
 	assert_true(hf_health_disagrees_with_verdict(t, &verdict, hf_health_stamp(h, now)));
-	assert_true(hf_health_fails_only_here(h, t, now));
+	assert_true(hf_health_keeps_failing_here(h, t, now));
 	assert_string_equal(t->cause, "accepts connections, but does not answer within 500 ms");
 	is_accepted = false;
 	hf_health_delete(h);
@@ -762,7 +762,7 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	hf_verdict_build_initial(&down, hf_health_kv_store(h), t->key, HF_STAMP(1000));
 	hf_health_merge_entries(h, &down.entry, 1, HF_MS(0));
 	assert_false(hf_health_is_locally_up(t));
-	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
+	assert_false(hf_health_keeps_failing_here(h, t, HF_MS(0)));
 	hf_health_delete(h);
 }
 
