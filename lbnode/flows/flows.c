@@ -42,7 +42,7 @@
  * makes 1,000 flows a second. */
 #define UDP_QUERIES_PER_TICK HF_QUERIES_PER_BATCH
 
-/* Callbacks for core/sharing.h (struct hf_sharing_output). */
+/* Callbacks for core/sharing.h (struct hf_sharing_callbacks). */
 
 static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 {
@@ -53,7 +53,7 @@ static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 
 /* Returns the number that identifies the backend in records, and is the same on all nodes; 0: there
  * is none. */
-static uint32_t backend_name_of(void *context, uint16_t backend)
+static uint32_t identity_of_backend(void *context, uint16_t backend)
 {
 	const struct hf_flows *f = context;
 	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
@@ -61,11 +61,11 @@ static uint32_t backend_name_of(void *context, uint16_t backend)
 	return info->identity ? hf_backend_short_identity(info->identity) : 0;
 }
 
-static uint16_t find_backend(void *context, uint32_t name)
+static uint16_t backend_by_identity(void *context, uint32_t identity)
 {
 	const struct hf_flows *f = context;
 
-	return hf_backends_find_by_short_identity(f->backends, name);
+	return hf_backends_find_by_short_identity(f->backends, identity);
 }
 
 static bool export_record(void *context, const struct hf_record *record, struct hf_age age)
@@ -102,9 +102,9 @@ static void on_ring_message(void *context, const void *message, size_t size)
 				      ((const struct hf_urgent_export *)message)->flow_hash,
 				      hf_now());
 	else if (size == sizeof(struct hf_early_export))
-		hf_sharing_queue_young(&f->sharing,
-				       ((const struct hf_early_export *)message)->flow_hash,
-				       hf_now());
+		hf_sharing_queue_early_export(&f->sharing,
+					      ((const struct hf_early_export *)message)->flow_hash,
+					      hf_now());
 }
 
 static void retry_queries(struct hf_flows *f)
@@ -117,12 +117,12 @@ static void retry_queries(struct hf_flows *f)
 
 /* Whether another node may be serving this UDP flow, although no owner has a record. Routers may
  * send a flow's fragments to another node than its whole datagrams. And if all nodes run a recent
- * release (`exports_ends`), a datagram that none of them knows comes back here, and gets a pin. So
- * if there is no pin, another node has forwarded the datagram. */
+ * release (`all_nodes_upgraded`), a datagram that none of them knows comes back here, and gets a
+ * pin. So if there is no pin, another node has forwarded the datagram. */
 static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	return q->is_fragment ||
-	       (f->sharing.exports_ends && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash));
+	       (f->sharing.all_nodes_upgraded && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash));
 }
 
 /* Returns the backend for a tentative pin of a UDP flow that no owner knows, or HF_NO_BACKEND to
@@ -394,7 +394,7 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 static void export_urgent_pins(struct hf_flows *f)
 {
 	hf_sharing_export_exceptions(&f->sharing, hf_now());
-	hf_sharing_export_young(&f->sharing, hf_now());
+	hf_sharing_export_early(&f->sharing, hf_now());
 	hf_sync_client_flush(f->sync);
 }
 
@@ -470,7 +470,7 @@ static void update_peer_flags(struct hf_flows *f)
 {
 	hf_pools_set_has_peers(f->forwarding->pools,
 			       f->sync->status.connected && f->sync->status.has_other_owners);
-	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.exports_ends);
+	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.all_nodes_upgraded);
 }
 
 /* Returns true if a pass over the whole flow table has ended. */
@@ -520,9 +520,9 @@ bool hf_flows_tick(struct hf_flows *f)
 void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 		   const struct hf_config *config)
 {
-	static const struct hf_sharing_output output = { is_exception, backend_name_of,
-							 find_backend, export_record,
-							 is_record_refuted };
+	static const struct hf_sharing_callbacks output = { is_exception, identity_of_backend,
+							    backend_by_identity, export_record,
+							    is_record_refuted };
 	struct hf_rings *rings = &deps->dataplane->rings;
 
 	rings->on_held = queue_fragment;

@@ -372,7 +372,7 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
 	c->status.all_compare_pools = owners->ready && owners->compare_pools;
-	c->sharing->exports_ends = owners->share_ends;
+	c->sharing->all_nodes_upgraded = owners->share_ends;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
 			nodes[count++] = owners->members[i]->id;

@@ -122,7 +122,8 @@ static void set_cluster(bool other)
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_output output = { no_exception, name, named, export, NULL };
+	static const struct hf_sharing_callbacks output = { no_exception, name, named, export,
+							    NULL };
 
 	(void)state;
 	harness_open(&h, CONFIG, HF_BUCKETS_MIN);

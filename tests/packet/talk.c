@@ -110,7 +110,8 @@ static void set_cluster(void)
 
 int talk_begin_unasked(void **state)
 {
-	static const struct hf_sharing_output output = { is_exception, name, named, export, NULL };
+	static const struct hf_sharing_callbacks output = { is_exception, name, named, export,
+							    NULL };
 
 	(void)state;
 	harness_open(&talk.node, configuration, HF_BUCKETS_MIN);

@@ -18,9 +18,9 @@
 /* The actions. SWAP makes the offer the pin. RENEW restarts the pin's timeout. WATCH marks the pin
  * as silent: a packet undoes that, so the next offer can see whether the pin is in use. */
 #define KEEP   HF_PIN_KEEP
-#define SWAP   HF_PIN_SWAP_IN
+#define SWAP   HF_PIN_REPLACE
 #define RENEW  HF_PIN_RENEW
-#define WATCH  HF_PIN_WATCH
+#define WATCH  HF_PIN_MARK_SILENT
 #define REMOVE HF_PIN_REMOVE
 
 /* For each kind of offer and of existing pin: the action if the pin has another backend than the
@@ -37,7 +37,7 @@ static const struct {
 	},
 	/* A flow has just begun on another node. So a pin here is from an earlier flow with the
 	 * same ports, or from an unanswered SYN. */
-	[HF_OFFER_NEW_FLOW] = {
+	[HF_OFFER_NEW_RECORD] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { SWAP,   SWAP,   SWAP,   SWAP,   KEEP,   SWAP,   SWAP,   SWAP,   SWAP   },
 		.same  = { SWAP,   SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
@@ -57,7 +57,7 @@ static const struct {
 	},
 	/* The connection has ended on another node. The pin is replaced by a closed one, unless a
 	 * newer connection may be using it. */
-	[HF_OFFER_CLOSED] = {
+	[HF_OFFER_CLOSED_RECORD] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  SWAP,   SWAP,   KEEP   },
 		.same  = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  SWAP,   SWAP,   KEEP   },
@@ -114,13 +114,13 @@ static const struct {
 	},
 	/* One list lacks the connection. Until the next list, packets can show that it is still
 	 * alive. */
-	[HF_OFFER_MISSING] = {
+	[HF_OFFER_MISSING_ONCE] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 		.same  = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   WATCH,  KEEP,   KEEP,   KEEP   },
 	},
 	/* Two lists lack the connection. The pin is removed, unless packets have arrived. */
-	[HF_OFFER_ENDED] = {
+	[HF_OFFER_MISSING_TWICE] = {
 		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
 		.other = { KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
 		.same  = { KEEP,   REMOVE, KEEP,   KEEP,   KEEP,   KEEP,   REMOVE, REMOVE, REMOVE },

@@ -34,13 +34,13 @@ enum hf_existing_pin {
 
 /* Where an offer comes from, and what it says. */
 enum hf_offer_kind {
-	HF_OFFER_TENTATIVE, /* this node's guess, since no node knows the flow */
-	HF_OFFER_NEW_FLOW,  /* a record from a node at which the flow has just begun */
+	HF_OFFER_TENTATIVE,  /* this node's guess, since no node knows the flow */
+	HF_OFFER_NEW_RECORD, /* a record from a node at which the flow has just begun */
 	/* A record from a node that has had packets lately, or from an older release. */
 	HF_OFFER_RECORD,
 	HF_OFFER_SILENT_RECORD, /* a record from a node that has had no packets lately */
 	/* A record from a node at which the client has closed or reset the connection. */
-	HF_OFFER_CLOSED,
+	HF_OFFER_CLOSED_RECORD,
 	HF_OFFER_REPLY, /* an owner's reply to this node's query */
 	/* An owner's reply that comes after this node has guessed a UDP flow's backend. */
 	HF_OFFER_CORRECTION,
@@ -57,8 +57,8 @@ enum hf_offer_kind {
 	HF_OFFER_AT_CHOICE, /* this backend is the slot's choice, but not yet its home */
 	/* In the last two kinds, a backend's connection list had the connection earlier, and now
 	 * lacks it. */
-	HF_OFFER_MISSING, /* missing from one list, which can happen to a live connection */
-	HF_OFFER_ENDED,	  /* missing from two lists */
+	HF_OFFER_MISSING_ONCE,	/* missing from one list, which can happen to a live connection */
+	HF_OFFER_MISSING_TWICE, /* missing from two lists */
 	HF_OFFER_KINDS,
 };
 
@@ -78,9 +78,10 @@ enum hf_pinned_list {
 
 enum hf_pin_action {
 	HF_PIN_KEEP,
-	HF_PIN_SWAP_IN, /* the offer becomes the pin */
+	HF_PIN_REPLACE, /* the offer becomes the pin */
 	HF_PIN_RENEW,	/* restart the pin's timeout */
-	HF_PIN_WATCH,	/* mark the pin as silent; a packet undoes that, and so proves it in use */
+	/* Mark the pin as silent; a packet undoes that, and so proves it in use. */
+	HF_PIN_MARK_SILENT,
 	HF_PIN_REMOVE,
 };
 

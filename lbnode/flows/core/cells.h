@@ -54,13 +54,15 @@ static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
 	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
-/* Sets the cell's export state. While a node runs an older release (`exports_ends` is false), a
- * repeated export can't be told from a first one, so any that is due is stored as HF_DUE_FIRST. */
+/* Sets the cell's export state. While a node runs an older release (`all_nodes_upgraded` is false),
+ * a repeated export can't be told from a first one, so any that is due is stored as
+ * HF_DUE_FIRST. */
 static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
-	const struct hf_export_info info = { origin,
-					     .due = due && !s->exports_ends ? HF_DUE_FIRST : due };
+	const struct hf_export_info info = { origin, .due = due && !s->all_nodes_upgraded
+								    ? HF_DUE_FIRST
+								    : due };
 
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 }
@@ -88,6 +90,6 @@ static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)
 /* Gives syncd a record of the pin, dated `age` ago. Returns false if syncd can't accept it now. */
 bool hf_cell_export(struct hf_sharing *sharing, struct hf_cell cell, struct hf_age age);
 /* Exports a local pin if that is due. Returns false if syncd has no capacity now. */
-bool hf_cell_refresh(struct hf_sharing *sharing, struct hf_cell cell);
+bool hf_cell_export_if_due(struct hf_sharing *sharing, struct hf_cell cell);
 
 #endif

@@ -13,7 +13,7 @@
  *
  * A record's age also encodes its meaning: about 0 for a new flow, HF_ACTIVE_AGE for one with
  * recent packets, HF_SILENT_AGE for a silent one. Older releases don't mark new flows this way, and
- * `exports_ends` is false while any node runs one.
+ * `all_nodes_upgraded` is false while any node runs one.
  */
 #include <sys/param.h>
 
@@ -56,7 +56,8 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
  * yet. */
 static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return cell.address && s->exports_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
+	return cell.address && s->all_nodes_upgraded &&
+	       hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
 	       hf_cell_get_info(s, cell).origin <= HF_ORIGIN_LOCAL &&
 	       hf_cell_get_info(s, cell).due == HF_DUE_FIRST;
 }
@@ -69,10 +70,10 @@ static const struct {
 	enum hf_export_due due;
 } initial_state[HF_OFFER_KINDS] = {
 	[HF_OFFER_TENTATIVE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
-	[HF_OFFER_NEW_FLOW] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
+	[HF_OFFER_NEW_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_SILENT_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
-	[HF_OFFER_CLOSED] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
+	[HF_OFFER_CLOSED_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
 	[HF_OFFER_REPLY] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CORRECTION] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CLAIM] = { 0, HF_ORIGIN_LOCAL, HF_DUE_FIRST },
@@ -152,14 +153,14 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 
 	/* A connection that has just begun here is unknown to other nodes. So their record, however
 	 * fresh, is about an earlier connection with the same ports. */
-	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED) &&
+	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED_RECORD) &&
 	    awaits_first_export(s, cell))
 		return false;
 	/* Don't mark a pin as silent before its first export. It would be exported with the age of
 	 * a silent flow, and lose against the record of an earlier connection. */
-	if (action == HF_PIN_WATCH && s->can_export && awaits_first_export(s, cell))
+	if (action == HF_PIN_MARK_SILENT && s->can_export && awaits_first_export(s, cell))
 		return false;
-	if (action == HF_PIN_SWAP_IN)
+	if (action == HF_PIN_REPLACE)
 		return write_and_notify(s, o, cell);
 	if (!cell.address)
 		return false;
@@ -168,7 +169,7 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	else if (action == HF_PIN_RENEW)
 		hf_pin_swap(cell.address, cell.pin,
 			    hf_pin_with_idle(cell.pin, initial_state[o->kind].idle));
-	else if (action == HF_PIN_WATCH)
+	else if (action == HF_PIN_MARK_SILENT)
 		hf_cell_mark_silent(cell);
 	return false;
 }
@@ -179,7 +180,8 @@ static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const st
 {
 	const struct hf_offer o = { .kind = kind,
 				    .flow_hash = hf_record_flow_hash(r),
-				    .backend = s->output->backend_by_name(s->context, r->backend),
+				    .backend = s->callbacks->backend_by_identity(s->context,
+										 r->backend),
 				    .state = r->key & HF_RECORD_STATE_MASK };
 
 	/* This counts the records whose backend is unknown here. */
@@ -193,18 +195,18 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 					  const struct hf_record *record, struct hf_age age)
 {
 	if (hf_record_is_closed(record))
-		return HF_OFFER_CLOSED;
-	if (!s->exports_ends)
+		return HF_OFFER_CLOSED_RECORD;
+	if (!s->all_nodes_upgraded)
 		return HF_OFFER_RECORD;
 	if (age.tenths < NEW_FLOW_AGE.tenths)
-		return HF_OFFER_NEW_FLOW;
+		return HF_OFFER_NEW_RECORD;
 	return hf_record_is_silent(record, age) ? HF_OFFER_SILENT_RECORD : HF_OFFER_RECORD;
 }
 
 /* A record that has arrived late expires soon in syncd. So advance its replica's idle count by the
  * delay. The replica then shows in time that the refresh is overdue, and this node can refresh the
  * record if no other node does. */
-static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
+static void backdate_replica(const struct hf_sharing *s, uint64_t flow_hash, struct hf_age age)
 {
 	const int64_t late_ms =
 		(age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_PER_SECOND;
@@ -224,32 +226,33 @@ static void age_replica(const struct hf_sharing *s, uint64_t flow_hash, struct h
 void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
 	const struct hf_cell cell = hf_cell_find(s, hf_record_flow_hash(record));
-	const uint16_t recorded_backend = s->output->backend_by_name(s->context, record->backend);
+	const uint16_t recorded_backend =
+		s->callbacks->backend_by_identity(s->context, record->backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
 	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND);
 
 	/* Ignore the record if the backends' lists show that the existing pin is right. */
 	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
-	    s->output->is_refuted &&
-	    s->output->is_refuted(s->context, hf_record_flow_hash(record), hf_pin_backend(cell.pin),
-				  recorded_backend, age))
+	    s->callbacks->is_refuted &&
+	    s->callbacks->is_refuted(s->context, hf_record_flow_hash(record),
+				     hf_pin_backend(cell.pin), recorded_backend, age))
 		return;
 	/* A new flow would replace the pin, but its backend is not known here yet. Remove the stale
 	 * pin, so that the flow's packets cause a query to other nodes. */
-	if (cell.address && !recorded_backend && kind == HF_OFFER_NEW_FLOW &&
+	if (cell.address && !recorded_backend && kind == HF_OFFER_NEW_RECORD &&
 	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_PINNED_LIST_UNKNOWN) ==
-		    HF_PIN_SWAP_IN)
+		    HF_PIN_REPLACE)
 		remove_pin(s, cell);
 	/* Defer the record until this node gets its backend. */
 	if (!recorded_backend)
 		s->deferred[s->deferred_count++ % HF_DEFERRED_MAX] =
 			(struct hf_deferred_record){ *record, created };
-	if (kind == HF_OFFER_NEW_FLOW)
+	if (kind == HF_OFFER_NEW_RECORD)
 		hf_start_times_set(&s->start_times, record->key, created);
 	if (!offer_record(s, kind, record))
 		return;
 	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.address;
-	age_replica(s, hf_record_flow_hash(record), age);
+	backdate_replica(s, hf_record_flow_hash(record), age);
 }
 
 /* Imports a deferred record if its backend is known by now. A pin for another backend is newer than
@@ -258,7 +261,7 @@ static void import_if_backend_known(struct hf_sharing *s, struct hf_deferred_rec
 {
 	const int64_t age_ms = s->now.ms - deferred->created.ms;
 	const uint16_t recorded_backend =
-		s->output->backend_by_name(s->context, deferred->record.backend);
+		s->callbacks->backend_by_identity(s->context, deferred->record.backend);
 	uint64_t pin;
 
 	if (!recorded_backend)
@@ -289,13 +292,13 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *s, uint64_t flow_hash, uint1
 {
 	const struct hf_record record = {
 		.key = (flow_hash & HF_FLOW_HASH_MASK) | state | HF_RECORD_EXCEPTION,
-		.backend = s->output->name_of_backend(s->context, backend),
+		.backend = s->callbacks->identity_of_backend(s->context, backend),
 	};
 
 	/* Make it a local pin, whose record is refreshed although the flow is silent. */
 	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_TO_EXPORT, flow_hash, backend, state,
 						HF_PINNED_LIST_UNKNOWN });
-	return !s->can_export || s->output->export(s->context, &record, HF_SILENT_AGE);
+	return !s->can_export || s->callbacks->export(s->context, &record, HF_SILENT_AGE);
 }
 
 /* Handles the record that another node has sent in reply to this node's query. */
@@ -339,7 +342,7 @@ void hf_sharing_on_claim(struct hf_sharing *s, uint64_t flow_hash, uint16_t back
 		return;
 	/* Export the pin. If syncd has no capacity for a replica's record, leave the export due. */
 	if (has_pin)
-		hf_cell_refresh(s, cell);
+		hf_cell_export_if_due(s, cell);
 	else if (!hf_cell_export(s, cell, HF_AGE(0)))
 		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_AGAIN);
 }

@@ -13,8 +13,8 @@
  * - An exception is a pin whose backend differs from the Maglev table's. It is exported first.
  * - Of two records the newer one wins, so a record that proves less is backdated. Its age is 0 for
  *   a new flow, HF_ACTIVE_AGE for one with recent packets, and HF_SILENT_AGE for a silent one.
- * - `exports_ends` is false while any node runs an older release. Those don't export the end of a
- *   connection, and use the age 0 for active flows, too.
+ * - `all_nodes_upgraded` is false while any node runs an older release. Those don't export the end
+ *   of a connection, and use the age 0 for active flows, too.
  */
 #include "lbnode/flows/core/sharing.h"
 
@@ -54,8 +54,8 @@ static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cel
 
 static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return s->output->is_exception(s->context, flow_hash_of_cell(s, cell),
-				       hf_pin_backend(cell.pin));
+	return s->callbacks->is_exception(s->context, flow_hash_of_cell(s, cell),
+					  hf_pin_backend(cell.pin));
 }
 
 /* Only established flows are exported. Under pressure (an overfull table) they must be assured,
@@ -101,13 +101,13 @@ static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent
 	const struct hf_record record = {
 		.key = flow_hash_of_cell(s, cell) | hf_pin_state(cell.pin) |
 		       (is_urgent ? HF_RECORD_EXCEPTION : 0),
-		.backend = s->output->name_of_backend(s->context, hf_pin_backend(cell.pin)),
+		.backend = s->callbacks->identity_of_backend(s->context, hf_pin_backend(cell.pin)),
 	};
 
 	/* The age 0 announces a new connection, so remember when it began. */
 	if (!age.tenths && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED)
 		hf_start_times_set(&s->start_times, record.key, s->now);
-	return s->can_export && record.backend && s->output->export(s->context, &record, age);
+	return s->can_export && record.backend && s->callbacks->export(s->context, &record, age);
 }
 
 bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age)
@@ -117,15 +117,15 @@ bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age
 
 static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enum hf_export_due due)
 {
-	if (s->exports_ends && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
+	if (s->all_nodes_upgraded && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
 		return HF_AGE(0); /* even if it is silent, as a new UDP pin soon is */
 	if (hf_pin_is_silent(pin))
 		return HF_SILENT_AGE;
-	return s->exports_ends && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
+	return s->all_nodes_upgraded && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
 }
 
 /* Exports a local pin if an export or its refresh is due. Returns false if that failed. */
-bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
+bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 {
 	const struct hf_export_info info = hf_cell_get_info(s, cell);
 	bool is_exception;
@@ -134,7 +134,7 @@ bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 		/* Shortly before the refresh, mark the pin as silent, to detect further packets.
 		 * Dividing by 2 makes this a window of two seconds, since the sweeper's passes
 		 * drift and may skip a second. */
-		if (s->exports_ends &&
+		if (s->all_nodes_upgraded &&
 		    info.seconds_since_export / 2 == (REFRESH_S - MARK_SILENT_S) / 2)
 			hf_cell_mark_silent(cell);
 		return true;
@@ -151,7 +151,7 @@ bool hf_cell_refresh(struct hf_sharing *s, struct hf_cell cell)
 
 /* Handles a pin from a record or a connection list. It becomes local as soon as a packet has reset
  * its idle count. Until then, it is exported only on request. */
-static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
+static void visit_imported(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	if ((cell.pin & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT)
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
@@ -162,7 +162,7 @@ static void visit_replica(struct hf_sharing *s, struct hf_cell cell, struct hf_e
 /* Returns the age for the record of a connection's end. That record must lose against the next
  * connection from the same port, so it is backdated by up to END_SEEN_MS. But it must beat its own
  * connection's last record, whose time `before` has only to the second. */
-static struct hf_age age_of_end(const struct hf_sharing *s, struct hf_export_info before)
+static struct hf_age age_of_closed_record(const struct hf_sharing *s, struct hf_export_info before)
 {
 	int64_t ms = END_SEEN_MS;
 
@@ -184,9 +184,9 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 	if (info.origin == HF_ORIGIN_UNSEEN) {
 		const struct hf_export_info before = hf_cell_get_info(s, as_open);
 
-		if (s->exports_ends && before.due != HF_DUE_FIRST &&
+		if (s->all_nodes_upgraded && before.due != HF_DUE_FIRST &&
 		    before.origin != HF_ORIGIN_LIST &&
-		    !export_pin(s, cell, false, age_of_end(s, before)))
+		    !export_pin(s, cell, false, age_of_closed_record(s, before)))
 			return;
 		/* A closed and silent pin is obsolete: the data plane no longer trusts it
 		 * (hf_pin_is_obsolete()). */
@@ -219,9 +219,9 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, 
 	/* `info` is still the state from before this visit. So a new pin waits for the next pass,
 	 * unless it is an exception. */
 	if (info.origin >= HF_ORIGIN_RECORD)
-		visit_replica(s, cell, info);
+		visit_imported(s, cell, info);
 	else if (info.origin == HF_ORIGIN_LOCAL || holds_exception(s, cell))
-		hf_cell_refresh(s, cell);
+		hf_cell_export_if_due(s, cell);
 }
 
 void hf_sharing_nodes_changed(struct hf_sharing *s, struct hf_ms now)
@@ -238,7 +238,7 @@ static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 /* Makes a replica this node's own pin if nodes have changed lately, its refresh is overdue, and
  * this node is an owner. The node that refreshed it has probably left. The pin becomes unassured,
  * because its flow may have ended unseen. */
-void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t position)
+void hf_sharing_take_over_refresh(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
 
@@ -269,7 +269,7 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t posit
 
 /* Schedules the export of a pin from a connection list, because its backend has stopped sending
  * lists. */
-void hf_sharing_export_listed(struct hf_sharing *s, uint32_t bucket, uint32_t position)
+void hf_sharing_schedule_listed_export(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
 
@@ -311,8 +311,8 @@ static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t pos
 		return false;
 	info = hf_cell_get_info(s, cell);
 	return info.due && info.origin != HF_ORIGIN_RECORD && holds_exception(s, cell) &&
-	       !hf_cell_refresh(s, cell) &&
-	       s->output->name_of_backend(s->context, hf_pin_backend(cell.pin));
+	       !hf_cell_export_if_due(s, cell) &&
+	       s->callbacks->identity_of_backend(s->context, hf_pin_backend(cell.pin));
 }
 
 /* Continues the scan for exceptions that hf_sharing_tables_changed() has started. Returns false if
@@ -382,14 +382,14 @@ void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_m
 	s->counters[HF_SHARING_RECORDS_EXPORTED]++;
 }
 
-/* Queues a new connection for an export after HF_YOUNG_MS, ahead of the sweeper. If the queue is
- * full, the sweeper exports it. */
-void hf_sharing_queue_young(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
+/* Queues a new connection for an export after HF_EARLY_EXPORT_MS, ahead of the sweeper. If the
+ * queue is full, the sweeper exports it. */
+void hf_sharing_queue_early_export(struct hf_sharing *s, uint64_t flow_hash, struct hf_ms now)
 {
-	if (s->young_tail - s->young_head == HF_YOUNG_MAX)
+	if (s->early_tail - s->early_head == HF_EARLY_MAX)
 		return;
-	s->young[s->young_tail % HF_YOUNG_MAX].flow_hash = flow_hash;
-	s->young[s->young_tail++ % HF_YOUNG_MAX].due.ms = now.ms + HF_YOUNG_MS;
+	s->early[s->early_tail % HF_EARLY_MAX].flow_hash = flow_hash;
+	s->early[s->early_tail++ % HF_EARLY_MAX].due.ms = now.ms + HF_EARLY_EXPORT_MS;
 }
 
 /* Marks the pin of a queued new connection as established, if it has a state from before that
@@ -405,11 +405,11 @@ static void reopen_pin(const struct hf_sharing *s, struct hf_cell cell)
 			    hf_pin_with_state(cell.pin, HF_PIN_ESTABLISHED));
 }
 
-void hf_sharing_export_young(struct hf_sharing *s, struct hf_ms now)
+void hf_sharing_export_early(struct hf_sharing *s, struct hf_ms now)
 {
-	while (s->young_head != s->young_tail &&
-	       s->young[s->young_head % HF_YOUNG_MAX].due.ms <= now.ms) {
-		const uint64_t flow_hash = s->young[s->young_head++ % HF_YOUNG_MAX].flow_hash;
+	while (s->early_head != s->early_tail &&
+	       s->early[s->early_head % HF_EARLY_MAX].due.ms <= now.ms) {
+		const uint64_t flow_hash = s->early[s->early_head++ % HF_EARLY_MAX].flow_hash;
 
 		reopen_pin(s, hf_cell_find(s, flow_hash));
 		if (is_exportable(s, hf_sharing_lookup_pin(s, flow_hash)))

@@ -9,7 +9,7 @@
  *
  *   a pin is older than a pass of the sweeper -----------------> exported
  *   its backend is not the Maglev table's (an exception) ------> exported at once
- *   its backend has no lbhost, and it has lasted HF_YOUNG_MS --> exported at once
+ *   its backend has no lbhost, and it has lasted HF_EARLY_EXPORT_MS --> exported at once
  *   every HF_REFRESH_MS ---------------------------------------> exported again
  *   the client closes a connection that has a record ----------> its end is exported
  *   a record of another node's flow comes ---------------------> a replica pin
@@ -44,9 +44,9 @@
 #include "lib/cluster/record.h"
 
 /* How long an early export waits; most short requests end sooner. */
-#define HF_YOUNG_MS 100
+#define HF_EARLY_EXPORT_MS 100
 /* The capacities of `young` and `deferred` in struct hf_sharing. */
-#define HF_YOUNG_MAX	      4096
+#define HF_EARLY_MAX	      4096
 #define HF_DEFERRED_MAX	      8192
 #define HF_REFRESH_MS	      60000
 #define HF_REPLICA_TIMEOUT_MS 200000 /* a replica lives as long as a record */
@@ -56,13 +56,13 @@
 #define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_PER_SECOND)
 
 /* The callbacks that this module needs. */
-struct hf_sharing_output {
+struct hf_sharing_callbacks {
 	/* Whether the Maglev table has another backend for the flow than this one. */
 	bool (*is_exception)(void *context, uint64_t flow_hash, uint16_t backend);
 	/* Convert between a backend's local id and its name, the number that identifies it in
 	 * records on all nodes. They return 0 and HF_NO_BACKEND if there is none. */
-	uint32_t (*name_of_backend)(void *context, uint16_t backend);
-	uint16_t (*backend_by_name)(void *context, uint32_t name);
+	uint32_t (*identity_of_backend)(void *context, uint16_t backend);
+	uint16_t (*backend_by_identity)(void *context, uint32_t identity);
 	/* Queues a record for syncd, which adds the timestamp, since only syncd knows the cluster's
 	 * clock. Returns false if there is no capacity now. */
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
@@ -85,7 +85,7 @@ struct hf_sharing {
 	struct hf_bucket_export_state *export_states;
 	uint64_t *counters;    /* an array of HF_SHARING_COUNTER_END counters */
 	uint32_t bucket_count; /* number of elements in `buckets` and `export_states` */
-	const struct hf_sharing_output *output;
+	const struct hf_sharing_callbacks *callbacks;
 	void *context;
 	struct hf_ms now; /* the time of the current call */
 	bool can_export;  /* set by the caller: syncd is connected */
@@ -93,13 +93,13 @@ struct hf_sharing {
 	bool is_under_pressure;
 	/* Set by the caller: no node runs an older release. So all export the ends of connections,
 	 * and use the ages above. */
-	bool exports_ends;
+	bool all_nodes_upgraded;
 	/* Set by the caller: the shards that this node owns. */
 	struct hf_shard_set owned;
 	/* Set by the caller: the shards whose flows another node counts, because it is their first
 	 * owner. */
 	struct hf_shard_set counted_elsewhere;
-	/* Until then, hf_sharing_take_over() has an effect. Set when nodes change. */
+	/* Until then, hf_sharing_take_over_refresh() has an effect. Set when nodes change. */
 	struct hf_ms takeover_deadline;
 	/* The table must be scanned for pins that have become exceptions. */
 	bool is_scan_pending;
@@ -107,8 +107,8 @@ struct hf_sharing {
 	struct {
 		uint64_t flow_hash;
 		struct hf_ms due;
-	} young[HF_YOUNG_MAX]; /* queue of new connections to export early */
-	uint32_t young_tail, young_head;
+	} early[HF_EARLY_MAX]; /* queue of new connections to export early */
+	uint32_t early_tail, early_head;
 	/* A ring; the oldest record is overwritten. */
 	struct hf_deferred_record deferred[HF_DEFERRED_MAX];
 	uint32_t deferred_count; /* total number of records ever put into `deferred` */
@@ -130,12 +130,13 @@ bool hf_sharing_postpone_export(struct hf_sharing *sharing, uint32_t bucket, uin
 /* Call this before hf_sharing_visit() if the pin's backend has stopped sending connection lists. A
  * pin that came from such a list is then exported, since other nodes can no longer learn of it from
  * the backend. */
-void hf_sharing_export_listed(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
+void hf_sharing_schedule_listed_export(struct hf_sharing *sharing, uint32_t bucket,
+				       uint32_t position);
 
 /* If a node has left lately, and no node refreshes this replica's record any more, makes the
  * replica this node's own pin. Call this before hf_sharing_visit(), except for flows that a
  * connection list covers. */
-void hf_sharing_take_over(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
+void hf_sharing_take_over_refresh(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 /* Call this when a node has joined, left or restarted. */
 void hf_sharing_nodes_changed(struct hf_sharing *sharing, struct hf_ms now);
 
@@ -175,10 +176,11 @@ void hf_sharing_import_deferred(struct hf_sharing *sharing, struct hf_ms now);
 /* Exports the flow's pin at once, whatever its age and backend. */
 void hf_sharing_export_now(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
 
-/* Queues a connection that has just been established. hf_sharing_export_young() exports those that
+/* Queues a connection that has just been established. hf_sharing_export_early() exports those that
  * are due and still open. If the queue is full, the connection waits for the sweeper. */
-void hf_sharing_queue_young(struct hf_sharing *sharing, uint64_t flow_hash, struct hf_ms now);
-void hf_sharing_export_young(struct hf_sharing *sharing, struct hf_ms now);
+void hf_sharing_queue_early_export(struct hf_sharing *sharing, uint64_t flow_hash,
+				   struct hf_ms now);
+void hf_sharing_export_early(struct hf_sharing *sharing, struct hf_ms now);
 
 /* Returns the flow's pin, or 0 if it has none on this node. */
 uint64_t hf_sharing_lookup_pin(const struct hf_sharing *sharing, uint64_t flow_hash);

@@ -75,9 +75,9 @@ enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 {
 	const struct hf_listed_conn *other_entry = hf_conn_list_find(other, entry->flow_hash);
 
-	/* `offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING marks an entry that
-	 * was only carried over from the backend's previous list. */
-	if (!other_entry || other_entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION)
+	/* `offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING_ONCE marks an entry
+	 * that was only carried over from the backend's previous list. */
+	if (!other_entry || other_entry->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION)
 		return HF_PINNED_LIST_LACKS;
 	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)
 		return HF_PINNED_LIST_UNKNOWN;

@@ -219,11 +219,11 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 	}
 	/* Unless lists can restore the pin, keep its replicas alive if their node has left. */
 	if (!is_listed)
-		hf_sharing_take_over(sharing, bucket, index);
+		hf_sharing_take_over_refresh(sharing, bucket, index);
 	/* The backend has stopped sending lists, so pins that came from them are replicated,
 	 * too. */
 	if (h->uses_records)
-		hf_sharing_export_listed(sharing, bucket, index);
+		hf_sharing_schedule_listed_export(sharing, bucket, index);
 	hf_sharing_visit(sharing, bucket, index, now);
 }
 

@@ -204,7 +204,7 @@ bool hf_list_import_refutes(const struct hf_backend_host *pinned,
 	const struct hf_listed_conn *entry = hf_conn_list_find(&pinned->list, flow_hash >> 8);
 	enum hf_pinned_list other_result;
 
-	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+	if (!entry || entry->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
 	    (!other->can_list && !other->list_error) || other->has_hidden_sockets ||
 	    other->list.as_of.ms <= as_of.ms)
 		return false;
@@ -328,15 +328,15 @@ static void offer_missing(struct hf_list_import *import, const struct hf_conn_li
 		    hf_pin_backend(hf_sharing_lookup_pin(
 			    import->sharing, (uint64_t)e->flow_hash << 8)) != import->backend)
 			continue;
-		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
+		missing.offer = HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION;
 		/* Another ticket means that lbhost has restarted, and may just not see the
 		 * connection. It then keeps its pin, as it does if no connections were
 		 * requested. */
 		if (old_list->ticket != import->list.ticket || import->request.only_services)
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_TO_EXPORT);
 		else if (e->offer == missing.offer && !has_begun_after(import, e, old_list))
-			offer_pin(import, import->backend, old_list, e, HF_OFFER_ENDED);
-		else if (offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING))
+			offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_TWICE);
+		else if (offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_ONCE))
 			hf_conn_list_add(&import->list, missing);
 	}
 }
@@ -411,7 +411,7 @@ void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t back
 			e->flow_hash &&
 			hf_sharing_lookup_pin(import->sharing, (uint64_t)e->flow_hash << 8);
 
-		if (!e->flow_hash || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+		if (!e->flow_hash || e->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))
 			continue;
 		if (offer_pin(import, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {

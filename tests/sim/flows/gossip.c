@@ -213,7 +213,7 @@ void connect_to_syncd(struct node *n)
 	n->sync.calls.context = n;
 	n->sync.status.has_other_owners = w.node_count > 1;
 	n->sync.status.connected = n->flows->sharing.can_export = true;
-	n->flows->sharing.exports_ends = true;
+	n->flows->sharing.all_nodes_upgraded = true;
 	send_owners(n);
 	hf_sharing_reexport(&n->flows->sharing, &hf_all_shards);
 	for (const struct hf_record *r = store; r < store + TUPLES; r++)

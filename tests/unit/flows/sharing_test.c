@@ -83,7 +83,7 @@ static bool is_counted(void *context, uint32_t bucket, uint32_t place, uint64_t 
 static void visit(void *context, uint32_t bucket, uint32_t place)
 {
 	(void)context;
-	hf_sharing_take_over(&sharing, bucket, place);
+	hf_sharing_take_over_refresh(&sharing, bucket, place);
 	hf_sharing_visit(&sharing, bucket, place, HF_MS(now));
 }
 
@@ -95,8 +95,8 @@ static uint64_t expire(void *context, uint32_t bucket, uint32_t place, uint64_t 
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_output output = { is_exception, name, backend, export,
-							 NULL };
+	static const struct hf_sharing_callbacks output = { is_exception, name, backend, export,
+							    NULL };
 
 	(void)state;
 	buckets = aligned_alloc(64, sizeof(*buckets) * BUCKETS);
@@ -644,7 +644,7 @@ static void a_newer_connection_overrules_a_pin_that_was_just_in_use(void **state
 	sweep_for(3000);
 	packet(digest_of(1));
 	hf_sharing_import(&sharing, &r, HF_AGE(0)); /* it may be an older release's refresh */
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	hf_sharing_import(&sharing, &r, HF_ACTIVE_AGE);
 	assert_int_equal(hf_pin_backend(*cell), BACKEND);
 	hf_sharing_import(&sharing, &r, HF_AGE(0));
@@ -656,7 +656,7 @@ static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void
 	__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	put(digest_of(2), HF_PIN_CLOSING, BACKEND); /* no other node knows it */
 	sweep_for(5000);
 	*cell = hf_pin_after_packet(*cell, HF_TCP_FIN);
@@ -675,7 +675,7 @@ static void an_owner_takes_over_open_connections_until_their_timeout(void **stat
 			 ended = record(digest_of(2), BACKEND);
 
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(400000);
 	hf_sharing_import(&sharing, &open, HF_SILENT_AGE);
@@ -699,7 +699,7 @@ static void the_end_of_an_earlier_connection_leaves_an_unshared_pin(void **state
 					 .backend = NAME(OTHER) };
 
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(1000);
 	packet(digest_of(1));
@@ -716,7 +716,7 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 	const struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
 	hf_sharing_import(&sharing, &r,
@@ -729,7 +729,7 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 static void an_owner_takes_over_a_flow_whose_pin_had_expired_here(void **state)
 {
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_UDP] = HF_MS(20000);
 	put(digest_of(1), HF_PIN_UDP, BACKEND);
@@ -787,7 +787,7 @@ static void a_connection_in_the_cell_of_an_expired_record_is_shared(void **state
 static void a_dead_socket_elsewhere_does_not_age_a_first_record(void **state)
 {
 	(void)state;
-	sharing.exports_ends = true;
+	sharing.all_nodes_upgraded = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	hf_sharing_offer(&sharing,
 			 &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,
