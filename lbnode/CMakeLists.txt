@@ -172,7 +172,7 @@ add_library(lbnode_homes_core STATIC
     homes/core/comparison.c
     homes/core/exceptions.c
     homes/core/homes.c
-    homes/core/hosts.c
+    homes/core/agents.c
     homes/core/conn_list.c
     homes/core/list_import.c
     homes/core/probe_frame.c
@@ -183,7 +183,7 @@ target_link_libraries(lbnode_homes_core PUBLIC lbnode_plan_core lbnode_flows_cor
 
 # Probes lbhosts, and fetches their connection lists.
 add_library(lbnode_homes STATIC
-    homes/host_client.c
+    homes/agent_client.c
     homes/home_updater.c)
 target_link_libraries(lbnode_homes PUBLIC lbnode_flows lbnode_announce)
 

@@ -197,16 +197,16 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 			 Holdfast__BackendState *to)
 {
 	const struct hf_traffic traffic = hf_dataplane_backend_traffic(deps->dataplane, id);
-	const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, id);
+	const struct hf_agent_state *host = hf_home_updater_agent(deps->home_updater, id);
 
 	to->pins = hf_home_updater_count_flows(deps->home_updater, id);
-	to->lists = host->can_list;
+	to->lists = host->sends_lists;
 	to->connections = host->connections;
 	/* At risk: the backend may have connections that only this node's tables lead to. */
 	to->at_risk = hf_home_updater_is_at_risk(deps->home_updater, id,
 						 hf_path_probes_has_replied(deps->path_probes, id));
 	to->returns =
-		hf_home_updater_host(deps->home_updater, id)->return_level != HF_RETURNS_NOTHING;
+		hf_home_updater_agent(deps->home_updater, id)->return_support != HF_RETURNS_NOTHING;
 	to->packets = traffic.packets;
 	to->bytes = traffic.bytes;
 	to->flows = traffic.flows;
@@ -264,7 +264,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	/* Whether lbhost currently sends health reports: it offers a port, and no error is
 	 * known. */
 	to->reports = evidence.had_lbhost &&
-		      hf_home_updater_host(deps->home_updater, id)->list_port && !evidence.error;
+		      hf_home_updater_agent(deps->home_updater, id)->list_port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
 	to->endpoint = backend->member.identity;

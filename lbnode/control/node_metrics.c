@@ -148,7 +148,7 @@ static struct hf_penalty_summary penalties_of(const struct backend_ref *ref)
 static int64_t measure_backend(const struct backend_ref *ref, enum quantity quantity)
 {
 	const struct hf_node_metrics_deps *deps = ref->deps;
-	const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, ref->id);
+	const struct hf_agent_state *host = hf_home_updater_agent(deps->home_updater, ref->id);
 	const struct hf_answer_rate *stats = &deps->flows->answer_rates.backend[ref->id];
 	const struct hf_health_target *check;
 
@@ -172,7 +172,7 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 	case FLOWS:
 		return hf_home_updater_count_flows(deps->home_updater, ref->id);
 	case LISTED:
-		return host->can_list ? (int64_t)host->connections : -1;
+		return host->sends_lists ? (int64_t)host->connections : -1;
 	case UNANSWERED:
 		return deps->flows->sweeper.last.unanswered[ref->id];
 	case BEGUN:

@@ -200,7 +200,7 @@ void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_
 /* Sets the number of live nodes. If that has changed, records the time for the data plane. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
 /* Sets the bitmap of the services whose sockets the backend's lbhost has ever seen
- * (hf_hosts_was_visible()). */
+ * (hf_agent_ever_visible_services()). */
 void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
 /* Sets the number of nodes without a next hop. If that has risen, records the time for the data
  * plane. */

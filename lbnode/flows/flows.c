@@ -81,9 +81,9 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
-	const struct hf_backend_host *host = f->forwarding->pools->homes.hosts.host;
+	const struct hf_agent_state *host = f->forwarding->pools->homes.hosts.by_backend;
 
-	return hf_list_import_refutes(
+	return hf_lists_refute_record(
 		&host[pinned], &host[recorded], flow_hash,
 		HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND));
 }
@@ -314,7 +314,7 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	const struct hf_flows *f = context;
 	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
-	if (hf_hosts_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
+	if (hf_agents_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
 		return true;
 	/* Two kinds of backends reveal a wrong guess: those that return unknown packets to the
 	 * node, and those without a tunnel, which reset the connection. Any other backend may
@@ -332,14 +332,14 @@ static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, ui
 }
 
 /* Whether this node counts the pin's flow. A connection in its backend's connection list is counted
- * through that list instead (homes/core/hosts.h). */
+ * through that list instead (homes/core/agents.h). */
 static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
-	       !hf_hosts_has_connection(&f->forwarding->pools->homes.hosts, hf_pin_backend(pin),
-					hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
+	       !hf_agents_has_connection(&f->forwarding->pools->homes.hosts, hf_pin_backend(pin),
+					 hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
 
 /* Queries the owners about a UDP flow that expires after a single datagram. It may be an old flow

@@ -59,7 +59,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->homes.backend_end; id++)
-		hf_hosts_free_lists(&p->homes.hosts.host[id]);
+		hf_agent_free_lists(&p->homes.hosts.by_backend[id]);
 	free(p->homes.old_services);
 	free(p->adopted_services);
 	hf_service_drains_free(&p->service_drains);
@@ -263,17 +263,18 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
 
 	if (slot && query->state == HF_PIN_TENTATIVE) {
-		const struct hf_backend_host *host =
-			&p->homes.hosts.host[slot->home ? slot->home : slot->backend];
+		const struct hf_agent_state *host =
+			&p->homes.hosts.by_backend[slot->home ? slot->home : slot->backend];
 		/* The backend's agent sends back (returns) packets of connections that it does not
 		 * have, unless the service's sockets are hidden from it. Such a backend has already
 		 * been tried: it has either denied having the connection, or got a pin. No guess is
 		 * made either while services are being moved to other pools (`old_services`). */
-		const bool can_deny =
-			host->return_level && !(host->hidden & hf_service_bit(query->service));
+		const bool can_deny = host->return_support &&
+				      !(host->hidden_services & hf_service_bit(query->service));
 
 		if (p->homes.old_services ||
-		    (slot->home ? can_deny : host->visible & hf_service_bit(query->service)))
+		    (slot->home ? can_deny
+				: host->visible_services & hf_service_bit(query->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
 			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND

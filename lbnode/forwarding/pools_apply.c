@@ -193,7 +193,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 			new_service_bits |= hf_service_bit(ids[i]);
 		}
 	if (new_service_bits)
-		hf_hosts_forget_services(&p->homes.hosts, new_service_bits);
+		hf_agents_forget_services(&p->homes.hosts, new_service_bits);
 	return err;
 }
 

@@ -75,7 +75,7 @@ static bool has_other_backend_up(const struct hf_plan_pool *pool,
 
 static void update_shutdown_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 				  const struct hf_backend_status *backend,
-				  const struct hf_backend_host *host)
+				  const struct hf_agent_state *host)
 {
 	if (!host->wants_drain)
 		hf_auto_drain_end(drainer, pool, backend, HF_DRAIN_SHUTTING_DOWN);
@@ -89,7 +89,7 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
 			struct hf_forwarding *f)
 {
-	struct hf_hosts *hosts = &f->pools->homes.hosts;
+	struct hf_agents *hosts = &f->pools->homes.hosts;
 
 	if (!hosts->has_drain_changed)
 		return;
@@ -99,8 +99,9 @@ void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *
 			const struct hf_backend_status *backend = &pool->backends[i];
 			const uint16_t id = hf_backends_id(f->backends, backend->member.identity);
 
-			if (hosts->host[id].has_drain_changed)
-				update_shutdown_drain(drainer, pool, backend, &hosts->host[id]);
+			if (hosts->by_backend[id].has_drain_changed)
+				update_shutdown_drain(drainer, pool, backend,
+						      &hosts->by_backend[id]);
 		}
-	hf_hosts_clear_drain_changes(hosts, f->backends->id_end);
+	hf_agents_clear_drain_changes(hosts, f->backends->id_end);
 }

@@ -63,16 +63,17 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	const struct hf_hosts *hosts = &setup->forwarding->pools->homes.hosts;
+	const struct hf_agents *hosts = &setup->forwarding->pools->homes.hosts;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
 	/* The level is 0 unless lbhost returns packets. */
-	if (hosts->host[id].return_level)
-		return hosts->host[id].is_kube_proxy_down ? HF_LBHOST_PROXY_UNHEALTHY
-							  : HF_LBHOST_ANSWERS;
+	if (hosts->by_backend[id].return_support)
+		return hosts->by_backend[id].is_kube_proxy_down ? HF_LBHOST_PROXY_UNHEALTHY
+								: HF_LBHOST_ANSWERS;
 	/* ID 0 is a backend that the data plane does not have yet. A new one has had no time to
 	 * answer. */
-	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
+	return !id || hf_agents_is_undetermined(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN
+								     : HF_LBHOST_SILENT;
 }
 
 static struct hf_certificate find_certificate(void *context, const struct hf_config_pool *pool)

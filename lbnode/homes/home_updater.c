@@ -8,9 +8,9 @@
  * - It moves homes. The home of a slot (Maglev bucket) is the backend that has its unpinned
  *   connections. It can follow the slot's new backend once the old home's connections are pinned.
  *
- * A backend's `return_level` is not 0 while it returns packets, and its `list_port` is not 0 while
- * it offers lists. syncd is the local daemon that gossips with the other nodes. A digest is a hash
- * by which nodes compare their state.
+ * A backend's `return_support` is not 0 while it returns packets, and its `list_port` is not 0
+ * while it offers lists. syncd is the local daemon that gossips with the other nodes. A digest is a
+ * hash by which nodes compare their state.
  */
 #include "lbnode/homes/home_updater.h"
 
@@ -23,8 +23,8 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/homes/agent_client.h"
 #include "lbnode/homes/core/list_import.h"
-#include "lbnode/homes/host_client.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/return_probe.h"
 #include "lbnode/network/uplink_probes.h"
@@ -44,7 +44,7 @@
 #define STARTUP_WAIT_TICKS 60
 
 struct list_fetch {
-	struct hf_host_client client;
+	struct hf_agent_client client;
 	struct hf_home_updater *updater;
 	uint16_t backend; /* HF_NO_BACKEND: this fetch is unused */
 	struct hf_conn_list_reader reader;
@@ -56,7 +56,7 @@ struct hf_home_updater {
 	const struct hf_sync_status *sync;
 	struct hf_pools *pools;
 	struct hf_backends *backends;
-	struct hf_hosts *hosts;
+	struct hf_agents *agents;
 
 	/* By backend id: a random value that authenticates returned probes; 0: the id is not in
 	 * use. */
@@ -70,8 +70,10 @@ struct hf_home_updater {
 	struct hf_ms gossiped_at;
 	/* The cursors are the backend ids that were last visited, round robin. */
 	uint32_t probe_cursor, fetch_cursor, startup_ticks;
-	bool did_all_settle; /* at the last tick, all nodes supported homes (sync->all_settle) */
-	bool awaits_probe;   /* as of this tick, some backend's first probe may still come back */
+	/* At the last tick, all nodes supported homes (sync->all_settle). */
+	bool did_all_support_homes;
+	/* As of this tick, some backend's first probe may still come back. */
+	bool awaits_first_probe;
 	/* This node's position among the serving nodes, for its share of flow counts. */
 	struct hf_node_rank rank;
 };
@@ -88,13 +90,13 @@ static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint1
 	return source;
 }
 
-void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_client *client,
+void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_agent_client *client,
 			     uint16_t id, uint16_t port)
 {
 	const struct hf_address from = tunnel_source_of(u, id);
 
-	hf_host_client_start(client, u->deps.lbnode->loop, &from,
-			     &hf_backends_get(u->backends, id)->address, port);
+	hf_agent_client_start(client, u->deps.lbnode->loop, &from,
+			      &hf_backends_get(u->backends, id)->address, port);
 }
 
 /* Fetches all connection lists at once after each new plan (state of the pools), if some node is
@@ -103,11 +105,12 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_host_cli
 static void check_plan_changes(struct hf_home_updater *u)
 {
 	if (u->sync->connected && !u->sync->all_settle &&
-	    (u->did_all_settle || u->plan_generation != hf_planner_generation(u->deps.planner)))
-		hf_hosts_fetch_all_now(u->hosts);
-	u->did_all_settle = u->sync->all_settle;
+	    (u->did_all_support_homes ||
+	     u->plan_generation != hf_planner_generation(u->deps.planner)))
+		hf_agents_fetch_all_now(u->agents);
+	u->did_all_support_homes = u->sync->all_settle;
 	u->plan_generation = hf_planner_generation(u->deps.planner);
-	u->hosts->idle_timeout =
+	u->agents->idle_timeout =
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 }
 
@@ -144,18 +147,18 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 }
 
 /* Copies what is known of the backend's lbhost into the backend's map entry. */
-static void write_host_state(struct hf_home_updater *u, uint16_t id)
+static void write_agent_state(struct hf_home_updater *u, uint16_t id)
 {
 	struct hf_forwarding *forwarding = u->deps.forwarding;
-	const struct hf_backend_host *h = &u->hosts->host[id];
+	const struct hf_agent_state *agent = &u->agents->by_backend[id];
 	const struct hf_lbhost_flags flags = {
-		.visible_services = h->visible,
-		.return_support = h->return_level,
-		.has_conn_list = h->can_list,
-		.has_hidden_sockets = h->has_hidden_sockets,
-		.reports_health = h->report_port,
-		.has_stopped = h->has_stopped,
-		.is_unresponsive = h->is_absent && !h->is_lost,
+		.visible_services = agent->visible_services,
+		.return_support = agent->return_support,
+		.has_conn_list = agent->sends_lists,
+		.has_hidden_sockets = agent->has_hidden_sockets,
+		.reports_health = agent->report_port,
+		.has_stopped = agent->has_stopped,
+		.is_unresponsive = agent->is_unreachable && !agent->is_given_up,
 	};
 	/* The data plane learns for which services lbhost has seen sockets. A backend with direct
 	 * routing (no tunnel) returns no packets, and so may seem absent; it gets no such
@@ -163,7 +166,7 @@ static void write_host_state(struct hf_home_updater *u, uint16_t id)
 	const bool is_direct = hf_is_direct(forwarding->written_backend[id].encapsulation);
 
 	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
-				      is_direct ? 0 : hf_hosts_was_visible(h));
+				      is_direct ? 0 : hf_agent_ever_visible_services(agent));
 	hf_backends_set_host(u->backends, id, flags);
 	hf_forwarding_update_backend(forwarding, id);
 }
@@ -201,51 +204,51 @@ static void on_probe_returned(void *context, const struct hf_return_probe *probe
 	if (!u->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != u->secret[id])
 		return;
 	u->has_probe_returned[id] |= !(probe->secret & HF_SPARE_PROBE);
-	hf_hosts_on_probe_returned(u->hosts, probe, hf_now());
-	write_host_state(u, id);
+	hf_agents_on_probe_returned(u->agents, probe, hf_now());
+	write_agent_state(u, id);
 }
 
 /* Resets what is known of the backend's lbhost if its id was assigned or freed since the last call.
  * Returns whether the backend exists. Each reuse of an id is noticed, since an id stays free for a
  * whole scan of the flow table. */
-static bool sync_backend_id(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
+static bool reset_if_id_reassigned(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
 	const bool exists = hf_backend_exists(info);
 
 	if (exists != (u->secret[id] != 0)) {
 		u->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
-		hf_hosts_reset(u->hosts, id,
-			       exists ? info->host.return_support : HF_RETURNS_NOTHING, now);
+		hf_agents_reset(u->agents, id,
+				exists ? info->host.return_support : HF_RETURNS_NOTHING, now);
 		if (exists && info->host.is_unresponsive)
-			hf_hosts_set_absent(u->hosts, id);
+			hf_agents_set_unreachable(u->agents, id);
 	}
 	return exists;
 }
 
 static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms now)
 {
-	struct hf_backend_host *h = &u->hosts->host[id];
+	struct hf_agent_state *agent = &u->agents->by_backend[id];
 	const struct hf_backend_info *info = hf_backends_get(u->backends, id);
 	const struct hf_address *vip = hf_pools_vip_to_probe(u->pools, id);
 
-	h->is_own = hf_forwarding_is_own_backend(u->deps.forwarding, id);
-	hf_hosts_set_member_state(u->hosts, id, hf_backend_member_state(info));
+	agent->is_local = hf_forwarding_is_own_backend(u->deps.forwarding, id);
+	hf_agents_set_member_state(u->agents, id, hf_backend_member_state(info));
 	/* A probe needs a VIP, but lbhost accepts any address. So use the backend's own if it has
 	 * no TCP service and must be probed anyway: it may still have connections from a pool that
 	 * it has left, or it is a Kubernetes worker, whose health depends on probes. */
-	if (!vip && (h->is_awaited || u->deps.lbnode->config->is_for_kubernetes ||
-		     (h->return_level && info->state == HF_BACKEND_DRAINING)))
+	if (!vip && (agent->blocks_home_move || u->deps.lbnode->config->is_for_kubernetes ||
+		     (agent->return_support && info->state == HF_BACKEND_DRAINING)))
 		vip = &info->address;
 	if (!vip)
-		hf_hosts_reset(u->hosts, id, HF_RETURNS_NOTHING, now);
-	else if (hf_hosts_start_probe(u->hosts, id, now) && !send_return_probe(u, id, vip))
-		hf_hosts_on_probe_unsent(u->hosts, id);
-	u->awaits_probe |= vip && hf_hosts_awaits_probe(u->hosts, id);
+		hf_agents_reset(u->agents, id, HF_RETURNS_NOTHING, now);
+	else if (hf_agents_start_probe(u->agents, id, now) && !send_return_probe(u, id, vip))
+		hf_agents_on_probe_unsent(u->agents, id);
+	u->awaits_first_probe |= vip && hf_agents_awaits_first_probe(u->agents, id);
 	/* If the backend has stopped sending lists, pin the connections of its last one. This only
 	 * borrows the pointers that all imports share. */
-	hf_list_import_fall_back(&u->fetch[0].import, id, now);
-	write_host_state(u, id);
+	hf_list_import_replicate_last_list(&u->fetch[0].import, id, now);
+	write_agent_state(u, id);
 }
 
 /* Connection lists. */
@@ -266,13 +269,14 @@ static int on_list_data(void *context, const uint8_t *bytes, size_t length)
 	return results[hf_conn_list_read(&fetch->reader, bytes, length, on_list_entry, fetch)];
 }
 
-static const char *list_error_text(const struct hf_backend_host *h)
+static const char *list_error_text(const struct hf_agent_state *agent)
 {
-	if (h->list_error == -EDQUOT)
+	if (agent->list_error == -EDQUOT)
 		return "it exceeds the backend's quota in the flow table";
-	if (h->list_error == -EPROTO)
+	if (agent->list_error == -EPROTO)
 		return "the answer is not a list";
-	return h->list_error == -ESTALE ? "its lbhost has just stopped" : strerror(-h->list_error);
+	return agent->list_error == -ESTALE ? "its lbhost has just stopped"
+					    : strerror(-agent->list_error);
 }
 
 static void on_list_done(void *context, int err)
@@ -280,20 +284,21 @@ static void on_list_done(void *context, int err)
 	struct list_fetch *fetch = context;
 	struct hf_home_updater *u = fetch->updater;
 	const uint16_t id = fetch->backend;
-	const struct hf_backend_host *h = &u->hosts->host[id];
-	const int old_error = h->list_error;
+	const struct hf_agent_state *agent = &u->agents->by_backend[id];
+	const int old_error = agent->list_error;
 	char text[HF_ADDRESS_TEXT];
 
 	fetch->backend = HF_NO_BACKEND;
 	hf_list_import_finish(&fetch->import, err, hf_now());
 	if (err == -ECANCELED)
 		return;
-	if (h->list_error && !old_error && h->list_port && !fetch->import.request.only_services)
+	if (agent->list_error && !old_error && agent->list_port &&
+	    !fetch->import.request.only_services)
 		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
 			  hf_endpoint_format(&hf_backends_get(u->backends, id)->address,
-					     h->list_port, text),
-			  list_error_text(h));
-	write_host_state(u, id);
+					     agent->list_port, text),
+			  list_error_text(agent));
+	write_agent_state(u, id);
 }
 
 static struct list_fetch *find_free_fetch(struct hf_home_updater *u)
@@ -309,10 +314,10 @@ static struct list_fetch *find_free_fetch(struct hf_home_updater *u)
 
 static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < end && i < BACKENDS_PER_TICK && hf_hosts_may_probe(u->hosts, now);
-	     i++) {
+	for (uint32_t i = 0;
+	     i < end && i < BACKENDS_PER_TICK && hf_agents_may_probe(u->agents, now); i++) {
 		u->probe_cursor = (u->probe_cursor + 1) % end;
-		if (sync_backend_id(u, u->probe_cursor, now))
+		if (reset_if_id_reassigned(u, u->probe_cursor, now))
 			probe_if_due(u, u->probe_cursor, now);
 	}
 }
@@ -323,13 +328,14 @@ static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf
 
 	for (uint32_t i = 0, id = u->fetch_cursor; fetch && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!u->hosts->host[id].list_port || !hf_list_import_begin(&fetch->import, id, now))
+		if (!u->agents->by_backend[id].list_port ||
+		    !hf_list_import_start(&fetch->import, id, now))
 			continue;
 		fetch->backend = id;
 		fetch->reader = (struct hf_conn_list_reader){ .count = 0 };
 		hf_conn_list_write_request(fetch->client.request, &fetch->import.request);
 		fetch->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
-		hf_home_updater_connect(u, &fetch->client, id, u->hosts->host[id].list_port);
+		hf_home_updater_connect(u, &fetch->client, id, u->agents->by_backend[id].list_port);
 		u->fetch_cursor = id;
 		fetch = find_free_fetch(u);
 	}
@@ -337,12 +343,12 @@ static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf
 
 /* Reports the node as ready to announce VIPs once the first probes and lists are in, or the wait
  * for them has timed out. */
-static void check_startup_sync(struct hf_home_updater *u, uint32_t end)
+static void check_startup_readiness(struct hf_home_updater *u, uint32_t end)
 {
-	bool is_waiting = u->awaits_probe;
+	bool is_waiting = u->awaits_first_probe;
 
 	for (uint32_t id = 1; id < end && !is_waiting; id++)
-		is_waiting = hf_hosts_is_list_pending(u->hosts, id);
+		is_waiting = hf_agents_is_list_pending(u->agents, id);
 	if (is_waiting && ++u->startup_ticks < STARTUP_WAIT_TICKS)
 		return;
 	u->startup_ticks = STARTUP_WAIT_TICKS;
@@ -357,14 +363,14 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 	check_plan_changes(u);
 	for (int i = 0; i < PARALLEL_FETCHES; i++)
 		if (u->fetch[i].backend)
-			hf_host_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
+			hf_agent_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
 	move_homes(u, hf_now());
 	/* If the rate limit blocks probes now, assume that some are outstanding. */
-	u->awaits_probe = !hf_hosts_may_probe(u->hosts, hf_now());
+	u->awaits_first_probe = !hf_agents_may_probe(u->agents, hf_now());
 	send_due_probes(u, end, hf_now());
 	start_due_fetches(u, end, hf_now());
 	if (u->sync->ready && u->startup_ticks < STARTUP_WAIT_TICKS)
-		check_startup_sync(u, end);
+		check_startup_readiness(u, end);
 }
 
 /* Status for operators. */
@@ -385,19 +391,19 @@ uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t i
 {
 	const struct hf_sweep_counts *pins = &u->deps.flows->sweeper.last;
 
-	return hf_hosts_count_flows(&u->hosts->host[id], u->rank, pins->backend[id],
+	return hf_agent_count_flows(&u->agents->by_backend[id], u->rank, pins->backend[id],
 				    pins->counted[id]);
 }
 
 bool hf_home_updater_has_flows(const struct hf_home_updater *u, uint16_t id)
 {
 	return u->deps.flows->sweeper.last.backend[id] ||
-	       hf_node_share(u->rank, u->hosts->host[id].unpinned);
+	       hf_node_share(u->rank, u->agents->by_backend[id].unpinned);
 }
 
-const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *u, uint16_t id)
+const struct hf_agent_state *hf_home_updater_agent(const struct hf_home_updater *u, uint16_t id)
 {
-	return &u->hosts->host[id];
+	return &u->agents->by_backend[id];
 }
 
 /* Returns whether the backend is alive, and may have connections that only this node's homes lead
@@ -405,18 +411,21 @@ const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater 
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bool answers_pings)
 {
 	return hf_all_homes_is_at_risk(&u->pools->homes, id) &&
-	       (u->hosts->host[id].return_level || answers_pings);
+	       (u->agents->by_backend[id].return_support || answers_pings);
 }
 
 /* Returns why the backend's lists fail, or "". Only a lasting failure counts: one after which
  * replicated pins (records) have replaced the lists. */
 const char *hf_home_updater_list_error(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_backend_host *h = &u->hosts->host[id];
+	const struct hf_agent_state *agent = &u->agents->by_backend[id];
 
-	if (h->has_stopped && h->return_level && h->uses_records && !h->list_port)
+	if (agent->has_stopped && agent->return_support && agent->needs_replication &&
+	    !agent->list_port)
 		return "its lbhost has stopped";
-	return h->list_error && h->list_port && h->uses_records ? list_error_text(h) : "";
+	return agent->list_error && agent->list_port && agent->needs_replication
+		       ? list_error_text(agent)
+		       : "";
 }
 
 struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *deps)
@@ -433,7 +442,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
-	u->hosts = &u->pools->homes.hosts;
+	u->agents = &u->pools->homes.hosts;
 	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->homes.flow_key,
 		      sizeof(u->pools->homes.flow_key));
 	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)
@@ -446,7 +455,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 				    .sweeper = &deps->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < u->backends->id_end; id++)
-		sync_backend_id(u, id, hf_now());
+		reset_if_id_reassigned(u, id, hf_now());
 	return u;
 }
 
@@ -454,7 +463,7 @@ void hf_home_updater_stop(struct hf_home_updater *u)
 {
 	for (int i = 0; i < PARALLEL_FETCHES; i++)
 		if (u->fetch[i].backend)
-			hf_host_client_close(&u->fetch[i].client, -ECANCELED);
+			hf_agent_client_close(&u->fetch[i].client, -ECANCELED);
 }
 
 void hf_home_updater_delete(struct hf_home_updater *u)

@@ -4,7 +4,7 @@
  * bucket) has a home: the backend that has its unpinned connections. Before a home moves, the node
  * pins the connections that stay behind. It learns them from the connection list of lbhost, the
  * agent on each backend. Start with core/homes.h, which has the invariant, and then read
- * core/hosts.h and core/list_import.h. See also docs/internals/connections.md.
+ * core/agents.h and core/list_import.h. See also docs/internals/connections.md.
  *
  * This module does the I/O for core/, which makes the decisions. It sends probes through each
  * backend's tunnel, which lbhost sends back with its state. It also fetches the connection lists,
@@ -13,9 +13,9 @@
 #ifndef HF_LBNODE_HOMES_HOME_UPDATER_H
 #define HF_LBNODE_HOMES_HOME_UPDATER_H
 
-#include "lbnode/homes/core/hosts.h"
+#include "lbnode/homes/core/agents.h"
 
-struct hf_host_client;
+struct hf_agent_client;
 struct hf_home_updater;
 
 struct hf_home_updater_deps {
@@ -46,7 +46,7 @@ void hf_home_updater_tick(struct hf_home_updater *updater);
 void hf_home_updater_set_nodes(struct hf_home_updater *updater, uint64_t self,
 			       const uint64_t *nodes, uint32_t count);
 
-/* Returns this node's share of the backend's flows, as hf_hosts_count_flows() does. For display
+/* Returns this node's share of the backend's flows, as hf_agent_count_flows() does. For display
  * only. */
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint16_t backend);
 /* Returns whether this node has a pin for the backend, or its share of the backend's unpinned
@@ -54,7 +54,7 @@ uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint
 bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
 /* Returns what is known about the backend's lbhost. */
-const struct hf_backend_host *hf_home_updater_host(const struct hf_home_updater *updater,
+const struct hf_agent_state *hf_home_updater_agent(const struct hf_home_updater *updater,
 						   uint16_t backend);
 
 /* Returns whether the backend may have connections that only this node's homes lead to, so that a
@@ -64,7 +64,7 @@ bool hf_home_updater_is_at_risk(const struct hf_home_updater *updater, uint16_t 
 				bool answers_pings);
 
 /* Connects `client` to this port of the backend's lbhost, from an address that lbhost allows. */
-void hf_home_updater_connect(const struct hf_home_updater *updater, struct hf_host_client *client,
+void hf_home_updater_connect(const struct hf_home_updater *updater, struct hf_agent_client *client,
 			     uint16_t backend, uint16_t port);
 
 /* Returns why fetching the backend's connection list keeps failing; "" if it does not. */

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/homes/core/hosts.h"
+#include "lbnode/homes/core/agents.h"
 #include "lbnode/network/core/path_echo.h"
 #include "lbnode/network/kernel/icmp_listener.h"
 #include "lbnode/network/return_probe.h"

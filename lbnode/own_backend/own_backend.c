@@ -354,7 +354,7 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 
 	for (uint32_t id = 1; id < deps->backends->id_end; id++)
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
-		    (hf_home_updater_host(deps->home_updater, id)->list_port ||
+		    (hf_home_updater_agent(deps->home_updater, id)->list_port ||
 		     (o->child && !hf_pools_vip_to_probe(deps->forwarding->pools, id) &&
 		      hf_now().ms > o->options_changed_at.ms + RESTART_DELAY_MS)))
 			return true;
@@ -463,13 +463,13 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 	const struct hf_own_backend_deps *deps = &o->deps;
 
 	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
-		const struct hf_backend_host *host = hf_home_updater_host(deps->home_updater, id);
+		const struct hf_agent_state *host = hf_home_updater_agent(deps->home_updater, id);
 
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_wall_clock() - (int64_t)deps->readiness->drain.at_ms <
 			     FRESH_COUNT_WAIT_MS ||
-		     (host->can_list ? host->connections
-				     : hf_home_updater_has_flows(deps->home_updater, id))))
+		     (host->sends_lists ? host->connections
+					: hf_home_updater_has_flows(deps->home_updater, id))))
 			return true;
 	}
 	return gets_new_flows(o);

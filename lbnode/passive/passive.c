@@ -101,8 +101,8 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 	     i < passive->pool->backend_count && passive->peer_count <= HF_PEERS_MAX; i++) {
 		const struct hf_backend_status *u = &passive->pool->backends[i];
 		const uint16_t id = id_of_member(passive, u);
-		const struct hf_backend_host *host =
-			hf_home_updater_host(passive->deps.home_updater, id);
+		const struct hf_agent_state *host =
+			hf_home_updater_agent(passive->deps.home_updater, id);
 
 		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
 		    rank == (has_penalty(passive, u)	? PEER_PENALISED
@@ -154,7 +154,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_backend_status *u)
 {
 	const uint16_t id = id_of_member(passive, u);
-	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
+	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
 	const struct hf_answer_rate *counts = &passive->deps.answer_rates->backend[id];
 	const struct hf_stamp stamp = hf_health_stamp(passive->deps.health, hf_now());
 	struct hf_evidence e = {
@@ -162,12 +162,12 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.service_count = passive->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_PER_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
-		.node = host->is_own
+		.node = host->is_local
 				? HF_PRESENCE_ALIVE
 				: hf_presences_find(passive->deps.presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
-		.has_sent_conn_list = host->has_ever_listed,
-		.returns_probes = host->return_level,
+		.has_sent_conn_list = host->has_ever_sent_list,
+		.returns_probes = host->return_support,
 		.answers_pings = hf_path_probes_has_replied(passive->deps.path_probes, id),
 		.answers_no_client = hf_answer_rate_is_failing(counts, &passive->pool_counts),
 		.connections_started = counts->last_two.begun,
@@ -223,7 +223,7 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 		       const struct hf_backend_status *u)
 {
 	const uint16_t id = id_of_member(passive, u);
-	const struct hf_backend_host *host = hf_home_updater_host(passive->deps.home_updater, id);
+	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
 	const struct hf_conn_counters *last = &passive->deps.answer_rates->backend[id].last;
 	const struct hf_health_target *t =
 		hf_health_find_target(passive->deps.health, key_of_member(pool, u));

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <sys/queue.h>
 
+#include "lbnode/homes/agent_client.h"
 #include "lbnode/homes/home_updater.h"
-#include "lbnode/homes/host_client.h"
 
 #define FETCHES_MAX	 16
 #define FETCH_TIMEOUT_MS 4000
@@ -37,7 +37,7 @@ struct reporting_host {
 };
 
 struct report_fetch {
-	struct hf_host_client client;
+	struct hf_agent_client client;
 	struct reporting_host *host; /* NULL: this fetch is not in use */
 	struct hf_host_report *report;
 	/* Number of bytes received so far. */
@@ -89,9 +89,9 @@ struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater)
 	r->home_updater = home_updater;
 	TAILQ_INIT(&r->queue);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + FETCHES_MAX; f++)
-		f->client = (struct hf_host_client){ .on_data = on_report_data,
-						     .on_done = on_report_ended,
-						     .context = f };
+		f->client = (struct hf_agent_client){ .on_data = on_report_data,
+						      .on_done = on_report_ended,
+						      .context = f };
 	return r;
 }
 
@@ -99,7 +99,7 @@ void hf_reports_stop(struct hf_reports *r)
 {
 	for (int i = 0; r && i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
-			hf_host_client_close(&r->fetch[i].client, -ECANCELED);
+			hf_agent_client_close(&r->fetch[i].client, -ECANCELED);
 }
 
 static void free_reporting_host(struct reporting_host *h)
@@ -142,8 +142,8 @@ void hf_reports_request(struct hf_reports *r, uint16_t backend, const struct hf_
  * carry. */
 static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
 {
-	const struct hf_backend_host *backend_host =
-		hf_home_updater_host(r->home_updater, h->backend);
+	const struct hf_agent_state *backend_host =
+		hf_home_updater_agent(r->home_updater, h->backend);
 	const struct hf_conn_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						      .wants_report = true,
 						      .wants_clients = true,
@@ -181,7 +181,7 @@ void hf_reports_tick(struct hf_reports *r)
 
 	for (int i = 0; i < FETCHES_MAX; i++)
 		if (r->fetch[i].host)
-			hf_host_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
+			hf_agent_client_check_timeout(&r->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));
 	/* A host whose fetch starts moves to the tail, so a count ends the loop. */
 	for (uint32_t remaining = r->queue_length; remaining; remaining--, h = next) {
 		next = TAILQ_NEXT(h, link);

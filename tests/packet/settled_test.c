@@ -10,7 +10,7 @@
 
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/dataplane/penalty_map.h"
-#include "lbnode/homes/core/hosts.h"
+#include "lbnode/homes/core/agents.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 #include "tests/packet/host.h"

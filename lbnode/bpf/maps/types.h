@@ -150,7 +150,7 @@ struct hf_backend {
 	__u8 reports_health : 1; /* the backend's lbhost monitors whether new connections succeed */
 	__u8 is_on_link : 1;	 /* no router is between this node and the backend */
 	__u8 has_stopped : 1;	 /* the backend's lbhost has exited */
-	/* Stored only for the next lbnode after a restart (homes/core/hosts.h). */
+	/* Stored only for the next lbnode after a restart (homes/core/agents.h). */
 	__u8 is_unresponsive : 1;
 	__u8 unused : 2;
 	/* hf_service_bit() of each service whose sockets the backend's lbhost can see. */

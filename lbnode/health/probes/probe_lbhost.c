@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* A health check (probe) that sends nothing, because its result is already known. The node
  * separately tracks whether lbhost, the agent on the backend, answers through the tunnel
- * (homes/core/hosts.h). The caller passes the result in as `known_failure`. A timer reports it,
+ * (homes/core/agents.h). The caller passes the result in as `known_failure`. A timer reports it,
  * because a result must not be delivered from within the call that starts the probe. */
 #include <stdlib.h>
 

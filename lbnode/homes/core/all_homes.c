@@ -109,11 +109,11 @@ bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
 		return false;
 	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
 		for (uint32_t i = 0; pool->has_remapped_flows && i < pool->size; i++) {
-			struct hf_backend_host *h = &homes->hosts.host[pool->slots[i].home];
+			struct hf_agent_state *h = &homes->hosts.by_backend[pool->slots[i].home];
 
 			if (pool->slots[i].home &&
 			    !hf_homes_is_reconciled(pool, &homes->hosts, pool->slots[i].home))
-				must_wait = h->is_awaited = true;
+				must_wait = h->blocks_home_move = true;
 		}
 	for (uint32_t id = 0; !must_wait && id < homes->pool_end; id++)
 		homes->pool[id].has_remapped_flows = homes->pool[id].is_in_old_services = false;
@@ -181,7 +181,7 @@ void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
 	homes->hosts.change_count++;
 }
 
-static void merge_stability(struct hf_stability *stability, const struct hf_homes *pool)
+static void merge_stability(struct hf_pool_stability *stability, const struct hf_homes *pool)
 {
 	stability->generation = MAX(stability->generation, pool->generation);
 	stability->are_all_stable &= pool->is_stable;
@@ -193,18 +193,18 @@ static void merge_stability(struct hf_stability *stability, const struct hf_home
  * draining when lbnode restarted. It may have been in any pool, so all pools count. */
 static void update_backend_stability(struct hf_all_homes *homes)
 {
-	struct hf_stability all_pools = { .are_all_stable = true };
+	struct hf_pool_stability all_pools = { .are_all_stable = true };
 
 	for (uint32_t id = 0; id < homes->pool_end; id++)
 		merge_stability(&all_pools, &homes->pool[id]);
 	for (uint32_t id = 1; id < homes->backend_end; id++) {
 		const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
-		struct hf_stability stability =
-			member ? (struct hf_stability){ .are_all_stable = true } : all_pools;
+		struct hf_pool_stability stability =
+			member ? (struct hf_pool_stability){ .are_all_stable = true } : all_pools;
 
 		for (; member; member = hf_memberships_next(homes->memberships, member))
 			merge_stability(&stability, &homes->pool[member->pool]);
-		homes->hosts.host[id].stability = stability;
+		homes->hosts.by_backend[id].stability = stability;
 	}
 }
 
@@ -232,9 +232,9 @@ bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uin
 }
 
 /* Adds the backend to the unlisted backends (see below) of each of its pools that has homes. One
- * that sends lists (`can_list`) is added only until it is reconciled, and only if there is space.
- * The others are counted even if they don't fit, so a count above HF_UNLISTED_MAX means that a
- * search would miss some. */
+ * that sends lists (`sends_lists`) is added only until it is reconciled, and only if there is
+ * space. The others are counted even if they don't fit, so a count above HF_UNLISTED_MAX means that
+ * a search would miss some. */
 static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends *all, uint16_t id,
 			 bool can_list)
 {
@@ -270,8 +270,8 @@ static void write_unlisted(struct hf_all_homes *homes)
 		homes->pool[id].unlisted_count = 0;
 	for (int can_list = 0; can_list <= 1; can_list++)
 		for (uint32_t id = 1; id < homes->backend_end; id++)
-			if (homes->hosts.host[id].return_level &&
-			    homes->hosts.host[id].can_list == can_list)
+			if (homes->hosts.by_backend[id].return_support &&
+			    homes->hosts.by_backend[id].sends_lists == can_list)
 				add_unlisted(homes, all, id, can_list);
 	memcpy(homes->unlisted, all, homes->pool_end * sizeof(*all));
 }
@@ -314,17 +314,17 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 }
 
 /* Returns whether the backend may have connections that a node without this node's homes would not
- * find. That is so if slots wait for the backend (`is_awaited`), no list can reconcile it, and no
- * search would find them either. An `is_lost` backend has been silent for so long that its
- * connections are given up. */
+ * find. That is so if slots wait for the backend (`blocks_home_move`), no list can reconcile it,
+ * and no search would find them either. An `is_given_up` backend has been silent for so long that
+ * its connections are given up. */
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
-	const struct hf_backend_host *h = &homes->hosts.host[backend];
-	bool is_found_by_search = h->return_level && !h->has_hidden_unpinned;
+	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
+	bool is_found_by_search = h->return_support && !h->has_unlistable_conns;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
 		is_found_by_search &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
-	return h->is_awaited && !h->is_lost && hf_hosts_cannot_reconcile(&homes->hosts, backend) &&
-	       !is_found_by_search;
+	return h->blocks_home_move && !h->is_given_up &&
+	       hf_agents_cannot_reconcile(&homes->hosts, backend) && !is_found_by_search;
 }

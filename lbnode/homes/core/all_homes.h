@@ -41,7 +41,7 @@ struct hf_all_homes {
 	struct hf_service_table *old_services; /* the old service table; usually NULL */
 
 	/* The state of each backend's agent. */
-	struct hf_hosts hosts;
+	struct hf_agents hosts;
 	struct hf_removed_vips removed_vips;
 	const struct hf_service_table *services;
 	/* By id of a stateful TCP service: its pool's id plus 1. 0 for all other ids. */

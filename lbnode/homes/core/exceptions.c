@@ -12,8 +12,8 @@
  *
  * A pin stores its backend, but not its pool. That is found from the backend's connection list,
  * which its agent sends, and whose keys are flow hashes shifted right by 8. The list is complete if
- * the backend `can_list`, and no service has its sockets `hidden` from the agent. A backend without
- * any pool was already draining when lbnode restarted, and may have been in any.
+ * the backend `sends_lists`, and no service has its sockets `hidden` from the agent. A backend
+ * without any pool was already draining when lbnode restarted, and may have been in any.
  */
 #include "lbnode/homes/core/exceptions.h"
 
@@ -36,9 +36,10 @@ enum pin_kind {
 static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flow_hash,
 				  uint16_t backend)
 {
-	const struct hf_backend_host *h = &homes->hosts.host[backend];
+	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
 	const bool is_in_pools = hf_memberships_first(homes->memberships, backend);
-	bool has_homes = !is_in_pools, is_redundant = is_in_pools && h->can_list && !h->hidden;
+	bool has_homes = !is_in_pools,
+	     is_redundant = is_in_pools && h->sends_lists && !h->hidden_services;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
@@ -166,16 +167,16 @@ static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, ui
 static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
-	const struct hf_backend_host *h = &homes->hosts.host[backend];
+	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
 	const struct hf_listed_conn *entry;
 
-	if (!h->can_list || h->hidden || homes->old_services ||
+	if (!h->sends_lists || h->hidden_services || homes->old_services ||
 	    !hf_memberships_has_several(homes->memberships, backend)) {
 		mark_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
 	entry = hf_conn_list_find(&h->list, flow_hash >> 8)
-			?: hf_conn_list_find(&h->pinned_without_homes, flow_hash >> 8);
+			?: hf_conn_list_find(&h->always_pinned_conns, flow_hash >> 8);
 	if (entry)
 		hf_exceptions_mark_listed(homes, entry, backend);
 	else
@@ -202,7 +203,7 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 			 uint32_t index, struct hf_ms now)
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[index]);
-	const struct hf_backend_host *h = &homes->hosts.host[hf_pin_backend(pin)];
+	const struct hf_agent_state *h = &homes->hosts.by_backend[hf_pin_backend(pin)];
 	bool is_listed = false; /* the backend's list has the connection, if it is still open */
 
 	if (may_need_mark(homes, pin)) {
@@ -214,7 +215,7 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 			mark_pin(homes, flow_hash, pin);
 		if (kind == PIN_IS_REDUNDANT && hf_sharing_postpone_export(sharing, bucket, index))
 			return;
-		is_listed = h->can_list && !h->hidden &&
+		is_listed = h->sends_lists && !h->hidden_services &&
 			    all_pools_have_homes(homes, hf_pin_backend(pin));
 	}
 	/* Unless lists can restore the pin, keep its replicas alive if their node has left. */
@@ -222,7 +223,7 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 		hf_sharing_take_over_refresh(sharing, bucket, index);
 	/* The backend has stopped sending lists, so pins that came from them are replicated,
 	 * too. */
-	if (h->uses_records)
+	if (h->needs_replication)
 		hf_sharing_schedule_listed_export(sharing, bucket, index);
 	hf_sharing_visit(sharing, bucket, index, now);
 }

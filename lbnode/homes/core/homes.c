@@ -24,49 +24,50 @@ bool hf_homes_are_active(const struct hf_homes *homes)
 	return homes->allows_homes && homes->agreement != HF_NODES_OUTDATED;
 }
 
-bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
+bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_agents *hosts,
 			    uint16_t backend)
 {
-	return homes->is_stable && hf_hosts_is_reconciled_since(hosts, backend, homes->stable_at);
+	return homes->is_stable && hf_agents_is_reconciled_since(hosts, backend, homes->stable_at);
 }
 
 /* Returns the home that the slot should have now, or HF_NO_BACKEND for none. If the old home must
  * stay until it is reconciled, also marks that backend as awaited, so that its list is fetched
  * soon. */
 static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
-			  struct hf_hosts *hosts)
+			  struct hf_agents *hosts)
 {
 	const bool are_active = hf_homes_are_active(homes);
 
 	/* A lost backend has been silent for so long that its connections are given up. */
-	if (slot->home && !hosts->host[slot->home].is_lost) {
+	if (slot->home && !hosts->by_backend[slot->home].is_given_up) {
 		if (slot->home == slot->backend && are_active)
 			return slot->home;
 		if (!hf_homes_is_reconciled(homes, hosts, slot->home)) {
-			homes->has_pending_home = hosts->host[slot->home].is_awaited = true;
+			homes->has_pending_home = hosts->by_backend[slot->home].blocks_home_move =
+				true;
 			return slot->home;
 		}
 	}
 	/* Only a backend that has sent a list can become a home, since it must be reconciled one
 	 * day. */
 	return are_active && homes->agreement == HF_TABLES_AGREE &&
-			       hosts->host[slot->backend].has_ever_listed
+			       hosts->by_backend[slot->backend].has_ever_sent_list
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
 
 /* Moves the homes that can move. Returns whether it visited the slots. */
-bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
+bool hf_homes_move(struct hf_homes *homes, struct hf_agents *hosts)
 {
 	/* Skip the visit unless the pool has changed, a backend was lost, or a home waits and some
 	 * backend's state has changed. */
 	if (!homes->slots ||
-	    (homes->is_up_to_date && homes->seen_loss_count == hosts->loss_count &&
+	    (homes->is_up_to_date && homes->seen_loss_count == hosts->given_up_count &&
 	     (!homes->has_pending_home || homes->seen_change_count == hosts->change_count)))
 		return false;
 	homes->is_up_to_date = true;
 	homes->seen_change_count = hosts->change_count;
-	homes->seen_loss_count = hosts->loss_count;
+	homes->seen_loss_count = hosts->given_up_count;
 	homes->has_pending_home = false;
 	homes->pending_digest = 0;
 	if (!homes->has_any_home && !hf_homes_are_active(homes))
@@ -82,7 +83,7 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 		homes->has_any_home |= home != HF_NO_BACKEND;
 		/* Nodes compare the slots that wait. Homes that can't be reconciled are left out,
 		 * or one such backend would force pins for the whole pool. */
-		if (home && home != slot->backend && !hf_hosts_cannot_reconcile(hosts, home))
+		if (home && home != slot->backend && !hf_agents_cannot_reconcile(hosts, home))
 			homes->pending_digest += hf_hash_mix64(i + 1);
 	}
 	/* The summary is the fast path's compact copy of the settled slots. */
@@ -112,10 +113,10 @@ uint64_t hf_homes_digest(const struct hf_homes *homes)
 
 /* Returns a text for operators that says why new TCP connections to the backend get pins; "" if
  * they get none in settled slots. */
-const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_hosts *hosts,
+const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_agents *hosts,
 				uint16_t backend)
 {
-	const struct hf_backend_host *h = &hosts->host[backend];
+	const struct hf_agent_state *h = &hosts->by_backend[backend];
 
 	if (!homes->allows_homes)
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
@@ -124,12 +125,12 @@ const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_ho
 	if (homes->agreement == HF_NODES_OUTDATED)
 		return "a node runs an older version";
 	if (!h->list_port)
-		return h->return_level ? "its lbhost does not run"
-				       : "no lbhost returns this node's probes";
-	if (!h->can_list)
+		return h->return_support ? "its lbhost does not run"
+					 : "no lbhost returns this node's probes";
+	if (!h->sends_lists)
 		return h->list_error == -EDQUOT ? "its list of connections exceeds its quota"
 						: "its list of connections does not arrive";
-	if (h->hidden)
+	if (h->hidden_services)
 		return "a service has its sockets in a container, behind NAT, or bound to a device";
 	if (homes->pending_digest || !homes->has_any_home)
 		return "the pool has changed, and some slots wait for a list";

@@ -7,7 +7,7 @@
  * Invariant: a TCP connection is at its slot's home, or it has a pin. So new connections need no
  * pin while the home is the choice; the slot is then **settled**. A home moves only after the old
  * home is **reconciled**: the connections that stay there are pinned, from the connection list that
- * the backend's agent sends (hosts.h).
+ * the backend's agent sends (agents.h).
  *
  * Each node moves its own homes. Suppose that a slot's choice goes from A to B to C. A node that
  * lags behind could move the home straight from A to C, and would miss the unpinned connections
@@ -24,7 +24,7 @@
 #ifndef HF_LBNODE_HOMES_HOMES_H
 #define HF_LBNODE_HOMES_HOMES_H
 
-#include "lbnode/homes/core/hosts.h"
+#include "lbnode/homes/core/agents.h"
 
 /* After this delay, a connection list includes all connections that the old table led to. It covers
  * SYNs in flight, and handshakes by SYN cookies, which have no socket yet. */
@@ -66,7 +66,7 @@ struct hf_homes {
 
 	/* The remaining fields are private to homes.c. */
 	bool has_pending_home; /* some home waits to be reconciled */
-	/* The counters of struct hf_hosts when the slots were last visited. */
+	/* The counters of struct hf_agents when the slots were last visited. */
 	uint32_t seen_change_count, seen_loss_count;
 };
 
@@ -74,13 +74,13 @@ struct hf_homes {
 bool hf_homes_are_active(const struct hf_homes *homes);
 
 /* Returns whether the pool is stable, and a list made since then has reconciled the backend. */
-bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_hosts *hosts,
+bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_agents *hosts,
 			    uint16_t backend);
 
 /* Moves the homes that can move. Sets `is_awaited` for the backends that the other slots wait for.
  * Returns whether it visited the slots, which it skips if nothing has changed since the last
  * call. */
-bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts);
+bool hf_homes_move(struct hf_homes *homes, struct hf_agents *hosts);
 
 /* Returns which of the pool's TCP connections the data plane must pin: all, all new ones, or none
  * in settled slots. */
@@ -92,7 +92,7 @@ uint64_t hf_homes_digest(const struct hf_homes *homes);
 
 /* Returns a text that says why the pool's new TCP flows to the backend get pins; "" if they get
  * none in settled slots. */
-const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_hosts *hosts,
+const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_agents *hosts,
 				uint16_t backend);
 
 #endif

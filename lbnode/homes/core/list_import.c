@@ -24,26 +24,26 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/packet/flow_hash.h"
 
-static bool needs_lists(const struct hf_all_homes *homes, uint16_t pool)
+static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
 	return homes->old_services || homes->pool[pool].has_any_home ||
 	       hf_homes_are_active(&homes->pool[pool]);
 }
 
 /* Starts an import if the backend's list is due, and returns whether it is. */
-bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
+bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
 {
 	struct hf_all_homes *homes = import->homes;
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	struct hf_conn_list_request request;
 
-	if (!hf_hosts_start_fetch(&homes->hosts, backend, &request, now))
+	if (!hf_agents_start_fetch(&homes->hosts, backend, &request, now))
 		return false;
 	/* If the backend is in pools, and none of them uses homes, ask only which services are
 	 * visible, not for the connections. */
 	request.only_services = member;
 	for (; member; member = hf_memberships_next(homes->memberships, member))
-		request.only_services &= !needs_lists(homes, member->pool);
+		request.only_services &= !pool_needs_lists(homes, member->pool);
 	*import = (struct hf_list_import){
 		homes,
 		import->sharing,
@@ -52,7 +52,7 @@ bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struc
 		request,
 		.result.removed_vips.generation = homes->removed_vips.generation,
 		.list = { .as_of = now, .ticket = request.ticket },
-		.pools_generation = homes->hosts.host[backend].stability.generation,
+		.pools_generation = homes->hosts.by_backend[backend].stability.generation,
 		.quota = hf_sweeper_list_quota(import->sweeper, backend)
 	};
 	return true;
@@ -62,11 +62,11 @@ static void add_service_visibility(struct hf_list_import *import, const struct h
 				   uint32_t sockets)
 {
 	if (sockets & HF_SOCKETS_VISIBLE && !s->is_draining)
-		import->visible_services[s->id / 64] |= 1ULL << s->id % 64;
+		import->visible_service_ids[s->id / 64] |= 1ULL << s->id % 64;
 	if (sockets & HF_SOCKETS_HIDDEN)
-		import->result.hidden |= hf_service_bit(s->id);
+		import->result.hidden_services |= hf_service_bit(s->id);
 	if (sockets == (HF_SOCKETS_VISIBLE | HF_SOCKETS_HIDDEN))
-		import->result.mixed |= hf_service_bit(s->id);
+		import->result.partly_hidden_services |= hf_service_bit(s->id);
 }
 
 /* Returns which kind of pin the connection needs. `is_remapped`: the connection's service has
@@ -100,8 +100,9 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 	/* Skip a stale connection: its client has since opened one with the same ports at the
 	 * slot's home. */
 	if (home != import->backend &&
-	    import->homes->hosts.host[home].return_level >= HF_RETURNS_ERRORS_TOO &&
-	    hf_conn_list_compare(&import->list, &entry, &import->homes->hosts.host[home].list) ==
+	    import->homes->hosts.by_backend[home].return_support >= HF_RETURNS_ERRORS_TOO &&
+	    hf_conn_list_compare(&import->list, &entry,
+				 &import->homes->hosts.by_backend[home].list) ==
 		    HF_PINNED_LIST_NEWER)
 		return ++import->quota_used <= import->quota;
 	if (!needs_pin && import->list.count >= import->quota + import->quota_used) {
@@ -118,11 +119,11 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 /* Stores a connection of a pool without homes, if it has a pin and the backend is in several pools.
  * A pin does not store its pool, so exceptions.c needs the entry to tell which one it belongs
  * to. */
-static void store_without_homes(struct hf_list_import *import, struct hf_listed_conn entry)
+static void store_always_pinned(struct hf_list_import *import, struct hf_listed_conn entry)
 {
 	if (hf_memberships_has_several(import->homes->memberships, import->backend) &&
 	    hf_sharing_lookup_pin(import->sharing, (uint64_t)entry.flow_hash << 8))
-		hf_conn_list_add(&import->pinned_without_homes, entry);
+		hf_conn_list_add(&import->always_pinned_conns, entry);
 }
 
 /* Classifies and stores one connection of the service `s`. Returns false if the quota or the memory
@@ -156,7 +157,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
 	    !hf_homes_are_active(&homes->pool[s->pool])) {
-		store_without_homes(import, entry);
+		store_always_pinned(import, entry);
 		return true;
 	}
 	entry.offer = classify_connection(import, s->pool, slot,
@@ -197,15 +198,14 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 /* Returns whether the lists refute a record (another node's pin) from the time `as_of`, which says
  * that a connection is on `other`. They do if `pinned` lists the connection, and a later list of
  * `other` lacks it, or has only an older one with the same ports. */
-bool hf_list_import_refutes(const struct hf_backend_host *pinned,
-			    const struct hf_backend_host *other, uint64_t flow_hash,
-			    struct hf_ms as_of)
+bool hf_lists_refute_record(const struct hf_agent_state *pinned, const struct hf_agent_state *other,
+			    uint64_t flow_hash, struct hf_ms as_of)
 {
 	const struct hf_listed_conn *entry = hf_conn_list_find(&pinned->list, flow_hash >> 8);
 	enum hf_pinned_list other_result;
 
 	if (!entry || entry->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
-	    (!other->can_list && !other->list_error) || other->has_hidden_sockets ||
+	    (!other->sends_lists && !other->list_error) || other->has_hidden_sockets ||
 	    other->list.as_of.ms <= as_of.ms)
 		return false;
 	other_result = hf_conn_list_compare(&pinned->list, entry, &other->list);
@@ -213,8 +213,8 @@ bool hf_list_import_refutes(const struct hf_backend_host *pinned,
 }
 
 /* Returns whether the latest connection with the entry's ports began after `list` was made. */
-static bool has_begun_after(const struct hf_list_import *import, const struct hf_listed_conn *entry,
-			    const struct hf_conn_list *list)
+static bool has_started_after(const struct hf_list_import *import,
+			      const struct hf_listed_conn *entry, const struct hf_conn_list *list)
 {
 	return hf_has_begun_since(&import->sharing->start_times, (uint64_t)entry->flow_hash << 8,
 				  list->as_of);
@@ -235,9 +235,9 @@ static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 			continue;
 		is_member = true;
 		is_up_to_date &= pool->is_stable &&
-				 hf_hosts_has_listed_since(&homes->hosts, backend, pool->stable_at);
+				 hf_agents_has_list_since(&homes->hosts, backend, pool->stable_at);
 	}
-	return hf_hosts_is_list_stale(&homes->hosts, backend) &&
+	return hf_agents_is_list_stale(&homes->hosts, backend) &&
 	       (homes->old_services || !is_member || !is_up_to_date);
 }
 
@@ -248,16 +248,19 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 						       const struct hf_conn_list *list,
 						       const struct hf_listed_conn *entry)
 {
-	const struct hf_backend_host *rival = &import->homes->hosts.host[pinned_backend];
-	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &rival->list);
+	const struct hf_agent_state *pinned_agent =
+		&import->homes->hosts.by_backend[pinned_backend];
+	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &pinned_agent->list);
 
-	if (result != HF_PINNED_LIST_NEWER && has_begun_after(import, entry, &rival->list))
+	if (result != HF_PINNED_LIST_NEWER && has_started_after(import, entry, &pinned_agent->list))
 		return HF_PINNED_LIST_UNKNOWN;
 	/* A list that lacks the connection proves nothing if it may be incomplete. Nor does it if
 	 * it predates the last change of the pool, since the connection may be younger. */
 	if (result == HF_PINNED_LIST_LACKS &&
-	    !(rival->can_list && rival->was_visible >> entry->service & 1 &&
-	      !rival->has_hidden_unpinned && !is_list_stale(import->homes, pinned_backend, entry)))
+	    !(pinned_agent->sends_lists &&
+	      pinned_agent->ever_visible_services >> entry->service & 1 &&
+	      !pinned_agent->has_unlistable_conns &&
+	      !is_list_stale(import->homes, pinned_backend, entry)))
 		return HF_PINNED_LIST_UNKNOWN;
 	return result;
 }
@@ -301,7 +304,7 @@ static void offer_all_listed(struct hf_list_import *import)
 		 * pin. */
 		if (kind == HF_OFFER_AT_HOME &&
 		    import->pools_generation !=
-			    import->homes->hosts.host[import->backend].stability.generation)
+			    import->homes->hosts.by_backend[import->backend].stability.generation)
 			kind = HF_OFFER_AT_CHOICE;
 		pinned_backend = offer_pin(import, import->backend, &import->list, e, kind);
 		import->result.unpinned += !pinned_backend;
@@ -310,7 +313,7 @@ static void offer_all_listed(struct hf_list_import *import)
 				!pinned_backend ||
 				(pinned_backend != import->backend &&
 				 is_list_stale(import->homes, pinned_backend, e));
-			import->result.is_disputed |= pinned_backend != import->backend;
+			import->result.has_conflict |= pinned_backend != import->backend;
 		}
 	}
 }
@@ -334,7 +337,7 @@ static void offer_missing(struct hf_list_import *import, const struct hf_conn_li
 		 * requested. */
 		if (old_list->ticket != import->list.ticket || import->request.only_services)
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_TO_EXPORT);
-		else if (e->offer == missing.offer && !has_begun_after(import, e, old_list))
+		else if (e->offer == missing.offer && !has_started_after(import, e, old_list))
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_TWICE);
 		else if (offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_ONCE))
 			hf_conn_list_add(&import->list, missing);
@@ -350,7 +353,7 @@ static uint32_t find_visible_bits(const struct hf_list_import *import)
 	for (uint32_t id = 0; id < HF_MAX_SERVICES; id++) {
 		const uint16_t pool = import->homes->pool_plus_1_by_service[id];
 
-		if (import->visible_services[id / 64] >> id % 64 & 1)
+		if (import->visible_service_ids[id / 64] >> id % 64 & 1)
 			any_visible |= hf_service_bit(id);
 		else if (pool && hf_all_homes_is_member(import->homes, pool - 1, import->backend))
 			any_not_visible |= hf_service_bit(id);
@@ -370,43 +373,44 @@ static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
  * backend's last list. */
 void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now)
 {
-	struct hf_hosts *hosts = &import->homes->hosts;
-	struct hf_backend_host *h = &hosts->host[import->backend];
-	const bool had_listed = h->has_ever_listed;
+	struct hf_agents *agents = &import->homes->hosts;
+	struct hf_agent_state *agent = &agents->by_backend[import->backend];
+	const bool had_sent_list = agent->has_ever_sent_list;
 
-	if (!error && !hf_hosts_is_same_lbhost(hosts, import->backend, &import->request))
+	if (!error && !hf_agents_is_same_process(agents, import->backend, &import->request))
 		error = -ESTALE;
 	if (!error && import->quota_used > hf_sweeper_list_quota(import->sweeper, import->backend))
 		error = -EDQUOT;
 	if (!error) {
 		offer_all_listed(import);
-		offer_missing(import, &h->list);
-		import->result.visible = find_visible_bits(import);
-		hf_hosts_free_lists(h);
-		h->list = import->list;
-		h->pinned_without_homes = import->pinned_without_homes;
-		import->list.cell = import->pinned_without_homes.cell = NULL;
+		offer_missing(import, &agent->list);
+		import->result.visible_services = find_visible_bits(import);
+		hf_agent_free_lists(agent);
+		agent->list = import->list;
+		agent->always_pinned_conns = import->always_pinned_conns;
+		import->list.cell = import->always_pinned_conns.cell = NULL;
 	}
 	hf_conn_list_free(&import->list);
-	hf_conn_list_free(&import->pinned_without_homes);
+	hf_conn_list_free(&import->always_pinned_conns);
 	import->result.error = error;
-	hf_hosts_on_fetch_done(hosts, import->backend, &import->request, &import->result, now);
-	if (h->has_ever_listed && !had_listed)
+	hf_agents_on_fetch_done(agents, import->backend, &import->request, &import->result, now);
+	if (agent->has_ever_sent_list && !had_sent_list)
 		invalidate_pools(import->homes, import->backend);
 }
 
 /* If the backend has just stopped sending lists, turns its last list into pins that are replicated
  * to other nodes, within the quota. */
-void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t backend,
-			      struct hf_ms now)
+void hf_list_import_replicate_last_list(const struct hf_list_import *import, uint16_t backend,
+					struct hf_ms now)
 {
-	struct hf_backend_host *h = &import->homes->hosts.host[backend];
+	struct hf_agent_state *agent = &import->homes->hosts.by_backend[backend];
 	uint32_t quota;
 
-	if (!hf_hosts_switch_to_records(&import->homes->hosts, backend, now))
+	if (!hf_agents_start_replication(&import->homes->hosts, backend, now))
 		return;
 	quota = hf_sweeper_list_quota(import->sweeper, backend);
-	for (const struct hf_listed_conn *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
+	for (const struct hf_listed_conn *e = agent->list.cell;
+	     e < agent->list.cell + agent->list.size; e++) {
 		const bool has_pin =
 			e->flow_hash &&
 			hf_sharing_lookup_pin(import->sharing, (uint64_t)e->flow_hash << 8);
@@ -414,9 +418,9 @@ void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t back
 		if (!e->flow_hash || e->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))
 			continue;
-		if (offer_pin(import, backend, &h->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
+		if (offer_pin(import, backend, &agent->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {
 			quota--;
-			h->unpinned -= h->unpinned > 0;
+			agent->unpinned -= agent->unpinned > 0;
 		}
 	}
 }

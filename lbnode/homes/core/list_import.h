@@ -27,18 +27,18 @@ struct hf_list_import {
 	struct hf_fetch_result result;
 	/* The connections read so far. Those of pools without homes are stored apart, and only if
 	 * they have a pin. */
-	struct hf_conn_list list, pinned_without_homes;
+	struct hf_conn_list list, always_pinned_conns;
 	/* Both as of the start of the import. The generation rises when any of the backend's pools
 	 * changes. */
 	uint32_t pools_generation, quota;
 	uint32_t quota_used; /* entries that need a pin, or are duplicates */
 	/* Bitmap by service id: the agent can see the service's sockets. */
-	uint64_t visible_services[HF_MAX_SERVICES / 64];
+	uint64_t visible_service_ids[HF_MAX_SERVICES / 64];
 };
 
 /* Starts an import if the backend's list is due, and returns whether it is. The caller then fetches
  * the list with import->request. */
-bool hf_list_import_begin(struct hf_list_import *import, uint16_t backend, struct hf_ms now);
+bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struct hf_ms now);
 /* Adds an entry of the list. Returns false if the list exceeds the backend's quota, or memory runs
  * out. */
 bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list_entry *entry);
@@ -48,15 +48,14 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 
 /* If the backend has stopped sending lists, turns its last list into pins that are replicated to
  * other nodes. Call it about once a second. It uses only the first three fields of `import`. */
-void hf_list_import_fall_back(const struct hf_list_import *import, uint16_t backend,
-			      struct hf_ms now);
+void hf_list_import_replicate_last_list(const struct hf_list_import *import, uint16_t backend,
+					struct hf_ms now);
 
 /* Decides whether to ignore a record (another node's pin) from the time `as_of`, which says that a
  * connection is on the backend `other`, while this node has pinned it to `pinned`. Returns true if
  * `pinned` lists the connection, and a list that `other` made after `as_of` lacks it, or has only
  * an older one with the same ports. */
-bool hf_list_import_refutes(const struct hf_backend_host *pinned,
-			    const struct hf_backend_host *other, uint64_t flow_hash,
-			    struct hf_ms as_of);
+bool hf_lists_refute_record(const struct hf_agent_state *pinned, const struct hf_agent_state *other,
+			    uint64_t flow_hash, struct hf_ms as_of);
 
 #endif

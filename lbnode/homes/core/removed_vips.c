@@ -116,30 +116,31 @@ void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 static uint64_t find_without_connections(const struct hf_all_homes *homes, uint16_t id,
 					 bool has_pins)
 {
-	const struct hf_backend_host *h = &homes->hosts.host[id];
+	const struct hf_agent_state *agent = &homes->hosts.by_backend[id];
 
-	if (h->has_hidden_sockets || h->removed_vips.generation != homes->removed_vips.generation)
+	if (agent->has_hidden_sockets ||
+	    agent->removed_vips.generation != homes->removed_vips.generation)
 		return 0;
-	return ~h->removed_vips.with_connections &
-	       (has_pins ? h->removed_vips.visible : UINT64_MAX);
+	return ~agent->removed_vips.with_connections &
+	       (has_pins ? agent->removed_vips.visible : UINT64_MAX);
 }
 
 /* Returns the VIPs that may have connections at the backend. */
 static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t id, bool has_pins)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
-	const uint64_t unconnected = find_without_connections(homes, id, has_pins);
+	const uint64_t proven_unused = find_without_connections(homes, id, has_pins);
 	uint64_t used = 0;
 
 	if (!member) /* a backend that was draining when lbnode restarted has no known pools */
-		return hf_hosts_is_reconciled(&homes->hosts, id) ? ~unconnected : UINT64_MAX;
+		return hf_agents_is_reconciled(&homes->hosts, id) ? ~proven_unused : UINT64_MAX;
 	for (; member; member = hf_memberships_next(homes->memberships, member)) {
 		const bool is_reconciled =
 			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->hosts, id);
 
 		if (member->member_state != HF_IN_POOL_REMOVED)
 			used |= homes->removed_vips.by_pool[member->pool] &
-				(is_reconciled ? ~unconnected : UINT64_MAX);
+				(is_reconciled ? ~proven_unused : UINT64_MAX);
 	}
 	return used;
 }

@@ -13,15 +13,15 @@
 
 _Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_GUARANTEED_BACKENDS, "lbctl warns of this limit");
 
-static bool may_return_packets(const struct hf_membership *member, const struct hf_hosts *hosts)
+static bool may_return_packets(const struct hf_membership *member, const struct hf_agents *agents)
 {
 	return member->backend && member->member_state != HF_IN_POOL_REMOVED &&
-	       !hosts->host[member->backend].is_unsearchable;
+	       !agents->by_backend[member->backend].is_skipped_by_search;
 }
 
 void hf_returning_backends_write(struct hf_returning_backends *returning, uint32_t pool_end,
 				 const struct hf_memberships *memberships,
-				 const struct hf_hosts *hosts)
+				 const struct hf_agents *agents)
 {
 	union hf_span spans[HF_MAX_POOLS] = { { .bits = 0 } };
 	uint16_t counts[HF_MAX_POOLS] = { 0 };
@@ -31,7 +31,8 @@ void hf_returning_backends_write(struct hf_returning_backends *returning, uint32
 	/* Count each pool's backends, then lay out the spans, and then fill them. A pool that does
 	 * not fit gets an empty span. */
 	for (uint32_t i = 1; i <= memberships->count; i++)
-		counts[memberships->all[i].pool] += may_return_packets(&memberships->all[i], hosts);
+		counts[memberships->all[i].pool] +=
+			may_return_packets(&memberships->all[i], agents);
 	for (uint32_t pool = 0; pool < pool_end; pool++) {
 		if (counts[pool] > HF_RETURNING_PER_POOL ||
 		    used + counts[pool] > HF_RETURNING_TOTAL)
@@ -44,7 +45,7 @@ void hf_returning_backends_write(struct hf_returning_backends *returning, uint32
 		union hf_span *span = &spans[member->pool];
 
 		if (member->pool < pool_end && counts[member->pool] &&
-		    may_return_packets(member, hosts))
+		    may_return_packets(member, agents))
 			returning->backend[span->first + span->count++] = member->backend;
 	}
 	for (uint32_t pool = 0; pool < pool_end; pool++)

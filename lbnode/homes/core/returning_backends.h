@@ -5,7 +5,7 @@
 #ifndef HF_LBNODE_HOMES_RETURNING_BACKENDS_H
 #define HF_LBNODE_HOMES_RETURNING_BACKENDS_H
 
-#include "lbnode/homes/core/hosts.h"
+#include "lbnode/homes/core/agents.h"
 #include "lbnode/plan/core/memberships.h"
 
 /* Rewrites the lists of all pools, whose ids are below `pool_end`. A pool gets an empty list if it
@@ -13,6 +13,6 @@
  * HF_RETURNING_TOTAL. */
 void hf_returning_backends_write(struct hf_returning_backends *returning, uint32_t pool_end,
 				 const struct hf_memberships *memberships,
-				 const struct hf_hosts *hosts);
+				 const struct hf_agents *agents);
 
 #endif

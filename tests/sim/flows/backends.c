@@ -206,7 +206,7 @@ static void answer_probe(struct node *n, uint16_t id)
 		probe.ticket = h->ticket;
 	}
 	if (h->version && h->kind != RETURNS_FILTERED)
-		hf_hosts_on_probe_returned(&n->pools->homes.hosts, &probe, NOW);
+		hf_agents_on_probe_returned(&n->pools->homes.hosts, &probe, NOW);
 }
 
 static bool give_entry(struct fetch *f, enum hf_conn_entry_kind kind, uint32_t tuple,
@@ -268,21 +268,21 @@ void ask_backend(struct node *n, uint16_t id)
 	const bool is_reached = reaches_backend(n, backend_of_id(n, id));
 	struct fetch *f = &n->fetch[id];
 
-	hf_hosts_set_member_state(&n->pools->homes.hosts, id,
-				  hf_backend_member_state(hf_backends_get(n->backends, id)));
-	if (hf_hosts_start_probe(&n->pools->homes.hosts, id, NOW)) {
+	hf_agents_set_member_state(&n->pools->homes.hosts, id,
+				   hf_backend_member_state(hf_backends_get(n->backends, id)));
+	if (hf_agents_start_probe(&n->pools->homes.hosts, id, NOW)) {
 		if (is_reached)
 			answer_probe(n, id);
 		else if (!has_route(n, backend_of_id(n, id)))
-			hf_hosts_on_probe_unsent(&n->pools->homes.hosts, id);
+			hf_agents_on_probe_unsent(&n->pools->homes.hosts, id);
 	}
 	if (f->ends == w.turn) {
 		hf_list_import_finish(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH,
 				      NOW);
 		f->ends = 0;
 	}
-	hf_list_import_fall_back(&f->listing, id, NOW);
-	if (f->ends || !hf_list_import_begin(&f->listing, id, NOW))
+	hf_list_import_replicate_last_list(&f->listing, id, NOW);
+	if (f->ends || !hf_list_import_start(&f->listing, id, NOW))
 		return;
 	f->ends = w.turn + 1 + (fails_by_chance(h, 5) ? hf_random_below(&w.chance, 40) : 0);
 	f->listing.request.max_age.ms = MIN(f->listing.request.max_age.ms, 3000);

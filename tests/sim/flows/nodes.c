@@ -170,15 +170,18 @@ static void write_member_states(struct node *n, uint16_t id)
 static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
-	const struct hf_backend_host *h = &n->pools->homes.hosts.host[id];
+	const struct hf_agent_state *h = &n->pools->homes.hosts.by_backend[id];
 	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
-	record->host = (struct hf_lbhost_flags){ h->visible,  h->return_level,
-						 h->can_list, h->has_hidden_sockets,
-						 false,	      h->has_stopped,
-						 h->is_absent };
-	n->maps.visible_before[id] = hf_hosts_was_visible(h);
+	record->host = (struct hf_lbhost_flags){ h->visible_services,
+						 h->return_support,
+						 h->sends_lists,
+						 h->has_hidden_sockets,
+						 false,
+						 h->has_stopped,
+						 h->is_unreachable };
+	n->maps.visible_before[id] = hf_agent_ever_visible_services(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	write_member_states(n, id);
 	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
@@ -228,9 +231,10 @@ static void follow_ids(struct node *n)
 	for (; n->backend_end < n->backends->id_end; n->backend_end++) {
 		const uint16_t id = n->backend_end;
 
-		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].return_level, NOW);
+		hf_agents_reset(&settled->hosts, id, settled->hosts.by_backend[id].return_support,
+				NOW);
 		if (hf_backends_get(n->backends, id)->host.is_unresponsive)
-			hf_hosts_set_absent(&settled->hosts, id);
+			hf_agents_set_unreachable(&settled->hosts, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
 							    .sweeper = &flows->sweeper } };
 	}

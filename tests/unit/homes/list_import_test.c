@@ -33,7 +33,7 @@ static uint64_t count_on_three_nodes(uint16_t backend)
 	uint64_t sum = 0;
 
 	for (uint32_t i = 0; i < 3; i++)
-		sum += hf_hosts_count_flows(&n.settled.hosts.host[backend],
+		sum += hf_agent_count_flows(&n.settled.hosts.by_backend[backend],
 					    (struct hf_node_rank){ i, 3 }, 1, 0);
 	return sum;
 }
@@ -42,8 +42,8 @@ static void an_exception_is_counted_once_although_all_nodes_pin_it(void **state)
 {
 	(void)state;
 	give_list(OTHER, 1, 0);
-	assert_true(hf_hosts_has_connection(&n.settled.hosts, OTHER, digest_of(1)));
-	assert_false(hf_hosts_has_connection(&n.settled.hosts, OTHER, digest_of(2)));
+	assert_true(hf_agents_has_connection(&n.settled.hosts, OTHER, digest_of(1)));
+	assert_false(hf_agents_has_connection(&n.settled.hosts, OTHER, digest_of(2)));
 	assert_int_equal(count_on_three_nodes(OTHER), 1);
 }
 
@@ -60,7 +60,7 @@ static void the_lists_of_another_lbhost_end_nothing(void **state)
 	(void)state;
 	give_list(OTHER, 1, 0);
 	answer_probe(OTHER, 2, HF_CONN_LIST_PORT);
-	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
+	assert_int_equal(n.settled.hosts.by_backend[OTHER].visible_services, 0);
 	for (int i = 0; i < 5; i++)
 		give_list(OTHER, 0, 0);
 	assert_int_equal(pinned_to(1), OTHER);
@@ -85,7 +85,7 @@ static void a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections(
 	give_list(OTHER, 1, 0);
 	answer_probe(OTHER, 2, HF_CONN_LIST_PORT);
 	n.now.ms += 11000;
-	assert_true(hf_list_import_begin(&n.listing, OTHER, n.now));
+	assert_true(hf_list_import_start(&n.listing, OTHER, n.now));
 	hf_list_import_finish(&n.listing, 0, n.now);
 	assert_int_equal(pinned_to(1), OTHER);
 	give_list(THIRD, 1, 0);
@@ -99,7 +99,7 @@ static void a_list_that_fails_leaves_nothing(void **state)
 	give_entry(HF_CONN_ENTRY_CONNECTION, 1, 0);
 	hf_list_import_finish(&n.listing, -ETIMEDOUT, n.now);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-	assert_false(n.settled.hosts.host[OTHER].can_list);
+	assert_false(n.settled.hosts.by_backend[OTHER].sends_lists);
 }
 
 static void a_list_is_refused_beyond_its_quota(void **state)
@@ -112,7 +112,7 @@ static void a_list_is_refused_beyond_its_quota(void **state)
 		client++;
 	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	assert_int_equal(n.settled.hosts.host[OTHER].list_error, -EDQUOT);
+	assert_int_equal(n.settled.hosts.by_backend[OTHER].list_error, -EDQUOT);
 	while (--client)
 		assert_int_equal(pinned_to(client), HF_NO_BACKEND);
 }
@@ -121,11 +121,11 @@ static void the_last_list_of_a_stopped_lbhost_becomes_pins(void **state)
 {
 	(void)state;
 	give_list(HOME, 1, 0);
-	hf_list_import_fall_back(&n.listing, HOME, n.now);
+	hf_list_import_replicate_last_list(&n.listing, HOME, n.now);
 	answer_probe(HOME, 1, 0);
-	hf_list_import_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 1000));
+	hf_list_import_replicate_last_list(&n.listing, HOME, HF_MS(n.now.ms + 1000));
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-	hf_list_import_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 2000));
+	hf_list_import_replicate_last_list(&n.listing, HOME, HF_MS(n.now.ms + 2000));
 	assert_int_equal(pinned_to(1), HOME);
 }
 
@@ -133,10 +133,10 @@ static void the_last_list_becomes_pins_at_once_when_returns_end(void **state)
 {
 	(void)state;
 	give_list(HOME, 1, 0);
-	for (; n.settled.hosts.host[HOME].return_level; n.now.ms += 1000) {
+	for (; n.settled.hosts.by_backend[HOME].return_support; n.now.ms += 1000) {
 		assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-		hf_hosts_start_probe(&n.settled.hosts, HOME, n.now);
-		hf_list_import_fall_back(&n.listing, HOME, n.now);
+		hf_agents_start_probe(&n.settled.hosts, HOME, n.now);
+		hf_list_import_replicate_last_list(&n.listing, HOME, n.now);
 	}
 	assert_int_equal(pinned_to(1), HOME);
 }
@@ -161,7 +161,7 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
-		hf_hosts_start_probe(&n.settled.hosts, HOME, n.now);
+		hf_agents_start_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
 	n.settled.pool[0].is_up_to_date = false;
 	change_pool(0, HF_TABLES_AGREE);
@@ -200,72 +200,72 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	hf_memberships_add(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
 	n.settled.pool[1].allows_homes = true;
 	give_list(THIRD, 0, 0);
-	assert_int_equal(n.settled.hosts.host[THIRD].visible, hf_service_bit(0));
+	assert_int_equal(n.settled.hosts.by_backend[THIRD].visible_services, hf_service_bit(0));
 }
 
 static void lists_can_be_hurried_while_tables_differ(void **state)
 {
-	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.hosts;
 	struct hf_conn_list_request request;
 
 	(void)state;
 	give_list(HOME, 0, 0);
 	change_pool(0, HF_TABLES_DIFFER);
-	assert_false(hf_hosts_start_fetch(hosts, HOME, &request,
-					  HF_MS(hosts->host[HOME].backoff_until.ms)));
-	hf_hosts_fetch_all_now(hosts);
-	assert_true(hf_hosts_start_fetch(hosts, HOME, &request,
-					 HF_MS(hosts->host[HOME].backoff_until.ms)));
+	assert_false(hf_agents_start_fetch(hosts, HOME, &request,
+					   HF_MS(hosts->by_backend[HOME].backoff_until.ms)));
+	hf_agents_fetch_all_now(hosts);
+	assert_true(hf_agents_start_fetch(hosts, HOME, &request,
+					  HF_MS(hosts->by_backend[HOME].backoff_until.ms)));
 }
 
 /* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
 static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 {
-	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.hosts;
 
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	begin_list(HOME);
 	hf_list_import_finish(&n.listing, -ECONNREFUSED, n.now);
-	answer_probe(OTHER, hosts->host[OTHER].ticket, 0);
+	answer_probe(OTHER, hosts->by_backend[OTHER].ticket, 0);
 	begin_list(THIRD);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000) {
 		for (int b = HOME; b < BACKEND_END; b++)
-			hf_hosts_start_probe(hosts, b, n.now);
+			hf_agents_start_probe(hosts, b, n.now);
 		if (i == 3) /* it is back, but has not answered a probe yet */
 			hf_list_import_finish(&n.listing, 0, n.now);
 	}
-	assert_false(hf_hosts_was_visible(&hosts->host[HOME]));
-	assert_false(hf_hosts_was_visible(&hosts->host[OTHER]));
-	assert_true(hf_hosts_was_visible(&hosts->host[THIRD]));
+	assert_false(hf_agent_ever_visible_services(&hosts->by_backend[HOME]));
+	assert_false(hf_agent_ever_visible_services(&hosts->by_backend[OTHER]));
+	assert_true(hf_agent_ever_visible_services(&hosts->by_backend[THIRD]));
 }
 
 static void probes_that_were_not_sent_are_not_missed(void **state)
 {
-	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.hosts;
 
 	(void)state;
-	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
 	for (int i = 0; i < 10; i++) {
-		assert_true(hf_hosts_start_probe(hosts, HOME, n.now));
-		hf_hosts_on_probe_unsent(hosts, HOME);
+		assert_true(hf_agents_start_probe(hosts, HOME, n.now));
+		hf_agents_on_probe_unsent(hosts, HOME);
 	}
-	assert_true(hf_hosts_start_probe(hosts, HOME, n.now));
-	assert_true(hf_hosts_awaits_probe(hosts, HOME));
-	assert_true(hf_hosts_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000)));
-	assert_false(hf_hosts_awaits_probe(hosts, HOME));
+	assert_true(hf_agents_start_probe(hosts, HOME, n.now));
+	assert_true(hf_agents_awaits_first_probe(hosts, HOME));
+	assert_true(hf_agents_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000)));
+	assert_false(hf_agents_awaits_first_probe(hosts, HOME));
 }
 
 static int count_unanswered_probes(bool is_own, int seconds)
 {
-	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.hosts;
 	int probes = 0;
 
-	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
-	hosts->host[HOME].is_own = is_own;
+	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	hosts->by_backend[HOME].is_local = is_own;
 	for (int i = 0; i < seconds; i++)
-		probes += hf_hosts_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
+		probes += hf_agents_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
 	return probes;
 }
 
@@ -288,7 +288,7 @@ static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 	assert_int_equal(n.now.ms, 111000); /* it comes right after the listing */
 	assert_int_equal(pinned_to(1), OTHER);
 	assert_int_equal(hf_service_bit(HF_MAX_SERVICES), 0);
-	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
+	assert_int_equal(n.settled.hosts.by_backend[OTHER].visible_services, 0);
 }
 
 /* Its former home is given up with this list, and its present one with the next change. */
@@ -320,7 +320,7 @@ static int wait_after_list_that_cost(uint32_t ms)
 	assert_true(n.listing.request.wants_cost);
 	give_entry(HF_CONN_ENTRY_COST, 0, ms);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	for (; !hf_list_import_begin(&n.listing, HOME, n.now); seconds++)
+	for (; !hf_list_import_start(&n.listing, HOME, n.now); seconds++)
 		n.now.ms += 1000;
 	hf_list_import_finish(&n.listing, 0, n.now);
 	return seconds;
@@ -337,17 +337,17 @@ static void a_costly_list_is_fetched_less_often(void **state)
 /* Otherwise its drain would seem to be over, although connections have come since the last list. */
 static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 {
-	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.hosts;
 	struct hf_conn_list_request request;
 
 	(void)state;
 	begin_list(HOME);
 	give_entry(HF_CONN_ENTRY_COST, 0, UINT32_MAX);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	assert_false(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+	assert_false(hf_agents_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 	change_pool(0, HF_TABLES_AGREE);
-	assert_false(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
-	assert_true(hf_hosts_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+	assert_false(hf_agents_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
+	assert_true(hf_agents_start_fetch(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 }
 
 /* The client has used its port again, after the first list that lacked the old connection. */
@@ -383,11 +383,11 @@ static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **st
 	change_pool(0, HF_TABLES_AGREE);
 	give_list(OTHER, 1, 0);
 	give_list(OTHER, 1, 0);
-	assert_false(hf_hosts_is_reconciled(&n.settled.hosts, OTHER));
+	assert_false(hf_agents_is_reconciled(&n.settled.hosts, OTHER));
 	give_list(THIRD, 0, 0);
 	give_list(OTHER, 1, 0);
 	assert_int_equal(pinned_to(1), OTHER);
-	assert_true(hf_hosts_is_reconciled(&n.settled.hosts, OTHER));
+	assert_true(hf_agents_is_reconciled(&n.settled.hosts, OTHER));
 }
 
 int main(void)

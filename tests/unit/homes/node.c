@@ -44,7 +44,7 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 					       .host_version = HF_RETURNS_ERRORS_TOO,
 					       .ticket = ticket };
 
-	hf_hosts_on_probe_returned(&n.settled.hosts, &probe, n.now);
+	hf_agents_on_probe_returned(&n.settled.hosts, &probe, n.now);
 }
 
 bool give_entry(enum hf_conn_entry_kind kind, uint32_t client, uint32_t value)
@@ -69,7 +69,7 @@ void begin_list(uint16_t backend)
 {
 	n.now.ms += 11000;
 	hf_all_homes_update_stability(&n.settled, n.now);
-	assert_true(hf_list_import_begin(&n.listing, backend, n.now));
+	assert_true(hf_list_import_start(&n.listing, backend, n.now));
 	give_entry(HF_CONN_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
 }
 
@@ -130,7 +130,7 @@ int tear_down(void **state)
 {
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
-		hf_hosts_free_lists(&n.settled.hosts.host[b]);
+		hf_agent_free_lists(&n.settled.hosts.by_backend[b]);
 	free(n.memberships->all);
 	free(n.memberships);
 	return 0;

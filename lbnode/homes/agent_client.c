@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* A libuv TCP client that sends one request to lbhost, the agent on a backend, and passes the bytes
  * of the reply to a callback. */
-#include "lbnode/homes/host_client.h"
+#include "lbnode/homes/agent_client.h"
 
 #include <unistd.h>
 
@@ -12,33 +12,33 @@
 /* Bytes per read: some 5,000 list entries, which take a millisecond or two. */
 #define READ_SIZE 65536
 
-static void on_host_closed(uv_handle_t *handle)
+static void on_agent_closed(uv_handle_t *handle)
 {
-	struct hf_host_client *c = handle->data;
+	struct hf_agent_client *c = handle->data;
 
 	close(c->fd);
 	c->on_done(c->context, c->err);
 }
 
-void hf_host_client_close(struct hf_host_client *c, int err)
+void hf_agent_client_close(struct hf_agent_client *c, int err)
 {
 	if (uv_is_closing((uv_handle_t *)&c->poll))
 		return;
 	c->err = err;
-	uv_close((uv_handle_t *)&c->poll, on_host_closed);
+	uv_close((uv_handle_t *)&c->poll, on_agent_closed);
 }
 
-void hf_host_client_check_timeout(struct hf_host_client *c, struct hf_ms timeout)
+void hf_agent_client_check_timeout(struct hf_agent_client *c, struct hf_ms timeout)
 {
 	if (hf_now().ms - c->started.ms > timeout.ms)
-		hf_host_client_close(c, -ETIMEDOUT);
+		hf_agent_client_close(c, -ETIMEDOUT);
 }
 
-static void on_host_readable(uv_poll_t *poll, int status, int events)
+static void on_agent_readable(uv_poll_t *poll, int status, int events)
 {
 	HF_TIMED_STEP("reading a backend's list or report");
 	static uint8_t buffer[READ_SIZE];
-	struct hf_host_client *c = poll->data;
+	struct hf_agent_client *c = poll->data;
 	ssize_t length = recv(c->fd, buffer, sizeof(buffer), 0);
 	int err;
 
@@ -46,25 +46,25 @@ static void on_host_readable(uv_poll_t *poll, int status, int events)
 	if (length < 0 && errno == EAGAIN && !status)
 		return;
 	if (length <= 0 || status) {
-		hf_host_client_close(c, length < 0 ? -errno : -ECONNRESET);
+		hf_agent_client_close(c, length < 0 ? -errno : -ECONNRESET);
 		return;
 	}
 	err = c->on_data(c->context, buffer, length);
 	if (err != -EAGAIN)
-		hf_host_client_close(c, err);
+		hf_agent_client_close(c, err);
 }
 
 /* Sends the request. If connecting has failed, send() returns the error. */
-static void on_host_connected(uv_poll_t *poll, int status, int events)
+static void on_agent_connected(uv_poll_t *poll, int status, int events)
 {
-	struct hf_host_client *c = poll->data;
+	struct hf_agent_client *c = poll->data;
 
 	(void)status;
 	(void)events;
 	if (send(c->fd, c->request, c->request_size, MSG_NOSIGNAL) < 0)
-		hf_host_client_close(c, -errno);
+		hf_agent_client_close(c, -errno);
 	else
-		uv_poll_start(poll, UV_READABLE, on_host_readable);
+		uv_poll_start(poll, UV_READABLE, on_agent_readable);
 }
 
 /* Returns a connecting socket, or a negative errno. The address `from` is not assigned to any
@@ -96,8 +96,9 @@ static int connect_from(const struct hf_address *from, const struct hf_address *
 	return err;
 }
 
-void hf_host_client_start(struct hf_host_client *c, uv_loop_t *loop, const struct hf_address *from,
-			  const struct hf_address *to, uint16_t port)
+void hf_agent_client_start(struct hf_agent_client *c, uv_loop_t *loop,
+			   const struct hf_address *from, const struct hf_address *to,
+			   uint16_t port)
 {
 	c->started = hf_now();
 	c->fd = connect_from(from, to, port);
@@ -107,5 +108,5 @@ void hf_host_client_start(struct hf_host_client *c, uv_loop_t *loop, const struc
 	}
 	uv_poll_init(loop, &c->poll, c->fd);
 	c->poll.data = c;
-	uv_poll_start(&c->poll, UV_WRITABLE, on_host_connected);
+	uv_poll_start(&c->poll, UV_WRITABLE, on_agent_connected);
 }

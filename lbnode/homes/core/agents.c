@@ -1,0 +1,554 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Tracks lbhost, the agent on each backend, and schedules its probes and the fetches of its TCP
+ * connection list within rate limits. No I/O.
+ *
+ * lbhost returns (sends back) each probe with its state, and also packets of connections that it
+ * does not have. So the data plane can search for a connection by trying backends. In struct
+ * hf_agent_state:
+ * - `return_support` is not 0 while probes come back, and `list_port` is not 0 while lbhost offers
+ *   lists.
+ * - `sends_lists`: the last fetch succeeded.
+ * - `is_unreachable`: the whole machine seems unreachable. `is_given_up`: nothing has come back for
+ *   so long that its connections are given up.
+ * - `visible` and `hidden` are bitmaps of the services whose sockets lbhost can and can't see.
+ * - A `probe_due_at` or `list_due_at` of 0 means "at once".
+ *
+ * When a pool changes, connections that stay on their old backend need pins (flow table entries). A
+ * backend is reconciled when a list has provided these pins. That list must be made after the
+ * backend's pools became stable (unchanged, and equal on all nodes). Until then the backend
+ * `blocks_home_move` by the Maglev slots that it has lost. Raising `hosts->change_count` makes
+ * those slots check again.
+ */
+#include "lbnode/homes/core/agents.h"
+
+#include <errno.h>
+#include <sys/param.h>
+
+#define PROBE_INTERVAL_MS     1000
+#define MAX_UNANSWERED_PROBES 4
+#define LIST_INTERVAL_MS      5000
+#define SLOW_INTERVAL_MS      10000 /* for backends that seem to have no lbhost */
+/* Longest pause after a fetch; the pause grows with the list's size. */
+#define BACKOFF_MS_MAX 30000
+/* How long a search still waits for a backend that returns nothing, but may yet answer. */
+#define SEARCH_WAIT_MS	  10000
+#define URGENT_MAX_AGE_MS 1000 /* how old lbhost's cached list may be, if a list is due at once */
+/* How long lists may fail, as while lbhost restarts, before the backend's connections get records
+ * (pins that are replicated to other nodes). */
+#define RESTART_GRACE_MS 2000
+
+/* A node's rate limits, the same for any number of backends and connections: per second 500 probes,
+ * and 200 lists or 50,000 list entries. Urgent lists are exempt. */
+#define MS_PER_PROBE   2
+#define MS_PER_LIST    5
+#define ENTRIES_PER_MS 50
+#define BURST_MS       1000
+
+/* Limits on a backend's load: the interval between its lists is at least the number of entries
+ * divided by this rate. A backend needs a millisecond for 1,000 entries. So it normally spends a
+ * hundredth of its time on lists, and at most a fifth. */
+#define NORMAL_ENTRIES_PER_MS 10
+#define URGENT_ENTRIES_PER_MS 200
+
+/* lbhost reports the CPU time that a connection list took, which is high if the backend has many
+ * other sockets. The interval between lists is at least that time, capped at COST_MS_MAX,
+ * multiplied by INTERVAL_PER_COST_MS. */
+#define INTERVAL_PER_COST_MS 200
+#define COST_MS_MAX	     300
+
+/* Charges `ms` to a token bucket, which allows the next operation from the time *budget_at on. */
+static void charge_budget(struct hf_ms *budget_at, int64_t ms, struct hf_ms now)
+{
+	budget_at->ms = MAX(budget_at->ms, now.ms - BURST_MS) + ms;
+}
+
+/* Returns whether a list made at `as_of` is newer than all changes of the backend's pools. */
+static bool is_after_pool_changes(const struct hf_agent_state *agent, struct hf_ms as_of)
+{
+	return agent->stability.are_all_stable && as_of.ms &&
+	       as_of.ms >= agent->stability.stable_at.ms;
+}
+
+void hf_agent_free_lists(struct hf_agent_state *agent)
+{
+	hf_conn_list_free(&agent->list);
+	hf_conn_list_free(&agent->always_pinned_conns);
+}
+
+void hf_agents_fetch_all_now(struct hf_agents *agents)
+{
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
+		if (agents->by_backend[id].sends_lists)
+			agents->by_backend[id].list_due_at.ms = 0;
+}
+
+void hf_agents_reset(struct hf_agents *agents, uint16_t id, enum hf_returns return_support,
+		     struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	agents->change_count += agent->return_support || return_support;
+	hf_agent_free_lists(agent);
+	*agent = (struct hf_agent_state){ .return_support = return_support,
+					  .stability = agent->stability,
+					  .last_returning_at = now,
+					  .last_sending_lists_at = now };
+}
+
+void hf_agents_set_unreachable(struct hf_agents *agents, uint16_t id)
+{
+	agents->by_backend[id].is_unreachable = true;
+	agents->by_backend[id].is_skipped_by_search = !agents->by_backend[id].return_support;
+}
+
+void hf_agents_clear_drain_changes(struct hf_agents *agents, uint32_t end)
+{
+	for (uint32_t id = 0; id < end; id++)
+		agents->by_backend[id].has_drain_changed = false;
+	agents->has_drain_changed = false;
+}
+
+/* Records whether the backend serves. One that starts to serve may just have booted, so it is
+ * probed at once. */
+void hf_agents_set_member_state(struct hf_agents *agents, uint16_t id,
+				enum hf_pool_member_state member_state)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	if (agent->is_out_of_service && member_state == HF_IN_POOL_ACTIVE && !agent->return_support)
+		agent->probe_due_at.ms = 0;
+	agent->is_out_of_service = member_state != HF_IN_POOL_ACTIVE;
+}
+
+/* Forgets that the services with these bits were visible, since their ids were given to other
+ * services. */
+void hf_agents_forget_services(struct hf_agents *agents, uint32_t bits)
+{
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
+		struct hf_agent_state *agent = &agents->by_backend[id];
+
+		if (agent->ever_visible_services & bits) {
+			agent->visible_services &= ~bits;
+			agent->ever_visible_services &= ~bits;
+		}
+	}
+}
+
+static void set_sends_lists(struct hf_agents *agents, struct hf_agent_state *agent,
+			    bool sends_lists)
+{
+	agents->change_count += agent->sends_lists != sends_lists;
+	agent->sends_lists = sends_lists;
+}
+
+/* Records that the backend's probes no longer come back. */
+static void clear_return_support(struct hf_agents *agents, struct hf_agent_state *agent)
+{
+	agents->change_count += agent->return_support;
+	/* Normally a failed fetch shows that a backend is absent. But if the backend has answered
+	 * only before lbnode restarted, its list port is unknown, and no fetch is possible. Assume
+	 * that it is absent. */
+	agent->is_unreachable |= agent->return_support && !agent->has_answered;
+	set_sends_lists(agents, agent, false);
+	agent->return_support = HF_RETURNS_NOTHING;
+	agent->list_port = 0;
+	agent->has_report_pending = false;
+	agent->visible_services = agent->connections = 0;
+}
+
+bool hf_agents_may_probe(const struct hf_agents *agents, struct hf_ms now)
+{
+	return now.ms >= agents->probe_budget_at.ms;
+}
+
+/* Gives up on unpinned connections that no list can show, after the time for which an idle
+ * connection's pin would have lived. This applies to a silent backend, and to sockets that became
+ * hidden. */
+static void expire_unknown_conns(struct hf_agents *agents, struct hf_agent_state *agent,
+				 struct hf_ms now)
+{
+	if (agent->return_support) {
+		agent->last_returning_at = now;
+	} else if (!agent->is_given_up &&
+		   now.ms - agent->last_returning_at.ms > agents->idle_timeout.ms) {
+		agent->is_given_up = true;
+		agent->has_ever_sent_list = agent->has_stopped = false;
+		hf_agent_free_lists(agent);
+		agents->given_up_count++;
+	}
+	if (agent->has_unlistable_conns &&
+	    now.ms - agent->unlistable_since.ms > agents->idle_timeout.ms) {
+		agent->has_unlistable_conns = false;
+		agents->change_count++;
+	}
+}
+
+/* Makes searches skip a backend that returns nothing. If it may yet answer, this happens only after
+ * SEARCH_WAIT_MS. */
+static void update_search_skipping(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+	const bool may_answer = agent->is_unreachable || hf_agents_awaits_first_probe(agents, id);
+
+	if (agent->return_support || agent->is_skipped_by_search ||
+	    (may_answer && now.ms - agent->last_returning_at.ms < SEARCH_WAIT_MS))
+		return;
+	agent->is_skipped_by_search = true;
+	agents->change_count++;
+}
+
+static bool is_agent_expected(const struct hf_agent_state *agent)
+{
+	return agent->unanswered_probes < MAX_UNANSWERED_PROBES || agent->return_support ||
+	       agent->has_ever_sent_list || agent->is_local ||
+	       (agent->is_unreachable && !agent->is_given_up);
+}
+
+/* Returns whether a probe is due. If so, draws the conclusions from the unanswered ones, and counts
+ * the new one as unanswered until it comes back. The caller must send it. */
+bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	if (now.ms < agent->probe_due_at.ms)
+		return false;
+	charge_budget(&agents->probe_budget_at, MS_PER_PROBE, now);
+	/* After the first lost probe, fetch a list at once: a refused connection shows sooner than
+	 * more probes that lbhost is gone. That is urgent, since a backend without lbhost would not
+	 * return the packets that a search sends there. */
+	if (agent->unanswered_probes == 1 && (agent->sends_lists || !agent->list_error))
+		agent->list_due_at.ms = 0;
+	/* If that fetch gets no answer either, the whole machine is unreachable. */
+	if (agent->unanswered_probes > 1)
+		agent->is_unreachable |= agent->list_error == -ETIMEDOUT ||
+					 agent->list_error == -EHOSTUNREACH ||
+					 agent->list_error == -ENETUNREACH ||
+					 (agent->is_fetching && !agent->list_error);
+	/* If the list port refuses connections, one lost probe is proof enough. */
+	if (agent->unanswered_probes <
+	    (agent->list_error == -ECONNREFUSED && agent->list_port ? 1 : MAX_UNANSWERED_PROBES))
+		agent->unanswered_probes++;
+	else
+		clear_return_support(agents, agent);
+	expire_unknown_conns(agents, agent, now);
+	update_search_skipping(agents, id, now);
+	agent->probe_due_at.ms =
+		now.ms + (is_agent_expected(agent) ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
+	return true;
+}
+
+/* Takes back a probe that could not be sent, if the backend has not answered yet. The next one is
+ * then due at once. */
+void hf_agents_on_probe_unsent(struct hf_agents *agents, uint16_t id)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	if (agent->return_support || agent->has_ever_sent_list)
+		return;
+	agent->unanswered_probes = 0;
+	agent->probe_due_at.ms = 0;
+}
+
+/* Returns whether the backend's first probe may still come back: no second one has been sent. */
+bool hf_agents_awaits_first_probe(const struct hf_agents *agents, uint16_t id)
+{
+	return !agents->by_backend[id].return_support &&
+	       agents->by_backend[id].unanswered_probes < 2;
+}
+
+/* Returns whether it is too early to conclude that the backend has no lbhost. Probes that can't be
+ * sent are not counted as unanswered, so the elapsed time is checked as well. */
+bool hf_agents_is_undetermined(const struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return agent->unanswered_probes < MAX_UNANSWERED_PROBES &&
+	       (!agent->last_returning_at.ms ||
+		now.ms - agent->last_returning_at.ms <
+			(int64_t)MAX_UNANSWERED_PROBES * PROBE_INTERVAL_MS);
+}
+
+bool hf_agents_may_be_dead(const struct hf_agents *agents, uint16_t id)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return (agent->is_unreachable && !agent->is_given_up) ||
+	       (agent->return_support && agent->unanswered_probes);
+}
+
+void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_return_probe *probe,
+				 struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[probe->backend];
+	/* The ticket is a random number that changes when lbhost restarts, and `visibility_seq`
+	 * changes when it finds sockets to be visible or hidden. An lbhost of protocol version 1
+	 * (`host_version` is 0) has neither, and reports one visibility for all services. */
+	const uint32_t ticket = probe->host_version ? probe->ticket : 0;
+	const uint8_t visibility_seq = probe->host_version ? probe->changes : probe->sockets;
+	const bool has_restarted =
+		ticket != agent->ticket || (probe->list_port && !agent->list_port);
+
+	agent->unanswered_probes = 0;
+	agent->has_answered = true;
+	agent->probe_due_at.ms = MIN(agent->probe_due_at.ms, now.ms + PROBE_INTERVAL_MS);
+	/* Stop assuming that any sockets are visible if lbhost has restarted, or if their
+	 * visibility has changed and no list can tell how. */
+	if (has_restarted || (visibility_seq != agent->listed_visibility_seq &&
+			      (agent->list_error || !probe->list_port)))
+		agent->visible_services = 0;
+	if (has_restarted || visibility_seq != agent->visibility_seq)
+		agent->list_due_at.ms = 0;
+	agents->change_count += !agent->return_support;
+	agent->return_support = probe->host_version
+					? MIN(probe->host_version, HF_RETURNS_FRAGMENTS_TOO)
+					: HF_RETURNS_TCP;
+	/* The probe only says that some sockets are hidden. Use that only if lists fail, since they
+	 * say it for each service. */
+	agent->has_hidden_sockets |=
+		probe->sockets == HF_SOCKETS_HIDDEN && (agent->list_error || !probe->list_port);
+	agent->is_given_up = agent->is_unreachable = agent->is_skipped_by_search = false;
+	/* lbhost's BPF program returns probes even when its process has exited, but then without a
+	 * list port. */
+	if (!probe->list_port)
+		agent->has_stopped = !has_restarted && (agent->list_port || agent->has_stopped);
+	agent->ticket = ticket;
+	agent->visibility_seq = visibility_seq;
+	agent->list_port = ntohs(probe->list_port);
+	/* The probe is a TCP header, and lbhost puts flags into the reserved bits of `offset`. */
+	agent->has_report_pending = agent->list_port && probe->offset & HF_HOST_SEEMS_FAILING;
+	if (agent->list_port && agent->wants_drain != !!(probe->offset & HF_HOST_SHUTS_DOWN)) {
+		agent->wants_drain = !agent->wants_drain;
+		agent->has_drain_changed = agents->has_drain_changed = true;
+	}
+	if (agent->list_port)
+		agent->report_port = probe->offset & HF_HOST_REPORTS ? agent->list_port : 0;
+	if (probe->offset & HF_HOST_REPORTS)
+		agent->is_kube_proxy_down = probe->offset & HF_HOST_LACKS_PROXY;
+	set_sends_lists(agents, agent, agent->sends_lists && agent->list_port);
+}
+
+bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return agent->list_port && (!agent->list_due_at.ms || agent->is_fetching);
+}
+
+/* Returns when the next list is due. An empty list signals that a drain has ended. So if the last
+ * list was empty, but predates the last change of a pool, the next one comes early. */
+static int64_t effective_list_due_ms(const struct hf_agent_state *agent)
+{
+	if (agent->sends_lists && !agent->connections &&
+	    !is_after_pool_changes(agent, agent->requested_as_of))
+		return MIN(agent->list_due_at.ms, agent->backoff_until.ms + LIST_INTERVAL_MS);
+	return agent->list_due_at.ms;
+}
+
+/* Returns whether a list is due. If so, fills *request, and the caller must fetch the list. A list
+ * is urgent if it is due at once, or if slots wait for one that is newer than the last. */
+bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
+			   struct hf_conn_list_request *request, struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+	const bool is_urgent = !agent->list_due_at.ms ||
+			       (agent->blocks_home_move &&
+				agent->requested_as_of.ms < agent->stability.stable_at.ms);
+
+	if (!agent->list_port || agent->is_fetching || now.ms < agent->backoff_until.ms ||
+	    (!is_urgent && now.ms < MAX(effective_list_due_ms(agent), agents->list_budget_at.ms)))
+		return false;
+	*request = (struct hf_conn_list_request){ .version = MIN(agent->return_support,
+								 HF_RETURNS_ERRORS_TOO),
+						  .wants_cost = true,
+						  .ticket = agent->ticket };
+	/* lbhost may answer from a cached list of up to this age, and so serve several nodes with
+	 * one. The age is limited so that the list is newer than the last one, and than the last
+	 * change of a pool. */
+	request->max_age.ms = (now.ms - agent->backoff_until.ms) / 2;
+	if (!agent->list_due_at.ms)
+		request->max_age.ms = MIN(request->max_age.ms, URGENT_MAX_AGE_MS);
+	request->max_age.ms = MIN(request->max_age.ms, now.ms - agent->stability.stable_at.ms);
+	agent->requested_as_of.ms = now.ms - request->max_age.ms;
+	agent->is_fetching = true;
+	/* Any value but 0, so that a demand for a list "at once" during this fetch can be
+	 * noticed. */
+	agent->list_due_at = now;
+	if (!is_urgent)
+		charge_budget(&agents->list_budget_at,
+			      MS_PER_LIST + agent->connections / ENTRIES_PER_MS, now);
+	return true;
+}
+
+/* Returns true once when the backend has stopped sending lists. The caller then turns its last list
+ * into records (replicated pins). */
+bool hf_agents_start_replication(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	if (agent->sends_lists) {
+		agent->last_sending_lists_at = now;
+		agent->needs_replication = false;
+	}
+	if (agent->needs_replication ||
+	    (agent->return_support && now.ms - agent->last_sending_lists_at.ms < RESTART_GRACE_MS))
+		return false;
+	agent->needs_replication = true;
+	return true;
+}
+
+bool hf_agents_is_same_process(const struct hf_agents *agents, uint16_t id,
+			       const struct hf_conn_list_request *request)
+{
+	return agents->by_backend[id].list_port && agents->by_backend[id].ticket == request->ticket;
+}
+
+/* Updates which services' sockets lbhost can see. Lists of protocol version 1 have no entries for
+ * services. There, the services of the listed connections count as visible, unless the probes
+ * report hidden sockets; then all services count as hidden. */
+static void update_visibility(struct hf_agents *agents, struct hf_agent_state *agent,
+			      const struct hf_fetch_result *result, struct hf_ms now)
+{
+	const bool is_version_1 = agent->return_support == HF_RETURNS_TCP;
+	const uint32_t hidden = is_version_1 && agent->visibility_seq == HF_SOCKETS_HIDDEN
+					? UINT32_MAX
+					: result->hidden_services;
+
+	/* A service that was visible, or partly is, may have unpinned connections that no list will
+	 * show any more. */
+	if (hidden & ~agent->hidden_services &
+	    (agent->ever_visible_services | result->partly_hidden_services)) {
+		agent->has_unlistable_conns = true;
+		agent->unlistable_since = now;
+		agents->change_count++;
+	}
+	agent->listed_visibility_seq = agent->visibility_seq;
+	agent->hidden_services = hidden;
+	agent->has_hidden_sockets |= hidden != 0;
+	agent->visible_services =
+		(result->visible_services | (is_version_1 ? agent->visible_services : 0)) & ~hidden;
+	agent->ever_visible_services =
+		(agent->ever_visible_services | agent->visible_services) & ~hidden;
+}
+
+static int64_t time_to_next_list(const struct hf_fetch_result *result)
+{
+	const int64_t for_entries = result->entries / NORMAL_ENTRIES_PER_MS;
+	const int64_t for_cost = (int64_t)MIN(result->cost_ms, COST_MS_MAX) * INTERVAL_PER_COST_MS;
+
+	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
+}
+
+/* Records as of when the backend is reconciled. It is not at all if a connection could not get its
+ * pin. A disputed connection, one that is pinned to another backend, is decided only by the next
+ * list. So a list with one counts only as of the time of the previous list. */
+static void update_reconciled(struct hf_agents *agents, struct hf_agent_state *agent,
+			      const struct hf_fetch_result *result)
+{
+	if (result->lacks_pin)
+		agent->reconciled_as_of.ms = 0;
+	else
+		agent->reconciled_as_of =
+			result->has_conflict ? agent->listed_as_of : agent->requested_as_of;
+	agents->change_count +=
+		agent->blocks_home_move || agent->listed_as_of.ms < agent->stability.stable_at.ms;
+	agent->listed_as_of = agent->requested_as_of;
+	agent->blocks_home_move &= !is_after_pool_changes(agent, agent->reconciled_as_of);
+}
+
+void hf_agents_on_fetch_done(struct hf_agents *agents, uint16_t id,
+			     const struct hf_conn_list_request *request,
+			     const struct hf_fetch_result *result, struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	agent->is_fetching = false;
+	agent->list_error = result->error;
+	agent->has_stopped =
+		result->error && (agent->has_stopped ||
+				  (agent->has_ever_sent_list && result->error == -ECONNREFUSED));
+	agent->backoff_until.ms =
+		now.ms + MIN(result->entries / URGENT_ENTRIES_PER_MS, BACKOFF_MS_MAX);
+	/* If another list became due at once (0) during this fetch, leave it at that. */
+	if (agent->list_due_at.ms && result->error)
+		agent->list_due_at.ms =
+			agent->backoff_until.ms +
+			(agent->has_ever_sent_list ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
+	else if (agent->list_due_at.ms)
+		agent->list_due_at.ms = now.ms + time_to_next_list(result);
+	set_sends_lists(agents, agent, !result->error && !request->only_services);
+	if (!result->error)
+		update_visibility(agents, agent, result, now);
+	if (!agent->sends_lists)
+		return;
+	agent->has_ever_sent_list = true;
+	agent->connections = result->connections;
+	agent->unpinned = result->unpinned;
+	hf_removed_vips_merge_usage(&agent->removed_vips, &result->removed_vips);
+	update_reconciled(agents, agent, result);
+}
+
+bool hf_agents_has_connection(const struct hf_agents *agents, uint16_t id, uint64_t flow_hash)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return agent->sends_lists &&
+	       (hf_conn_list_find(&agent->list, flow_hash >> 8) ||
+		hf_conn_list_find(&agent->always_pinned_conns, flow_hash >> 8));
+}
+
+/* Returns this node's share of the backend's flows: an equal part of the listed connections, plus
+ * the pins that this node is responsible for counting. A sum of 0 over all nodes ends a drain. So a
+ * node with any pin returns at least 1, unless the list keeps that sum above 0. */
+uint64_t hf_agent_count_flows(const struct hf_agent_state *agent, struct hf_node_rank rank,
+			      uint32_t pins, uint32_t counted_pins)
+{
+	const uint32_t listed = agent->sends_lists ? agent->connections : agent->unpinned;
+	const uint64_t share = counted_pins + hf_node_share(rank, listed);
+
+	if (share || (agent->sends_lists && agent->connections))
+		return share;
+	return pins > 0;
+}
+
+bool hf_agents_is_reconciled_since(const struct hf_agents *agents, uint16_t id,
+				   struct hf_ms stable_at)
+{
+	return agents->by_backend[id].reconciled_as_of.ms >= stable_at.ms &&
+	       !agents->by_backend[id].has_unlistable_conns;
+}
+
+bool hf_agents_is_reconciled(const struct hf_agents *agents, uint16_t id)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return is_after_pool_changes(agent, agent->reconciled_as_of) &&
+	       !agent->has_unlistable_conns;
+}
+
+bool hf_agents_has_list_since(const struct hf_agents *agents, uint16_t id, struct hf_ms stable_at)
+{
+	return agents->by_backend[id].listed_as_of.ms >= stable_at.ms;
+}
+
+bool hf_agents_is_list_stale(const struct hf_agents *agents, uint16_t id)
+{
+	const struct hf_agent_state *agent = &agents->by_backend[id];
+
+	return agent->sends_lists && !is_after_pool_changes(agent, agent->listed_as_of);
+}
+
+/* Returns, for the data plane, the bitmap of the services whose sockets lbhost has seen. */
+uint32_t hf_agent_ever_visible_services(const struct hf_agent_state *agent)
+{
+	/* An absent backend may have died before a list showed its first socket, so assume that all
+	 * services were visible. */
+	if (agent->is_unreachable && !agent->is_given_up && !agent->has_hidden_sockets)
+		return UINT32_MAX;
+	return agent->return_support || agent->is_unreachable ? agent->ever_visible_services : 0;
+}
+
+bool hf_agents_cannot_reconcile(const struct hf_agents *agents, uint16_t id)
+{
+	return !agents->by_backend[id].sends_lists || agents->by_backend[id].has_unlistable_conns;
+}
