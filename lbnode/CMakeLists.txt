@@ -170,7 +170,7 @@ target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 add_library(lbnode_homes_core STATIC
     homes/core/returning_backends.c
     homes/core/comparison.c
-    homes/core/exceptions.c
+    homes/core/pin_marks.c
     homes/core/homes.c
     homes/core/agents.c
     homes/core/conn_list.c

@@ -378,15 +378,15 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 		hf_pools_count_udp_pin(f->forwarding->pools,
 				       hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
 				       hf_pin_backend(pin));
-	hf_exceptions_visit(&f->forwarding->pools->homes, &f->sharing, bucket, position,
-			    f->tick_began);
+	hf_pin_marks_renew_and_export(&f->forwarding->pools->homes, &f->sharing, bucket, position,
+				      f->tick_began);
 }
 
 static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_exceptions_mark_new_pin(&f->forwarding->pools->homes, flow_hash, pin);
+	hf_pin_marks_add_for_pin(&f->forwarding->pools->homes, flow_hash, pin);
 }
 
 /* Exports the pins that can't wait for the sweeper, including those for which syncd had no capacity
@@ -503,7 +503,7 @@ bool hf_flows_tick(struct hf_flows *f)
 	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
 	if (has_pass_ended) {
-		hf_exceptions_end_pass(&f->forwarding->pools->homes);
+		hf_pin_marks_end_pass(&f->forwarding->pools->homes);
 		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
 				hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW),

@@ -9,7 +9,7 @@
  * table.
  *
  * lbnode sweeps the flow table regularly, and marks the range of each pin that is still needed
- * again (homes/core/exceptions.h). ranges->renewed collects these marks, and replaces ranges->pools
+ * again (homes/core/pin_marks.h). ranges->renewed collects these marks, and replaces ranges->pools
  * every HF_RANGE_SWEEPS sweeps. So a mark lasts for that many sweeps, or up to twice as long.
  *
  * No lock is needed, since a lost mark does no harm: the packet goes to the Maglev table's backend,

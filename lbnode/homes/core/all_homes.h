@@ -18,8 +18,8 @@
 
 #include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/flows/core/sharing.h"
-#include "lbnode/homes/core/exceptions.h"
 #include "lbnode/homes/core/homes.h"
+#include "lbnode/homes/core/pin_marks.h"
 #include "lbnode/homes/core/returning_backends.h"
 #include "lbnode/plan/core/memberships.h"
 
@@ -34,7 +34,7 @@ struct hf_all_homes {
 	 * all the rest. */
 	struct hf_unlisted_backends *unlisted;
 	struct hf_returning_backends *returning_backends;
-	/* The data plane's filter of the flow hashes that may have pins (exceptions.h). */
+	/* The data plane's filter of the flow hashes that may have pins (pin_marks.h). */
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* upper bounds of the pool ids and backend ids in use */
 	struct hf_homes pool[HF_MAX_POOLS];
@@ -52,7 +52,7 @@ struct hf_all_homes {
 	uint32_t changes_at_last_move, generation, next_to_move;
 	/* hosts.change_count when the backends' `stability` was last set. */
 	uint32_t changes_at_stability_update;
-	struct hf_range_use range_use[HF_MAX_POOLS];
+	struct hf_pool_pin_marks range_use[HF_MAX_POOLS];
 };
 
 /* Returns whether the service is TCP and tracks its connections. Only those have homes. `service`

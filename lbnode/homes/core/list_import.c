@@ -117,7 +117,7 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 }
 
 /* Stores a connection of a pool without homes, if it has a pin and the backend is in several pools.
- * A pin does not store its pool, so exceptions.c needs the entry to tell which one it belongs
+ * A pin does not store its pool, so pin_marks.c needs the entry to tell which one it belongs
  * to. */
 static void store_always_pinned(struct hf_list_import *import, struct hf_listed_conn entry)
 {
@@ -283,7 +283,7 @@ static uint16_t offer_pin(const struct hf_list_import *import, uint16_t backend,
 		return pinned_backend ? hf_pin_backend(hf_sharing_lookup_pin(import->sharing,
 									     offer.flow_hash))
 				      : pinned_backend;
-	hf_exceptions_mark_listed(import->homes, entry, backend);
+	hf_pin_marks_add_for_conn(import->homes, entry, backend);
 	import->sharing->counters[HF_SHARING_FLOWS_LISTED] += !pinned_backend;
 	hf_sweeper_count_added(import->sweeper, !pinned_backend);
 	return backend;

@@ -17,9 +17,9 @@ static void sweep(int passes)
 {
 	for (int pass = 0; pass < passes; pass++) {
 		for (uint32_t i = 0; i < n.sharing.bucket_count * HF_BUCKET_PINS; i++)
-			hf_exceptions_visit(&n.settled, &n.sharing, i / HF_BUCKET_PINS,
-					    i % HF_BUCKET_PINS, n.now);
-		hf_exceptions_end_pass(&n.settled);
+			hf_pin_marks_renew_and_export(&n.settled, &n.sharing, i / HF_BUCKET_PINS,
+						      i % HF_BUCKET_PINS, n.now);
+		hf_pin_marks_end_pass(&n.settled);
 	}
 }
 
@@ -37,7 +37,7 @@ static void only_its_own_pool_looks_for_an_exception(void **state)
 	}
 	assert_false(is_looked_for(1, 0));
 	n.settled.old_services = &n.services;
-	hf_exceptions_mark_new_pin(&n.settled, digest_of(1), hf_pin(0, OTHER, HF_PIN_ESTABLISHED));
+	hf_pin_marks_add_for_pin(&n.settled, digest_of(1), hf_pin(0, OTHER, HF_PIN_ESTABLISHED));
 	assert_true(is_looked_for(1, 1));
 }
 

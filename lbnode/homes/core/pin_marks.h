@@ -16,8 +16,8 @@
  * backend's connection list: the TCP connections and their services, as the backend's agent reports
  * them.
  */
-#ifndef HF_LBNODE_HOMES_EXCEPTIONS_H
-#define HF_LBNODE_HOMES_EXCEPTIONS_H
+#ifndef HF_LBNODE_HOMES_PIN_MARKS_H
+#define HF_LBNODE_HOMES_PIN_MARKS_H
 
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/homes/core/conn_list.h"
@@ -25,7 +25,7 @@
 struct hf_all_homes;
 
 /* How one pool uses the filter. Zero-initialize it. */
-struct hf_range_use {
+struct hf_pool_pin_marks {
 	uint32_t mark_count; /* ranges marked for the pool in the sweeper's current pass */
 	/* While the pool changes to another bit: the mask of that bit. Otherwise 0. For one pass,
 	 * the pool's ranges are marked with both bits, so that no mark is missing when it
@@ -37,18 +37,18 @@ struct hf_range_use {
  * pin's range if needed, and then calls hf_sharing_visit(), which replicates pins to other nodes.
  * Replication is postponed for a pin that only repeats what its slot says, since such a pin is
  * normally removed when the backend's next connection list arrives. */
-void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
-			 uint32_t index, struct hf_ms now);
+void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing *sharing,
+				   uint32_t bucket, uint32_t index, struct hf_ms now);
 /* Expires the marks that were not renewed, and moves pools to less used bits. Call it after each
  * pass of the sweeper. */
-void hf_exceptions_end_pass(struct hf_all_homes *homes);
+void hf_pin_marks_end_pass(struct hf_all_homes *homes);
 
 /* Marks the range of a new pin at once if the pin may be an exception, without waiting for the
  * sweeper. */
-void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
+void hf_pin_marks_add_for_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
 /* Marks the range of a connection that was pinned because of `entry` in the backend's connection
  * list. */
-void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
+void hf_pin_marks_add_for_conn(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend);
 
 #endif

@@ -15,7 +15,7 @@
  * the backend `sends_lists`, and no service has its sockets `hidden` from the agent. A backend
  * without any pool was already draining when lbnode restarted, and may have been in any.
  */
-#include "lbnode/homes/core/exceptions.h"
+#include "lbnode/homes/core/pin_marks.h"
 
 #include "lbnode/homes/core/all_homes.h"
 #include "lib/packet/flow_hash.h"
@@ -26,8 +26,8 @@
 
 /* What a TCP pin is needed for, considering all pools of its backend. */
 enum pin_kind {
-	PIN_IS_ORDINARY,  /* none of the pools has homes, so all packets look for pins */
-	PIN_IS_EXCEPTION, /* the flow is, or may be, on another backend than its slot's */
+	PIN_NEEDS_NO_MARK, /* none of the pools has homes, so all packets look for pins */
+	PIN_IS_EXCEPTION,  /* the flow is, or may be, on another backend than its slot's */
 	/* The flow is at its slot's home. The pin is removed once a connection list confirms
 	 * that. */
 	PIN_IS_REDUNDANT,
@@ -36,10 +36,10 @@ enum pin_kind {
 static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flow_hash,
 				  uint16_t backend)
 {
-	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
-	const bool is_in_pools = hf_memberships_first(homes->memberships, backend);
-	bool has_homes = !is_in_pools,
-	     is_redundant = is_in_pools && h->sends_lists && !h->hidden_services;
+	const struct hf_agent_state *agent = &homes->hosts.by_backend[backend];
+	const bool has_known_pools = hf_memberships_first(homes->memberships, backend);
+	bool has_homes = !has_known_pools,
+	     is_redundant = has_known_pools && agent->sends_lists && !agent->hidden_services;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
@@ -54,7 +54,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 				!pool->is_by_client && slot->backend == backend &&
 				slot->home == backend;
 	}
-	return !has_homes ? PIN_IS_ORDINARY : is_redundant ? PIN_IS_REDUNDANT : PIN_IS_EXCEPTION;
+	return !has_homes ? PIN_NEEDS_NO_MARK : is_redundant ? PIN_IS_REDUNDANT : PIN_IS_EXCEPTION;
 }
 
 /* Returns whether each of the backend's pools with a TCP service has homes. */
@@ -68,24 +68,24 @@ static bool all_pools_have_homes(const struct hf_all_homes *homes, uint16_t back
 	return !member;
 }
 
-static void mark_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t pool)
+static void mark_for_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t pool)
 {
-	struct hf_range_use *use = &homes->range_use[pool];
+	struct hf_pool_pin_marks *pool_marks = &homes->range_use[pool];
 
 	if (!homes->pool[pool].has_any_home && !homes->pool[pool].allows_homes)
 		return;
-	use->mark_count++;
+	pool_marks->mark_count++;
 	/* `next_bit` is not 0 while the pool changes to another bit, and both are set. */
 	hf_mark_pin_range(homes->pin_ranges, flow_hash,
-			  hf_pool_bit(homes->pin_ranges, pool) | use->next_bit);
+			  hf_pool_bit(homes->pin_ranges, pool) | pool_marks->next_bit);
 }
 
 /* Marks the range for those of the backend's pools that have a service in `service_bits`;
  * UINT32_MAX selects all services. Returns whether it marked any. While a service changes its pool
  * (`old_services` is set), its flows may be on backends of any pool, so the range is marked for all
  * pools. */
-static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t backend,
-			  uint32_t service_bits)
+static bool mark_for_pools_of_services(struct hf_all_homes *homes, uint64_t flow_hash,
+				       uint16_t backend, uint32_t service_bits)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	bool has_marked = !member || homes->old_services;
@@ -94,7 +94,7 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 		hf_mark_pin_range(homes->pin_ranges, flow_hash, HF_ALL_POOLS);
 	for (; member; member = hf_memberships_next(homes->memberships, member))
 		if (homes->pool[member->pool].service_bits & service_bits) {
-			mark_pool(homes, flow_hash, member->pool);
+			mark_for_pool(homes, flow_hash, member->pool);
 			has_marked = true;
 		}
 	return has_marked;
@@ -103,13 +103,13 @@ static bool mark_services(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 /* Marks the range of a listed connection for its service's pool. The service may have got another
  * id since the list was made. So if no pool matches, the range is marked for all of the backend's
  * pools. */
-void hf_exceptions_mark_listed(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
+void hf_pin_marks_add_for_conn(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend)
 {
 	const uint64_t flow_hash = (uint64_t)entry->flow_hash << 8;
 
-	if (!mark_services(homes, flow_hash, backend, 1U << entry->service))
-		mark_services(homes, flow_hash, backend, UINT32_MAX);
+	if (!mark_for_pools_of_services(homes, flow_hash, backend, 1U << entry->service))
+		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
 }
 
 /* Returns whether the pool may recently have sent a flow with this hash to the backend. If clients'
@@ -125,8 +125,8 @@ static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uin
 }
 
 /* Returns whether a pool that pins all its new connections may have made the pin. */
-static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t flow_hash,
-				     uint16_t backend)
+static bool may_be_from_pool_that_pins(const struct hf_all_homes *homes, uint64_t flow_hash,
+				       uint16_t backend)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 
@@ -145,13 +145,13 @@ static bool may_be_from_pinning_pool(const struct hf_all_homes *homes, uint64_t 
  * all. For the other pools, a mark is only renewed if it exists. Such a pool pins a sample of its
  * connections, and the data plane has then set the mark itself.
  */
-static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
+static void mark_for_likely_pools(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
 	const bool is_open = !hf_pin_is_closed(pin);
 
-	if (is_open && !may_be_from_pinning_pool(homes, flow_hash, backend)) {
-		mark_services(homes, flow_hash, backend, UINT32_MAX);
+	if (is_open && !may_be_from_pool_that_pins(homes, flow_hash, backend)) {
+		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
@@ -159,28 +159,28 @@ static void mark_unlisted_pin(struct hf_all_homes *homes, uint64_t flow_hash, ui
 		if (homes->modes[member->pool] != HF_POOL_SETTLES ||
 		    (is_open && hf_may_have_pin(homes->pin_ranges, flow_hash, member->pool) &&
 		     may_have_chosen(&homes->pool[member->pool], flow_hash, backend)))
-			mark_pool(homes, flow_hash, member->pool);
+			mark_for_pool(homes, flow_hash, member->pool);
 }
 
 /* Marks the pin's range for its pool, or for all of its backend's pools if no connection list can
  * tell them apart. */
-static void mark_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
+static void mark_range_of_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
-	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
+	const struct hf_agent_state *agent = &homes->hosts.by_backend[backend];
 	const struct hf_listed_conn *entry;
 
-	if (!h->sends_lists || h->hidden_services || homes->old_services ||
+	if (!agent->sends_lists || agent->hidden_services || homes->old_services ||
 	    !hf_memberships_has_several(homes->memberships, backend)) {
-		mark_services(homes, flow_hash, backend, UINT32_MAX);
+		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
-	entry = hf_conn_list_find(&h->list, flow_hash >> 8)
-			?: hf_conn_list_find(&h->always_pinned_conns, flow_hash >> 8);
+	entry = hf_conn_list_find(&agent->list, flow_hash >> 8)
+			?: hf_conn_list_find(&agent->always_pinned_conns, flow_hash >> 8);
 	if (entry)
-		hf_exceptions_mark_listed(homes, entry, backend);
+		hf_pin_marks_add_for_conn(homes, entry, backend);
 	else
-		mark_unlisted_pin(homes, flow_hash, pin);
+		mark_for_likely_pools(homes, flow_hash, pin);
 }
 
 /* Returns whether `pin` is a TCP pin (0 is an empty cell), and any pool has homes. */
@@ -190,21 +190,22 @@ static bool may_need_mark(const struct hf_all_homes *homes, uint64_t pin)
 	       hf_pin_state(pin) != HF_PIN_UDP_NEW;
 }
 
-void hf_exceptions_mark_new_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
+void hf_pin_marks_add_for_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	if (may_need_mark(homes, pin) &&
 	    classify_pin(homes, flow_hash, hf_pin_backend(pin)) == PIN_IS_EXCEPTION)
-		mark_pin(homes, flow_hash, pin);
+		mark_range_of_pin(homes, flow_hash, pin);
 }
 
 /* Handles one cell of the flow table for the sweeper: renews the pin's mark, and replicates
  * (exports) the pin to other nodes if that is due. */
-void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing, uint32_t bucket,
-			 uint32_t index, struct hf_ms now)
+void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing *sharing,
+				   uint32_t bucket, uint32_t index, struct hf_ms now)
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[index]);
-	const struct hf_agent_state *h = &homes->hosts.by_backend[hf_pin_backend(pin)];
-	bool is_listed = false; /* the backend's list has the connection, if it is still open */
+	const struct hf_agent_state *agent = &homes->hosts.by_backend[hf_pin_backend(pin)];
+	/* The backend's list has the connection, if it is still open. */
+	bool can_list_restore_pin = false;
 
 	if (may_need_mark(homes, pin)) {
 		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->bucket_count);
@@ -212,23 +213,23 @@ void hf_exceptions_visit(struct hf_all_homes *homes, struct hf_sharing *sharing,
 
 		if (kind == PIN_IS_EXCEPTION ||
 		    (kind == PIN_IS_REDUNDANT && !hf_pin_is_closed(pin)))
-			mark_pin(homes, flow_hash, pin);
+			mark_range_of_pin(homes, flow_hash, pin);
 		if (kind == PIN_IS_REDUNDANT && hf_sharing_postpone_export(sharing, bucket, index))
 			return;
-		is_listed = h->sends_lists && !h->hidden_services &&
-			    all_pools_have_homes(homes, hf_pin_backend(pin));
+		can_list_restore_pin = agent->sends_lists && !agent->hidden_services &&
+				       all_pools_have_homes(homes, hf_pin_backend(pin));
 	}
 	/* Unless lists can restore the pin, keep its replicas alive if their node has left. */
-	if (!is_listed)
+	if (!can_list_restore_pin)
 		hf_sharing_take_over_refresh(sharing, bucket, index);
 	/* The backend has stopped sending lists, so pins that came from them are replicated,
 	 * too. */
-	if (h->needs_replication)
+	if (agent->needs_replication)
 		hf_sharing_schedule_listed_export(sharing, bucket, index);
 	hf_sharing_visit(sharing, bucket, index, now);
 }
 
-static uint32_t find_emptiest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
+static uint32_t find_idlest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
 {
 	uint32_t best = 0;
 
@@ -243,32 +244,32 @@ static uint32_t find_emptiest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
 static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 			       uint32_t marks_by_bit[HF_POOL_BITS])
 {
-	struct hf_range_use *use = &homes->range_use[pool];
+	struct hf_pool_pin_marks *pool_marks = &homes->range_use[pool];
 	const uint32_t own_bit = hf_pool_bit_number(homes->pin_ranges, pool);
-	const uint32_t foreign_marks = marks_by_bit[own_bit] - use->mark_count;
-	const uint32_t best = find_emptiest_bit(marks_by_bit);
+	const uint32_t foreign_marks = marks_by_bit[own_bit] - pool_marks->mark_count;
+	const uint32_t best = find_idlest_bit(marks_by_bit);
 
 	if (foreign_marks < MAX_FOREIGN_MARKS || marks_by_bit[best] >= foreign_marks / 2)
 		return;
-	use->next_bit = 1U << best;
-	marks_by_bit[own_bit] -= use->mark_count;
-	marks_by_bit[best] += use->mark_count;
+	pool_marks->next_bit = 1U << best;
+	marks_by_bit[own_bit] -= pool_marks->mark_count;
+	marks_by_bit[best] += pool_marks->mark_count;
 }
 
 /* Ends a pass of the sweeper: expires old marks, completes the moves of pools to other bits, and
  * starts new moves. */
-void hf_exceptions_end_pass(struct hf_all_homes *homes)
+void hf_pin_marks_end_pass(struct hf_all_homes *homes)
 {
 	uint32_t marks_by_bit[HF_POOL_BITS] = { 0 };
 
 	hf_age_pin_ranges(homes->pin_ranges);
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
-		struct hf_range_use *use = &homes->range_use[id];
+		struct hf_pool_pin_marks *pool_marks = &homes->range_use[id];
 
-		if (use->next_bit)
-			hf_set_pool_bit(homes->pin_ranges, id, use->next_bit);
-		use->next_bit = 0;
-		marks_by_bit[hf_pool_bit_number(homes->pin_ranges, id)] += use->mark_count;
+		if (pool_marks->next_bit)
+			hf_set_pool_bit(homes->pin_ranges, id, pool_marks->next_bit);
+		pool_marks->next_bit = 0;
+		marks_by_bit[hf_pool_bit_number(homes->pin_ranges, id)] += pool_marks->mark_count;
 	}
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		if (homes->pool[id].has_any_home)
