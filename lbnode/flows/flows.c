@@ -81,7 +81,7 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
-	const struct hf_agent_state *host = f->forwarding->pools->homes.hosts.by_backend;
+	const struct hf_agent_state *host = f->forwarding->pools->homes.agents.by_backend;
 
 	return hf_lists_refute_record(
 		&host[pinned], &host[recorded], flow_hash,
@@ -314,7 +314,7 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	const struct hf_flows *f = context;
 	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
-	if (hf_agents_may_be_dead(&f->forwarding->pools->homes.hosts, backend))
+	if (hf_agents_may_be_dead(&f->forwarding->pools->homes.agents, backend))
 		return true;
 	/* Two kinds of backends reveal a wrong guess: those that return unknown packets to the
 	 * node, and those without a tunnel, which reset the connection. Any other backend may
@@ -338,7 +338,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 	const struct hf_flows *f = context;
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
-	       !hf_agents_has_connection(&f->forwarding->pools->homes.hosts, hf_pin_backend(pin),
+	       !hf_agents_has_connection(&f->forwarding->pools->homes.agents, hf_pin_backend(pin),
 					 hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
 

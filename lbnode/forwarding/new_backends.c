@@ -209,6 +209,6 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_remote_down(&p->memberships, until);
 	/* Make homes/core/ recompute which backends may have each pool's connections. */
-	p->homes.hosts.change_count += count > 0;
+	p->homes.agents.change_count += count > 0;
 	return count;
 }

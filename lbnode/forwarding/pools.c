@@ -42,7 +42,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->backends = backends;
 	p->homes.memberships = &p->memberships;
 	p->homes.modes = dataplane->pool_modes;
-	p->homes.unlisted = dataplane->unlisted_backends;
+	p->homes.unreconciled_backends = dataplane->unlisted_backends;
 	p->homes.returning_backends = dataplane->returning_backends;
 	p->homes.pin_ranges = dataplane->pin_ranges;
 	return p;
@@ -59,7 +59,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->homes.backend_end; id++)
-		hf_agent_free_lists(&p->homes.hosts.by_backend[id]);
+		hf_agent_free_lists(&p->homes.agents.by_backend[id]);
 	free(p->homes.old_services);
 	free(p->adopted_services);
 	hf_service_drains_free(&p->service_drains);
@@ -177,7 +177,7 @@ void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_remove_backend(&p->memberships, id);
 	/* Make homes/core/ recompute what depends on the backends. */
-	p->homes.hosts.change_count++;
+	p->homes.agents.change_count++;
 	p->is_purging[id] = true;
 	p->pools_to_purge = HF_MAX_POOLS;
 }
@@ -198,8 +198,8 @@ bool hf_pools_purge_step(struct hf_pools *p)
 				slot->previous = HF_NO_BACKEND;
 			if (p->is_purging[slot->home]) {
 				slot->home = HF_NO_BACKEND;
-				p->homes.pool[p->pools_to_purge].is_up_to_date = false;
-				p->homes.hosts.change_count++;
+				p->homes.pool[p->pools_to_purge].are_homes_current = false;
+				p->homes.agents.change_count++;
 			}
 		}
 		visited += pool->size;
@@ -228,7 +228,8 @@ static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow
 		const struct hf_slot *slot =
 			hf_pools_slot(p, member->pool, hf_slot_hash(flow_hash));
 
-		if (slot && !p->homes.pool[member->pool].is_by_client && slot->backend == backend)
+		if (slot && !p->homes.pool[member->pool].has_client_affinity &&
+		    slot->backend == backend)
 			return slot;
 	}
 	return NULL;
@@ -264,7 +265,7 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 
 	if (slot && query->state == HF_PIN_TENTATIVE) {
 		const struct hf_agent_state *host =
-			&p->homes.hosts.by_backend[slot->home ? slot->home : slot->backend];
+			&p->homes.agents.by_backend[slot->home ? slot->home : slot->backend];
 		/* The backend's agent sends back (returns) packets of connections that it does not
 		 * have, unless the service's sockets are hidden from it. Such a backend has already
 		 * been tried: it has either denied having the connection, or got a pin. No guess is

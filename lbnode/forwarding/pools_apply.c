@@ -193,7 +193,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 			new_service_bits |= hf_service_bit(ids[i]);
 		}
 	if (new_service_bits)
-		hf_agents_forget_services(&p->homes.hosts, new_service_bits);
+		hf_agents_forget_services(&p->homes.agents, new_service_bits);
 	return err;
 }
 
@@ -211,7 +211,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 			      struct hf_ms now)
 {
 	struct installed_pool *installed = &p->pool[staged->pool_ids[i]];
-	struct hf_homes *homes = &p->homes.pool[staged->pool_ids[i]];
+	struct hf_pool_homes *homes = &p->homes.pool[staged->pool_ids[i]];
 	struct staged_pool *pool = &staged->pool[i];
 	const bool has_quic_lb = pool->config->quic_count;
 
@@ -220,7 +220,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 	if (pool->table_fd < 0 && installed->has_quic_lb != has_quic_lb)
 		set_quic_lb_flags(installed->slots, installed->size, has_quic_lb);
 	installed->has_quic_lb = has_quic_lb;
-	homes->is_by_client = pool->config->client_ipv4_bits;
+	homes->has_client_affinity = pool->config->client_ipv4_bits;
 	if (pool->table_fd >= 0 || pool->digest != installed->digest)
 		mark_pool_changed(p, staged->pool_ids[i], pool->digest, now);
 	if (pool->table_fd < 0)
@@ -264,7 +264,7 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 	hf_kernel_table_unmap(p->homes.pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct installed_pool){ .slots = NULL };
-	p->homes.pool[id] = (struct hf_homes){ .summary = NULL };
+	p->homes.pool[id] = (struct hf_pool_homes){ .summary = NULL };
 }
 
 /* Marks the pools that have changed although their tables have not: they have left the plan, or

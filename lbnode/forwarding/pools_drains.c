@@ -247,6 +247,6 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 			count += !hf_memberships_add(&p->memberships, &member);
 	}
 	/* Make homes/core/ recompute which backends may have each pool's connections. */
-	p->homes.hosts.change_count += count > 0;
+	p->homes.agents.change_count += count > 0;
 	return count;
 }

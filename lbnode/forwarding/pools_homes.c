@@ -31,7 +31,7 @@ int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_tab
 	const struct hf_service_table *old_services = homes->old_services ?: p->adopted_services ?: p->services;
 	int table_fd, err;
 
-	if (!old_services || !hf_all_homes_needs_old_services(homes, old_services, next))
+	if (!old_services || !hf_all_homes_start_remap(homes, old_services, next))
 		return 0;
 	/* The fast path looks for pins only in hash ranges that are marked for the packet's pool.
 	 * Flows are about to change pools, so make the marks apply to all. */
@@ -57,10 +57,11 @@ int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_tab
 void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config,
 			      const uint16_t *ids)
 {
-	bool may_settle[HF_MAX_POOLS] = { false };
+	bool config_allows_homes[HF_MAX_POOLS] = { false };
 
 	for (uint32_t i = 0; i < config->pool_count; i++)
-		may_settle[ids[i]] = config->pools[i].settles && !config->pools[i].cookie_bits;
+		config_allows_homes[ids[i]] =
+			config->pools[i].settles && !config->pools[i].cookie_bits;
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
 		const struct hf_service *s = &p->services->cell[i];
 
@@ -68,7 +69,7 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
 	p->lacks_memory = false;
-	hf_all_homes_configure(&p->homes, p->services, may_settle);
+	hf_all_homes_configure(&p->homes, p->services, config_allows_homes);
 }
 
 /* Creates and installs the missing summaries of pools that have homes. Summaries come in two sizes,
@@ -80,7 +81,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	uint32_t count = 0;
 
 	for (uint32_t id = 0; id < p->homes.pool_end && count < SUMMARY_BATCH_MAX; id++) {
-		struct hf_homes *pool = &p->homes.pool[id];
+		struct hf_pool_homes *pool = &p->homes.pool[id];
 		int table_fd;
 
 		if (!pool->has_any_home || pool->summary || p->lacks_memory ||
@@ -97,7 +98,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	if (count && hf_dataplane_set_summaries(p->dataplane, are_small, entries, count))
 		p->lacks_memory = true;
 	for (uint32_t i = 0; i < count; i++) {
-		struct hf_homes *pool = &p->homes.pool[entries[i].key];
+		struct hf_pool_homes *pool = &p->homes.pool[entries[i].key];
 
 		close(entries[i].table);
 		if (entries[i].err) {
@@ -112,7 +113,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
 	p->homes.backend_end = p->backends->id_end;
-	if (hf_all_homes_release_old_services(&p->homes) &&
+	if (hf_all_homes_try_end_remap(&p->homes) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, -1)) {
 		free(p->homes.old_services);
 		p->homes.old_services = NULL;
@@ -149,7 +150,7 @@ const char *hf_pools_pin_reason(const struct hf_pools *p, const struct hf_config
 {
 	const struct hf_all_homes *homes = &p->homes;
 	const char *reason = hf_homes_pin_reason(&homes->pool[hf_pools_find_id(p, pool)],
-						 &homes->hosts, backend);
+						 &homes->agents, backend);
 
 	return reason[0] || !homes->old_services ? reason
 						 : "a service has changed, and waits for a list";

@@ -53,7 +53,7 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member))
 		if (p->pool[member->pool].udp.has_udp_service &&
-		    (p->homes.pool[member->pool].is_by_client
+		    (p->homes.pool[member->pool].has_client_affinity
 			     ? member->member_state == HF_IN_POOL_ACTIVE
 			     : hf_pools_choice(p, member->pool, hf_slot_hash(flow_hash)) ==
 				       backend))
@@ -80,7 +80,7 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 
 		if (!pool->udp.has_udp_service || !pool->slots)
 			continue;
-		if (p->homes.pool[member->pool].is_by_client)
+		if (p->homes.pool[member->pool].has_client_affinity)
 			pool->udp.has_pins_by_client = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&

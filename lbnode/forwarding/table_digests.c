@@ -164,7 +164,7 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 	}
 }
 
-/* Sets each pool's `do_homes_agree`: the same slots wait to move their home on all nodes.
+/* Sets each pool's `do_pending_moves_agree`: the same slots wait to move their home on all nodes.
  * `do_all_agree`: syncd has reported that for all pools together. */
 static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
 			  bool do_all_agree, const struct hf_kv_access *kv)
@@ -174,8 +174,8 @@ static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *other
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
 		if (p->pool[id].digest)
 			set_own_digest(&p->home_comparison, &p->pool[id].reported_home_digest,
-				       p->pool[id].name_hash, hf_homes_digest(&p->homes.pool[id]),
-				       kv->now);
+				       p->pool[id].name_hash,
+				       hf_homes_pending_digest(&p->homes.pool[id]), kv->now);
 	hf_comparison_begin(&p->home_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
 		const bool is_usable =
@@ -186,7 +186,7 @@ static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *other
 				       is_usable ? &digests.homes : NULL);
 	}
 	for (uint32_t id = 0; id < p->homes.pool_end; id++)
-		p->homes.pool[id].do_homes_agree =
+		p->homes.pool[id].do_pending_moves_agree =
 			do_all_agree || does_pool_agree(&p->home_comparison, others, &p->pool[id]);
 }
 

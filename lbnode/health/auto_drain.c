@@ -89,7 +89,7 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
 			struct hf_forwarding *f)
 {
-	struct hf_agents *hosts = &f->pools->homes.hosts;
+	struct hf_agents *hosts = &f->pools->homes.agents;
 
 	if (!hosts->has_drain_changed)
 		return;

@@ -442,7 +442,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
-	u->agents = &u->pools->homes.hosts;
+	u->agents = &u->pools->homes.agents;
 	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->homes.flow_key,
 		      sizeof(u->pools->homes.flow_key));
 	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)

@@ -50,74 +50,77 @@ static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
 
 /* Marks the pools whose flows may get other slots because of the service `s`. `s` is in the new
  * table if `is_new`, and otherwise in the old one. Returns whether it marked any. */
-static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s, bool is_new,
-				const struct hf_service_table *other_table)
+static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s,
+				bool is_in_new_table, const struct hf_service_table *other_table)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
-	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
+	const bool is_one_endpoint = s->port == s->last_port && hf_prefix_is_host(&vips);
 	/* A service with one address and port has at most one counterpart in the other table. Any
 	 * other service may overlap several there. So unless that table has the very same key, all
 	 * its cells are scanned. */
 	const struct hf_service *match =
-		is_single ? hf_service_run_all_passes(other_table, s->address, s->family, s->port,
-						      s->protocol)
-			  : hf_service_find_key(other_table, s);
+		is_one_endpoint ? hf_service_run_all_passes(other_table, s->address, s->family,
+							    s->port, s->protocol)
+				: hf_service_find_key(other_table, s);
 	const struct hf_service *end = match ? match + 1 : other_table->cell + HF_SERVICE_CELLS;
-	bool any = false;
+	bool is_remapped = false;
 
-	if (is_single && !match)
+	if (is_one_endpoint && !match)
 		return false;
 	for (const struct hf_service *candidate = match ? match : other_table->cell;
 	     candidate < end; candidate++)
 		if (candidate->protocol &&
-		    remaps_flows(homes, is_new ? candidate : s, is_new ? s : candidate) &&
+		    remaps_flows(homes, is_in_new_table ? candidate : s,
+				 is_in_new_table ? s : candidate) &&
 		    may_overlap(s, candidate))
-			any = homes->pool[(is_new ? candidate : s)->pool].has_remapped_flows = true;
-	return any;
+			is_remapped = homes->pool[(is_in_new_table ? candidate : s)->pool]
+					      .has_remapped_flows = true;
+	return is_remapped;
 }
 
 /* Returns whether replacing the service table `old` by `next` remaps unpinned connections. If so,
  * marks the pools concerned, and makes all pools pin their new connections. */
-bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf_service_table *old,
-				     const struct hf_service_table *next)
+bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_service_table *old,
+			      const struct hf_service_table *next)
 {
-	bool any = false;
+	bool is_remapped = false;
 
 	for (uint32_t i = 0; homes->any_pool_has_homes && i < HF_SERVICE_CELLS; i++) {
 		if (hf_is_stateful_tcp(&old->cell[i]))
-			any |= mark_remapped_pools(homes, &old->cell[i], false, next);
+			is_remapped |= mark_remapped_pools(homes, &old->cell[i], false, next);
 		if (hf_is_stateful_tcp(&next->cell[i]))
-			any |= mark_remapped_pools(homes, &next->cell[i], true, old);
+			is_remapped |= mark_remapped_pools(homes, &next->cell[i], true, old);
 	}
-	for (uint32_t i = 0; any && i < HF_SERVICE_CELLS; i++)
+	for (uint32_t i = 0; is_remapped && i < HF_SERVICE_CELLS; i++)
 		homes->pool[old->cell[i].pool].is_in_old_services |=
 			hf_is_stateful_tcp(&old->cell[i]);
-	if (any)
+	if (is_remapped)
 		memset(homes->modes, HF_POOL_HAS_HOMES, homes->pool_end);
-	return any;
+	return is_remapped;
 }
 
 /* Returns true when the old service table can be dropped, because all homes of remapped flows are
  * reconciled. Otherwise marks the backends whose lists it waits for. Pools that only the old table
  * used are removed later, when the pools are next updated. */
-bool hf_all_homes_release_old_services(struct hf_all_homes *homes)
+bool hf_all_homes_try_end_remap(struct hf_all_homes *homes)
 {
-	bool must_wait =
-		!homes->old_services || homes->changes_at_last_move == homes->hosts.change_count;
+	bool must_retain =
+		!homes->old_services || homes->processed_change_count == homes->agents.change_count;
 
-	if (must_wait)
+	if (must_retain)
 		return false;
-	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
+	for (struct hf_pool_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
 		for (uint32_t i = 0; pool->has_remapped_flows && i < pool->size; i++) {
-			struct hf_agent_state *h = &homes->hosts.by_backend[pool->slots[i].home];
+			struct hf_agent_state *agent =
+				&homes->agents.by_backend[pool->slots[i].home];
 
 			if (pool->slots[i].home &&
-			    !hf_homes_is_reconciled(pool, &homes->hosts, pool->slots[i].home))
-				must_wait = h->blocks_home_move = true;
+			    !hf_homes_is_reconciled(pool, &homes->agents, pool->slots[i].home))
+				must_retain = agent->blocks_home_move = true;
 		}
-	for (uint32_t id = 0; !must_wait && id < homes->pool_end; id++)
+	for (uint32_t id = 0; !must_retain && id < homes->pool_end; id++)
 		homes->pool[id].has_remapped_flows = homes->pool[id].is_in_old_services = false;
-	return !must_wait;
+	return !must_retain;
 }
 
 /* Tells the data plane which flows of each pool get pins. In the mode HF_POOL_HAS_HOMES, old
@@ -139,7 +142,7 @@ void hf_all_homes_write_modes(struct hf_all_homes *homes)
  * may_settle[id], has a stateful TCP service, and has none whose packets name their backend by a
  * server ID. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
-			    const bool *may_settle)
+			    const bool *config_allows_homes)
 {
 	uint32_t service_bits[HF_MAX_POOLS] = { 0 };
 	bool has_server_ids[HF_MAX_POOLS] = { false };
@@ -152,16 +155,17 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 		if (hf_is_stateful_tcp(s)) {
 			if (!s->is_draining)
 				homes->pool_plus_1_by_service[s->id] = s->pool + 1;
-			service_bits[s->pool] |= 1U << hf_listed_service(s);
+			service_bits[s->pool] |= 1U << hf_service_bit_number(s);
 			has_server_ids[s->pool] |= s->has_server_ids;
 		}
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
-		struct hf_homes *pool = &homes->pool[id];
-		const bool are_enabled = may_settle[id] && service_bits[id] && !has_server_ids[id];
+		struct hf_pool_homes *pool = &homes->pool[id];
+		const bool can_have_homes =
+			config_allows_homes[id] && service_bits[id] && !has_server_ids[id];
 
-		if (pool->allows_homes != are_enabled)
-			pool->is_up_to_date = false;
-		pool->allows_homes = are_enabled;
+		if (pool->can_have_homes != can_have_homes)
+			pool->are_homes_current = false;
+		pool->can_have_homes = can_have_homes;
 		pool->has_tcp = service_bits[id];
 		pool->service_bits = service_bits[id];
 	}
@@ -172,16 +176,16 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 void hf_all_homes_on_pool_change(struct hf_all_homes *homes, uint16_t id,
 				 enum hf_table_agreement agreement, struct hf_ms now)
 {
-	struct hf_homes *pool = &homes->pool[id];
+	struct hf_pool_homes *pool = &homes->pool[id];
 
 	pool->agreement = agreement;
 	pool->stable_at = HF_MS(now.ms + HF_POOL_STABLE_MS);
 	pool->generation = ++homes->generation;
-	pool->is_stable = pool->is_up_to_date = false;
-	homes->hosts.change_count++;
+	pool->is_stable = pool->are_homes_current = false;
+	homes->agents.change_count++;
 }
 
-static void merge_stability(struct hf_pool_stability *stability, const struct hf_homes *pool)
+static void merge_stability(struct hf_pool_stability *stability, const struct hf_pool_homes *pool)
 {
 	stability->generation = MAX(stability->generation, pool->generation);
 	stability->are_all_stable &= pool->is_stable;
@@ -204,24 +208,24 @@ static void update_backend_stability(struct hf_all_homes *homes)
 
 		for (; member; member = hf_memberships_next(homes->memberships, member))
 			merge_stability(&stability, &homes->pool[member->pool]);
-		homes->hosts.by_backend[id].stability = stability;
+		homes->agents.by_backend[id].stability = stability;
 	}
 }
 
 void hf_all_homes_update_stability(struct hf_all_homes *homes, struct hf_ms now)
 {
-	bool has_changed = homes->changes_at_stability_update != homes->hosts.change_count;
+	bool has_changed = homes->stability_change_count != homes->agents.change_count;
 
-	for (struct hf_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
+	for (struct hf_pool_homes *pool = homes->pool; pool < homes->pool + homes->pool_end; pool++)
 		if (!pool->is_stable && pool->agreement != HF_TABLES_DIFFER &&
 		    now.ms >= pool->stable_at.ms)
 			has_changed = pool->is_stable = true;
-	homes->changes_at_stability_update = homes->hosts.change_count;
+	homes->stability_change_count = homes->agents.change_count;
 	if (has_changed)
 		update_backend_stability(homes);
 }
 
-bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend)
+bool hf_all_homes_may_serve_pool(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend)
 {
 	const struct hf_membership *member = hf_memberships_find(homes->memberships, pool, backend);
 
@@ -235,20 +239,21 @@ bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uin
  * that sends lists (`sends_lists`) is added only until it is reconciled, and only if there is
  * space. The others are counted even if they don't fit, so a count above HF_UNLISTED_MAX means that
  * a search would miss some. */
-static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends *all, uint16_t id,
-			 bool can_list)
+static void add_unreconciled(struct hf_all_homes *homes, struct hf_unlisted_backends *by_pool,
+			     uint16_t id, bool sends_lists)
 {
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
-		struct hf_homes *pool = &homes->pool[member->pool];
+		struct hf_pool_homes *pool = &homes->pool[member->pool];
 
 		if (member->member_state == HF_IN_POOL_REMOVED ||
-		    !(pool->allows_homes || pool->has_any_home) ||
-		    (can_list && hf_homes_is_reconciled(pool, &homes->hosts, id)))
+		    !(pool->can_have_homes || pool->has_any_home) ||
+		    (sends_lists && hf_homes_is_reconciled(pool, &homes->agents, id)))
 			continue;
-		if (pool->unlisted_count < HF_UNLISTED_MAX)
-			all[member->pool].backend[pool->unlisted_count] = id;
-		pool->unlisted_count += !can_list || pool->unlisted_count < HF_UNLISTED_MAX;
+		if (pool->unreconciled_count < HF_UNLISTED_MAX)
+			by_pool[member->pool].backend[pool->unreconciled_count] = id;
+		pool->unreconciled_count +=
+			!sends_lists || pool->unreconciled_count < HF_UNLISTED_MAX;
 	}
 }
 
@@ -261,19 +266,19 @@ static void add_unlisted(struct hf_all_homes *homes, struct hf_unlisted_backends
  * It may have had a slot for a moment, and got a SYN that made no pin because an earlier
  * connection's pin was still there.
  */
-static void write_unlisted(struct hf_all_homes *homes)
+static void write_unreconciled(struct hf_all_homes *homes)
 {
-	struct hf_unlisted_backends all[HF_MAX_POOLS];
+	struct hf_unlisted_backends by_pool[HF_MAX_POOLS];
 
-	memset(all, 0, homes->pool_end * sizeof(*all));
+	memset(by_pool, 0, homes->pool_end * sizeof(*by_pool));
 	for (uint32_t id = 0; id < homes->pool_end; id++)
-		homes->pool[id].unlisted_count = 0;
-	for (int can_list = 0; can_list <= 1; can_list++)
+		homes->pool[id].unreconciled_count = 0;
+	for (int sends_lists = 0; sends_lists <= 1; sends_lists++)
 		for (uint32_t id = 1; id < homes->backend_end; id++)
-			if (homes->hosts.by_backend[id].return_support &&
-			    homes->hosts.by_backend[id].sends_lists == can_list)
-				add_unlisted(homes, all, id, can_list);
-	memcpy(homes->unlisted, all, homes->pool_end * sizeof(*all));
+			if (homes->agents.by_backend[id].return_support &&
+			    homes->agents.by_backend[id].sends_lists == sends_lists)
+				add_unreconciled(homes, by_pool, id, sends_lists);
+	memcpy(homes->unreconciled_backends, by_pool, homes->pool_end * sizeof(*by_pool));
 }
 
 /* Moves the homes that can move, in as many pools as fit into one tick. Returns a digest (hash) of
@@ -285,18 +290,18 @@ uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 
 	hf_all_homes_update_stability(homes, now);
 	for (uint32_t i = 0; i < homes->pool_end && visited_slots < SLOTS_PER_TICK; i++) {
-		struct hf_homes *pool = &homes->pool[homes->next_to_move++ % homes->pool_end];
+		struct hf_pool_homes *pool = &homes->pool[homes->move_cursor++ % homes->pool_end];
 
-		visited_slots += hf_homes_move(pool, &homes->hosts) ? pool->size : 0;
+		visited_slots += hf_homes_move(pool, &homes->agents) ? pool->size : 0;
 	}
-	if (visited_slots || homes->changes_at_last_move != homes->hosts.change_count) {
-		write_unlisted(homes);
+	if (visited_slots || homes->processed_change_count != homes->agents.change_count) {
+		write_unreconciled(homes);
 		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
-					    homes->memberships, &homes->hosts);
+					    homes->memberships, &homes->agents);
 	}
-	homes->changes_at_last_move = homes->hosts.change_count;
+	homes->processed_change_count = homes->agents.change_count;
 	for (uint32_t id = 0; id < homes->pool_end; id++)
-		pending_digest += hf_homes_digest(&homes->pool[id]);
+		pending_digest += hf_homes_pending_digest(&homes->pool[id]);
 	return pending_digest;
 }
 
@@ -304,7 +309,7 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 					const struct hf_service *s, const struct hf_packet *flow,
 					uint64_t flow_hash)
 {
-	const struct hf_homes *pool = hf_is_stateful_tcp(s) ? &homes->pool[s->pool] : NULL;
+	const struct hf_pool_homes *pool = hf_is_stateful_tcp(s) ? &homes->pool[s->pool] : NULL;
 
 	if (!pool || !pool->slots)
 		return NULL;
@@ -319,12 +324,13 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
  * its connections are given up. */
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
-	const struct hf_agent_state *h = &homes->hosts.by_backend[backend];
-	bool is_found_by_search = h->return_support && !h->has_unlistable_conns;
+	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
+	bool is_found_by_search = agent->return_support && !agent->has_unlistable_conns;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
-		is_found_by_search &= homes->pool[member->pool].unlisted_count <= HF_UNLISTED_MAX;
-	return h->blocks_home_move && !h->is_given_up &&
-	       hf_agents_cannot_reconcile(&homes->hosts, backend) && !is_found_by_search;
+		is_found_by_search &=
+			homes->pool[member->pool].unreconciled_count <= HF_UNLISTED_MAX;
+	return agent->blocks_home_move && !agent->is_given_up &&
+	       hf_agents_cannot_reconcile(&homes->agents, backend) && !is_found_by_search;
 }

@@ -32,16 +32,16 @@ struct hf_all_homes {
 	/* These two are in the data plane, too. For each pool they have the backends to try for a
 	 * packet of an unknown connection: first those without a recent connection list, and then
 	 * all the rest. */
-	struct hf_unlisted_backends *unlisted;
+	struct hf_unlisted_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
 	/* The data plane's filter of the flow hashes that may have pins (pin_marks.h). */
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* upper bounds of the pool ids and backend ids in use */
-	struct hf_homes pool[HF_MAX_POOLS];
+	struct hf_pool_homes pool[HF_MAX_POOLS];
 	struct hf_service_table *old_services; /* the old service table; usually NULL */
 
 	/* The state of each backend's agent. */
-	struct hf_agents hosts;
+	struct hf_agents agents;
 	struct hf_removed_vips removed_vips;
 	const struct hf_service_table *services;
 	/* By id of a stateful TCP service: its pool's id plus 1. 0 for all other ids. */
@@ -49,10 +49,10 @@ struct hf_all_homes {
 	bool any_pool_has_homes;
 	/* In order: hosts.change_count at the last hf_all_homes_move(), the number of changes of
 	 * pools so far, and a round-robin cursor over the pools. */
-	uint32_t changes_at_last_move, generation, next_to_move;
+	uint32_t processed_change_count, generation, move_cursor;
 	/* hosts.change_count when the backends' `stability` was last set. */
-	uint32_t changes_at_stability_update;
-	struct hf_pool_pin_marks range_use[HF_MAX_POOLS];
+	uint32_t stability_change_count;
+	struct hf_pool_pin_marks pin_marks[HF_MAX_POOLS];
 };
 
 /* Returns whether the service is TCP and tracks its connections. Only those have homes. `service`
@@ -61,16 +61,16 @@ bool hf_is_stateful_tcp(const struct hf_service *service);
 
 /* Returns whether `next` remaps unpinned flows to other slots than `old` does. If so, the caller
  * retains `old` as `old_services`, unless that is set already. */
-bool hf_all_homes_needs_old_services(struct hf_all_homes *homes, const struct hf_service_table *old,
-				     const struct hf_service_table *next);
+bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_service_table *old,
+			      const struct hf_service_table *next);
 /* Returns true when no flow needs the old service table any more. The caller then drops it, and
  * must set `old_services` to NULL. */
-bool hf_all_homes_release_old_services(struct hf_all_homes *homes);
+bool hf_all_homes_try_end_remap(struct hf_all_homes *homes);
 
 /* Sets the installed services. may_settle[id] says whether the configuration allows that pool to
  * have homes. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
-			    const bool *may_settle);
+			    const bool *config_allows_homes);
 
 /* Restarts the wait for the pool to become stable. Call it when the pool has changed on this node,
  * or its agreement with the other nodes has. */
@@ -87,7 +87,7 @@ uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now);
 void hf_all_homes_write_modes(struct hf_all_homes *homes);
 
 /* Returns whether the backend may have flows of the pool: it is a member, or still drains there. */
-bool hf_all_homes_is_member(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend);
+bool hf_all_homes_may_serve_pool(const struct hf_all_homes *homes, uint16_t pool, uint16_t backend);
 
 /* Returns the flow's slot in the service's pool; NULL if the pool has no table, or the service is
  * not stateful TCP. */

@@ -77,7 +77,7 @@ enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 
 	/* `offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING_ONCE marks an entry
 	 * that was only carried over from the backend's previous list. */
-	if (!other_entry || other_entry->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION)
+	if (!other_entry || other_entry->packed_offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION)
 		return HF_PINNED_LIST_LACKS;
 	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)
 		return HF_PINNED_LIST_UNKNOWN;

@@ -15,15 +15,16 @@
 
 struct hf_listed_conn {
 	uint64_t flow_hash : 56; /* the flow hash without its lowest byte; 0: the cell is empty */
-	uint64_t service : 5;	 /* bit number of the service, from hf_listed_service() */
+	/* Bit number of the service, from hf_service_bit_number(). */
+	uint64_t service_bit_number : 5;
 	/* Whether the connection needs a pin, and of which kind: an enum hf_offer_kind
 	 * (flows/core/arbiter.h), minus HF_OFFER_EXCEPTION so that it fits. */
-	uint64_t offer : 3;
+	uint64_t packed_offer : 3;
 	uint32_t idle_ms; /* how long the connection had been idle when the list was made */
 } __attribute__((packed));
 
 /* Returns the service's bit number in 32-bit sets of services. Several services may share one. */
-static inline uint32_t hf_listed_service(const struct hf_service *service)
+static inline uint32_t hf_service_bit_number(const struct hf_service *service)
 {
 	return service->id % 32;
 }

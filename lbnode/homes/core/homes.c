@@ -19,86 +19,87 @@
 
 /* Returns whether slots should get homes: the configuration allows it, and no node is too old for
  * it. */
-bool hf_homes_are_active(const struct hf_homes *homes)
+bool hf_homes_are_enabled(const struct hf_pool_homes *pool)
 {
-	return homes->allows_homes && homes->agreement != HF_NODES_OUTDATED;
+	return pool->can_have_homes && pool->agreement != HF_NODES_OUTDATED;
 }
 
-bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_agents *hosts,
+bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 			    uint16_t backend)
 {
-	return homes->is_stable && hf_agents_is_reconciled_since(hosts, backend, homes->stable_at);
+	return pool->is_stable && hf_agents_is_reconciled_since(agents, backend, pool->stable_at);
 }
 
 /* Returns the home that the slot should have now, or HF_NO_BACKEND for none. If the old home must
  * stay until it is reconciled, also marks that backend as awaited, so that its list is fetched
  * soon. */
-static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
-			  struct hf_agents *hosts)
+static uint16_t next_home(struct hf_pool_homes *pool, const struct hf_slot *slot,
+			  struct hf_agents *agents)
 {
-	const bool are_active = hf_homes_are_active(homes);
+	const bool are_enabled = hf_homes_are_enabled(pool);
 
 	/* A lost backend has been silent for so long that its connections are given up. */
-	if (slot->home && !hosts->by_backend[slot->home].is_given_up) {
-		if (slot->home == slot->backend && are_active)
+	if (slot->home && !agents->by_backend[slot->home].is_given_up) {
+		if (slot->home == slot->backend && are_enabled)
 			return slot->home;
-		if (!hf_homes_is_reconciled(homes, hosts, slot->home)) {
-			homes->has_pending_home = hosts->by_backend[slot->home].blocks_home_move =
+		if (!hf_homes_is_reconciled(pool, agents, slot->home)) {
+			pool->has_pending_move = agents->by_backend[slot->home].blocks_home_move =
 				true;
 			return slot->home;
 		}
 	}
 	/* Only a backend that has sent a list can become a home, since it must be reconciled one
 	 * day. */
-	return are_active && homes->agreement == HF_TABLES_AGREE &&
-			       hosts->by_backend[slot->backend].has_ever_sent_list
+	return are_enabled && pool->agreement == HF_TABLES_AGREE &&
+			       agents->by_backend[slot->backend].has_ever_sent_list
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
 
 /* Moves the homes that can move. Returns whether it visited the slots. */
-bool hf_homes_move(struct hf_homes *homes, struct hf_agents *hosts)
+bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 {
 	/* Skip the visit unless the pool has changed, a backend was lost, or a home waits and some
 	 * backend's state has changed. */
-	if (!homes->slots ||
-	    (homes->is_up_to_date && homes->seen_loss_count == hosts->given_up_count &&
-	     (!homes->has_pending_home || homes->seen_change_count == hosts->change_count)))
+	if (!pool->slots ||
+	    (pool->are_homes_current && pool->seen_given_up_count == agents->given_up_count &&
+	     (!pool->has_pending_move || pool->seen_change_count == agents->change_count)))
 		return false;
-	homes->is_up_to_date = true;
-	homes->seen_change_count = hosts->change_count;
-	homes->seen_loss_count = hosts->given_up_count;
-	homes->has_pending_home = false;
-	homes->pending_digest = 0;
-	if (!homes->has_any_home && !hf_homes_are_active(homes))
+	pool->are_homes_current = true;
+	pool->seen_change_count = agents->change_count;
+	pool->seen_given_up_count = agents->given_up_count;
+	pool->has_pending_move = false;
+	pool->pending_digest = 0;
+	if (!pool->has_any_home && !hf_homes_are_enabled(pool))
 		return false;
-	homes->has_any_home = false;
-	for (uint32_t i = 0; i < homes->size; i++) {
-		struct hf_slot *slot = &homes->slots[i];
-		const uint16_t home = next_home(homes, slot, hosts);
+	pool->has_any_home = false;
+	for (uint32_t i = 0; i < pool->size; i++) {
+		struct hf_slot *slot = &pool->slots[i];
+		const uint16_t home = next_home(pool, slot, agents);
 
 		/* Write only changes, since packets read the table on other CPUs. */
 		if (slot->home != home)
 			slot->home = home;
-		homes->has_any_home |= home != HF_NO_BACKEND;
+		pool->has_any_home |= home != HF_NO_BACKEND;
 		/* Nodes compare the slots that wait. Homes that can't be reconciled are left out,
 		 * or one such backend would force pins for the whole pool. */
-		if (home && home != slot->backend && !hf_agents_cannot_reconcile(hosts, home))
-			homes->pending_digest += hf_hash_mix64(i + 1);
+		if (home && home != slot->backend && !hf_agents_cannot_reconcile(agents, home))
+			pool->pending_digest += hf_hash_mix64(i + 1);
 	}
 	/* The summary is the fast path's compact copy of the settled slots. */
-	hf_summary_update(homes->summary, homes->slots, homes->size);
+	hf_summary_update(pool->summary, pool->slots, pool->size);
 	return true;
 }
 
 /* Returns which connections the data plane pins. New ones go without pins (HF_POOL_SETTLES) only if
  * all nodes have the same table, and the same slots wait on all. In the mode HF_POOL_HAS_HOMES,
  * only the old ones do. */
-enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
+enum hf_pool_mode hf_homes_mode(const struct hf_pool_homes *pool)
 {
-	if (!homes->has_any_home)
+	if (!pool->has_any_home)
 		return HF_POOL_PINS_ALL;
-	return homes->allows_homes && homes->agreement == HF_TABLES_AGREE && homes->do_homes_agree
+	return pool->can_have_homes && pool->agreement == HF_TABLES_AGREE &&
+			       pool->do_pending_moves_agree
 		       ? HF_POOL_SETTLES
 		       : HF_POOL_HAS_HOMES;
 }
@@ -106,33 +107,33 @@ enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 /* Returns a hash of the slots whose home waits to move, which nodes compare. A pool without any
  * home adds 1, so that it differs from a pool in which nothing waits. The other nodes then pin and
  * replicate all new connections, which a node that gets no connection lists needs. */
-uint64_t hf_homes_digest(const struct hf_homes *homes)
+uint64_t hf_homes_pending_digest(const struct hf_pool_homes *pool)
 {
-	return homes->allows_homes ? homes->pending_digest + !homes->has_any_home : 0;
+	return pool->can_have_homes ? pool->pending_digest + !pool->has_any_home : 0;
 }
 
 /* Returns a text for operators that says why new TCP connections to the backend get pins; "" if
  * they get none in settled slots. */
-const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_agents *hosts,
+const char *hf_homes_pin_reason(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 				uint16_t backend)
 {
-	const struct hf_agent_state *h = &hosts->by_backend[backend];
+	const struct hf_agent_state *agent = &agents->by_backend[backend];
 
-	if (!homes->allows_homes)
+	if (!pool->can_have_homes)
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
-	if (homes->agreement == HF_TABLES_DIFFER)
+	if (pool->agreement == HF_TABLES_DIFFER)
 		return "nodes have different tables, or syncd does not run";
-	if (homes->agreement == HF_NODES_OUTDATED)
+	if (pool->agreement == HF_NODES_OUTDATED)
 		return "a node runs an older version";
-	if (!h->list_port)
-		return h->return_support ? "its lbhost does not run"
-					 : "no lbhost returns this node's probes";
-	if (!h->sends_lists)
-		return h->list_error == -EDQUOT ? "its list of connections exceeds its quota"
-						: "its list of connections does not arrive";
-	if (h->hidden_services)
+	if (!agent->list_port)
+		return agent->return_support ? "its lbhost does not run"
+					     : "no lbhost returns this node's probes";
+	if (!agent->sends_lists)
+		return agent->list_error == -EDQUOT ? "its list of connections exceeds its quota"
+						    : "its list of connections does not arrive";
+	if (agent->hidden_services)
 		return "a service has its sockets in a container, behind NAT, or bound to a device";
-	if (homes->pending_digest || !homes->has_any_home)
+	if (pool->pending_digest || !pool->has_any_home)
 		return "the pool has changed, and some slots wait for a list";
-	return homes->do_homes_agree ? "" : "another node waits for a list";
+	return pool->do_pending_moves_agree ? "" : "another node waits for a list";
 }

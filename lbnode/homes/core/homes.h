@@ -39,12 +39,12 @@ enum hf_table_agreement {
 	HF_NODES_OUTDATED,
 };
 
-struct hf_homes {
+struct hf_pool_homes {
 	struct hf_slot *slots; /* the installed table, owned by the caller; NULL: none */
 	uint32_t size;
-	bool is_by_client; /* clients' addresses select the slots, not flows */
-	bool has_tcp;	   /* the pool has a stateful TCP service */
-	bool allows_homes; /* the pool's configuration allows homes */
+	bool has_client_affinity; /* clients' addresses select the slots, not flows */
+	bool has_tcp;		  /* the pool has a stateful TCP service */
+	bool can_have_homes;	  /* the pool's configuration allows homes */
 	bool has_any_home;
 	struct hf_summary *summary; /* the fast path's compact copy of the table; NULL: none */
 	uint64_t pending_digest;    /* hash of the slots whose home waits for a connection list */
@@ -52,47 +52,48 @@ struct hf_homes {
 	 * The first flag says that this table uses the pool; the second, that some of the pool's
 	 * flows now hash to other slots. */
 	bool is_in_old_services, has_remapped_flows;
-	uint32_t unlisted_count; /* backends without a recent list, tried for unknown connections */
-	uint32_t service_bits;	 /* a bit for each TCP service, as in struct hf_listed_conn */
+	/* Backends without a recent list, tried for unknown connections. */
+	uint32_t unreconciled_count;
+	uint32_t service_bits; /* a bit for each TCP service, as in struct hf_listed_conn */
 	enum hf_table_agreement agreement; /* set by hf_all_homes_on_pool_change() */
 	/* When the pool became stable, or will if nothing changes. */
 	struct hf_ms stable_at;
 	uint32_t generation; /* sequence number of the pool's last change */
 	bool is_stable;
-	bool do_homes_agree; /* set by the caller: the same slots wait on all nodes */
+	bool do_pending_moves_agree; /* set by the caller: the same slots wait on all nodes */
 	/* False makes hf_homes_move() visit all slots. The caller clears it when the slots or the
 	 * configuration change, or a backend has sent its first connection list. */
-	bool is_up_to_date;
+	bool are_homes_current;
 
 	/* The remaining fields are private to homes.c. */
-	bool has_pending_home; /* some home waits to be reconciled */
+	bool has_pending_move; /* some home waits to be reconciled */
 	/* The counters of struct hf_agents when the slots were last visited. */
-	uint32_t seen_change_count, seen_loss_count;
+	uint32_t seen_change_count, seen_given_up_count;
 };
 
 /* Returns whether the pool's connections should rely on homes, and not on a pin each. */
-bool hf_homes_are_active(const struct hf_homes *homes);
+bool hf_homes_are_enabled(const struct hf_pool_homes *pool);
 
 /* Returns whether the pool is stable, and a list made since then has reconciled the backend. */
-bool hf_homes_is_reconciled(const struct hf_homes *homes, const struct hf_agents *hosts,
+bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 			    uint16_t backend);
 
 /* Moves the homes that can move. Sets `is_awaited` for the backends that the other slots wait for.
  * Returns whether it visited the slots, which it skips if nothing has changed since the last
  * call. */
-bool hf_homes_move(struct hf_homes *homes, struct hf_agents *hosts);
+bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents);
 
 /* Returns which of the pool's TCP connections the data plane must pin: all, all new ones, or none
  * in settled slots. */
-enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes);
+enum hf_pool_mode hf_homes_mode(const struct hf_pool_homes *pool);
 
 /* Returns a hash of the slots whose home waits to move, which nodes compare. It is 0 if the pool
  * has homes and none waits, or if it does not allow homes. */
-uint64_t hf_homes_digest(const struct hf_homes *homes);
+uint64_t hf_homes_pending_digest(const struct hf_pool_homes *pool);
 
 /* Returns a text that says why the pool's new TCP flows to the backend get pins; "" if they get
  * none in settled slots. */
-const char *hf_homes_pin_reason(const struct hf_homes *homes, const struct hf_agents *hosts,
+const char *hf_homes_pin_reason(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 				uint16_t backend);
 
 #endif

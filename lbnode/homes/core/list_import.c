@@ -27,7 +27,7 @@
 static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
 	return homes->old_services || homes->pool[pool].has_any_home ||
-	       hf_homes_are_active(&homes->pool[pool]);
+	       hf_homes_are_enabled(&homes->pool[pool]);
 }
 
 /* Starts an import if the backend's list is due, and returns whether it is. */
@@ -37,7 +37,7 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	struct hf_conn_list_request request;
 
-	if (!hf_agents_start_fetch(&homes->hosts, backend, &request, now))
+	if (!hf_agents_start_fetch(&homes->agents, backend, &request, now))
 		return false;
 	/* If the backend is in pools, and none of them uses homes, ask only which services are
 	 * visible, not for the connections. */
@@ -52,7 +52,7 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 		request,
 		.result.removed_vips.generation = homes->removed_vips.generation,
 		.list = { .as_of = now, .ticket = request.ticket },
-		.pools_generation = homes->hosts.by_backend[backend].stability.generation,
+		.pools_generation = homes->agents.by_backend[backend].stability.generation,
 		.quota = hf_sweeper_list_quota(import->sweeper, backend)
 	};
 	return true;
@@ -78,7 +78,7 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *impor
 {
 	const struct hf_all_homes *homes = import->homes;
 
-	if (!hf_homes_are_active(&homes->pool[pool]) || (is_remapped && !slot->home))
+	if (!hf_homes_are_enabled(&homes->pool[pool]) || (is_remapped && !slot->home))
 		return HF_OFFER_TO_EXPORT;
 	if (import->backend != slot->backend || is_remapped)
 		return HF_OFFER_EXCEPTION;
@@ -93,16 +93,16 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *impor
 static bool store_connection(struct hf_list_import *import, struct hf_listed_conn entry,
 			     uint16_t home)
 {
-	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
+	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.packed_offer;
 	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT;
 	const uint32_t old_count = import->list.count;
 
 	/* Skip a stale connection: its client has since opened one with the same ports at the
 	 * slot's home. */
 	if (home != import->backend &&
-	    import->homes->hosts.by_backend[home].return_support >= HF_RETURNS_ERRORS_TOO &&
+	    import->homes->agents.by_backend[home].return_support >= HF_RETURNS_ERRORS_TOO &&
 	    hf_conn_list_compare(&import->list, &entry,
-				 &import->homes->hosts.by_backend[home].list) ==
+				 &import->homes->agents.by_backend[home].list) ==
 		    HF_PINNED_LIST_NEWER)
 		return ++import->quota_used <= import->quota;
 	if (!needs_pin && import->list.count >= import->quota + import->quota_used) {
@@ -135,7 +135,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	const uint64_t flow_hash = hf_flow_hash(&reported->flow, homes->flow_key);
 	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &reported->flow, flow_hash),
 			     *old_slot = NULL;
-	struct hf_listed_conn entry = { flow_hash >> 8, hf_listed_service(s),
+	struct hf_listed_conn entry = { flow_hash >> 8, hf_service_bit_number(s),
 					.idle_ms = reported->kind ? reported->value
 								  : HF_IDLE_UNKNOWN };
 	uint16_t old_home;
@@ -148,7 +148,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	/* Ignore the connection if this node has no reason to send the service's flows to the
 	 * backend. */
 	if (!slot || (import->backend != slot->home && import->backend != old_home &&
-		      !hf_all_homes_is_member(homes, s->pool, import->backend)))
+		      !hf_all_homes_may_serve_pool(homes, s->pool, import->backend)))
 		return true;
 	import->result.connections++;
 	/* Version 1 of the list has no entries for services, but a connection proves a visible
@@ -156,13 +156,13 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	if (reported->kind == HF_CONN_ENTRY_V1)
 		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
-	    !hf_homes_are_active(&homes->pool[s->pool])) {
+	    !hf_homes_are_enabled(&homes->pool[s->pool])) {
 		store_always_pinned(import, entry);
 		return true;
 	}
-	entry.offer = classify_connection(import, s->pool, slot,
-					  import->backend == old_home && old_slot != slot) -
-		      HF_OFFER_EXCEPTION;
+	entry.packed_offer = classify_connection(import, s->pool, slot,
+						 import->backend == old_home && old_slot != slot) -
+			     HF_OFFER_EXCEPTION;
 	return store_connection(import, entry, slot->home);
 }
 
@@ -190,7 +190,7 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 	 * be in that pool under another address, and a replicated pin may then lead here. lbhost
 	 * can tell whether it has that connection, too. */
 	if (reported->value == HF_SOCKETS_VISIBLE ||
-	    hf_all_homes_is_member(import->homes, s->pool, import->backend))
+	    hf_all_homes_may_serve_pool(import->homes, s->pool, import->backend))
 		add_service_visibility(import, s, reported->value);
 	return true;
 }
@@ -204,7 +204,7 @@ bool hf_lists_refute_record(const struct hf_agent_state *pinned, const struct hf
 	const struct hf_listed_conn *entry = hf_conn_list_find(&pinned->list, flow_hash >> 8);
 	enum hf_pinned_list other_result;
 
-	if (!entry || entry->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
+	if (!entry || entry->packed_offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
 	    (!other->sends_lists && !other->list_error) || other->has_hidden_sockets ||
 	    other->list.as_of.ms <= as_of.ms)
 		return false;
@@ -229,15 +229,15 @@ static bool is_list_stale(const struct hf_all_homes *homes, uint16_t backend,
 	bool is_member = false, is_up_to_date = true;
 
 	for (; member; member = hf_memberships_next(homes->memberships, member)) {
-		const struct hf_homes *pool = &homes->pool[member->pool];
+		const struct hf_pool_homes *pool = &homes->pool[member->pool];
 
-		if (!(pool->service_bits >> entry->service & 1))
+		if (!(pool->service_bits >> entry->service_bit_number & 1))
 			continue;
 		is_member = true;
 		is_up_to_date &= pool->is_stable &&
-				 hf_agents_has_list_since(&homes->hosts, backend, pool->stable_at);
+				 hf_agents_has_list_since(&homes->agents, backend, pool->stable_at);
 	}
-	return hf_agents_is_list_stale(&homes->hosts, backend) &&
+	return hf_agents_is_list_stale(&homes->agents, backend) &&
 	       (homes->old_services || !is_member || !is_up_to_date);
 }
 
@@ -249,7 +249,7 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 						       const struct hf_listed_conn *entry)
 {
 	const struct hf_agent_state *pinned_agent =
-		&import->homes->hosts.by_backend[pinned_backend];
+		&import->homes->agents.by_backend[pinned_backend];
 	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &pinned_agent->list);
 
 	if (result != HF_PINNED_LIST_NEWER && has_started_after(import, entry, &pinned_agent->list))
@@ -258,7 +258,7 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 	 * it predates the last change of the pool, since the connection may be younger. */
 	if (result == HF_PINNED_LIST_LACKS &&
 	    !(pinned_agent->sends_lists &&
-	      pinned_agent->ever_visible_services >> entry->service & 1 &&
+	      pinned_agent->ever_visible_services >> entry->service_bit_number & 1 &&
 	      !pinned_agent->has_unlistable_conns &&
 	      !is_list_stale(import->homes, pinned_backend, entry)))
 		return HF_PINNED_LIST_UNKNOWN;
@@ -295,7 +295,7 @@ static void offer_all_listed(struct hf_list_import *import)
 {
 	for (const struct hf_listed_conn *e = import->list.cell;
 	     e < import->list.cell + import->list.size; e++) {
-		enum hf_offer_kind kind = HF_OFFER_EXCEPTION + e->offer;
+		enum hf_offer_kind kind = HF_OFFER_EXCEPTION + e->packed_offer;
 		uint16_t pinned_backend;
 
 		if (!e->flow_hash)
@@ -304,7 +304,7 @@ static void offer_all_listed(struct hf_list_import *import)
 		 * pin. */
 		if (kind == HF_OFFER_AT_HOME &&
 		    import->pools_generation !=
-			    import->homes->hosts.by_backend[import->backend].stability.generation)
+			    import->homes->agents.by_backend[import->backend].stability.generation)
 			kind = HF_OFFER_AT_CHOICE;
 		pinned_backend = offer_pin(import, import->backend, &import->list, e, kind);
 		import->result.unpinned += !pinned_backend;
@@ -331,13 +331,14 @@ static void offer_missing(struct hf_list_import *import, const struct hf_conn_li
 		    hf_pin_backend(hf_sharing_lookup_pin(
 			    import->sharing, (uint64_t)e->flow_hash << 8)) != import->backend)
 			continue;
-		missing.offer = HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION;
+		missing.packed_offer = HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION;
 		/* Another ticket means that lbhost has restarted, and may just not see the
 		 * connection. It then keeps its pin, as it does if no connections were
 		 * requested. */
 		if (old_list->ticket != import->list.ticket || import->request.only_services)
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_TO_EXPORT);
-		else if (e->offer == missing.offer && !has_started_after(import, e, old_list))
+		else if (e->packed_offer == missing.packed_offer &&
+			 !has_started_after(import, e, old_list))
 			offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_TWICE);
 		else if (offer_pin(import, import->backend, old_list, e, HF_OFFER_MISSING_ONCE))
 			hf_conn_list_add(&import->list, missing);
@@ -355,7 +356,8 @@ static uint32_t find_visible_bits(const struct hf_list_import *import)
 
 		if (import->visible_service_ids[id / 64] >> id % 64 & 1)
 			any_visible |= hf_service_bit(id);
-		else if (pool && hf_all_homes_is_member(import->homes, pool - 1, import->backend))
+		else if (pool &&
+			 hf_all_homes_may_serve_pool(import->homes, pool - 1, import->backend))
 			any_not_visible |= hf_service_bit(id);
 	}
 	return any_visible & ~any_not_visible;
@@ -366,14 +368,14 @@ static void invalidate_pools(struct hf_all_homes *homes, uint16_t backend)
 {
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
-		homes->pool[member->pool].is_up_to_date = false;
+		homes->pool[member->pool].are_homes_current = false;
 }
 
 /* Ends the import. If the list is complete (`error` is 0), updates the pins, and keeps it as the
  * backend's last list. */
 void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now)
 {
-	struct hf_agents *agents = &import->homes->hosts;
+	struct hf_agents *agents = &import->homes->agents;
 	struct hf_agent_state *agent = &agents->by_backend[import->backend];
 	const bool had_sent_list = agent->has_ever_sent_list;
 
@@ -403,10 +405,10 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 void hf_list_import_replicate_last_list(const struct hf_list_import *import, uint16_t backend,
 					struct hf_ms now)
 {
-	struct hf_agent_state *agent = &import->homes->hosts.by_backend[backend];
+	struct hf_agent_state *agent = &import->homes->agents.by_backend[backend];
 	uint32_t quota;
 
-	if (!hf_agents_start_replication(&import->homes->hosts, backend, now))
+	if (!hf_agents_start_replication(&import->homes->agents, backend, now))
 		return;
 	quota = hf_sweeper_list_quota(import->sweeper, backend);
 	for (const struct hf_listed_conn *e = agent->list.cell;
@@ -415,7 +417,8 @@ void hf_list_import_replicate_last_list(const struct hf_list_import *import, uin
 			e->flow_hash &&
 			hf_sharing_lookup_pin(import->sharing, (uint64_t)e->flow_hash << 8);
 
-		if (!e->flow_hash || e->offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
+		if (!e->flow_hash ||
+		    e->packed_offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION ||
 		    (!has_pin && !quota))
 			continue;
 		if (offer_pin(import, backend, &agent->list, e, HF_OFFER_TO_EXPORT) && !has_pin) {

@@ -36,14 +36,14 @@ enum pin_kind {
 static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flow_hash,
 				  uint16_t backend)
 {
-	const struct hf_agent_state *agent = &homes->hosts.by_backend[backend];
+	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
 	const bool has_known_pools = hf_memberships_first(homes->memberships, backend);
 	bool has_homes = !has_known_pools,
 	     is_redundant = has_known_pools && agent->sends_lists && !agent->hidden_services;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member)) {
-		const struct hf_homes *pool = &homes->pool[member->pool];
+		const struct hf_pool_homes *pool = &homes->pool[member->pool];
 		const struct hf_slot *slot;
 
 		if (!pool->has_tcp)
@@ -51,7 +51,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 		slot = &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 		has_homes |= pool->has_any_home;
 		is_redundant &= homes->modes[member->pool] == HF_POOL_SETTLES &&
-				!pool->is_by_client && slot->backend == backend &&
+				!pool->has_client_affinity && slot->backend == backend &&
 				slot->home == backend;
 	}
 	return !has_homes ? PIN_NEEDS_NO_MARK : is_redundant ? PIN_IS_REDUNDANT : PIN_IS_EXCEPTION;
@@ -70,9 +70,9 @@ static bool all_pools_have_homes(const struct hf_all_homes *homes, uint16_t back
 
 static void mark_for_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16_t pool)
 {
-	struct hf_pool_pin_marks *pool_marks = &homes->range_use[pool];
+	struct hf_pool_pin_marks *pool_marks = &homes->pin_marks[pool];
 
-	if (!homes->pool[pool].has_any_home && !homes->pool[pool].allows_homes)
+	if (!homes->pool[pool].has_any_home && !homes->pool[pool].can_have_homes)
 		return;
 	pool_marks->mark_count++;
 	/* `next_bit` is not 0 while the pool changes to another bit, and both are set. */
@@ -108,17 +108,17 @@ void hf_pin_marks_add_for_conn(struct hf_all_homes *homes, const struct hf_liste
 {
 	const uint64_t flow_hash = (uint64_t)entry->flow_hash << 8;
 
-	if (!mark_for_pools_of_services(homes, flow_hash, backend, 1U << entry->service))
+	if (!mark_for_pools_of_services(homes, flow_hash, backend, 1U << entry->service_bit_number))
 		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
 }
 
 /* Returns whether the pool may recently have sent a flow with this hash to the backend. If clients'
  * addresses select its slots, the slot is unknown, so it may have. */
-static bool may_have_chosen(const struct hf_homes *pool, uint64_t flow_hash, uint16_t backend)
+static bool may_have_chosen(const struct hf_pool_homes *pool, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_slot *slot;
 
-	if (!pool->has_tcp || pool->is_by_client)
+	if (!pool->has_tcp || pool->has_client_affinity)
 		return pool->has_tcp;
 	slot = &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 	return slot->backend == backend || slot->previous == backend || slot->home == backend;
@@ -167,7 +167,7 @@ static void mark_for_likely_pools(struct hf_all_homes *homes, uint64_t flow_hash
 static void mark_range_of_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
-	const struct hf_agent_state *agent = &homes->hosts.by_backend[backend];
+	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
 	const struct hf_listed_conn *entry;
 
 	if (!agent->sends_lists || agent->hidden_services || homes->old_services ||
@@ -203,7 +203,7 @@ void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing
 				   uint32_t bucket, uint32_t index, struct hf_ms now)
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[index]);
-	const struct hf_agent_state *agent = &homes->hosts.by_backend[hf_pin_backend(pin)];
+	const struct hf_agent_state *agent = &homes->agents.by_backend[hf_pin_backend(pin)];
 	/* The backend's list has the connection, if it is still open. */
 	bool can_list_restore_pin = false;
 
@@ -244,7 +244,7 @@ static uint32_t find_idlest_bit(const uint32_t marks_by_bit[HF_POOL_BITS])
 static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 			       uint32_t marks_by_bit[HF_POOL_BITS])
 {
-	struct hf_pool_pin_marks *pool_marks = &homes->range_use[pool];
+	struct hf_pool_pin_marks *pool_marks = &homes->pin_marks[pool];
 	const uint32_t own_bit = hf_pool_bit_number(homes->pin_ranges, pool);
 	const uint32_t foreign_marks = marks_by_bit[own_bit] - pool_marks->mark_count;
 	const uint32_t best = find_idlest_bit(marks_by_bit);
@@ -264,7 +264,7 @@ void hf_pin_marks_end_pass(struct hf_all_homes *homes)
 
 	hf_age_pin_ranges(homes->pin_ranges);
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
-		struct hf_pool_pin_marks *pool_marks = &homes->range_use[id];
+		struct hf_pool_pin_marks *pool_marks = &homes->pin_marks[id];
 
 		if (pool_marks->next_bit)
 			hf_set_pool_bit(homes->pin_ranges, id, pool_marks->next_bit);
@@ -274,6 +274,6 @@ void hf_pin_marks_end_pass(struct hf_all_homes *homes)
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		if (homes->pool[id].has_any_home)
 			rebalance_pool_bit(homes, id, marks_by_bit);
-		homes->range_use[id].mark_count = 0;
+		homes->pin_marks[id].mark_count = 0;
 	}
 }

@@ -116,7 +116,7 @@ void hf_removed_vips_merge_usage(struct hf_removed_vips_usage *known,
 static uint64_t find_without_connections(const struct hf_all_homes *homes, uint16_t id,
 					 bool has_pins)
 {
-	const struct hf_agent_state *agent = &homes->hosts.by_backend[id];
+	const struct hf_agent_state *agent = &homes->agents.by_backend[id];
 
 	if (agent->has_hidden_sockets ||
 	    agent->removed_vips.generation != homes->removed_vips.generation)
@@ -133,10 +133,10 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 	uint64_t used = 0;
 
 	if (!member) /* a backend that was draining when lbnode restarted has no known pools */
-		return hf_agents_is_reconciled(&homes->hosts, id) ? ~proven_unused : UINT64_MAX;
+		return hf_agents_is_reconciled(&homes->agents, id) ? ~proven_unused : UINT64_MAX;
 	for (; member; member = hf_memberships_next(homes->memberships, member)) {
 		const bool is_reconciled =
-			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->hosts, id);
+			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->agents, id);
 
 		if (member->member_state != HF_IN_POOL_REMOVED)
 			used |= homes->removed_vips.by_pool[member->pool] &

@@ -170,7 +170,7 @@ static void write_member_states(struct node *n, uint16_t id)
 static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
-	const struct hf_agent_state *h = &n->pools->homes.hosts.by_backend[id];
+	const struct hf_agent_state *h = &n->pools->homes.agents.by_backend[id];
 	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
@@ -231,10 +231,10 @@ static void follow_ids(struct node *n)
 	for (; n->backend_end < n->backends->id_end; n->backend_end++) {
 		const uint16_t id = n->backend_end;
 
-		hf_agents_reset(&settled->hosts, id, settled->hosts.by_backend[id].return_support,
+		hf_agents_reset(&settled->agents, id, settled->agents.by_backend[id].return_support,
 				NOW);
 		if (hf_backends_get(n->backends, id)->host.is_unresponsive)
-			hf_agents_set_unreachable(&settled->hosts, id);
+			hf_agents_set_unreachable(&settled->agents, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
 							    .sweeper = &flows->sweeper } };
 	}
@@ -269,7 +269,7 @@ void start_agent(struct node *n)
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
 	hf_mark_all_pin_ranges(&n->maps.ranges);
-	settled->hosts.idle_timeout = HF_MS(n->node_config->timeouts.tcp_established_ms);
+	settled->agents.idle_timeout = HF_MS(n->node_config->timeouts.tcp_established_ms);
 	apply_config(n);
 	follow_ids(n);
 	learn_from_board(n);

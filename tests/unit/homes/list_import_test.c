@@ -33,7 +33,7 @@ static uint64_t count_on_three_nodes(uint16_t backend)
 	uint64_t sum = 0;
 
 	for (uint32_t i = 0; i < 3; i++)
-		sum += hf_agent_count_flows(&n.settled.hosts.by_backend[backend],
+		sum += hf_agent_count_flows(&n.settled.agents.by_backend[backend],
 					    (struct hf_node_rank){ i, 3 }, 1, 0);
 	return sum;
 }
@@ -42,8 +42,8 @@ static void an_exception_is_counted_once_although_all_nodes_pin_it(void **state)
 {
 	(void)state;
 	give_list(OTHER, 1, 0);
-	assert_true(hf_agents_has_connection(&n.settled.hosts, OTHER, digest_of(1)));
-	assert_false(hf_agents_has_connection(&n.settled.hosts, OTHER, digest_of(2)));
+	assert_true(hf_agents_has_connection(&n.settled.agents, OTHER, digest_of(1)));
+	assert_false(hf_agents_has_connection(&n.settled.agents, OTHER, digest_of(2)));
 	assert_int_equal(count_on_three_nodes(OTHER), 1);
 }
 
@@ -60,7 +60,7 @@ static void the_lists_of_another_lbhost_end_nothing(void **state)
 	(void)state;
 	give_list(OTHER, 1, 0);
 	answer_probe(OTHER, 2, HF_CONN_LIST_PORT);
-	assert_int_equal(n.settled.hosts.by_backend[OTHER].visible_services, 0);
+	assert_int_equal(n.settled.agents.by_backend[OTHER].visible_services, 0);
 	for (int i = 0; i < 5; i++)
 		give_list(OTHER, 0, 0);
 	assert_int_equal(pinned_to(1), OTHER);
@@ -99,7 +99,7 @@ static void a_list_that_fails_leaves_nothing(void **state)
 	give_entry(HF_CONN_ENTRY_CONNECTION, 1, 0);
 	hf_list_import_finish(&n.listing, -ETIMEDOUT, n.now);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-	assert_false(n.settled.hosts.by_backend[OTHER].sends_lists);
+	assert_false(n.settled.agents.by_backend[OTHER].sends_lists);
 }
 
 static void a_list_is_refused_beyond_its_quota(void **state)
@@ -112,7 +112,7 @@ static void a_list_is_refused_beyond_its_quota(void **state)
 		client++;
 	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
 	hf_list_import_finish(&n.listing, 0, n.now);
-	assert_int_equal(n.settled.hosts.by_backend[OTHER].list_error, -EDQUOT);
+	assert_int_equal(n.settled.agents.by_backend[OTHER].list_error, -EDQUOT);
 	while (--client)
 		assert_int_equal(pinned_to(client), HF_NO_BACKEND);
 }
@@ -133,9 +133,9 @@ static void the_last_list_becomes_pins_at_once_when_returns_end(void **state)
 {
 	(void)state;
 	give_list(HOME, 1, 0);
-	for (; n.settled.hosts.by_backend[HOME].return_support; n.now.ms += 1000) {
+	for (; n.settled.agents.by_backend[HOME].return_support; n.now.ms += 1000) {
 		assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-		hf_agents_start_probe(&n.settled.hosts, HOME, n.now);
+		hf_agents_start_probe(&n.settled.agents, HOME, n.now);
 		hf_list_import_replicate_last_list(&n.listing, HOME, n.now);
 	}
 	assert_int_equal(pinned_to(1), HOME);
@@ -161,9 +161,9 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
-		hf_agents_start_probe(&n.settled.hosts, HOME, n.now);
+		hf_agents_start_probe(&n.settled.agents, HOME, n.now);
 	n.slots[0].backend = OTHER;
-	n.settled.pool[0].is_up_to_date = false;
+	n.settled.pool[0].are_homes_current = false;
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
 	assert_int_equal(n.slots[0].home, HOME);
@@ -198,14 +198,14 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	(void)state;
 	hf_memberships_remove_backend(n.memberships, THIRD);
 	hf_memberships_add(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
-	n.settled.pool[1].allows_homes = true;
+	n.settled.pool[1].can_have_homes = true;
 	give_list(THIRD, 0, 0);
-	assert_int_equal(n.settled.hosts.by_backend[THIRD].visible_services, hf_service_bit(0));
+	assert_int_equal(n.settled.agents.by_backend[THIRD].visible_services, hf_service_bit(0));
 }
 
 static void lists_can_be_hurried_while_tables_differ(void **state)
 {
-	struct hf_agents *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.agents;
 	struct hf_conn_list_request request;
 
 	(void)state;
@@ -221,7 +221,7 @@ static void lists_can_be_hurried_while_tables_differ(void **state)
 /* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
 static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 {
-	struct hf_agents *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.agents;
 
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
@@ -243,7 +243,7 @@ static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 
 static void probes_that_were_not_sent_are_not_missed(void **state)
 {
-	struct hf_agents *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.agents;
 
 	(void)state;
 	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
@@ -259,7 +259,7 @@ static void probes_that_were_not_sent_are_not_missed(void **state)
 
 static int count_unanswered_probes(bool is_own, int seconds)
 {
-	struct hf_agents *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.agents;
 	int probes = 0;
 
 	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
@@ -288,7 +288,7 @@ static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 	assert_int_equal(n.now.ms, 111000); /* it comes right after the listing */
 	assert_int_equal(pinned_to(1), OTHER);
 	assert_int_equal(hf_service_bit(HF_MAX_SERVICES), 0);
-	assert_int_equal(n.settled.hosts.by_backend[OTHER].visible_services, 0);
+	assert_int_equal(n.settled.agents.by_backend[OTHER].visible_services, 0);
 }
 
 /* Its former home is given up with this list, and its present one with the next change. */
@@ -302,8 +302,8 @@ static void a_connection_whose_service_has_moved_gets_a_pin_even_at_home(void **
 	former = n.services;
 	for (int i = 0; i < HF_SERVICE_CELLS; i++)
 		former.cell[i].pool = 1;
-	n.settled.pool[1] =
-		(struct hf_homes){ slots, SLOTS, .has_any_home = true, .do_homes_agree = true };
+	n.settled.pool[1] = (struct hf_pool_homes){ slots, SLOTS, .has_any_home = true,
+						    .do_pending_moves_agree = true };
 	n.settled.old_services = &former;
 	hf_all_homes_configure(&n.settled, &n.services, (const bool[]){ true });
 	give_list(HOME, 1, 0);
@@ -337,7 +337,7 @@ static void a_costly_list_is_fetched_less_often(void **state)
 /* Otherwise its drain would seem to be over, although connections have come since the last list. */
 static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 {
-	struct hf_agents *hosts = &n.settled.hosts;
+	struct hf_agents *hosts = &n.settled.agents;
 	struct hf_conn_list_request request;
 
 	(void)state;
@@ -383,11 +383,11 @@ static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **st
 	change_pool(0, HF_TABLES_AGREE);
 	give_list(OTHER, 1, 0);
 	give_list(OTHER, 1, 0);
-	assert_false(hf_agents_is_reconciled(&n.settled.hosts, OTHER));
+	assert_false(hf_agents_is_reconciled(&n.settled.agents, OTHER));
 	give_list(THIRD, 0, 0);
 	give_list(OTHER, 1, 0);
 	assert_int_equal(pinned_to(1), OTHER);
-	assert_true(hf_agents_is_reconciled(&n.settled.hosts, OTHER));
+	assert_true(hf_agents_is_reconciled(&n.settled.agents, OTHER));
 }
 
 int main(void)

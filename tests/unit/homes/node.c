@@ -44,7 +44,7 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 					       .host_version = HF_RETURNS_ERRORS_TOO,
 					       .ticket = ticket };
 
-	hf_agents_on_probe_returned(&n.settled.hosts, &probe, n.now);
+	hf_agents_on_probe_returned(&n.settled.agents, &probe, n.now);
 }
 
 bool give_entry(enum hf_conn_entry_kind kind, uint32_t client, uint32_t value)
@@ -88,13 +88,13 @@ static void start_settled(void)
 	s->memberships = n.memberships;
 	s->modes = n.modes;
 	s->returning_backends = &n.askable;
-	s->unlisted = n.unlisted;
+	s->unreconciled_backends = n.unlisted;
 	s->pin_ranges = &n.ranges;
 	s->pool_end = 1;
 	s->backend_end = BACKEND_END;
-	s->pool[0] =
-		(struct hf_homes){ n.slots, SLOTS, .has_any_home = true, .do_homes_agree = true };
-	s->hosts.idle_timeout = HF_MS(7200000);
+	s->pool[0] = (struct hf_pool_homes){ n.slots, SLOTS, .has_any_home = true,
+					     .do_pending_moves_agree = true };
+	s->agents.idle_timeout = HF_MS(7200000);
 	hf_all_homes_configure(s, &n.services, (const bool[]){ true });
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
@@ -130,7 +130,7 @@ int tear_down(void **state)
 {
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
-		hf_agent_free_lists(&n.settled.hosts.by_backend[b]);
+		hf_agent_free_lists(&n.settled.agents.by_backend[b]);
 	free(n.memberships->all);
 	free(n.memberships);
 	return 0;

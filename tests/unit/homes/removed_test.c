@@ -45,10 +45,10 @@ static void list(uint16_t backend, enum hf_conn_entry_kind kind, uint32_t vip,
 
 	n.now.ms += 60000;
 	hf_all_homes_update_stability(&n.settled, n.now);
-	assert_true(hf_agents_start_fetch(&n.settled.hosts, backend, &request, n.now));
+	assert_true(hf_agents_start_fetch(&n.settled.agents, backend, &request, n.now));
 	result.removed_vips.generation = n.settled.removed_vips.generation;
 	hf_removed_vips_add_entry(&n.settled.removed_vips, &entry, &result.removed_vips);
-	hf_agents_on_fetch_done(&n.settled.hosts, backend, &request, &result, n.now);
+	hf_agents_on_fetch_done(&n.settled.agents, backend, &request, &result, n.now);
 }
 
 static const struct hf_fetch_result complete;
@@ -87,7 +87,7 @@ static int set_up(void **state)
 		hf_memberships_add(
 			&n.memberships,
 			&(struct hf_membership){ .pool = id == OF_OTHER_POOL, .backend = id });
-		hf_agents_on_probe_returned(&n.settled.hosts, &probe, n.now);
+		hf_agents_on_probe_returned(&n.settled.agents, &probe, n.now);
 	}
 	add_service(IPPROTO_TCP, 80, 0, true);
 	for (uint32_t pool = 0; pool < n.settled.pool_end; pool++)

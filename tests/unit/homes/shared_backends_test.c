@@ -70,7 +70,7 @@ static void pins_of_a_pool_without_homes_cost_its_twin_nothing(void **state)
 	(void)state;
 	use_whole_table();
 	add_twin_pool(1);
-	n.settled.pool[0].allows_homes = n.settled.pool[0].has_any_home = false;
+	n.settled.pool[0].can_have_homes = n.settled.pool[0].has_any_home = false;
 	hf_all_homes_write_modes(&n.settled);
 	pin_silent_flow(1, HOME);
 	pin_silent_flow(2, HOME);
@@ -107,15 +107,15 @@ static void a_shared_backend_is_cleared_for_the_pool_that_is_calm(void **state)
 	add_twin_pool(1);
 	change_pool(0, HF_TABLES_AGREE);
 	change_pool(1, HF_TABLES_DIFFER);
-	assert_false(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.agents, HOME));
 	give_list(HOME, 0, 0);
-	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
-	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.hosts, HOME));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.agents, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.agents, HOME));
 	change_pool(1, HF_TABLES_AGREE);
 	n.now.ms += HF_POOL_STABLE_MS;
 	move_homes();
-	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, HOME));
-	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.hosts, HOME));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.agents, HOME));
+	assert_false(hf_homes_is_reconciled(&n.settled.pool[1], &n.settled.agents, HOME));
 }
 
 static void a_wrong_pin_is_refuted_while_another_pool_changes(void **state)
@@ -130,7 +130,7 @@ static void a_wrong_pin_is_refuted_while_another_pool_changes(void **state)
 	give_list(THIRD, 0, 0);
 	give_list(OTHER, 1, 0);
 	assert_int_equal(pinned_to(1), OTHER);
-	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.hosts, OTHER));
+	assert_true(hf_homes_is_reconciled(&n.settled.pool[0], &n.settled.agents, OTHER));
 }
 
 int main(void)
