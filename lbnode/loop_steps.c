@@ -98,7 +98,7 @@ static int start_l2_announcer(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.interfaces = &p->interfaces,
-		.presences = &p->presences,
+		.peer_presences = &p->presences,
 		.lease_client = &p->lease,
 		.readiness = &p->readiness,
 		.check_runner = &p->checks.runner,

@@ -96,9 +96,9 @@ static void send_frame(void *context, enum hf_neighbour_kind kind, const struct 
 		hf_l2_socket_join_dad_group(&l2->socket, addr->ifindex, &addr->address);
 	/* RFC 5227 allows ARP probes only before an address is in use, so routine queries are sent
 	 * as ordinary requests. */
-	if (kind == HF_NEIGHBOUR_PROBE && addr->host_address.family == 4 &&
+	if (kind == HF_NEIGHBOUR_PROBE && addr->own_address.family == 4 &&
 	    (addr->is_held || is_unicast))
-		length = hf_neighbour_write_request(frame, &addr->address, &addr->host_address,
+		length = hf_neighbour_write_request(frame, &addr->address, &addr->own_address,
 						    link->mac, NULL);
 	else
 		length = hf_neighbour_write(frame, kind, &addr->address, link->mac);
@@ -139,11 +139,12 @@ static void on_election_timer(uv_timer_t *timer)
 	run_election(timer->data);
 }
 
-bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *l2, const struct hf_address *vip)
+bool hf_l2_announcer_is_removed_and_foreign(struct hf_l2_announcer *l2,
+					    const struct hf_address *vip)
 {
 	const struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, vip);
 
-	return addr && hf_l2_addr_is_abandoned(addr);
+	return addr && hf_l2_addr_is_removed_and_foreign(addr);
 }
 
 /* Records whether the claimant with this MAC address is a node of this cluster, or a foreign host.
@@ -171,7 +172,7 @@ static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, u
 		const struct hf_neighbour *n = &network->neighbours[i];
 
 		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
-			presence = hf_presences_find(l2->deps.presences, &n->address);
+			presence = hf_presences_find(l2->deps.peer_presences, &n->address);
 	}
 	return presence;
 }
@@ -214,14 +215,14 @@ static void on_neighbour_frame(void *context, enum hf_neighbour_kind kind, bool 
 	hf_direct_monitor_on_frame(l2->deps.direct_monitor, address, mac);
 	/* A host that is not a node can later be probed, to test whether this node still receives
 	 * frames. */
-	if (!addr && hf_presences_find(l2->deps.presences, address) == HF_PRESENCE_UNKNOWN)
+	if (!addr && hf_presences_find(l2->deps.peer_presences, address) == HF_PRESENCE_UNKNOWN)
 		hf_rx_check_on_host_seen(&l2->election.rx_check, ifindex, address, mac, hf_now());
 }
 
 /* Returns the index of the named interface, or 0 if the address can't be held on it. A VIP is held
  * only where the data plane gets its packets. */
-static uint32_t usable_ifindex(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr,
-			       const char *name)
+static uint32_t ifindex_if_usable(const struct hf_l2_announcer *l2, const struct hf_l2_addr *addr,
+				  const char *name)
 {
 	const struct hf_forwarding *forwarding = l2->deps.forwarding;
 	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
@@ -262,20 +263,20 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 	 * it, use the data plane's first interface. */
 	if (err == -ENOENT && !range->interface_count && get_config(l2)->is_for_kubernetes &&
 	    hf_config_has_only_arp(get_config(l2)))
-		return usable_ifindex(l2, addr, l2->deps.interfaces->names[0]);
+		return ifindex_if_usable(l2, addr, l2->deps.interfaces->names[0]);
 	/* -EADDRINUSE: the VIP is this host's own address, which must not take part in the
 	 * election. */
 	if (!range->interface_count || err == -EADDRINUSE)
-		return err ? 0 : usable_ifindex(l2, addr, interface);
+		return err ? 0 : ifindex_if_usable(l2, addr, interface);
 	/* Of the range's interfaces, prefer the one on the VIP's subnet, and otherwise use the
 	 * first usable one. */
 	for (uint32_t i = 0; i < range->interface_count && !err; i++)
 		if (strcmp(range->interfaces[i], interface) == 0)
-			return usable_ifindex(l2, addr, interface);
+			return ifindex_if_usable(l2, addr, interface);
 	for (uint32_t i = 0; i < range->interface_count && !found; i++)
-		found = usable_ifindex(l2, addr, range->interfaces[i]);
+		found = ifindex_if_usable(l2, addr, range->interfaces[i]);
 	if (!found && !get_config(l2)->is_for_kubernetes && lacks_all_interfaces(range))
-		return usable_ifindex(l2, addr, l2->deps.interfaces->names[0]);
+		return ifindex_if_usable(l2, addr, l2->deps.interfaces->names[0]);
 	return found;
 }
 
@@ -299,7 +300,7 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
 			 "`lbctl check`",
 			 hf_prefix_format(prefix, text));
 	l2->is_subnet_missing = err;
-	return err ? 0 : usable_ifindex(l2, addr, interface);
+	return err ? 0 : ifindex_if_usable(l2, addr, interface);
 }
 
 /* Returns whether the kernel lists the held IPv4 address `held` before the host's own address on
@@ -354,7 +355,7 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 
 		hf_l2_election_set_interface(&l2->election, addr, find_interface(l2, ifaddrs, addr),
 					     hf_now());
-		addr->host_address = find_own_address(ifaddrs, addr);
+		addr->own_address = find_own_address(ifaddrs, addr);
 		link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
 		if (link)
 			hf_l2_election_set_mac(addr, link->mac, hf_now());
@@ -380,7 +381,7 @@ void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 {
 	if (!changes->routes && !changes->held_addresses)
 		return;
-	l2->are_nics_current &= !changes->routes;
+	l2->is_nic_count_current &= !changes->routes;
 	l2->are_routers_current &= !changes->routes;
 	assign_interfaces(l2, changes->held_addresses);
 	run_election(l2);
@@ -408,28 +409,28 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 
 /* By default, Linux answers ARP requests for any of its addresses on any NIC. Turns that off on the
  * "other" NICs, which lack the data plane. `node.sets_up` allows lbnode to change such settings. */
-static void suppress_arp_on_other_nics(struct hf_l2_announcer *l2)
+static void suppress_arp_on_unattached_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
-	const uint32_t old_count = l2->other_nic_count;
+	const uint32_t old_count = l2->unattached_nic_count;
 
 	/* The kernel does not report changes of a NIC's ARP settings, so repeat this on every call
 	 * as long as any NIC lacks the data plane. */
-	if ((l2->are_nics_current && !l2->other_nic_count) || !l2->election.count ||
+	if ((l2->is_nic_count_current && !l2->unattached_nic_count) || !l2->election.count ||
 	    !get_config(l2)->node.sets_up)
 		return;
-	l2->are_nics_current = true;
-	l2->other_nic_count = hf_other_nics_suppress_arp(l2->deps.lbnode->instance,
-							 (const char *const *)interfaces->names,
-							 interfaces->nic_count);
-	if (l2->other_nic_count > old_count)
+	l2->is_nic_count_current = true;
+	l2->unattached_nic_count = hf_other_nics_suppress_arp(
+		l2->deps.lbnode->instance, (const char *const *)interfaces->names,
+		interfaces->nic_count);
+	if (l2->unattached_nic_count > old_count)
 		announce_own_addresses(l2);
 }
 
 /* Restores held addresses that another program has removed. Called about once a second. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 {
-	suppress_arp_on_other_nics(l2);
+	suppress_arp_on_unattached_nics(l2);
 	if (!l2->was_address_removed)
 		return;
 	l2->was_address_removed = false;
@@ -494,7 +495,7 @@ void hf_l2_announcer_configure(struct hf_l2_announcer *l2)
 		hf_l2_socket_listen(&l2->socket, l2->deps.lbnode->loop);
 	}
 	assign_interfaces(l2, false);
-	suppress_arp_on_other_nics(l2);
+	suppress_arp_on_unattached_nics(l2);
 	hf_l2_announcer_reassign(l2);
 }
 
@@ -511,7 +512,7 @@ static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease
 
 		if (!addr || !hf_prefix_is_host(&vips[i].vips))
 			continue;
-		addr->is_draining = vips[i].is_removed;
+		addr->is_removed = vips[i].is_removed;
 		has_active_node_changed |= addr->active_node != vips[i].active_node;
 		addr->active_node = vips[i].active_node;
 	}
@@ -521,21 +522,21 @@ static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease
 void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_vip *vips,
 			      uint32_t count)
 {
-	uint32_t host_count = 0;
+	uint32_t kept_count = 0;
 	bool differs = false;
 
 	for (uint32_t i = 0; i < count && get_config(l2)->by_arp; i++) {
 		/* Only single addresses can be announced by ARP, not prefixes. */
-		if (!hf_prefix_is_host(&vips[i].vips) || host_count == HF_CONFIG_ARP_VIPS_MAX)
+		if (!hf_prefix_is_host(&vips[i].vips) || kept_count == HF_CONFIG_ARP_VIPS_MAX)
 			continue;
-		differs |= !hf_address_equal(&l2->vips[host_count], &vips[i].vips.address);
-		l2->vips[host_count++] = vips[i].vips.address;
+		differs |= !hf_address_equal(&l2->vips[kept_count], &vips[i].vips.address);
+		l2->vips[kept_count++] = vips[i].vips.address;
 	}
-	differs |= host_count != l2->vip_count;
-	l2->vip_count = host_count;
+	differs |= kept_count != l2->vip_count;
+	l2->vip_count = kept_count;
 	if (differs)
 		hf_l2_announcer_configure(l2);
-	if (host_count && update_vip_details(l2, vips, count))
+	if (kept_count && update_vip_details(l2, vips, count))
 		hf_l2_announcer_reassign(l2);
 }
 

@@ -23,7 +23,7 @@ struct hf_l2_announcer_deps {
 	const struct hf_forwarding *forwarding;
 	const struct hf_interfaces *interfaces;
 	/* Whether each other node is alive. */
-	const struct hf_presences *presences;
+	const struct hf_presences *peer_presences;
 	const struct hf_lease_client *lease_client;
 	struct hf_readiness *readiness;
 	struct hf_check_runner *check_runner;
@@ -42,9 +42,11 @@ struct hf_l2_announcer {
 	bool is_cut_off;	  /* this node can't reach backends that other nodes reach */
 	bool is_subnet_missing;	  /* no interface is on the next hops' subnet; logged once */
 	bool was_address_removed; /* another program has removed an address that this node holds */
-	bool are_nics_current;	  /* no route has changed since `other_nic_count` was updated */
+	/* No route has changed since `unattached_nic_count` was updated. */
+	bool is_nic_count_current;
 	bool are_routers_current; /* no route has changed since the routers were looked up */
-	uint32_t other_nic_count; /* number of NICs without the data plane (lib/nic/other_nics.h) */
+	/* Number of NICs without the data plane (lib/nic/other_nics.h). */
+	uint32_t unattached_nic_count;
 	struct hf_l2_election election;
 };
 
@@ -93,7 +95,7 @@ void hf_l2_announcer_release_all(const struct hf_config *config);
 
 /* Returns whether the VIP was removed from the configuration, and a host outside the cluster
  * answers ARP requests for it. Such a VIP has no connections to drain. */
-bool hf_l2_announcer_is_vip_abandoned(struct hf_l2_announcer *announcer,
-				      const struct hf_address *vip);
+bool hf_l2_announcer_is_removed_and_foreign(struct hf_l2_announcer *announcer,
+					    const struct hf_address *vip);
 
 #endif

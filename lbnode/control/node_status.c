@@ -262,7 +262,7 @@ static void fill_next_hops(const struct hf_node_status_deps *deps, Holdfast__Nod
 		/* Skip VIPs that are on none of this node's subnets, and removed VIPs that another
 		 * host now has. */
 		else if (election->addrs[i].ifindex &&
-			 !hf_l2_addr_is_abandoned(&election->addrs[i]))
+			 !hf_l2_addr_is_removed_and_foreign(&election->addrs[i]))
 			fill_l2_addr(deps, &election->addrs[i],
 				     HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
 	if (!to->n_next_hops || !if_indextoname(election->addrs[0].ifindex, segment))

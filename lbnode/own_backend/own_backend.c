@@ -250,7 +250,7 @@ static bool has_external_lbhost(const struct hf_own_backend *o)
 static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
 {
 	return !hf_prefix_is_host(vips) ||
-	       !hf_l2_announcer_is_vip_abandoned(l2_announcer, &vips->address);
+	       !hf_l2_announcer_is_removed_and_foreign(l2_announcer, &vips->address);
 }
 
 /* Returns whether VIPs that are no longer wanted may still have connections. After a reboot they

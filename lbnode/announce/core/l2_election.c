@@ -29,26 +29,26 @@
 /* The time between two unanswered queries; a reply would take less than a millisecond. The short
  * gap is for the primary, and for a VIP's backup that can serve. Other nodes use the long gap, so
  * that those two can acquire the address first, and the segment carries fewer frames. */
-#define PRIMARY_QUERY_GAP     HF_MS(100)
-#define BACKUP_QUERY_GAP      HF_MS(2000)
-#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* replaces PRIMARY_QUERY_GAP if the holder is lost */
+#define FAST_QUERY_GAP	      HF_MS(100)
+#define SLOW_QUERY_GAP	      HF_MS(2000)
+#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* replaces FAST_QUERY_GAP if the holder is lost */
 /* The time until the primary queries again after another host has replied. That host has kept the
  * address either because it does not know yet that it is no longer the primary, or because it is
  * not a node at all. */
 #define GAP_AFTER_REPLY HF_MS(300)
 /* A VIP's primary retries after GAP_AFTER_REPLY at most MAX_FAST_RETRIES times. With many VIPs it
- * waits longer, so that all VIPs together cause at most one query per GAP_PER_VIP. */
-#define GAP_PER_VIP	 HF_MS(10)
-#define MAX_FAST_RETRIES 10
+ * waits longer, so that all VIPs together cause at most one query per RETRY_GAP_PER_VIP. */
+#define RETRY_GAP_PER_VIP HF_MS(10)
+#define MAX_FAST_RETRIES  10
 /*
  * To save frames, a node that is ready to take over several VIPs of one holder polls only one of
  * them, the **sentinel**. It queries the others as soon as the sentinel gets no reply.
  *
- * SENTINEL_GAP is the minimum average time between a node's queries for all its sentinels together.
- * OTHER_NODE_GAP is the same for the VIPs that the node is not ready to take over.
+ * POLL_GAP_PER_SENTINEL is the minimum average time between a node's queries for all its sentinels
+ * together. SLOW_POLL_GAP_PER_VIP is the same for the VIPs that the node is not ready to take over.
  */
-#define SENTINEL_GAP   HF_MS(150)
-#define OTHER_NODE_GAP HF_MS(250)
+#define POLL_GAP_PER_SENTINEL HF_MS(150)
+#define SLOW_POLL_GAP_PER_VIP HF_MS(250)
 /* How long a node that gossip considers dead has to prove that it lives, by announcing its VIP. */
 #define LIVENESS_TIMEOUT HF_MS(600)
 /* A new holder announces its address ANNOUNCE_COUNT times, because a router may miss an
@@ -94,7 +94,7 @@ static void send_frame(struct hf_l2_election *e, enum hf_neighbour_kind kind,
 {
 	if (is_rate_limited(e, addr))
 		hf_arp_limiter_count(&e->arp_limiter, now);
-	addr->reserved_time.ms = 0;
+	addr->reserved_send_at.ms = 0;
 	e->ops->send(e->context, kind, addr);
 }
 
@@ -104,7 +104,7 @@ static void release_address(struct hf_l2_election *e, struct hf_l2_addr *addr, c
 	log_move(addr, "released", reason);
 	e->ops->release(e->context, addr);
 	addr->is_held = false;
-	addr->held_changed_at = addr->due = now;
+	addr->held_changed_at = addr->next_frame_at = now;
 	addr->unanswered = 0;
 }
 
@@ -118,7 +118,7 @@ void hf_l2_election_set_interface(struct hf_l2_election *e, struct hf_l2_addr *a
 	if (ifindex)
 		hf_rx_check_add_segment(&e->rx_check, ifindex, NULL);
 	addr->ifindex = ifindex;
-	addr->due = now;
+	addr->next_frame_at = now;
 	addr->unanswered = 0;
 }
 
@@ -130,7 +130,7 @@ void hf_l2_election_set_mac(struct hf_l2_addr *addr, const uint8_t mac[6], struc
 
 	if (addr->is_held && memcmp(addr->mac, mac, 6) != 0 && memcmp(addr->mac, unknown, 6) != 0) {
 		addr->announcement_count = 0;
-		addr->due = now;
+		addr->next_frame_at = now;
 	}
 	memcpy(addr->mac, mac, 6);
 }
@@ -145,7 +145,7 @@ void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence prese
 	 * at once. */
 	if (polls_slowly && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
 	    presence != HF_PRESENCE_ALIVE)
-		addr->due = now;
+		addr->next_frame_at = now;
 	addr->claimant_presence = presence;
 }
 
@@ -153,7 +153,9 @@ static void add_address(struct hf_l2_election *e, struct hf_l2_election *old,
 			struct hf_address address, bool is_vip, struct hf_ms now)
 {
 	const struct hf_l2_addr *existing = hf_l2_election_find(old, &address);
-	const struct hf_l2_addr fresh = { .address = address, .due = now, .held_changed_at = now };
+	const struct hf_l2_addr fresh = { .address = address,
+					  .next_frame_at = now,
+					  .held_changed_at = now };
 
 	e->addrs[e->count] = existing ? *existing : fresh;
 	e->addrs[e->count++].is_vip = is_vip;
@@ -269,27 +271,28 @@ void hf_l2_election_assign_roles(struct hf_l2_election *e, const struct hf_speak
 		if (role == e->addrs[i].role)
 			continue;
 		e->addrs[i].role = role;
-		e->addrs[i].claims_seen = 0;
+		e->addrs[i].fast_retries = 0;
 		e->addrs[i].is_sentinel = false;
 		if (!e->addrs[i].is_held)
-			e->addrs[i].due = now;
+			e->addrs[i].next_frame_at = now;
 		/* This node holds the VIP. Its active node may have resumed after a pause, and
 		 * still hold the VIP, too, so send the next frame soon. */
 		else if (e->addrs[i].active_node)
-			e->addrs[i].due.ms = MIN(e->addrs[i].due.ms, now.ms + GAP_AFTER_REPLY.ms);
+			e->addrs[i].next_frame_at.ms =
+				MIN(e->addrs[i].next_frame_at.ms, now.ms + GAP_AFTER_REPLY.ms);
 	}
 }
 
 /* Returns whether this node, if it holds the address, keeps it when another host asks for it or
  * claims it. */
-static bool should_keep(const struct hf_l2_addr *addr)
+static bool may_be_primary(const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY || addr->role == HF_L2_ROLE_UNKNOWN;
 }
 
 /* Returns whether this node acquires the address within a moment if nobody replies for it.
  * Otherwise it sends its queries slowly, so that other nodes come first. */
-static bool is_ready_to_acquire(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+static bool acquires_quickly(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY ||
 	       (addr->is_vip && e->can_serve && addr->role != HF_L2_ROLE_OTHER);
@@ -304,9 +307,9 @@ static bool has_same_holder(const struct hf_l2_addr *a, const struct hf_l2_addr 
 
 /* Returns whether the VIP is rightly held by another node, and gossip monitors that node. Gossip
  * would then detect the node's death, so the VIP can be polled less often. */
-static bool is_holder_monitored(const struct hf_l2_addr *addr)
+static bool does_gossip_watch_holder(const struct hf_l2_addr *addr)
 {
-	return addr->claimant_presence == HF_PRESENCE_ALIVE && !should_keep(addr);
+	return addr->claimant_presence == HF_PRESENCE_ALIVE && !may_be_primary(addr);
 }
 
 /* Returns whether gossip has lost contact with the node that holds the VIP. */
@@ -327,23 +330,23 @@ static bool has_other_sentinel(const struct hf_l2_election *e, const struct hf_l
  * the next query for the VIP. */
 static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr *addr)
 {
-	int64_t holders = 0;
+	int64_t sentinels = 0;
 
 	addr->is_sentinel = !has_other_sentinel(e, addr);
 	if (!addr->is_sentinel)
-		return MAX(CONFLICT_CHECK_GAP.ms, e->vip_count * 2 * OTHER_NODE_GAP.ms);
+		return MAX(CONFLICT_CHECK_GAP.ms, e->vip_count * 2 * SLOW_POLL_GAP_PER_VIP.ms);
 	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
-		holders += other->is_sentinel && !other->is_held;
-	return MAX(is_holder_monitored(addr) ? BACKUP_QUERY_GAP.ms : GAP_AFTER_REPLY.ms,
-		   holders * SENTINEL_GAP.ms);
+		sentinels += other->is_sentinel && !other->is_held;
+	return MAX(does_gossip_watch_holder(addr) ? SLOW_QUERY_GAP.ms : GAP_AFTER_REPLY.ms,
+		   sentinels * POLL_GAP_PER_SENTINEL.ms);
 }
 
 /* Returns the time in ms until the next query for a VIP, on a node that is not ready to take it
  * over. */
-static int64_t other_node_query_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
+static int64_t slow_poll_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
-	return MAX(is_holder_monitored(addr) ? CONFLICT_CHECK_GAP.ms : BACKUP_QUERY_GAP.ms,
-		   e->vip_count * OTHER_NODE_GAP.ms);
+	return MAX(does_gossip_watch_holder(addr) ? CONFLICT_CHECK_GAP.ms : SLOW_QUERY_GAP.ms,
+		   e->vip_count * SLOW_POLL_GAP_PER_VIP.ms);
 }
 
 /* Handles another host's claim of the address, and schedules this node's next frame. */
@@ -358,18 +361,19 @@ static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr
 	 * backup. */
 	if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY &&
 	    (!addr->is_vip || addr->stale_replies_since.ms ||
-	     (!is_holder_lost(addr) && addr->claims_seen++ < MAX_FAST_RETRIES))) {
-		addr->due = HF_MS(now.ms + MAX(GAP_AFTER_REPLY.ms, e->vip_count * GAP_PER_VIP.ms));
+	     (!is_holder_lost(addr) && addr->fast_retries++ < MAX_FAST_RETRIES))) {
+		addr->next_frame_at = HF_MS(
+			now.ms + MAX(GAP_AFTER_REPLY.ms, e->vip_count * RETRY_GAP_PER_VIP.ms));
 	} else if (!addr->is_held && addr->is_vip) {
-		addr->due.ms =
-			now.ms + (is_ready_to_acquire(e, addr) ? update_sentinel(e, addr)
-							       : other_node_query_gap(e, addr));
+		addr->next_frame_at.ms =
+			now.ms + (acquires_quickly(e, addr) ? update_sentinel(e, addr)
+							    : slow_poll_gap(e, addr));
 	} else if (addr->is_held && addr->announcement_count >= ANNOUNCE_COUNT) {
 		/* Two hosts have the address. Announce it once more, after a moment in which the
 		 * other host can release it, so that routers end up with this node's MAC
 		 * address. */
 		addr->announcement_count = ANNOUNCE_COUNT - 1;
-		addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
+		addr->next_frame_at = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	}
 }
 
@@ -388,14 +392,14 @@ void hf_l2_election_on_frame(struct hf_l2_election *e, enum hf_neighbour_kind ki
 			 * released only this one. */
 			addr->claimant_presence = HF_PRESENCE_UNKNOWN;
 			addr->unanswered = MAX_UNANSWERED;
-			addr->due = now;
+			addr->next_frame_at = now;
 		}
 		return;
 	}
 	/* Yield to the primary's PREEMPT, or to another host's CLAIM. */
-	if (addr->is_held && !should_keep(addr)) {
+	if (addr->is_held && !may_be_primary(addr)) {
 		release_address(e, addr, "it moves to another node", now);
-		addr->due = HF_MS(now.ms + BACKUP_QUERY_GAP.ms);
+		addr->next_frame_at = HF_MS(now.ms + SLOW_QUERY_GAP.ms);
 		if (kind == HF_NEIGHBOUR_PREEMPT)
 			send_frame(e, HF_NEIGHBOUR_RELEASE, addr, now);
 	}
@@ -445,11 +449,11 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 {
 	int err;
 
-	addr->due = HF_MS(now.ms + ANNOUNCE_GAP.ms);
+	addr->next_frame_at = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	addr->unanswered = 0;
 	/* Don't acquire a VIP that was removed from the configuration and that a foreign host has
 	 * claimed. */
-	if (hf_l2_addr_is_abandoned(addr))
+	if (hf_l2_addr_is_removed_and_foreign(addr))
 		return;
 	addr->claimant_kind = HF_CLAIMANT_UNKNOWN;
 	addr->claimant_presence = HF_PRESENCE_UNKNOWN;
@@ -475,11 +479,11 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
 				 struct hf_ms now)
 {
 	for (struct hf_l2_addr *addr = e->addrs; addr < e->addrs + e->count; addr++)
-		if (has_same_holder(addr, silent) && is_ready_to_acquire(e, addr) &&
+		if (has_same_holder(addr, silent) && acquires_quickly(e, addr) &&
 		    addr->unanswered < silent->unanswered) {
 			addr->unanswered = silent->unanswered;
 			addr->first_query_at = silent->first_query_at;
-			addr->due = now;
+			addr->next_frame_at = now;
 		}
 }
 
@@ -487,7 +491,7 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
  * holder is lost, the queries for one VIP decide for all. A holder that is not lost may have
  * released just this VIP. Then only the sentinel's first unanswered query counts, which makes this
  * node query each of the other VIPs. */
-static bool should_propagate(const struct hf_l2_addr *addr)
+static bool counts_for_other_vips(const struct hf_l2_addr *addr)
 {
 	return is_holder_lost(addr) ? addr->unanswered >= MAX_UNANSWERED
 				    : addr->is_sentinel && addr->unanswered == 1;
@@ -497,7 +501,7 @@ static bool should_propagate(const struct hf_l2_addr *addr)
  * only stale ones. */
 static bool is_takeover_in_progress(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
-	return is_ready_to_acquire(e, addr) &&
+	return acquires_quickly(e, addr) &&
 	       (addr->unanswered ||
 		(addr->stale_replies_since.ms && addr->role == HF_L2_ROLE_PRIMARY));
 }
@@ -506,8 +510,7 @@ static bool is_takeover_in_progress(const struct hf_l2_election *e, const struct
  * being taken over, and the result will apply to both. */
 static bool waits_for_other_vip(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
-	if (!is_holder_lost(addr) || !is_ready_to_acquire(e, addr) ||
-	    is_takeover_in_progress(e, addr))
+	if (!is_holder_lost(addr) || !acquires_quickly(e, addr) || is_takeover_in_progress(e, addr))
 		return false;
 	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
 		if (has_same_holder(other, addr) && is_takeover_in_progress(e, other))
@@ -521,14 +524,14 @@ static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *a
 {
 	if (addr->is_held)
 		return !addr->announcement_count;
-	if (!is_ready_to_acquire(e, addr))
+	if (!acquires_quickly(e, addr))
 		return false;
 	/* No host is known to hold the address. */
-	if (!addr->claimed_at.ms && should_keep(addr))
+	if (!addr->claimed_at.ms && may_be_primary(addr))
 		return true;
 	/* The holder may be dead, and this VIP is the one whose queries will show that. */
 	return is_takeover_in_progress(e, addr) ||
-	       (addr->is_sentinel && !is_holder_monitored(addr)) ||
+	       (addr->is_sentinel && !does_gossip_watch_holder(addr)) ||
 	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));
 }
 
@@ -544,18 +547,18 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 		return hf_arp_limiter_next_allowed(&e->arp_limiter, now);
 	/* A routine frame reserves a send time. For a lost holder it reserves a full second: that
 	 * holder is being polled already, and if it is alive, it replies twice to each PREEMPT. */
-	if (!addr->reserved_time.ms)
-		addr->reserved_time =
+	if (!addr->reserved_send_at.ms)
+		addr->reserved_send_at =
 			hf_arp_limiter_reserve(&e->arp_limiter, is_holder_lost(addr), now);
 	return hf_arp_limiter_next_allowed(&e->arp_limiter,
-					   HF_MS(MAX(addr->reserved_time.ms, now.ms)));
+					   HF_MS(MAX(addr->reserved_send_at.ms, now.ms)));
 }
 
 /* Returns whether the next query can be sent. If this node's own reception seems broken, missing
  * replies prove nothing. The node then probes its neighbours, and holds back the last query before
  * a takeover until some frame arrives. */
-static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *addr,
-			   struct hf_ms now)
+static bool check_reception(struct hf_l2_election *e, const struct hf_l2_addr *addr,
+			    struct hf_ms now)
 {
 	if (!addr->unanswered || !hf_rx_check_is_failing(&e->rx_check, addr->ifindex,
 							 addr->claimant_mac, addr->first_query_at))
@@ -567,16 +570,16 @@ static bool may_send_query(struct hf_l2_election *e, const struct hf_l2_addr *ad
 static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
 {
 	const struct hf_ms short_gap =
-		is_holder_lost(addr) ? LOST_HOLDER_QUERY_GAP : PRIMARY_QUERY_GAP;
+		is_holder_lost(addr) ? LOST_HOLDER_QUERY_GAP : FAST_QUERY_GAP;
 	bool is_primary = addr->role == HF_L2_ROLE_PRIMARY;
 
 	if (addr->unanswered >= MAX_UNANSWERED) {
 		acquire_address(e, addr, now);
 		return;
 	}
-	addr->due =
-		HF_MS(now.ms + (is_ready_to_acquire(e, addr) ? short_gap.ms : BACKUP_QUERY_GAP.ms));
-	if (!may_send_query(e, addr, now))
+	addr->next_frame_at =
+		HF_MS(now.ms + (acquires_quickly(e, addr) ? short_gap.ms : SLOW_QUERY_GAP.ms));
+	if (!check_reception(e, addr, now))
 		return;
 	if (!addr->unanswered++)
 		addr->first_query_at = now;
@@ -596,11 +599,12 @@ static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, st
 {
 	if (addr->announcement_count < ANNOUNCE_COUNT) {
 		send_frame(e, HF_NEIGHBOUR_CLAIM, addr, now);
-		addr->due = HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcement_count++));
+		addr->next_frame_at =
+			HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcement_count++));
 	} else {
-		send_frame(e, should_keep(addr) ? HF_NEIGHBOUR_PROBE : HF_NEIGHBOUR_CLAIM, addr,
+		send_frame(e, may_be_primary(addr) ? HF_NEIGHBOUR_PROBE : HF_NEIGHBOUR_CLAIM, addr,
 			   now);
-		addr->due = HF_MS(now.ms + CONFLICT_CHECK_GAP.ms);
+		addr->next_frame_at = HF_MS(now.ms + CONFLICT_CHECK_GAP.ms);
 	}
 }
 
@@ -655,7 +659,7 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 	if (!e->count)
 		return HF_MS(HF_NEVER);
 	for (const struct hf_l2_addr *addr = e->addrs; addr < e->addrs + e->count; addr++)
-		if (should_propagate(addr) && now.ms >= addr->due.ms)
+		if (counts_for_other_vips(addr) && now.ms >= addr->next_frame_at.ms)
 			propagate_unanswered(e, addr, now);
 	if (now.ms >= e->last_renewal.ms + e->lifetime.ms / RENEWALS_PER_LIFETIME)
 		renew_held(e, now);
@@ -673,14 +677,14 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))
 			continue;
 		/* The rate limit may postpone a frame that is due. */
-		if (now.ms >= addr->due.ms)
-			addr->due = schedule_frame(e, addr, now);
-		if (now.ms >= addr->due.ms && addr->is_held)
+		if (now.ms >= addr->next_frame_at.ms)
+			addr->next_frame_at = schedule_frame(e, addr, now);
+		if (now.ms >= addr->next_frame_at.ms && addr->is_held)
 			defend_address(e, addr, now);
-		else if (now.ms >= addr->due.ms)
+		else if (now.ms >= addr->next_frame_at.ms)
 			query_or_acquire(e, addr, now);
-		if (addr->due.ms < next.ms)
-			next = addr->due;
+		if (addr->next_frame_at.ms < next.ms)
+			next = addr->next_frame_at;
 	}
 	log_held(e);
 	return next;

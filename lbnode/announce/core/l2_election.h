@@ -67,12 +67,12 @@ struct hf_l2_addr {
 	uint32_t unanswered;	      /* consecutive queries without a reply */
 	struct hf_ms first_query_at;  /* when the first unanswered query was sent */
 	uint32_t announcement_count;  /* announcements sent since this node acquired the address */
-	struct hf_ms due;	      /* when the next query or announcement is due */
+	struct hf_ms next_frame_at;   /* when the next query or announcement is due */
 	/* Send time that the rate limiter (arp_rate_limit.h) has reserved for the next frame; 0:
 	 * none. */
-	struct hf_ms reserved_time;
+	struct hf_ms reserved_send_at;
 	/* Claims by other hosts since `role` last changed; limits the primary's fast retries. */
-	uint32_t claims_seen;
+	uint32_t fast_retries;
 	/* This node polls this VIP to detect the death of its holder, in place of all that holder's
 	 * VIPs. */
 	bool is_sentinel;
@@ -86,8 +86,8 @@ struct hf_l2_addr {
 	enum hf_presence claimant_presence;
 	/* The remaining fields are set by the caller. */
 	/* This host's own address in the same subnet; family 0: none. */
-	struct hf_address host_address;
-	bool is_draining; /* a VIP whose services were removed and only drain */
+	struct hf_address own_address;
+	bool is_removed; /* a VIP whose services were removed and only drain */
 	/* Id of the node that is itself the VIP's only active backend, and so should hold the VIP;
 	 * 0: none. */
 	uint64_t active_node;
@@ -103,9 +103,9 @@ static inline bool hf_l2_addr_has_conflict(const struct hf_l2_addr *addr)
 
 /* Returns whether the VIP was removed from the configuration and belongs to another host. Such a
  * VIP has no connections to drain: it was a mistake, or has moved to another load balancer. */
-static inline bool hf_l2_addr_is_abandoned(const struct hf_l2_addr *addr)
+static inline bool hf_l2_addr_is_removed_and_foreign(const struct hf_l2_addr *addr)
 {
-	return addr->is_draining && hf_l2_addr_has_conflict(addr);
+	return addr->is_removed && hf_l2_addr_has_conflict(addr);
 }
 
 /* Returns whether the query that is being sent, which `unanswered` already counts, is unicast. The
