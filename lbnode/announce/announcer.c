@@ -29,8 +29,8 @@
  * node's side. `check` is this node's health check of the backend; NULL: it has none. The uplink is
  * the router through which the backend is reached; NULL: the backend is on-link, or the router is
  * not known. */
-static bool is_path_silent(const struct hf_announcer_deps *deps, uint16_t id,
-			   const struct hf_health_target *check)
+static bool is_path_silent_here(const struct hf_announcer_deps *deps, uint16_t id,
+				const struct hf_health_target *check)
 {
 	const struct hf_uplink *uplink = hf_forwarding_uplink(deps->forwarding, id);
 
@@ -63,7 +63,7 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
 		.passes_checks = !is_checked ||
 				 !hf_health_keeps_failing_here(deps->health, target, hf_now()),
-		.is_silent = is_path_silent(deps, id, is_checked ? target : NULL),
+		.is_silent = is_path_silent_here(deps, id, is_checked ? target : NULL),
 		.node_id = pool->has_one_active
 				   ? hf_self_checker_read(hf_health_kv_store(deps->health), key)
 				   : 0,
@@ -76,8 +76,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 {
 	const struct hf_announcer_deps *deps = context;
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
-	const struct hf_service_drains *draining = &deps->forwarding->pools->service_drains;
-	uint32_t capacity = plan->config->service_count + draining->count;
+	const struct hf_service_drains *service_drains = &deps->forwarding->pools->service_drains;
+	uint32_t capacity = plan->config->service_count + service_drains->count;
 	struct hf_lease_vip *vips = calloc(capacity + 1, sizeof(*vips));
 	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;
 	const char *not_ready_reason = hf_readiness_not_ready_reason(deps->readiness);
@@ -88,7 +88,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	}
 	/* The latest gossip may have brought a hold, which is a named drain of this node. */
 	hf_readiness_update_drain(deps->readiness);
-	hf_l2_announcer_set_cut_off(deps->l2_announcer, hf_lease_is_cut_off(vips, (uint32_t)count));
+	hf_l2_announcer_set_lacks_backends(deps->l2_announcer,
+					   hf_lease_lacks_backends(vips, (uint32_t)count));
 	*lease = (struct hf_lease){
 		.ready = !not_ready_reason,
 		.draining = deps->readiness->draining,
@@ -97,11 +98,13 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.interfaces = deps->interfaces->names,
 		.interface_count = deps->interfaces->nic_count,
 		.vips = vips,
-		.count = hf_lease_add_draining(vips, count, draining, plan->config->bgp.vip_nodes),
+		.count = hf_lease_add_draining(vips, count, service_drains,
+					       plan->config->bgp.vip_nodes),
 	};
 	/* Whether an operator has drained the VIP on all nodes. */
 	for (uint32_t i = 0; i < lease->count; i++)
-		vips[i].drain = hf_vip_drain_read(hf_health_kv_store(deps->health), &vips[i].vips);
+		vips[i].operator_drain =
+			hf_vip_drain_read(hf_health_kv_store(deps->health), &vips[i].prefix);
 	/* In shadow mode the node runs beside keepalived, and must not answer ARP requests for any
 	 * VIP. */
 	hf_l2_announcer_set_vips(deps->l2_announcer, vips,
@@ -115,9 +118,9 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 
 	/* Routers may send VIP traffic on any link with a BGP session, so propose those links for
 	 * the data plane. */
-	for (size_t i = 0; i < reply.uncovered_link_count; i++)
+	for (size_t i = 0; i < reply.unattached_link_count; i++)
 		hf_auto_interfaces_offer(deps->interfaces,
-					 hf_netlink_get_ifindex(reply.uncovered_links[i]));
+					 hf_netlink_get_ifindex(reply.unattached_links[i]));
 	/* A node that yields its addresses to other nodes must not be elected to hold them. */
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
@@ -130,8 +133,7 @@ void hf_announcer_configure(struct hf_announcer *a)
 	const struct hf_config_bgp *bgp = &a->deps.lbnode->config->bgp;
 
 	/* The node runs lbbgp only if it has an AS number. */
-	hf_lease_client_set_lease_time(a->deps.lease_client, HF_MS(bgp->lease_time_ms),
-				       bgp->local_as);
+	hf_lease_client_configure(a->deps.lease_client, HF_MS(bgp->lease_time_ms), bgp->local_as);
 	/* Without a lease time no lease is sent and no reply comes, so report here that nothing can
 	 * be announced. */
 	if (!bgp->lease_time_ms)
@@ -141,8 +143,8 @@ void hf_announcer_configure(struct hf_announcer *a)
 void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *deps)
 {
 	a->deps = *deps;
-	hf_lease_client_start(deps->lease_client, deps->lbnode->loop, deps->lbnode->instance,
-			      fill_lease, on_lbbgp_reply, &a->deps);
+	hf_lease_client_init(deps->lease_client, deps->lbnode->loop, deps->lbnode->instance,
+			     fill_lease, on_lbbgp_reply, &a->deps);
 	hf_announcer_configure(a);
 }
 

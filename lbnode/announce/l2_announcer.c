@@ -441,9 +441,9 @@ void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 			   "interface: this node holds them again");
 }
 
-void hf_l2_announcer_set_cut_off(struct hf_l2_announcer *l2, bool is_cut_off)
+void hf_l2_announcer_set_lacks_backends(struct hf_l2_announcer *l2, bool lacks_backends)
 {
-	l2->is_cut_off = is_cut_off;
+	l2->lacks_backends = lacks_backends;
 }
 
 /* Returns whether this node should leave its addresses to other nodes: it is draining, it is cut
@@ -454,7 +454,7 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 	const bool has_next_hops = get_config(l2)->bgp.steady.next_hops;
 
 	return ((has_next_hops || get_config(l2)->by_arp) &&
-		(l2->deps.readiness->draining || l2->is_cut_off)) ||
+		(l2->deps.readiness->draining || l2->lacks_backends)) ||
 	       (has_next_hops && l2->deps.lease_client->has_reply &&
 		l2->deps.lease_client->withdrawn);
 }
@@ -508,9 +508,10 @@ static bool update_vip_details(struct hf_l2_announcer *l2, const struct hf_lease
 	bool has_active_node_changed = false;
 
 	for (uint32_t i = 0; i < count; i++) {
-		struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, &vips[i].vips.address);
+		struct hf_l2_addr *addr =
+			hf_l2_election_find(&l2->election, &vips[i].prefix.address);
 
-		if (!addr || !hf_prefix_is_host(&vips[i].vips))
+		if (!addr || !hf_prefix_is_host(&vips[i].prefix))
 			continue;
 		addr->is_removed = vips[i].is_removed;
 		has_active_node_changed |= addr->active_node != vips[i].active_node;
@@ -527,10 +528,10 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *l2, const struct hf_lease_
 
 	for (uint32_t i = 0; i < count && get_config(l2)->by_arp; i++) {
 		/* Only single addresses can be announced by ARP, not prefixes. */
-		if (!hf_prefix_is_host(&vips[i].vips) || kept_count == HF_CONFIG_ARP_VIPS_MAX)
+		if (!hf_prefix_is_host(&vips[i].prefix) || kept_count == HF_CONFIG_ARP_VIPS_MAX)
 			continue;
-		differs |= !hf_address_equal(&l2->vips[kept_count], &vips[i].vips.address);
-		l2->vips[kept_count++] = vips[i].vips.address;
+		differs |= !hf_address_equal(&l2->vips[kept_count], &vips[i].prefix.address);
+		l2->vips[kept_count++] = vips[i].prefix.address;
 	}
 	differs |= kept_count != l2->vip_count;
 	l2->vip_count = kept_count;

@@ -39,7 +39,7 @@ struct hf_l2_announcer {
 	/* The VIPs that take part in the election. */
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
-	bool is_cut_off;	  /* this node can't reach backends that other nodes reach */
+	bool lacks_backends;	  /* this node can't reach backends that other nodes reach */
 	bool is_subnet_missing;	  /* no interface is on the next hops' subnet; logged once */
 	bool was_address_removed; /* another program has removed an address that this node holds */
 	/* No route has changed since `unattached_nic_count` was updated. */
@@ -55,7 +55,7 @@ struct hf_l2_announcer {
 bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *announcer);
 
 /* Sets whether this node is cut off from backends that other nodes reach. */
-void hf_l2_announcer_set_cut_off(struct hf_l2_announcer *announcer, bool is_cut_off);
+void hf_l2_announcer_set_lacks_backends(struct hf_l2_announcer *announcer, bool lacks_backends);
 
 /* Updates the election from the gossiped state of the nodes. Call it for each report of syncd, and
  * when syncd goes down. */

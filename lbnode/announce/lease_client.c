@@ -55,9 +55,9 @@ static void fill_speakers(Holdfast__Lease *body, const struct hf_speakers *speak
 static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 {
 	holdfast__lease_vip__init(to);
-	to->address.data = (uint8_t *)vip->vips.address.word;
-	to->address.len = hf_address_length(vip->vips.address.family);
-	to->length = vip->vips.length;
+	to->address.data = (uint8_t *)vip->prefix.address.word;
+	to->address.len = hf_address_length(vip->prefix.address.family);
+	to->length = vip->prefix.length;
 	to->usable = vip->usable;
 	to->reachable = vip->reachable;
 	to->needed = vip->needed;
@@ -66,8 +66,8 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->is_cut_off = vip->is_cut_off;
 	to->open = vip->enabled;
 	to->ways = vip->resolved;
-	to->decision = vip->drain.version;
-	to->is_drained = vip->drain.is_drained;
+	to->decision = vip->operator_drain.version;
+	to->is_drained = vip->operator_drain.is_drained;
 	to->service = (char *)vip->service;
 }
 
@@ -100,7 +100,7 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	body.n_vips = count;
 	message.body_case = HOLDFAST__TO_BGP__BODY_LEASE;
 	message.lease = &body;
-	return hf_client_send(c->client, &message.base) == 0;
+	return hf_client_send(c->connection, &message.base) == 0;
 }
 
 static bool send_lease(struct hf_lease_client *c, const struct hf_lease *lease)
@@ -125,7 +125,7 @@ static void on_lease_timer(uv_timer_t *timer)
 	if (!c->build_lease(c->context, &lease))
 		return;
 	/* Without lbbgp, make up its reply. */
-	if (!c->client)
+	if (!c->connection)
 		c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = lease.ready &&
 										 !lease.draining });
 	if (c->connected)
@@ -133,7 +133,7 @@ static void on_lease_timer(uv_timer_t *timer)
 	/* If the lease can't be sent now, reconnect: each new connection starts with a complete
 	 * lease. */
 	if (c->connected && !send_lease(c, &lease))
-		hf_client_disconnect(c->client, -EAGAIN);
+		hf_client_disconnect(c->connection, -EAGAIN);
 	free(lease.vips);
 }
 
@@ -169,7 +169,7 @@ static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 
 	c->has_reply = m->body_case == HOLDFAST__FROM_BGP__BODY_TAKEN;
 	if (!c->has_reply) {
-		hf_client_disconnect(c->client, -EBADMSG);
+		hf_client_disconnect(c->connection, -EBADMSG);
 		return;
 	}
 	c->withdrawn = m->taken->withdrawn;
@@ -179,8 +179,8 @@ static void on_lbbgp_message(void *context, const ProtobufCMessage *message)
 					     m->taken->open_links, m->taken->n_open_links });
 }
 
-void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const char *instance,
-			   hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply, void *context)
+void hf_lease_client_init(struct hf_lease_client *c, uv_loop_t *loop, const char *instance,
+			  hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply, void *context)
 {
 	c->instance = instance;
 	c->build_lease = build_lease;
@@ -192,14 +192,13 @@ void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const cha
 
 static void disconnect_lbbgp(struct hf_lease_client *c)
 {
-	hf_client_free(c->client);
-	c->client = NULL;
+	hf_client_free(c->connection);
+	c->connection = NULL;
 	c->connected = c->has_reply = false;
 	c->lease_time.ms = 0;
 }
 
-void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms lease_time,
-				    bool has_lbbgp)
+void hf_lease_client_configure(struct hf_lease_client *c, struct hf_ms lease_time, bool has_lbbgp)
 {
 	static const struct hf_client_callbacks callbacks = {
 		.on_connect = on_lbbgp_connected,
@@ -215,10 +214,10 @@ void hf_lease_client_set_lease_time(struct hf_lease_client *c, struct hf_ms leas
 	}
 	/* Assume that a lease is in effect: the previous lbnode process may have renewed it a
 	 * moment ago. */
-	if (has_lbbgp && !c->client) {
+	if (has_lbbgp && !c->connection) {
 		c->lease_expires.ms = hf_now().ms + lease_time.ms;
-		c->client = hf_client_new(c->timer.loop, HOLDFAST__PROGRAM__PROGRAM_LBBGP,
-					  c->instance, &callbacks, c);
+		c->connection = hf_client_new(c->timer.loop, HOLDFAST__PROGRAM__PROGRAM_LBBGP,
+					      c->instance, &callbacks, c);
 	}
 	c->lease_time = lease_time;
 	set_lease_timer(c, 0);
@@ -233,7 +232,7 @@ void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_clu
 
 void hf_lease_client_renew_soon(struct hf_lease_client *c)
 {
-	if ((c->connected || (!c->client && c->lease_time.ms)) &&
+	if ((c->connected || (!c->connection && c->lease_time.ms)) &&
 	    uv_timer_get_due_in(&c->timer) > COALESCE_MS)
 		set_lease_timer(c, COALESCE_MS);
 }
@@ -249,7 +248,7 @@ void hf_lease_client_stop(struct hf_lease_client *c)
  * only once the last lease has expired. */
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *c)
 {
-	return !c->client || (c->has_reply ? c->withdrawn : hf_now().ms >= c->lease_expires.ms);
+	return !c->connection || (c->has_reply ? c->withdrawn : hf_now().ms >= c->lease_expires.ms);
 }
 
 static bool build_empty_lease(void *context, struct hf_lease *lease)
@@ -271,15 +270,15 @@ static void ignore_reply(void *context, struct hf_lease_reply reply)
 void hf_lease_withdraw_all(const char *instance)
 {
 	const struct timespec convergence_time = { .tv_sec = 1 };
-	struct hf_lease_client c = { .client = NULL };
+	struct hf_lease_client c = { .connection = NULL };
 	int64_t deadline = hf_now().ms + WITHDRAW_TIMEOUT_MS;
 	bool was_announced = false;
 	uv_loop_t loop;
 
 	if (uv_loop_init(&loop) < 0)
 		return;
-	hf_lease_client_start(&c, &loop, instance, build_empty_lease, ignore_reply, NULL);
-	hf_lease_client_set_lease_time(&c, HF_MS(WITHDRAW_TIMEOUT_MS), true);
+	hf_lease_client_init(&c, &loop, instance, build_empty_lease, ignore_reply, NULL);
+	hf_lease_client_configure(&c, HF_MS(WITHDRAW_TIMEOUT_MS), true);
 	while (!hf_lease_client_is_withdrawn(&c) && hf_now().ms < deadline) {
 		uv_run(&loop, UV_RUN_ONCE);
 		was_announced |= c.has_reply && !c.withdrawn;

@@ -31,8 +31,8 @@ struct hf_lease_reply {
 	/* Bitmap of the VIPs that this node can't announce (lib/cluster/speakers.h). */
 	uint64_t missing_vips;
 	/* Names of the interfaces that have a BGP session, but lack the data plane. */
-	char *const *uncovered_links;
-	size_t uncovered_link_count;
+	char *const *unattached_links;
+	size_t unattached_link_count;
 };
 
 /* Callback for lbbgp's reply. It is also called, with can_announce false, when the connection to
@@ -44,8 +44,8 @@ typedef void (*hf_lease_reply_fn)(void *context, struct hf_lease_reply reply);
 typedef bool (*hf_lease_build_fn)(void *context, struct hf_lease *lease);
 
 struct hf_lease_client {
-	uv_timer_t timer;	  /* fires at the next renewal */
-	struct hf_client *client; /* connection to lbbgp; NULL: the node runs without lbbgp */
+	uv_timer_t timer;	      /* fires at the next renewal */
+	struct hf_client *connection; /* connection to lbbgp; NULL: the node runs without lbbgp */
 	const char *instance;
 	bool connected;
 	/* has_reply: lbbgp has replied on this connection, so the other two flags are valid.
@@ -64,17 +64,16 @@ struct hf_lease_client {
 };
 
 /* Initializes the client; call it once. `instance` must outlive the client. Nothing is sent before
- * hf_lease_client_set_lease_time() is called. */
-void hf_lease_client_start(struct hf_lease_client *client, uv_loop_t *loop, const char *instance,
-			   hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply,
-			   void *context);
+ * hf_lease_client_configure() is called. */
+void hf_lease_client_init(struct hf_lease_client *client, uv_loop_t *loop, const char *instance,
+			  hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply, void *context);
 void hf_lease_client_stop(struct hf_lease_client *client);
 
 /* Sets how long a lease lasts; 0 stops the renewals. `has_lbbgp` is false on a node that uses only
  * ARP. Leases are then built but not sent, and on_reply() gets can_announce = true while the node
  * is ready and not draining. */
-void hf_lease_client_set_lease_time(struct hf_lease_client *client, struct hf_ms lease_time,
-				    bool has_lbbgp);
+void hf_lease_client_configure(struct hf_lease_client *client, struct hf_ms lease_time,
+			       bool has_lbbgp);
 
 /* Returns whether BIRD announces no VIP of this node, according to lbbgp. While lbbgp is down,
  * returns false until the last lease expires, because a restarted lbbgp would continue to announce

@@ -79,7 +79,7 @@ static int compare_lease_vips(const void *a, const void *b)
 {
 	const struct hf_lease_vip *left = a, *right = b;
 	int64_t l = left->spare, r = right->spare;
-	int by_address = memcmp(&left->vips, &right->vips, sizeof(left->vips));
+	int by_address = memcmp(&left->prefix, &right->prefix, sizeof(left->prefix));
 
 	if (by_address)
 		return by_address;
@@ -113,7 +113,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 		count_pool_backends(plan, p, get_path, context, &counts[p]);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		vips[i] = counts[config->services[i].pool];
-		vips[i].vips = config->services[i].vips;
+		vips[i].prefix = config->services[i].vips;
 		vips[i].node_count = config->services[i].vip_nodes;
 		vips[i].spare = count_spare_backends(
 			&vips[i], config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_ANNOUNCE);
@@ -124,7 +124,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	 * backends, and its counts are kept. */
 	qsort(vips, config->service_count, sizeof(*vips), compare_lease_vips);
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
+		if (!count || !hf_prefix_equal(&vips[i].prefix, &vips[count - 1].prefix))
 			vips[count++] = vips[i];
 		vips[count - 1].node_count =
 			max_node_count(vips[count - 1].node_count, vips[i].node_count);
@@ -137,7 +137,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 }
 
 /* Returns whether some VIP has enough usable backends, but this node reaches too few of them. */
-bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count)
+bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (vips[i].usable >= vips[i].needed && vips[i].reachable < vips[i].needed)
@@ -148,7 +148,7 @@ bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count)
 static bool contains_vip(const struct hf_lease_vip *vips, int count, const struct hf_prefix *prefix)
 {
 	for (int i = 0; i < count; i++)
-		if (hf_prefix_equal(&vips[i].vips, prefix))
+		if (hf_prefix_equal(&vips[i].prefix, prefix))
 			return true;
 	return false;
 }
@@ -162,7 +162,7 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 		/* The counts are dummies that keep the VIP announced. A draining VIP gets no new
 		 * connections, so the health of its backends does not matter. */
 		struct hf_lease_vip vip = {
-			.vips = hf_service_vips(s),
+			.prefix = hf_service_vips(s),
 			.usable = 1,
 			.reachable = 1,
 			.enabled = 1,
@@ -172,7 +172,7 @@ int hf_lease_add_draining(struct hf_lease_vip *vips, int count,
 			.service = "draining",
 		};
 
-		if (!contains_vip(vips, count, &vip.vips))
+		if (!contains_vip(vips, count, &vip.prefix))
 			vips[count++] = vip;
 	}
 	qsort(vips, count, sizeof(*vips), compare_lease_vips);

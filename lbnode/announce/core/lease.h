@@ -16,7 +16,7 @@
 /* A VIP in the lease. If several services share the VIP, the backend counts are those of the
  * service with the lowest `spare`. */
 struct hf_lease_vip {
-	struct hf_prefix vips; /* a single address, or a prefix of VIPs */
+	struct hf_prefix prefix; /* a single address, or a prefix of VIPs */
 	/* Backends that the cluster's health checks find up, without unused backups. */
 	uint32_t usable;
 	uint32_t reachable; /* usable backends that this node reaches */
@@ -32,7 +32,7 @@ struct hf_lease_vip {
 	/* Id of the node that is itself the VIP's only active backend; 0: none. */
 	uint64_t active_node;
 	/* An operator's drain of the VIP on all nodes; set by the caller. */
-	struct hf_vip_drain drain;
+	struct hf_vip_drain operator_drain;
 	/* The service that the counts belong to, as "protocol/ports". */
 	char service[24];
 };
@@ -61,7 +61,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 
 /* Returns whether this node is cut off from backends: some VIP has enough usable backends, but this
  * node reaches too few of them. */
-bool hf_lease_is_cut_off(const struct hf_lease_vip *vips, uint32_t count);
+bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count);
 
 /* Adds the VIPs that have no service any more, but whose flows still drain. `node_count`: how many
  * nodes announce each of them. Returns the new number of VIPs, at most count + draining->count. */

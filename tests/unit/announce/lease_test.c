@@ -74,7 +74,7 @@ static void the_service_that_lacks_most(void **state)
 	web[1].state = web[2].state = HF_USABLE_DOWN;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++) {
-		bool four = vips[i].vips.address.family == 4;
+		bool four = vips[i].prefix.address.family == 4;
 
 		assert_string_equal(vips[i].service, four ? "tcp/80" : "tcp/all");
 		assert_int_equal(vips[i].usable, four ? 1 : 2);
@@ -92,7 +92,7 @@ static void states_of_backends(void **state)
 	web[2].state = HF_USABLE_STARTING;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++) {
-		if (vips[i].vips.address.family != 4)
+		if (vips[i].prefix.address.family != 4)
 			continue;
 		assert_int_equal(vips[i].usable, 1);
 		assert_int_equal(vips[i].enabled, 2);
@@ -108,10 +108,10 @@ static void what_this_node_reaches(void **state)
 			assert_int_equal(vips[i].usable - vips[i].reachable, 1);
 			assert_int_equal(vips[i].enabled - vips[i].resolved, dissents ? 0 : 1);
 		}
-		assert_false(hf_lease_is_cut_off(vips, 2));
+		assert_false(hf_lease_lacks_backends(vips, 2));
 	}
 	assert_int_equal(fill("ab"), 2);
-	assert_true(hf_lease_is_cut_off(vips, 2));
+	assert_true(hf_lease_lacks_backends(vips, 2));
 }
 
 /* It is announced all the same, and so must not hide what another service of its VIP lacks. */
@@ -122,12 +122,12 @@ static void one_that_looks_dead(void **state)
 	dns[0].state = HF_USABLE_DOWN;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++)
-		if (vips[i].vips.address.family == 4)
+		if (vips[i].prefix.address.family == 4)
 			assert_string_equal(vips[i].service, "udp/53");
 	config.bgp.on_all_down = HF_CONFIG_ON_ALL_DOWN_WITHDRAW;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++)
-		if (vips[i].vips.address.family == 4)
+		if (vips[i].prefix.address.family == 4)
 			assert_string_equal(vips[i].service, "tcp/80");
 }
 
@@ -139,7 +139,7 @@ static void a_pool_without_backends(void **state)
 	web[0].state = web[1].state = HF_USABLE_DOWN;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++)
-		if (vips[i].vips.address.family == 4)
+		if (vips[i].prefix.address.family == 4)
 			assert_string_equal(vips[i].service, "tcp/443");
 }
 
@@ -156,7 +156,7 @@ static void nodes_of_a_vip(void **state)
 		assert_int_equal(fill(""), 2);
 		for (int k = 0; k < 2; k++)
 			assert_int_equal(vips[k].node_count,
-					 vips[k].vips.address.family == 4 ? numbers[i][2] : 5);
+					 vips[k].prefix.address.family == 4 ? numbers[i][2] : 5);
 	}
 }
 
@@ -166,7 +166,7 @@ static void one_backup_is_enough_but_not_a_spare_one(void **state)
 	config.service_count = 1;
 	web[2].member.is_backup = true;
 	assert_int_equal(fill("a"), 1);
-	assert_true(hf_lease_is_cut_off(vips, 1));
+	assert_true(hf_lease_lacks_backends(vips, 1));
 	web[0].state = web[1].state = HF_USABLE_DOWN;
 	web[2].weight = 100;
 	assert_int_equal(fill(""), 1);
@@ -199,7 +199,7 @@ static void a_vip_names_the_node_of_its_active_server(void **state)
 	assert_int_equal(fill(""), 2);
 	pools[0].has_one_active = false;
 	for (int i = 0; i < 2; i++)
-		assert_int_equal(vips[i].active_node, vips[i].vips.address.family == 4 ? 'b' : 0);
+		assert_int_equal(vips[i].active_node, vips[i].prefix.address.family == 4 ? 'b' : 0);
 }
 
 int main(void)
