@@ -37,8 +37,7 @@ static bool find_source_address(uint32_t ifindex, const struct hf_address *neigh
 	return false;
 }
 
-static void send_neighbour_request(void *context, uint32_t ifindex,
-				   const struct hf_address *neighbour)
+static void send_probe(void *context, uint32_t ifindex, const struct hf_address *neighbour)
 {
 	struct hf_l2_announcer *announcer = context;
 	const struct hf_link *link = hf_network_link(&announcer->deps.forwarding->network, ifindex);
@@ -100,12 +99,12 @@ static void on_frame_received(void *context, uint32_t ifindex)
 void hf_rx_probes_init(struct hf_l2_announcer *announcer)
 {
 	announcer->socket.on_any_frame = on_frame_received;
-	announcer->election.rx_check.send_request = send_neighbour_request;
+	announcer->election.rx_check.send_probe = send_probe;
 	announcer->election.rx_check.ping_all_hosts = ping_all_hosts;
 	announcer->election.rx_check.context = announcer;
 	/* Assume that another node is unreachable, until hf_rx_probes_tick() sets the real
 	 * value. */
-	announcer->election.rx_check.is_node_missing = true;
+	announcer->election.rx_check.is_peer_unreachable = true;
 }
 
 static bool is_first_router_on_segment(const struct hf_route *routers, uint32_t index)
@@ -135,13 +134,13 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 						&routers[i].via);
 }
 
-void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing)
+void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_peer_unreachable)
 {
 	const bool health_needs_probes =
 		hf_health_needs_neighbour_probes(announcer->deps.check_runner->health);
 	struct hf_rx_check *rx_check = &announcer->election.rx_check;
 
-	rx_check->is_node_missing = is_node_missing;
+	rx_check->is_peer_unreachable = is_peer_unreachable;
 	if (health_needs_probes || announcer->election.count)
 		hf_rx_probes_find_routers(announcer);
 	for (uint32_t i = 0; health_needs_probes && i < rx_check->segment_count; i++)

@@ -20,6 +20,6 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer);
 /* Probes neighbours while the health module needs to know whether this node is isolated. Call it
  * several times a second. `is_node_missing`: another node of the cluster is unreachable, or that is
  * not known yet. */
-void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_node_missing);
+void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_peer_unreachable);
 
 #endif

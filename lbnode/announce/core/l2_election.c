@@ -560,8 +560,9 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 static bool check_reception(struct hf_l2_election *e, const struct hf_l2_addr *addr,
 			    struct hf_ms now)
 {
-	if (!addr->unanswered || !hf_rx_check_is_failing(&e->rx_check, addr->ifindex,
-							 addr->claimant_mac, addr->first_query_at))
+	if (!addr->unanswered ||
+	    !hf_rx_check_seems_broken(&e->rx_check, addr->ifindex, addr->claimant_mac,
+				      addr->first_query_at))
 		return true;
 	hf_rx_check_probe(&e->rx_check, addr->ifindex, now);
 	return addr->unanswered < MAX_UNANSWERED - 1;
@@ -670,7 +671,7 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 		/* Keep track of whether the router replies, which a later takeover from this holder
 		 * depends on. */
 		if (!addr->is_held && addr->claimed_at.ms)
-			hf_rx_check_probe_routinely(&e->rx_check, addr->ifindex, now);
+			hf_rx_check_monitor_router(&e->rx_check, addr->ifindex, now);
 		/* With the role OTHER, a next hop is not queried. A VIP still is, because its
 		 * primary and backup may have no interface on its segment. */
 		if (!addr->ifindex ||

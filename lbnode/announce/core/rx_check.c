@@ -16,7 +16,7 @@
  * (arp_rate_limit.h) together stay below a switch's ARP rate limit. */
 #define PROBE_INTERVAL_MS 300
 /* The time between two routine probes, which only track whether the router replies. */
-#define ROUTINE_INTERVAL_MS 10000
+#define MONITOR_INTERVAL_MS 10000
 /* A neighbour that has not replied for this long counts as gone. */
 #define HOST_TIMEOUT_MS 35000
 /* The minimum time between two pings to all hosts. It is long because every host replies. */
@@ -93,7 +93,7 @@ void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
 	memcpy(host.mac, mac, sizeof(host.mac));
 	if (hf_address_equal(&s->router.address, address)) {
 		s->router = host;
-		s->requests_since_router_reply = 0;
+		s->probes_since_router_reply = 0;
 	} else {
 		move_host_to_front(s, &host);
 	}
@@ -109,14 +109,14 @@ static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms no
 static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
 				 struct hf_ms now)
 {
-	const bool skips_router = s->requests_since_router_reply++ % 2 || !s->router.address.family;
+	const bool skips_router = s->probes_since_router_reply++ % 2 || !s->router.address.family;
 
-	s->last_request = now;
+	s->last_probe = now;
 	if (skips_router && s->host_count)
-		check->send_request(check->context, s->ifindex,
-				    &s->hosts[s->next_host++ % s->host_count].address);
+		check->send_probe(check->context, s->ifindex,
+				  &s->hosts[s->next_host++ % s->host_count].address);
 	else if (s->router.address.family)
-		check->send_request(check->context, s->ifindex, &s->router.address);
+		check->send_probe(check->context, s->ifindex, &s->router.address);
 }
 
 /* Probes a neighbour, at a limited rate. Called while an address's holder is silent. */
@@ -124,11 +124,11 @@ void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms
 {
 	struct hf_rx_segment *s = find_segment(check, ifindex);
 
-	if (!s || !has_elapsed(s->last_request, PROBE_INTERVAL_MS, now))
+	if (!s || !has_elapsed(s->last_probe, PROBE_INTERVAL_MS, now))
 		return;
 	/* The last probe got no reply. The router may have died together with the holder, so look
 	 * for any other host. */
-	if (s->last_rx.ms < s->last_request.ms &&
+	if (s->last_rx.ms < s->last_probe.ms &&
 	    has_elapsed(s->last_ping_all, PING_ALL_INTERVAL_MS, now)) {
 		s->last_ping_all = now;
 		check->ping_all_hosts(check->context, ifindex);
@@ -136,28 +136,28 @@ void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms
 	probe_next_neighbour(check, s, now);
 }
 
-void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
+void hf_rx_check_monitor_router(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now)
 {
 	struct hf_rx_segment *s = find_segment(check, ifindex);
 
-	if (s && s->router.address.family && has_elapsed(s->last_request, ROUTINE_INTERVAL_MS, now))
+	if (s && s->router.address.family && has_elapsed(s->last_probe, MONITOR_INTERVAL_MS, now))
 		probe_next_neighbour(check, s, now);
 }
 
 /* Returns whether this node's reception seems broken: no frame has arrived since `query_time`, when
  * the node began to query the silent holder with the MAC address `holder_mac`. Only the silence of
  * a router counts, since other hosts come and go. */
-bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
-			    const uint8_t holder_mac[6], struct hf_ms query_time)
+bool hf_rx_check_seems_broken(struct hf_rx_check *check, uint32_t ifindex,
+			      const uint8_t holder_mac[6], struct hf_ms silent_since)
 {
 	const struct hf_rx_segment *s = find_segment(check, ifindex);
 
-	if (!s || s->last_rx.ms >= query_time.ms)
+	if (!s || s->last_rx.ms >= silent_since.ms)
 		return false;
 	/* Nothing was ever received, so reception may have been broken from the start. Assume that
 	 * if a router is known, and another node of the cluster is unreachable. */
 	if (!s->last_rx.ms)
-		return s->router.address.family && check->is_node_missing;
+		return s->router.address.family && check->is_peer_unreachable;
 	/* If the silent holder is the router itself, the router's silence proves nothing. */
 	return is_reply_expected(s, &s->router) &&
 	       memcmp(s->router.mac, holder_mac, sizeof(s->router.mac)) != 0;

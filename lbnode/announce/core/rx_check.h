@@ -35,9 +35,9 @@ struct hf_rx_segment {
 	uint32_t host_count;
 	/* When a frame last arrived, a request was last sent, and all hosts were last pinged; 0:
 	 * never. */
-	struct hf_ms last_rx, last_request, last_ping_all;
+	struct hf_ms last_rx, last_probe, last_ping_all;
 	/* Requests to any neighbour since the router last replied. */
-	uint32_t requests_since_router_reply;
+	uint32_t probes_since_router_reply;
 	/* Index of the next host to probe, modulo host_count. */
 	uint32_t next_host;
 };
@@ -46,13 +46,13 @@ struct hf_rx_segment {
 struct hf_rx_check {
 	struct hf_rx_segment segment[HF_RX_CHECK_SEGMENTS_MAX];
 	uint32_t segment_count;
-	/* Set by the caller. send_request() sends an ARP or neighbour discovery request.
+	/* Set by the caller. send_probe() sends an ARP or neighbour discovery request.
 	 * ping_all_hosts() sends a request that any host may answer. */
-	void (*send_request)(void *context, uint32_t ifindex, const struct hf_address *neighbour);
+	void (*send_probe)(void *context, uint32_t ifindex, const struct hf_address *neighbour);
 	void (*ping_all_hosts)(void *context, uint32_t ifindex);
 	void *context;
 	/* Another node of the cluster is unreachable, or that is not known yet. */
-	bool is_node_missing;
+	bool is_peer_unreachable;
 };
 
 /* Starts to track the segment, or updates its router. `router` is NULL if none is known. */
@@ -72,12 +72,12 @@ void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
  * silent. */
 void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
 /* Like hf_rx_check_probe(), but only as often as is needed to know whether the router replies. */
-void hf_rx_check_probe_routinely(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
+void hf_rx_check_monitor_router(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
 
 /* Returns whether this node's reception seems broken: no frame has arrived since `query_time`,
  * although the router should have replied. `holder_mac` is the MAC address of the silent holder; if
  * that host is the router itself, no reply is expected. */
-bool hf_rx_check_is_failing(struct hf_rx_check *check, uint32_t ifindex,
-			    const uint8_t holder_mac[6], struct hf_ms query_time);
+bool hf_rx_check_seems_broken(struct hf_rx_check *check, uint32_t ifindex,
+			      const uint8_t holder_mac[6], struct hf_ms silent_since);
 
 #endif

@@ -82,7 +82,7 @@ void node_boot(struct node *n)
 	node_reload(n, &world.files[0]);
 
 	hf_l2_election_init(&n->steady, &segment, n);
-	n->steady.rx_check.send_request = ask_host;
+	n->steady.rx_check.send_probe = ask_host;
 	n->steady.rx_check.ping_all_hosts = call_all_hosts;
 	n->steady.rx_check.context = n;
 	hf_l2_election_configure(&n->steady, &world.files[0].config.bgp.steady, &vip, 1,

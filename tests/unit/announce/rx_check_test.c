@@ -35,7 +35,7 @@ static void hear(const struct hf_address *host, const uint8_t mac[6])
 static bool is_deaf_after(int ms)
 {
 	now.ms += ms;
-	return hf_rx_check_is_failing(&hearing, SEGMENT, holder_mac, now);
+	return hf_rx_check_seems_broken(&hearing, SEGMENT, holder_mac, now);
 }
 
 static uint32_t test_after(int ms)
@@ -50,7 +50,7 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000);
-	hearing = (struct hf_rx_check){ .send_request = ask, .ping_all_hosts = call_all };
+	hearing = (struct hf_rx_check){ .send_probe = ask, .ping_all_hosts = call_all };
 	calls = 0;
 	hf_rx_check_add_segment(&hearing, SEGMENT, &router);
 	return 0;
@@ -87,7 +87,7 @@ static void at_its_start_a_node_waits_only_if_it_misses_another(void **state)
 {
 	(void)state;
 	assert_false(is_deaf_after(100));
-	hearing.is_node_missing = true;
+	hearing.is_peer_unreachable = true;
 	assert_true(is_deaf_after(100));
 }
 
