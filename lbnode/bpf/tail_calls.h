@@ -60,7 +60,7 @@ struct {
 		[HF_PROG_BARE] = (void *)&holdfast_bare,
 		[HF_PROG_CLAIM] = (void *)&holdfast_claim,
 		[HF_PROG_RETURNED] = (void *)&holdfast_returned,
-		[HF_PROG_UNKNOWN] = (void *)&holdfast_unknown,
+		[HF_PROG_SEARCH] = (void *)&holdfast_unknown,
 		[HF_PROG_QUIC] = (void *)&holdfast_named,
 		[HF_PROG_SUBFLOW] = (void *)&holdfast_subflow,
 		[HF_PROG_COOKIE] = (void *)&holdfast_cookie,
@@ -138,7 +138,7 @@ HF_INLINE int hf_apply_outcome(hf_context *ctx, struct hf_outcome o)
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_BARE);
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_CLAIM);
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_RETURNED);
-		HF_TAIL_CALL_CASE(ctx, HF_PROG_UNKNOWN);
+		HF_TAIL_CALL_CASE(ctx, HF_PROG_SEARCH);
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_QUIC);
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_SUBFLOW);
 		HF_TAIL_CALL_CASE(ctx, HF_PROG_COOKIE);

@@ -130,7 +130,7 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 		if (cell && !hf_find_pool_backend(f->service, f->backend_id) &&
 		    hf_pin_swap(cell, cached->pin, 0))
 			f->backend_id = HF_NO_BACKEND;
-		f->fallback = hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		f->outcome = hf_tail_call_or_drop(HF_PROG_SEARCH);
 	} else if (decision == HF_SELECT_NEW) {
 		hf_select_and_pin(f, cell, cached->pin);
 		/* Where slots have homes, a few new connections get pins as samples for health
@@ -145,7 +145,7 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 		/* The decision is HF_USE_SLOT. It leaves a cell only if a SYN bypasses a pin. */
 		if (cell)
 			hf_on_syn_bypassing_pin(cached, cell);
-		hf_count_unpinned(cached, tcp_flags);
+		hf_count_unpinned_conn(cached, tcp_flags);
 	}
 }
 
@@ -166,11 +166,10 @@ HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct 
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)
-		return hf_should_continue(f->fallback) ? hf_reject_or_drop(f->service)
-						       : f->fallback;
+		return hf_should_continue(f->outcome) ? hf_reject_or_drop(f->service) : f->outcome;
 	hf_account_to_backend(f->backend_id, f);
 	in.ttl = f->goes_to_home ? HF_RETURN_TTL
-				 : hf_outer_ttl_for(f->service, backend, f->backend_id);
+				 : hf_return_ttl_for(f->service, backend, f->backend_id);
 	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
 }
 

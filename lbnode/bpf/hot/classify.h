@@ -84,7 +84,7 @@ HF_INLINE void hf_meta_set_flow(struct hf_packet_meta *meta, const struct hf_flo
 
 /* Selects the program for a packet of an unknown flow. The service's packets may identify their
  * backend by a QUIC connection ID, an MPTCP token, or a cookie in their TCP timestamps. If so,
- * returns the program that reads that ID. Otherwise returns HF_PROG_UNKNOWN, which searches among
+ * returns the program that reads that ID. Otherwise returns HF_PROG_SEARCH, which searches among
  * backends and other nodes. */
 HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *service,
 						      const struct hf_packet *p, bool has_pin)
@@ -98,9 +98,9 @@ HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *s
 	if (service->has_server_ids && (has_pin || hf_starts_flow(p)))
 		return HF_PROG_SUBFLOW;
 	if (p->protocol != IPPROTO_TCP)
-		return HF_PROG_UNKNOWN;
+		return HF_PROG_SEARCH;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
-	return format && format->bits ? HF_PROG_COOKIE : HF_PROG_UNKNOWN;
+	return format && format->bits ? HF_PROG_COOKIE : HF_PROG_SEARCH;
 }
 
 /* Hands a packet of the unknown flow `f` to the program that can find its backend. */

@@ -78,7 +78,7 @@ HF_INLINE enum hf_decision hf_decide_for_lost_backend(const struct hf_cached_flo
 
 /* Stores the backend's id and next hop in `cached`, and returns the backend, or NULL if it does not
  * exist. */
-HF_INLINE const struct hf_backend *hf_cache_backend(struct hf_cached_flow *cached, __u16 id)
+HF_INLINE const struct hf_backend *hf_cache_set_backend(struct hf_cached_flow *cached, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
@@ -98,8 +98,8 @@ HF_INLINE const struct hf_slot *hf_slot_of_cached(const struct hf_cached_flow *c
 
 /* Whether the pin may be outdated, because other nodes, or the slot's home, may have a newer
  * connection with the same ports. Never true for an open pin that has had packets lately. */
-HF_INLINE bool hf_pin_may_be_superseded(const struct hf_cached_flow *cached,
-					const struct hf_service *service, __u8 family)
+HF_INLINE bool hf_may_have_newer_conn(const struct hf_cached_flow *cached,
+				      const struct hf_service *service, __u8 family)
 {
 	const struct hf_slot *slot;
 
@@ -140,12 +140,12 @@ HF_INLINE bool hf_can_start_unpinned(const struct hf_cached_flow *cached,
  * pool. The slower look-up of its state in this pool is needed only for a draining service, since
  * the table of any other service has no removed backends. */
 HF_INLINE bool hf_can_continue_unpinned(const struct hf_service *service,
-					const struct hf_backend *choice, __u16 id)
+					const struct hf_backend *backend, __u16 id)
 {
-	return choice->return_support && choice->nexthop &&
+	return backend->return_support && backend->nexthop &&
 	       (HF_LIKELY(!service->is_draining)
-			? choice->member_state
-			: hf_find_member_state(service, choice, id)) != HF_IN_POOL_REMOVED;
+			? backend->member_state
+			: hf_find_member_state(service, backend, id)) != HF_IN_POOL_REMOVED;
 }
 
 /* Redirects a SYN whose flow has a pin to its slot's choice, if new connections need no pin there.
@@ -156,10 +156,11 @@ HF_INLINE bool hf_try_bypass_pin(struct hf_cached_flow *cached, const struct hf_
 {
 	const struct hf_slot *slot = hf_slot_of_cached(cached, service, family);
 	const __u16 id = slot ? slot->backend : HF_NO_BACKEND;
-	const struct hf_backend *choice = hf_find_backend(id);
+	const struct hf_backend *backend = hf_find_backend(id);
 
-	return choice && id != cached->backend &&
-	       hf_can_start_unpinned(cached, service, choice, id) && hf_cache_backend(cached, id);
+	return backend && id != cached->backend &&
+	       hf_can_start_unpinned(cached, service, backend, id) &&
+	       hf_cache_set_backend(cached, id);
 }
 
 /* Decides for a flow that has a pin, which is in cached->pin. */
@@ -167,13 +168,14 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 					    const struct hf_service *service, __u8 tcp_flags,
 					    __u8 family)
 {
-	const struct hf_backend *backend = hf_cache_backend(cached, hf_pin_backend(cached->pin));
+	const struct hf_backend *backend =
+		hf_cache_set_backend(cached, hf_pin_backend(cached->pin));
 	enum hf_pool_member_state member_state;
 
 	if (!HF_LIKELY(backend))
 		return hf_decide_for_lost_backend(cached, service, tcp_flags);
 	member_state = hf_find_member_state(service, backend, cached->backend);
-	cached->ttl = hf_outer_ttl_for(service, backend, cached->backend);
+	cached->return_ttl = hf_return_ttl_for(service, backend, cached->backend);
 	if (HF_UNLIKELY(hf_is_syn(tcp_flags))) {
 		if (service->has_server_ids)
 			return HF_START_SEARCH;
@@ -187,12 +189,12 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 			return HF_SELECT_NEW;
 		/* The client reuses a port. Prefer the slot's choice, where other nodes expect the
 		 * new connection. */
-		if (cached->ttl && cached->slot_state &&
+		if (cached->return_ttl && cached->slot_state &&
 		    hf_pin_state(cached->pin) != HF_PIN_EMBRYONIC &&
 		    hf_try_bypass_pin(cached, service, family))
 			return HF_USE_SLOT;
-	} else if (HF_UNLIKELY(hf_needs_search(service, backend, cached->pin)) ||
-		   (!cached->ttl && hf_pin_may_be_superseded(cached, service, family))) {
+	} else if (HF_UNLIKELY(hf_is_pin_unreliable(service, backend, cached->pin)) ||
+		   (!cached->return_ttl && hf_may_have_newer_conn(cached, service, family))) {
 		/* The pin is only a guess, its backend has stopped responding, or it may be
 		 * outdated and its backend would reset the packet rather than return it. */
 		return HF_START_SEARCH;
@@ -215,26 +217,26 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 
 /* Whether a packet of an unpinned flow can go to the slot's choice `id` without creating a pin.
  * Also stores that backend and the outer TTL in `cached`. */
-HF_INLINE bool hf_can_go_unpinned(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
+HF_INLINE bool hf_try_without_pin(struct hf_cached_flow *cached, const struct hf_flow *f, __u16 id,
 				  __u8 tcp_flags, __u8 family)
 {
 	const struct hf_packet p = hf_cached_tuple(cached, family);
 	const struct hf_service *service = f->service;
-	const struct hf_backend *choice;
+	const struct hf_backend *backend;
 
 	if (!hf_should_continue(hf_validate_new_flow(f->table, &p)) ||
-	    !(choice = hf_cache_backend(cached, id)))
+	    !(backend = hf_cache_set_backend(cached, id)))
 		return false;
-	cached->ttl = cached->slot_state ? HF_RETURN_TTL : 0;
+	cached->return_ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
 		return !service->is_draining;
 	if (!hf_is_syn(tcp_flags))
-		return hf_can_continue_unpinned(service, choice, id);
+		return hf_can_continue_unpinned(service, backend, id);
 	/* A new connection gets a pin while its slot is changing, or as a sample for passive health
 	 * checks. */
-	return choice->return_support && cached->slot_state != HF_SLOT_CHANGING &&
-	       hf_can_start_unpinned(cached, service, choice, id) &&
-	       !hf_wants_sample(id, service->id, cached->flow_hash, choice->reports_health);
+	return backend->return_support && cached->slot_state != HF_SLOT_CHANGING &&
+	       hf_can_start_unpinned(cached, service, backend, id) &&
+	       !hf_wants_sample(id, service->id, cached->flow_hash, backend->reports_health);
 }
 
 /* Whether the pool's summary may decide for this packet. The summary is a compact table of the
@@ -253,8 +255,8 @@ HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_fla
 /* Returns the slot's choice if the slot's unpinned flows are on that backend: it is also the home,
  * or the service is stateless. Otherwise returns HF_NO_BACKEND. Stores the slot's state in
  * `cached`. */
-HF_INLINE __u16 hf_choice_if_home(struct hf_cached_flow *cached, const struct hf_service *service,
-				  __u8 tcp_flags, __u8 family)
+HF_INLINE __u16 hf_unpinned_backend(struct hf_cached_flow *cached, const struct hf_service *service,
+				    __u8 tcp_flags, __u8 family)
 {
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 	const struct hf_slot *slot;
@@ -287,9 +289,9 @@ HF_INLINE __u16 hf_choice_if_home(struct hf_cached_flow *cached, const struct hf
  * earlier, on another node, and then needs a search. For TCP, that is any packet but a SYN. A
  * datagram does not show whether it is the first, so it starts a search only if its slot has a
  * flag, which means that flows of the slot may be on other backends. */
-HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cached,
-					      const struct hf_service *service, __u8 tcp_flags,
-					      __u8 family)
+HF_INLINE enum hf_decision hf_decide_new_or_search(const struct hf_cached_flow *cached,
+						   const struct hf_service *service, __u8 tcp_flags,
+						   __u8 family)
 {
 	struct hf_packet p;
 
@@ -311,12 +313,12 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_cached_flow *cache
  * must do the same. Following the pin would work only as long as the pin's backend is alive to
  * return the packets. If the SYN was forged, the choice returns the packet, and the pin applies
  * again (unknown.h). */
-HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 choice,
+HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 slot_backend,
 				   __u8 tcp_flags)
 {
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
-	return pinned != choice && !hf_is_syn(tcp_flags) &&
+	return pinned != slot_backend && !hf_is_syn(tcp_flags) &&
 	       hf_history_has(cached->flow_hash, hf_history_key_bypass(pinned));
 }
 
@@ -325,9 +327,9 @@ HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 ch
 HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
-	const __u16 choice = hf_choice_if_home(cached, f->service, tcp_flags, family);
+	const __u16 slot_backend = hf_unpinned_backend(cached, f->service, tcp_flags, family);
 	const bool can_go_unpinned =
-		choice && hf_can_go_unpinned(cached, f, choice, tcp_flags, family);
+		slot_backend && hf_try_without_pin(cached, f, slot_backend, tcp_flags, family);
 
 	cached->service = f->service->id;
 	/* Look for a pin, and follow it unless the flow's SYN has bypassed it. The look-up is
@@ -337,11 +339,11 @@ HF_INLINE enum hf_decision hf_decide(struct hf_cached_flow *cached, const struct
 			     : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
 			   &cached->position) &&
-	    !(can_go_unpinned && hf_syn_bypassed_pin(cached, choice, tcp_flags)))
+	    !(can_go_unpinned && hf_syn_bypassed_pin(cached, slot_backend, tcp_flags)))
 		return hf_decide_by_pin(cached, f->service, tcp_flags, family);
 	cached->bucket = HF_NO_BUCKET;
 	return can_go_unpinned ? HF_USE_SLOT
-			       : hf_decide_unpinned(cached, f->service, tcp_flags, family);
+			       : hf_decide_new_or_search(cached, f->service, tcp_flags, family);
 }
 
 /* A shortcut for hf_decide() that covers most packets: those without SYN, FIN or RST, in a settled
@@ -362,11 +364,11 @@ HF_INLINE bool hf_try_settled_shortcut(struct hf_cached_flow *cached, const stru
 	id = hf_settled_home(service, hf_slot_hash(f->flow_hash));
 	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->flow_hash, service->pool) &&
 		       hf_is_valid_source(f->table, p->source, p->family) &&
-		       (home = hf_cache_backend(cached, id)) &&
+		       (home = hf_cache_set_backend(cached, id)) &&
 		       hf_can_continue_unpinned(service, home, id)))
 		return false;
 	cached->service = service->id;
-	cached->ttl = HF_RETURN_TTL;
+	cached->return_ttl = HF_RETURN_TTL;
 	cached->slot_state = HF_SLOT_SETTLED;
 	cached->bucket = HF_NO_BUCKET;
 	return true;
@@ -384,7 +386,7 @@ HF_INLINE void hf_count_new_flow(__u32 backend, __u32 service)
 
 /* Counts a SYN, FIN or RST that goes to its slot's home without a pin. The map `service_answers`
  * has each service's connection counters. */
-HF_INLINE void hf_count_unpinned(const struct hf_cached_flow *cached, __u8 tcp_flags)
+HF_INLINE void hf_count_unpinned_conn(const struct hf_cached_flow *cached, __u8 tcp_flags)
 {
 	struct hf_conn_counters *c = bpf_map_lookup_elem(&service_answers, &cached->service);
 

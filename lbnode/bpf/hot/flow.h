@@ -32,7 +32,7 @@ struct hf_flow {
 	bool is_new;
 	bool goes_to_home; /* the packet goes to its slot's home, without a pin */
 	/* The outcome if the packet goes to no backend; HF_CONTINUE: none yet. */
-	struct hf_outcome fallback;
+	struct hf_outcome outcome;
 };
 
 HF_INLINE bool hf_is_syn(__u8 tcp_flags)
@@ -72,26 +72,27 @@ HF_INLINE bool hf_were_sockets_visible(const struct hf_service *service, __u16 i
 /* Whether a backend that used to return packets no longer does, because it is dead or unreachable.
  * It can't return a packet that an outdated pin sends to it, so the other backends that may have
  * the connection are tried first. */
-HF_INLINE bool hf_is_unresponsive(const struct hf_service *service,
-				  const struct hf_backend *backend, __u16 id)
+HF_INLINE bool hf_no_longer_returns(const struct hf_service *service,
+				    const struct hf_backend *backend, __u16 id)
 {
 	return !backend->return_support && service->protocol == IPPROTO_TCP &&
 	       hf_were_sockets_visible(service, id);
 }
 
 /* Whether the pin is too doubtful to follow: it is tentative, or its backend is unresponsive. */
-HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
-			       __u64 pin)
+HF_INLINE bool hf_is_pin_unreliable(const struct hf_service *service,
+				    const struct hf_backend *backend, __u64 pin)
 {
-	return hf_pin_needs_search(pin, hf_is_unresponsive(service, backend, hf_pin_backend(pin)));
+	return hf_pin_needs_search(pin,
+				   hf_no_longer_returns(service, backend, hf_pin_backend(pin)));
 }
 
 /* Returns the outer TTL for a packet that follows its pin: HF_RETURN_TTL, or 0 for the default.
  * HF_RETURN_TTL requests the backend to return the packet if it lacks the connection, since the pin
  * may be left from an earlier connection with the same ports. That is not requested if the
  * service's sockets may be hidden, because the backend would return every packet. */
-HF_INLINE __u8 hf_outer_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
-				__u16 id)
+HF_INLINE __u8 hf_return_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
+				 __u16 id)
 {
 	if (!backend->return_support || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
@@ -450,8 +451,8 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 	__u32 slot_hash;
 
 	f->backend_id = HF_NO_BACKEND;
-	f->fallback = hf_validate_new_flow(f->table, p);
-	if (!hf_should_continue(f->fallback) || (f->service->is_draining && is_start))
+	f->outcome = hf_validate_new_flow(f->table, p);
+	if (!hf_should_continue(f->outcome) || (f->service->is_draining && is_start))
 		return;
 	slot_hash = hf_slot_hash_of(f->service, p, f->flow_hash);
 	f->backend_id =

@@ -105,10 +105,10 @@ __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cache
 	p.tcp_flags = tcp_flags;
 	f.flow_hash = cached->flow_hash;
 	hf_apply_decision(&f, cached, HF_SELECT_NEW);
-	backend = hf_cache_backend(cached, f.backend_id);
+	backend = hf_cache_set_backend(cached, f.backend_id);
 	if (!backend)
 		return false;
-	cached->ttl = hf_outer_ttl_for(service, backend, f.backend_id);
+	cached->return_ttl = hf_return_ttl_for(service, backend, f.backend_id);
 	/* The packet follows its new pin, so the slot's home does not apply. */
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
@@ -165,7 +165,7 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 		if (cached->bucket != HF_NO_BUCKET)
 			return hf_to_general_path();
 		if (tcp_flags && cached->slot_state)
-			hf_count_unpinned(cached, tcp_flags);
+			hf_count_unpinned_conn(cached, tcp_flags);
 		return hf_continue();
 	case HF_START_SEARCH:
 		/* A doubtful pin may have to be deleted first, which the general path does. */
@@ -263,7 +263,7 @@ HF_INLINE bool hf_hot_encapsulate_as(hf_context *ctx, const struct hf_cached_flo
 				     .length = fields.bits,
 				     .tos = fields.bits >> 16,
 				     .family = cached->family,
-				     .ttl = cached->ttl };
+				     .ttl = cached->return_ttl };
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 

@@ -26,7 +26,7 @@ enum hf_next_program {
 	HF_PROG_RETURNED, /* a backend has sent the packet back, since it lacks the connection */
 	/* The next four are for packets whose backend is not clear from the flow table or the
 	 * Maglev table. The first one searches for it among backends and other nodes. */
-	HF_PROG_UNKNOWN,
+	HF_PROG_SEARCH,
 	HF_PROG_QUIC,	 /* the QUIC connection ID may identify the backend */
 	HF_PROG_SUBFLOW, /* the packet may start a subflow of an MPTCP connection */
 	HF_PROG_COOKIE,	 /* the TCP timestamps may identify the backend */

@@ -203,7 +203,7 @@ struct hf_cached_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u8 ttl;	 /* outer TTL; 0: the default */
+	__u8 return_ttl; /* outer TTL; 0: the default */
 	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
 	__u64 flow_hash;
 	__u64 pin;

@@ -7,7 +7,7 @@
  * (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016, section 4.3) and nfqlb do the
  * same.
  *
- * If this node does not know the flow's backend, the program HF_PROG_UNKNOWN searches for it. The
+ * If this node does not know the flow's backend, the program HF_PROG_SEARCH searches for it. The
  * first fragment then visits other nodes (entry->peer), or backends that send it back if they lack
  * the connection (entry->ttl is set). The other fragments must not overtake it, since they would
  * find no entry there. Linux also discards a datagram if 64 other fragments from its source come in
@@ -117,10 +117,10 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 							      : HF_COUNT_DROP_MALFORMED);
 	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	/* All first fragments of a service go to HF_PROG_UNKNOWN, which also creates the datagram's
+	/* All first fragments of a service go to HF_PROG_SEARCH, which also creates the datagram's
 	 * entry. */
 	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	if (drops_other_ports)
 		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	/* An entry without a backend passes the other fragments to the kernel, too. */
@@ -144,7 +144,7 @@ HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf
 }
 
 /* Forwards a fragment if its datagram's entry has a backend, and leaves all other cases to
- * HF_PROG_UNKNOWN. A fragment that has been held is dropped if it would have to wait again. */
+ * HF_PROG_SEARCH. A fragment that has been held is dropped if it would have to wait again. */
 HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_packet_meta *meta,
 						     bool is_held)
 {
@@ -154,7 +154,7 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (!entry || entry->split_length || entry->peer) {
 		hf_meta_set_later_fragment(meta);
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
 	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
 }

@@ -5,7 +5,7 @@
  * path's MTU, or that a client is gone. The error may arrive at any node, since ECMP does not hash
  * the flow that it quotes. Errors may be forged, so they neither create nor change pins (flow table
  * entries). If neither a pin nor the Maglev table gives a reliable backend, the flow is unknown,
- * and the program HF_PROG_UNKNOWN searches for its backend.
+ * and the program HF_PROG_SEARCH searches for its backend.
  *
  * This folder handles the packets that are not whole TCP or UDP packets of a flow, and the replies
  * that a node sends itself. Each file has one kind. Start here, or with fragment.h.
@@ -90,14 +90,14 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {
 		hf_meta_set_flow(meta, f, flow, HF_KIND_ICMP_ERROR);
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
 	f->backend_id = cached->backend;
 	/* True if the flow has no pin, and goes to the backend that has the unpinned connections of
 	 * its Maglev table entry. That backend is to send the error back if it lacks the
 	 * connection. */
 	f->goes_to_home = cached->slot_state;
-	f->fallback = hf_drop(HF_COUNT_DROP_NO_BACKEND);
+	f->outcome = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
 	return hf_forward_to_backend(ctx, f);
 }

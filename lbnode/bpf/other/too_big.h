@@ -161,14 +161,14 @@ __attribute__((noinline)) int hf_queue_behind_first(hf_context *ctx, __u32 max_l
 
 /* Records an oversized packet for lbnode, which warns of senders whose packets keep being too big.
  * A packet that lbnode fragments is recorded only if there are many of them. */
-HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
+HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool will_fragment)
 {
-	if (is_fragmented &&
+	if (will_fragment &&
 	    !hf_exceeds_rate(&unreported_until, HF_LIMIT_UNREPORTED_US, HF_LIMIT_UNREPORTED_BURST))
 		return;
 	if (p->length > longest_too_big)
 		longest_too_big = p->length;
-	too_big_sender = is_fragmented ? 0 : hf_address_hash(p->source);
+	too_big_sender = will_fragment ? 0 : hf_address_hash(p->source);
 }
 
 /* Handles a packet that is larger than meta->max_length. An oversized ICMP error is dropped without
@@ -176,21 +176,21 @@ HF_INLINE void hf_record_too_big(const struct hf_packet *p, bool is_fragmented)
 HF_INLINE struct hf_outcome hf_handle_too_big(hf_context *ctx)
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
-	bool is_fragmented;
+	bool will_fragment;
 
 	if (!meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (hf_is_icmp(&meta->packet))
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);
-	is_fragmented = hf_request_fragmentation(ctx);
-	hf_record_too_big(&meta->packet, is_fragmented);
+	will_fragment = hf_request_fragmentation(ctx);
+	hf_record_too_big(&meta->packet, will_fragment);
 	/* Send no ICMP error if lbnode will deliver the packet, or if an error is not allowed. */
-	if ((is_fragmented && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
+	if ((will_fragment && !hf_is_lbnode_stalled_for(HF_LBNODE_LATE_MS)) ||
 	    !hf_should_send_too_big(meta) ||
 	    hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_REPLIES))
-		return hf_final_outcome(XDP_DROP, is_fragmented ? HF_COUNT_FRAGMENTED
+		return hf_final_outcome(XDP_DROP, will_fragment ? HF_COUNT_FRAGMENTED
 								: HF_COUNT_DROP_TOO_BIG);
-	if (is_fragmented)
+	if (will_fragment)
 		hf_count(HF_COUNT_FRAGMENTED);
 	return hf_write_too_big(ctx, &meta->packet, meta->max_length)
 		       ? hf_final_outcome(XDP_TX, HF_COUNT_TOO_BIG_TOLD)

@@ -6,7 +6,7 @@
  *
  * The echoed timestamp can be too old to be decoded, or the connection may have begun without a
  * cookie. Then it identifies an arbitrary backend, or none. So the cookie's backend is only the
- * first that the search (HF_PROG_UNKNOWN) tries. A backend sends the packet back if it lacks the
+ * first that the search (HF_PROG_SEARCH) tries. A backend sends the packet back if it lacks the
  * connection, and the search then goes on (tries.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
@@ -68,7 +68,7 @@ HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 	 * query (old_host/cookie_return.h). */
 	if (backend && !backend->return_support && !meta->may_have_pin)
 		return hf_query_by_cookie(ctx, meta, service, backend);
-	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 #endif

@@ -6,7 +6,7 @@
  * - An envelope is the GUE header in which another node passes on a packet of a flow that it does
  *   not know. That is called a second chance. The envelope has the number of hops so far, the id of
  *   the origin (the node that got the packet from the router), and an authentication tag. It is
- *   removed here, and the program HF_PROG_UNKNOWN (unknown.h) handles the inner packet.
+ *   removed here, and the program HF_PROG_SEARCH (unknown.h) handles the inner packet.
  * - A returned packet is one that a backend sends back, because it lacks the connection. A cookie
  *   return is an older form of that.
  * - A claim is a backend's report that it has a connection.
@@ -138,7 +138,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 	meta->origin_wants_back = bpf_ntohl(envelope.epoch) & HF_ENVELOPE_SEND_BACK;
 	meta->was_returned = was_returned;
 	meta->origin = bpf_ntohl(envelope.origin);
-	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 /* Looks for a node with this MAC address among the candidates, which are the nodes that may know
@@ -188,7 +188,7 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	/* The origin is unknown. Use the sender in its place, so that the search does not pass the
 	 * packet back to it. */
 	meta->origin = hf_candidate_with_mac(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
-	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)

@@ -125,12 +125,12 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 		 * flows. */
 		if (length)
 			hf_count(HF_COUNT_QUIC_UNNAMED);
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
 	f.backend_id = id_backend;
-	f.fallback = hf_validate_unknown(meta);
-	if (!hf_should_continue(f.fallback))
-		return f.fallback;
+	f.outcome = hf_validate_unknown(meta);
+	if (!hf_should_continue(f.outcome))
+		return f.outcome;
 	hf_count(HF_COUNT_QUIC_NAMED);
 	hf_create_pin(&f);
 	return hf_forward_to_backend(ctx, &f);

@@ -143,7 +143,7 @@ HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_m
 	tried = entry->ttl ? hf_find_backend(entry->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host
 		       ? hf_drop(HF_COUNT_DROP_FRAGMENT)
-		       : hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		       : hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 /* Decapsulates a returned packet and hands it to the search. Returns HF_CONTINUE for this node's
@@ -182,7 +182,7 @@ HF_INLINE struct hf_outcome hf_handle_returned(hf_context *ctx)
 	/* `false`: treat the flow as having no flow table entry, so that an MPTCP packet goes to
 	 * the search, too. */
 	return hf_tail_call_or_drop(meta->kind == HF_KIND_FIRST_FRAGMENT
-					    ? HF_PROG_UNKNOWN
+					    ? HF_PROG_SEARCH
 					    : hf_program_for_unknown(service, p, false));
 }
 

@@ -152,7 +152,7 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 		return flags == HF_SLOT_USES_SERVER_IDS ||
 		       (meta->flow_protocol == IPPROTO_UDP &&
 			hf_has_quic_long_header(ctx, &meta->packet));
-	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_unpinned() */
+	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_new_or_search() */
 }
 
 /* Returns the flow's home before its service got another Maglev table, or HF_NO_BACKEND if there
@@ -214,7 +214,7 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	facts->has_next_hop = backend->nexthop;
 	facts->are_sockets_visible =
 		hf_are_sockets_visible(backend, service) && !hf_cannot_return_fragment(backend);
-	facts->is_unresponsive = hf_is_unresponsive(service, backend, id);
+	facts->is_unresponsive = hf_no_longer_returns(service, backend, id);
 	facts->has_conn_list = backend->has_conn_list;
 	facts->has_stopped = backend->has_stopped;
 	facts->has_hidden_sockets = backend->has_hidden_sockets;

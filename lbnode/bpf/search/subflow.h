@@ -163,9 +163,9 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
  * HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
 {
-	f->fallback = hf_validate_new_flow(f->table, f->packet);
-	if (!hf_should_continue(f->fallback))
-		return f->fallback;
+	f->outcome = hf_validate_new_flow(f->table, f->packet);
+	if (!hf_should_continue(f->outcome))
+		return f->outcome;
 	hf_count(HF_COUNT_JOINS);
 	hf_pin_new_flow(f, cell, old);
 	return hf_continue();
@@ -212,7 +212,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packe
 	__u64 result;
 
 	if (!cell || hf_pin_state(pin) == HF_PIN_TENTATIVE)
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	f->backend_id = hf_pin_backend(pin);
 	result = hf_read_mptcp_option(ctx);
 	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))

@@ -7,7 +7,7 @@
  *
  * If the backend has the connection, it replies with a claim (claim.h), and the flow gets a pin
  * (flow table entry). Otherwise it sends the packet back with the token. That is a cookie return,
- * and the node then searches for the backend as it would without cookies (HF_PROG_UNKNOWN).
+ * and the node then searches for the backend as it would without cookies (HF_PROG_SEARCH).
  *
  * A node without a cluster has no key for tokens. It creates a tentative (guessed) pin for the
  * cookie's backend instead, and the packet names a second backend to try (last_chance.h).
@@ -89,7 +89,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 	if (!hf_should_continue(hf_validate_unknown(meta)) ||
 	    (cluster_table && (hf_max_option_words(backend, meta->packet.length) < HF_QUERY_WORDS ||
 			       !hf_may_try_cookie(meta) || hf_exceeds_peer_rate())))
-		return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	hf_count(HF_COUNT_COOKIES);
 	if (cluster_table) {
 		hf_account_unknown(meta, service, meta->cookie_backend);
@@ -99,7 +99,7 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;
-	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
@@ -158,7 +158,7 @@ HF_INLINE struct hf_outcome hf_handle_cookie_return(hf_context *ctx, struct hf_p
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	hf_count(HF_COUNT_COOKIES_RETURNED);
 	hf_stop_trying_cookie(meta);
-	return hf_tail_call_or_drop(HF_PROG_UNKNOWN);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 #endif
