@@ -26,7 +26,7 @@ HF_INLINE bool hf_has_filter(const struct hf_service *service)
 	return id < HF_MAX_SERVICES && has_filter[id];
 }
 
-HF_INLINE const union hf_filter_cell *hf_filter_cell(void *table, __u32 index)
+HF_INLINE const union hf_filter_cell *hf_filter_cell_at(void *table, __u32 index)
 {
 	return table ? bpf_map_lookup_elem(table, &index) : NULL;
 }
@@ -42,7 +42,7 @@ HF_INLINE __u64 hf_borrow(__u64 a, __u64 b, __u64 borrow)
 }
 
 /* Returns 1 if a < b, or else 0. */
-HF_INLINE __u64 hf_key_is_less(struct hf_filter_key a, struct hf_filter_key b)
+HF_INLINE __u64 hf_address_is_below(struct hf_filter_address a, struct hf_filter_address b)
 {
 	return hf_borrow(a.high, b.high, hf_borrow(a.low, b.low, 0));
 }
@@ -52,8 +52,8 @@ HF_INLINE __u64 hf_key_is_less(struct hf_filter_key a, struct hf_filter_key b)
  * checks it only once. */
 __attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 high, __u64 low)
 {
-	const struct hf_filter_key client = { high, low };
-	const union hf_filter_cell *cell;
+	const struct hf_filter_address client = { high, low };
+	const union hf_filter_cell *range;
 	__u32 zero = 0;
 	void *table = count ? bpf_map_lookup_elem(&filters, &zero) : NULL;
 
@@ -61,16 +61,17 @@ __attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 
 		const __u32 half = count / 2;
 		__u32 is_at_or_above;
 
-		cell = hf_filter_cell(table, first + half);
-		if (!cell)
+		range = hf_filter_cell_at(table, first + half);
+		if (!range)
 			return false;
-		is_at_or_above = hf_key_is_less(client, cell->first) ^ 1;
+		is_at_or_above = hf_address_is_below(client, range->first) ^ 1;
 		HF_OPAQUE(is_at_or_above);
 		first += half * is_at_or_above;
 		count -= half;
 	}
-	cell = hf_filter_cell(table, first);
-	return cell && !hf_key_is_less(client, cell->first) && !hf_key_is_less(cell->last, client);
+	range = hf_filter_cell_at(table, first);
+	return range && !hf_address_is_below(client, range->first) &&
+	       !hf_address_is_below(range->last, client);
 }
 
 /* Whether the service's lists reject the client's address. Not static, so that the verifier checks
@@ -79,7 +80,7 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 {
 	__u32 zero = 0;
 	const union hf_filter_cell *lists =
-		hf_filter_cell(bpf_map_lookup_elem(&filters, &zero), service);
+		hf_filter_cell_at(bpf_map_lookup_elem(&filters, &zero), service);
 
 	if (!lists)
 		return false;
@@ -95,11 +96,11 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 /* Whether the service rejects the sender of `flow`, which is a packet from the client. */
 HF_INLINE bool hf_is_filtered_out(const struct hf_service *service, const struct hf_packet *flow)
 {
-	struct hf_filter_key client;
+	struct hf_filter_address client;
 
 	if (HF_LIKELY(!hf_has_filter(service)))
 		return false;
-	client = hf_filter_key_of(flow->source);
+	client = hf_filter_address_of(flow->source);
 	return hf_filter_denies(service->id, client.high, client.low);
 }
 

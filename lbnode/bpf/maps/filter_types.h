@@ -13,7 +13,7 @@
 #define HF_FILTER_STEPS 17
 
 /* An address as a 128-bit number. An IPv4 address is in the upper half of `high`. */
-struct hf_filter_key {
+struct hf_filter_address {
 	__u64 high, low;
 };
 
@@ -32,13 +32,13 @@ union hf_filter_cell {
 	};
 	/* A range of addresses, including both ends. */
 	struct {
-		struct hf_filter_key first, last;
+		struct hf_filter_address first, last;
 	};
 };
 
-HF_INLINE struct hf_filter_key hf_filter_key_of(const __u32 address[4])
+HF_INLINE struct hf_filter_address hf_filter_address_of(const __u32 address[4])
 {
-	return (struct hf_filter_key){
+	return (struct hf_filter_address){
 		(__u64)bpf_ntohl(address[0]) << 32 | bpf_ntohl(address[1]),
 		(__u64)bpf_ntohl(address[2]) << 32 | bpf_ntohl(address[3]),
 	};

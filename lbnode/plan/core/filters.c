@@ -68,7 +68,7 @@ static uint32_t add_client_list(struct filter_builder *b, const struct hf_client
 		union hf_filter_cell *cell = &b->cells[b->used++];
 		const uint32_t length = e->prefix.length;
 
-		cell->first = cell->last = hf_filter_key_of(e->prefix.address.word);
+		cell->first = cell->last = hf_filter_address_of(e->prefix.address.word);
 		/* The range's last address is the prefix with all host bits set, in a 128-bit
 		 * number of two halves. */
 		if (length < 64)
