@@ -109,7 +109,7 @@ HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u6
 {
 	/* Forget that the pin's backend has returned a packet of this flow. */
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
-	hf_history_add(cached->flow_hash, hf_history_key_bypass(hf_pin_backend(cached->pin)));
+	hf_history_add(cached->flow_hash, hf_event_pin_bypassed(hf_pin_backend(cached->pin)));
 	hf_pin_swap(cell, cached->pin, hf_pin_as_silent(cached->pin));
 }
 
@@ -136,7 +136,7 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 		/* Where slots have homes, a few new connections get pins as samples for health
 		 * checks. Count this pin against their rate. */
 		if (cached->slot_state && f->is_new)
-			hf_count_sample(f->backend_id, cached->service, f->flow_hash);
+			hf_count_sample_pin(f->backend_id, cached->service, f->flow_hash);
 	} else if (decision == HF_USE_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
 			hf_on_syn_with_pin(f, cached->pin);

@@ -236,7 +236,7 @@ HF_INLINE bool hf_try_without_pin(struct hf_cached_flow *cached, const struct hf
 	 * checks. */
 	return backend->return_support && cached->slot_state != HF_SLOT_CHANGING &&
 	       hf_can_start_unpinned(cached, service, backend, id) &&
-	       !hf_wants_sample(id, service->id, cached->flow_hash, backend->reports_health);
+	       !hf_wants_sample_pin(id, service->id, cached->flow_hash, backend->reports_health);
 }
 
 /* Whether the pool's summary may decide for this packet. The summary is a compact table of the
@@ -319,7 +319,7 @@ HF_INLINE bool hf_syn_bypassed_pin(const struct hf_cached_flow *cached, __u16 sl
 	const __u16 pinned = hf_pin_backend(cached->pin);
 
 	return pinned != slot_backend && !hf_is_syn(tcp_flags) &&
-	       hf_history_has(cached->flow_hash, hf_history_key_bypass(pinned));
+	       hf_history_has(cached->flow_hash, hf_event_pin_bypassed(pinned));
 }
 
 /* Decides where a packet goes. `cached` must hold the flow and its hash. Afterwards cached->bucket

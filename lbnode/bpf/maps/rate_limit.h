@@ -28,8 +28,8 @@
 #define HF_LIMIT_BURST		 100
 #define HF_LIMIT_FRAGMENTS_US	 10000
 #define HF_LIMIT_FRAGMENTS_BURST 64
-#define HF_LIMIT_TOKENS_US	 10000
-#define HF_LIMIT_TOKENS_BURST	 4096
+#define HF_LIMIT_MPTCP_US	 10000
+#define HF_LIMIT_MPTCP_BURST	 4096
 
 /* Unknown flows per source. The burst is as large as an ECMP rehash may bring from one carrier's
  * gateway. */
@@ -68,8 +68,8 @@
 
 /* Sampled connections, per backend and per service. Most TCP connections need no pin (flow table
  * entry), but a sample gets one, so that passive health checks and metrics can watch it. */
-#define HF_SAMPLE_US	100000
-#define HF_SAMPLE_BURST 20
+#define HF_SAMPLE_PIN_US    100000
+#define HF_SAMPLE_PIN_BURST 20
 
 /* Samples slow other packets down: flow hashes are divided into ranges, and for some seconds all of
  * a pool's flows in a sample's range must read the flow table (pin_ranges.h). So only 200 samples
@@ -88,12 +88,12 @@ enum hf_limit_kind {
 	HF_LIMITED_FRAGMENTS,
 	HF_LIMITED_UNKNOWN,
 	HF_LIMITED_CLAIMS,
-	HF_LIMITED_TOKENS,
+	HF_LIMITED_MPTCP,
 };
 
 /* Returns the limiter's cell for a source. A source is an IPv4 address, or an IPv6 /64, in which
  * one host can choose its addresses. */
-HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limit_kind kind)
+HF_INLINE __u64 *hf_source_limiter(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
 	__u64 product = (limit_key.k0 + source[0]) * (limit_key.k1 + source[1]);
 	/* The offsets give each kind and family of one source its own cell. */
@@ -104,14 +104,14 @@ HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limit_k
 
 /* Returns the cell's value after one more event, or 0 if that would exceed the rate. The rate is
  * one event per `interval` microseconds, in bursts of up to `burst`. */
-HF_INLINE __u64 hf_rate_next_time(const __u64 *cell, __u64 interval, __u64 burst)
+HF_INLINE __u64 hf_limiter_after_event(const __u64 *limiter, __u64 interval, __u64 burst)
 {
 	__u64 now = hf_coarse_us(), used_until;
 
-	if (!cell)
+	if (!limiter)
 		return 0;
 	burst *= interval;
-	used_until = *(const volatile __u64 *)cell;
+	used_until = *(const volatile __u64 *)limiter;
 	/* The stored time can't be further ahead than a full burst, unless the clock has
 	 * restarted. */
 	if (used_until < now || used_until > now + 2 * burst)
@@ -121,29 +121,29 @@ HF_INLINE __u64 hf_rate_next_time(const __u64 *cell, __u64 interval, __u64 burst
 
 /* Counts an event, and returns true if it exceeds the rate. Two CPUs may race and allow one event
  * too many, which does no harm. */
-HF_INLINE bool hf_exceeds_rate(__u64 *cell, __u64 interval, __u64 burst)
+HF_INLINE bool hf_exceeds_rate(__u64 *limiter, __u64 interval, __u64 burst)
 {
-	const __u64 next = hf_rate_next_time(cell, interval, burst);
+	const __u64 next = hf_limiter_after_event(limiter, interval, burst);
 
-	if (cell && next)
-		*(volatile __u64 *)cell = next;
+	if (limiter && next)
+		*(volatile __u64 *)limiter = next;
 	return !next;
 }
 
 /* Counts an event of this kind, and returns true if the source has exceeded its rate. */
 HF_INLINE bool hf_source_exceeds_rate(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
-	__u64 *cell = hf_limit_cell(source, family, kind);
+	__u64 *limiter = hf_source_limiter(source, family, kind);
 
 	switch (kind) {
 	case HF_LIMITED_FRAGMENTS:
-		return hf_exceeds_rate(cell, HF_LIMIT_FRAGMENTS_US, HF_LIMIT_FRAGMENTS_BURST);
+		return hf_exceeds_rate(limiter, HF_LIMIT_FRAGMENTS_US, HF_LIMIT_FRAGMENTS_BURST);
 	case HF_LIMITED_UNKNOWN:
-		return hf_exceeds_rate(cell, HF_LIMIT_UNKNOWN_US, HF_LIMIT_UNKNOWN_BURST);
-	case HF_LIMITED_TOKENS:
-		return hf_exceeds_rate(cell, HF_LIMIT_TOKENS_US, HF_LIMIT_TOKENS_BURST);
+		return hf_exceeds_rate(limiter, HF_LIMIT_UNKNOWN_US, HF_LIMIT_UNKNOWN_BURST);
+	case HF_LIMITED_MPTCP:
+		return hf_exceeds_rate(limiter, HF_LIMIT_MPTCP_US, HF_LIMIT_MPTCP_BURST);
 	default:
-		return hf_exceeds_rate(cell, HF_LIMIT_US, HF_LIMIT_BURST);
+		return hf_exceeds_rate(limiter, HF_LIMIT_US, HF_LIMIT_BURST);
 	}
 }
 
@@ -186,38 +186,38 @@ HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 /* Returns the history's cell for a pair of a flow hash and a key, which says what has happened to
  * the flow. The cell stores 16 other bits of the hash. The history is lossy: a new pair may
  * overwrite another. */
-HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 key)
+HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 event)
 {
-	return &flow_history[((flow_hash >> 8) + key) & (HF_HISTORY_CELLS - 1)];
+	return &flow_history[((flow_hash >> 8) + event) & (HF_HISTORY_CELLS - 1)];
 }
 
 /* Adds a pair to the history. The key HF_NO_BACKEND records that the flow has sent a packet. A
  * backend's id records that this backend has returned one. */
-HF_INLINE void hf_history_add(__u64 flow_hash, __u16 key)
+HF_INLINE void hf_history_add(__u64 flow_hash, __u16 event)
 {
-	*hf_history_cell(flow_hash, key) = flow_hash >> 32;
+	*hf_history_cell(flow_hash, event) = flow_hash >> 32;
 }
 
-HF_INLINE bool hf_history_has(__u64 flow_hash, __u16 key)
+HF_INLINE bool hf_history_has(__u64 flow_hash, __u16 event)
 {
-	return *hf_history_cell(flow_hash, key) == (__u16)(flow_hash >> 32);
+	return *hf_history_cell(flow_hash, event) == (__u16)(flow_hash >> 32);
 }
 
-HF_INLINE void hf_history_remove(__u64 flow_hash, __u16 key)
+HF_INLINE void hf_history_remove(__u64 flow_hash, __u16 event)
 {
-	if (hf_history_has(flow_hash, key))
-		*hf_history_cell(flow_hash, key) = ~(flow_hash >> 32);
+	if (hf_history_has(flow_hash, event))
+		*hf_history_cell(flow_hash, event) = ~(flow_hash >> 32);
 }
 
 /* Returns the history key which records that a SYN went to another backend, although the flow had a
  * pin for this one. */
-HF_INLINE __u16 hf_history_key_bypass(__u16 backend)
+HF_INLINE __u16 hf_event_pin_bypassed(__u16 backend)
 {
 	return ~backend;
 }
 
 /* Returns the history key which records that this backend was tried in a scan of its whole pool. */
-HF_INLINE __u16 hf_history_key_scan(__u16 backend)
+HF_INLINE __u16 hf_event_scanned(__u16 backend)
 {
 	return backend ^ 0x8000;
 }
@@ -226,15 +226,15 @@ HF_INLINE __u16 hf_history_key_scan(__u16 backend)
  * in progress. */
 HF_INLINE bool hf_may_scan_pool(void)
 {
-	return hf_rate_next_time(&pool_tries_until, HF_LIMIT_POOL_TRIES_US,
-				 HF_LIMIT_POOL_TRIES_BURST / 2);
+	return hf_limiter_after_event(&pool_tries_until, HF_LIMIT_POOL_TRIES_US,
+				      HF_LIMIT_POOL_TRIES_BURST / 2);
 }
 
 /* Counts one try of a pool scan against the rate, and records it in the history. */
 HF_INLINE void hf_record_scan_try(__u64 flow_hash, __u16 backend)
 {
 	hf_exceeds_rate(&pool_tries_until, HF_LIMIT_POOL_TRIES_US, HF_LIMIT_POOL_TRIES_BURST);
-	hf_history_add(flow_hash, hf_history_key_scan(backend));
+	hf_history_add(flow_hash, hf_event_scanned(backend));
 }
 
 /* Whether a stray packet was dropped within the last HF_STRAY_EPOCHS epochs. The unsigned
@@ -261,44 +261,47 @@ HF_INLINE bool hf_exceeds_stray_rate(__u64 flow_hash, __u16 service)
 	return true;
 }
 
-HF_INLINE __u64 *hf_sample_cell(__u32 key)
+HF_INLINE __u64 *hf_sample_pin_limiter(__u32 key)
 {
 	return bpf_map_lookup_elem(&watched, &key);
 }
 
 /* Whether the backend or service with the limiter `key` may have another sample. If `is_throttled`,
  * only after HF_SAMPLE_MAX_GAP_US without one. */
-HF_INLINE bool hf_is_sample_due(__u32 key, bool is_throttled)
+HF_INLINE bool hf_is_sample_pin_due(__u32 key, bool is_throttled)
 {
-	const __u64 *cell = hf_sample_cell(key);
+	const __u64 *limiter = hf_sample_pin_limiter(key);
 
-	return is_throttled ? cell && *cell + HF_SAMPLE_MAX_GAP_US < hf_coarse_us()
-			    : hf_rate_next_time(cell, HF_SAMPLE_US, HF_SAMPLE_BURST) != 0;
+	return is_throttled ? limiter && *limiter + HF_SAMPLE_MAX_GAP_US < hf_coarse_us()
+			    : hf_limiter_after_event(limiter, HF_SAMPLE_PIN_US,
+						     HF_SAMPLE_PIN_BURST) != 0;
 }
 
 /* Whether a new connection that needs no pin gets one anyway, as a sample. Pins show whether
  * clients get a reply, so each backend and each service gets up to ten samples per second. The
  * node's limit for samples from any range applies only to backends whose agent reports their
  * health, since these depend less on samples. */
-HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 flow_hash, bool reports_health)
+HF_INLINE bool hf_wants_sample_pin(__u32 backend, __u32 service, __u64 flow_hash,
+				   bool reports_health)
 {
 	const bool is_throttled =
 		reports_health && hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE &&
-		!hf_rate_next_time(hf_sample_cell(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
-				   HF_SAMPLE_ANY_RANGE_BURST);
+		!hf_limiter_after_event(hf_sample_pin_limiter(HF_SAMPLE_CELL_ALL),
+					HF_SAMPLE_ANY_RANGE_US, HF_SAMPLE_ANY_RANGE_BURST);
 
-	return hf_is_sample_due(backend, is_throttled) ||
-	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_throttled);
+	return hf_is_sample_pin_due(backend, is_throttled) ||
+	       hf_is_sample_pin_due(HF_MAX_BACKENDS + service, is_throttled);
 }
 
-/* Counts a sample against the limits that hf_wants_sample() tests. */
-HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 flow_hash)
+/* Counts a sample against the limits that hf_wants_sample_pin() tests. */
+HF_INLINE void hf_count_sample_pin(__u32 backend, __u32 service, __u64 flow_hash)
 {
 	if (hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE)
-		hf_exceeds_rate(hf_sample_cell(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
+		hf_exceeds_rate(hf_sample_pin_limiter(HF_SAMPLE_CELL_ALL), HF_SAMPLE_ANY_RANGE_US,
 				HF_SAMPLE_ANY_RANGE_BURST);
-	hf_exceeds_rate(hf_sample_cell(backend), HF_SAMPLE_US, HF_SAMPLE_BURST);
-	hf_exceeds_rate(hf_sample_cell(HF_MAX_BACKENDS + service), HF_SAMPLE_US, HF_SAMPLE_BURST);
+	hf_exceeds_rate(hf_sample_pin_limiter(backend), HF_SAMPLE_PIN_US, HF_SAMPLE_PIN_BURST);
+	hf_exceeds_rate(hf_sample_pin_limiter(HF_MAX_BACKENDS + service), HF_SAMPLE_PIN_US,
+			HF_SAMPLE_PIN_BURST);
 }
 
 #endif

@@ -336,7 +336,7 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 	f->is_return_unexpected =
 		f->scan.last_host &&
 		!(f->scan.last_backend &&
-		  hf_history_has(meta->flow_hash, hf_history_key_scan(f->scan.last_backend)));
+		  hf_history_has(meta->flow_hash, hf_event_scanned(f->scan.last_backend)));
 }
 
 /* Reads the facts that matter only for packets from the middle of a TCP connection. */

@@ -130,7 +130,7 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 HF_INLINE void hf_pin_token_if_allowed(const struct hf_packet_meta *meta, __u64 connection,
 				       __u16 backend)
 {
-	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_TOKENS))
+	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_MPTCP))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
 	else
 		hf_pin_connection(connection, backend);

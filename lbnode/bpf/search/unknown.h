@@ -149,7 +149,7 @@ HF_INLINE void hf_record_returned(const struct hf_packet_meta *meta,
 	} else if (facts->pin) { /* another backend was tried in place of the pin's, so make later
 				    packets use the pin */
 		hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
-		hf_history_remove(meta->flow_hash, hf_history_key_bypass(facts->pinned.id));
+		hf_history_remove(meta->flow_hash, hf_event_pin_bypassed(facts->pinned.id));
 	}
 }
 
