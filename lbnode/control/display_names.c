@@ -77,8 +77,8 @@ const struct hf_service *hf_find_service(const struct hf_pools *pools, const str
 {
 	const struct hf_service_table *table = pools->services;
 
-	return table ? hf_service_run_all_passes(table, vip->word, vip->family, htons(port),
-						 protocol)
+	return table ? hf_service_find_by_destination(table, vip->word, vip->family, htons(port),
+						      protocol)
 		     : NULL;
 }
 

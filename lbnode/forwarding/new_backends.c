@@ -182,7 +182,7 @@ static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 
 	for (uint32_t i = 0; i < drain->services.count; i++) {
 		const struct hf_service *s = &drain->services.all[i];
-		const struct hf_service *own_service = hf_service_run_all_passes(
+		const struct hf_service *own_service = hf_service_find_by_destination(
 			p->services, s->address, s->family, s->port, s->protocol);
 
 		if (own_service && own_service->pool != named_pool)

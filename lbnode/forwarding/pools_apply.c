@@ -351,8 +351,8 @@ static uint32_t find_successors(const struct hf_pools *p, const struct staged_pl
 		const struct hf_service *s = &p->services->cell[i], *successor = NULL;
 
 		if (s->protocol)
-			successor = hf_service_run_all_passes(staged->service_table, s->address,
-							      s->family, s->port, s->protocol);
+			successor = hf_service_find_by_destination(
+				staged->service_table, s->address, s->family, s->port, s->protocol);
 		if (successor)
 			successors[found++] =
 				(struct hf_pool_successor){ s->pool, successor->pool };

@@ -190,8 +190,8 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 static bool is_remapped(const struct hf_service_table *old_table, const struct hf_service *s)
 {
 	const struct hf_service *old_service =
-		old_table ? hf_service_run_all_passes(old_table, s->address, s->family, s->port,
-						      s->protocol)
+		old_table ? hf_service_find_by_destination(old_table, s->address, s->family,
+							   s->port, s->protocol)
 			  : NULL;
 
 	return old_service &&

@@ -400,8 +400,8 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 					  penalty);
 		return;
 	}
-	service = hf_service_run_all_passes(pools->services, key->vip.word, key->vip.family,
-					    htons(key->port), IPPROTO_TCP);
+	service = hf_service_find_by_destination(pools->services, key->vip.word, key->vip.family,
+						 htons(key->port), IPPROTO_TCP);
 	if (service && service->pool == pool)
 		add_penalty_entry(passive,
 				  hf_port_penalty_key(service->id, htons(key->port), backend),

@@ -185,9 +185,9 @@ HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_servic
 }
 
 /* The complete look-up: the first pass, and then the extra ones. Returns the cell, or NULL. */
-HF_INLINE const struct hf_service *hf_service_run_all_passes(const struct hf_service_table *table,
-							     const __u32 address[4], __u8 family,
-							     __be16 port, __u8 protocol)
+HF_INLINE const struct hf_service *
+hf_service_find_by_destination(const struct hf_service_table *table, const __u32 address[4],
+			       __u8 family, __be16 port, __u8 protocol)
 {
 	__u32 packed_key = hf_pack_service_key(family, port, protocol);
 	__u32 found = hf_service_run_pass(table, hf_get_word_pair(address),
@@ -225,8 +225,8 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 	if (!p->protocol)
 		return NULL;
 	return hf_service_in_first_cell(table, p)
-		       ?: hf_service_run_all_passes(table, p->destination, p->family,
-						    p->destination_port, p->protocol);
+		       ?: hf_service_find_by_destination(table, p->destination, p->family,
+							 p->destination_port, p->protocol);
 }
 
 /* Like hf_service_find(), but only for TCP and UDP. The first pass is inlined, which saves the hot
@@ -311,7 +311,7 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 a
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
 	return HF_UNLIKELY(hf_may_be_vip(table, address, family)) &&
-	       hf_service_run_all_passes(table, address, family, 0, 0);
+	       hf_service_find_by_destination(table, address, family, 0, 0);
 }
 
 _Static_assert(HF_SERVICE_CELLS == 1 << 15, "hf_service_hash() gives 15 bits");

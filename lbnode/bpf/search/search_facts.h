@@ -166,8 +166,9 @@ __attribute__((noinline)) __u32 hf_previous_home(void)
 
 	if (!table || !meta || meta->kind == HF_KIND_ICMP_ERROR)
 		return HF_NO_BACKEND;
-	service = hf_service_run_all_passes(table, meta->packet.destination, meta->packet.family,
-					    meta->packet.destination_port, IPPROTO_TCP);
+	service =
+		hf_service_find_by_destination(table, meta->packet.destination, meta->packet.family,
+					       meta->packet.destination_port, IPPROTO_TCP);
 	slot = service ? hf_find_slot(service,
 				      hf_slot_hash_of(service, &meta->packet, meta->flow_hash))
 		       : NULL;

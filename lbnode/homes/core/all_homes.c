@@ -59,8 +59,8 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 	 * other service may overlap several there. So unless that table has the very same key, all
 	 * its cells are scanned. */
 	const struct hf_service *match =
-		is_one_endpoint ? hf_service_run_all_passes(other_table, s->address, s->family,
-							    s->port, s->protocol)
+		is_one_endpoint ? hf_service_find_by_destination(other_table, s->address, s->family,
+								 s->port, s->protocol)
 				: hf_service_find_key(other_table, s);
 	const struct hf_service *end = match ? match + 1 : other_table->cell + HF_SERVICE_CELLS;
 	bool is_remapped = false;

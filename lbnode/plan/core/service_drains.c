@@ -15,7 +15,7 @@
 bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *s)
 {
 	const struct hf_service *next =
-		hf_service_run_all_passes(table, s->address, s->family, s->port, s->protocol);
+		hf_service_find_by_destination(table, s->address, s->family, s->port, s->protocol);
 
 	return next && !next->is_draining && next->vip_bits <= s->vip_bits &&
 	       hf_service_has_port(next, s->port) && hf_service_has_port(next, s->last_port);
