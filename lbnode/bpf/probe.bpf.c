@@ -27,7 +27,7 @@ HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 
 /* The replies that are expected. The value is the placeholder address of the probe's socket. */
-HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_peer,
+HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_placeholder,
 	       HF_PROBES_INITIAL);
 
 #define L2_LENGTH sizeof(struct ethhdr)
@@ -164,7 +164,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 {
 	__u32 key = skb->mark & 0xffff;
 	struct hf_probe_reply_key reply_key = { 0 };
-	struct hf_probe_peer peer = { 0 };
+	struct hf_probe_placeholder placeholder = { 0 };
 	const struct hf_tunnel_target *target;
 	const struct hf_backend *backend;
 	const struct hf_nexthop *nexthop;
@@ -188,8 +188,8 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	reply_key.own_port = p.source_port;
 	reply_key.family = p.family;
 	reply_key.protocol = p.protocol;
-	if (rewrite_address(skb, &p, p.destination_offset, peer.address, reply_key.vip) ||
-	    hf_growing_update(answers, &reply_key, &peer))
+	if (rewrite_address(skb, &p, p.destination_offset, placeholder.address, reply_key.vip) ||
+	    hf_growing_update(answers, &reply_key, &placeholder))
 		return TC_ACT_SHOT;
 	return encapsulate(skb, &p, backend, nexthop);
 }
@@ -199,8 +199,8 @@ SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
 {
 	struct hf_probe_reply_key reply_key = { 0 };
-	const struct hf_probe_peer *peer;
-	struct hf_probe_peer placeholder;
+	const struct hf_probe_placeholder *found;
+	struct hf_probe_placeholder placeholder;
 	__u32 vip[4];
 	struct packet_layout p;
 
@@ -213,10 +213,10 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	reply_key.own_port = p.destination_port;
 	reply_key.family = p.family;
 	reply_key.protocol = p.protocol;
-	peer = hf_growing_lookup(answers, &reply_key);
-	if (!peer)
+	found = hf_growing_lookup(answers, &reply_key);
+	if (!found)
 		return TC_ACT_UNSPEC;
-	placeholder = *peer;
+	placeholder = *found;
 	return rewrite_address(skb, &p, p.source_offset, vip, placeholder.address) ? TC_ACT_SHOT
 										   : TC_ACT_UNSPEC;
 }

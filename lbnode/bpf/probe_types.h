@@ -32,7 +32,7 @@ struct hf_probe_reply_key {
 
 /* The value of the map `answers`: the placeholder address to which the probe's socket is
  * connected. */
-struct hf_probe_peer {
+struct hf_probe_placeholder {
 	__u32 address[4];
 };
 
