@@ -44,7 +44,7 @@ __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 
 /* Returns the flow hash that stands for a connection in the flow table and on other nodes. No real
  * flow has it, since it is computed with protocol 0. */
-HF_INLINE __u64 hf_connection_hash(__u32 token)
+HF_INLINE __u64 hf_mptcp_token_hash(__u32 token)
 {
 	const struct hf_packet pseudo_flow = { .source = { token }, .family = 4 };
 
@@ -53,9 +53,9 @@ HF_INLINE __u64 hf_connection_hash(__u32 token)
 
 /* Returns the connection's backend and refreshes its pin. Returns HF_NO_BACKEND if this node does
  * not know the connection, or if its backend does not belong to the service. */
-HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 connection)
+HF_INLINE __u16 hf_mptcp_token_backend(const struct hf_service *service, __u64 token_hash)
 {
-	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), connection, &pin);
+	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), token_hash, &pin);
 
 	if (!cell || !hf_find_pool_backend(service, hf_pin_backend(pin)))
 		return HF_NO_BACKEND;
@@ -74,10 +74,10 @@ HF_INLINE __u16 hf_connection_backend(const struct hf_service *service, __u64 co
  * that begins now: the flow hash, with the time in ticks as its lowest 8 bits. */
 HF_INLINE __u64 *hf_handshake_cell(__u64 flow_hash, __u64 *now)
 {
-	__u32 cell = flow_hash >> 8 & (HF_HANDSHAKE_CELLS - 1);
+	__u32 index = flow_hash >> 8 & (HF_HANDSHAKE_CELLS - 1);
 
 	*now = (flow_hash & ~0xffULL) | (hf_coarse_us() >> HF_HANDSHAKE_SHIFT & 0xff);
-	return bpf_map_lookup_elem(&handshakes, &cell);
+	return bpf_map_lookup_elem(&handshakes, &index);
 }
 
 /* Records a SYN from a port whose previous connection still has a pin, since that pin does not show
@@ -109,51 +109,51 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 
 /* Pins a new connection's token, and requests lbnode to export the pin at once. If the token has a
  * pin already, that one stays. Not static, so that the verifier checks it only once. */
-__attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
+__attribute__((noinline)) int hf_pin_mptcp_token(__u64 token_hash, __u32 backend)
 {
-	__u64 pin = hf_pin(connection, backend, HF_PIN_ESTABLISHED), found = 0;
+	__u64 pin = hf_pin(token_hash, backend, HF_PIN_ESTABLISHED), found = 0;
 	struct hf_urgent_export *urgent;
 
-	if (hf_flow_find(hf_get_flow_table(), connection, &found))
+	if (hf_flow_find(hf_get_flow_table(), token_hash, &found))
 		return 0;
-	hf_put_pin(connection, pin);
+	hf_put_pin(token_hash, pin);
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
 	if (!urgent)
 		return 0; /* the regular export reaches other nodes a second later */
-	urgent->flow_hash = connection;
+	urgent->flow_hash = token_hash;
 	bpf_ringbuf_submit(urgent, 0);
 	return 0;
 }
 
 /* Pins the token of a new connection whose keys have arrived. The rate limit keeps one source from
  * filling the table. */
-HF_INLINE void hf_pin_token_if_allowed(const struct hf_packet_meta *meta, __u64 connection,
+HF_INLINE void hf_pin_token_if_allowed(const struct hf_packet_meta *meta, __u64 token_hash,
 				       __u16 backend)
 {
 	if (hf_source_exceeds_rate(meta->packet.source, meta->packet.family, HF_LIMITED_MPTCP))
 		hf_count(HF_COUNT_TOKENS_LIMITED);
 	else
-		hf_pin_connection(connection, backend);
+		hf_pin_mptcp_token(token_hash, backend);
 }
 
 /* Queries the owners for the connection's backend, and has lbnode queue the packet until they
  * reply. A packet that has been queued before is dropped. */
 HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet_meta *meta,
-					       const struct hf_service *service, __u64 connection)
+					       const struct hf_service *service, __u64 token_hash)
 {
 	/* The query is for the token's pin. lbnode uses the same queue as for fragments, whose key
 	 * is `datagram_key`. */
-	meta->flow_hash = meta->datagram_key = connection;
+	meta->flow_hash = meta->datagram_key = token_hash;
 	if (meta->was_held || !hf_query_within_limits(meta, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	return hf_hold_packet(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
 /* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */
-HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, __u64 pin)
+HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *pin_cell, __u64 pin)
 {
 	__u16 id = hf_pin_backend(pin);
-	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
+	const struct hf_backend *backend = pin_cell ? hf_find_backend(id) : NULL;
 
 	return backend &&
 	       !hf_syn_may_replace_pin(pin, backend, hf_find_member_state(f->service, backend, id));
@@ -161,13 +161,13 @@ HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *cell, _
 
 /* Pins a new subflow of a known connection to f->backend_id, in place of any pin `old`. Returns
  * HF_CONTINUE or a drop. */
-HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *pin_cell, __u64 old)
 {
 	f->outcome = hf_validate_new_flow(f->table, f->packet);
 	if (!hf_should_continue(f->outcome))
 		return f->outcome;
 	hf_count(HF_COUNT_JOINS);
-	hf_pin_new_flow(f, cell, old);
+	hf_pin_new_flow(f, pin_cell, old);
 	return hf_continue();
 }
 
@@ -175,30 +175,30 @@ HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *cell, __u6
  * not NULL, it holds the flow's pin `old`. A node without a cluster has nobody to query about an
  * unknown token, and uses the Maglev table. */
 HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_packet_meta *meta,
-						  struct hf_flow *f, __u64 *cell, __u64 old)
+						  struct hf_flow *f, __u64 *pin_cell, __u64 old)
 {
-	bool is_pin_valid = hf_pin_survives_syn(f, cell, old);
-	__u64 result = hf_read_mptcp_option(ctx), connection;
+	bool is_pin_valid = hf_pin_survives_syn(f, pin_cell, old);
+	__u64 result = hf_read_mptcp_option(ctx), token_hash;
 
 	/* The SYN has a token (MP_JOIN), which decides unless the flow is established already. */
 	if ((__u32)result == HF_MPTCP_JOINS &&
 	    (!is_pin_valid || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
-		connection = hf_connection_hash(result >> 32);
-		f->backend_id = hf_connection_backend(f->service, connection);
+		token_hash = hf_mptcp_token_hash(result >> 32);
+		f->backend_id = hf_mptcp_token_backend(f->service, token_hash);
 		if (f->backend_id == HF_NO_BACKEND && hf_active_cluster())
-			return hf_wait_for_owners(ctx, meta, f->service, connection);
+			return hf_wait_for_owners(ctx, meta, f->service, token_hash);
 		if (f->backend_id != HF_NO_BACKEND &&
 		    !(is_pin_valid && f->backend_id == hf_pin_backend(old)))
-			return hf_join_subflow(f, cell, old);
+			return hf_join_subflow(f, pin_cell, old);
 	}
 	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* Only packets that change their pin reach this file. Raise the pin's idle count,
 		 * so that the flow's next packet does, since it may have the keys. */
-		hf_pin_swap(cell, old, hf_pin_armed(old));
+		hf_pin_swap(pin_cell, old, hf_pin_armed(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
-		hf_select_and_pin(f, cell, old);
+		hf_select_and_pin(f, pin_cell, old);
 	}
 	return hf_continue();
 }
@@ -207,17 +207,17 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
  * connection's token. Returns HF_CONTINUE if it has stored the backend in f->backend_id. Without a
  * reliable pin, the packet goes to the search for unknown flows. */
 HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packet_meta *meta,
-						struct hf_flow *f, __u64 *cell, __u64 pin)
+						struct hf_flow *f, __u64 *pin_cell, __u64 pin)
 {
 	__u64 result;
 
-	if (!cell || hf_pin_state(pin) == HF_PIN_TENTATIVE)
+	if (!pin_cell || hf_pin_state(pin) == HF_PIN_TENTATIVE)
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	f->backend_id = hf_pin_backend(pin);
 	result = hf_read_mptcp_option(ctx);
 	if ((__u32)result == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->flow_hash, pin))
-		hf_pin_token_if_allowed(meta, hf_connection_hash(result >> 32), f->backend_id);
-	hf_refresh_pin(f, cell, pin);
+		hf_pin_token_if_allowed(meta, hf_mptcp_token_hash(result >> 32), f->backend_id);
+	hf_refresh_pin(f, pin_cell, pin);
 	return hf_continue();
 }
 
@@ -228,7 +228,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 	struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
 	struct hf_flow f = { .table = hf_active_services(), .service = service };
-	__u64 pin = 0, *cell = NULL;
+	__u64 pin = 0, *pin_cell = NULL;
 	struct hf_outcome o;
 
 	if (!service || !f.table)
@@ -236,9 +236,9 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 	f.packet = &meta->packet;
 	f.flow_hash = meta->flow_hash;
 	if (meta->may_have_pin)
-		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
-	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, cell, pin)
-					  : hf_continue_subflow(ctx, meta, &f, cell, pin);
+		pin_cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
+	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, pin_cell, pin)
+					  : hf_continue_subflow(ctx, meta, &f, pin_cell, pin);
 	return hf_should_continue(o) ? hf_forward_to_backend(ctx, &f) : o;
 }
 
