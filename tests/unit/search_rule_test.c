@@ -44,17 +44,17 @@ static bool advance(struct choices *c)
 static struct hf_backend_facts choose_backend(uint16_t id)
 {
 	static const struct hf_backend_facts kinds[] = {
-		{ .host = 1,
+		{ .return_host = 1,
 		  .has_next_hop = true,
 		  .has_conn_list = true,
 		  .are_sockets_visible = true },
-		{ .host = 1, .has_next_hop = true }, /* new, without a list yet */
-		{ .host = 1,
+		{ .return_host = 1, .has_next_hop = true }, /* new, without a list yet */
+		{ .return_host = 1,
 		  .has_next_hop = true,
 		  .has_conn_list = true,
 		  .has_hidden_sockets = true },
 		{ .has_next_hop = true }, /* without lbhost */
-		{ .has_next_hop = true, .has_stopped = true },
+		{ .has_next_hop = true, .has_lbhost_exited = true },
 		{ .has_next_hop = true, .is_unresponsive = true, .member_state = HF_IN_POOL_DOWN },
 		{ .has_conn_list = true, .are_sockets_visible = true }, /* without a route */
 		{ .member_state = HF_IN_POOL_REMOVED },
@@ -63,7 +63,7 @@ static struct hf_backend_facts choose_backend(uint16_t id)
 	struct hf_backend_facts b = kinds[choose(&of_flow, count)];
 
 	b.id = id;
-	b.host *= id;
+	b.return_host *= id;
 	return b;
 }
 
@@ -146,7 +146,7 @@ static void choose_tcp_packet(void)
 						     .previous_home = f.previous_home.id },
 		      f.home.member_state == HF_IN_POOL_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
-		f.tries.host[i] = backend_with(f.tries.backend[i]).host;
+		f.tries.host[i] = backend_with(f.tries.backend[i]).return_host;
 	next = hf_tries_next(&f.tries, f.returned_by);
 	f.is_return_unexpected = next == HF_NEVER_TRIED && f.returned_by != OF_REST;
 	if (next > 0)
@@ -171,17 +171,18 @@ static void choose_node(void)
 {
 	const bool has_rest = f.continues_tcp && !f.next_try.id;
 
-	f.peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
-	f.origin = f.origin_wants_back && !f.peer && (!f.pin || hf_pin_is_obsolete(f.pin)) ? ORIGIN
-											   : 0;
-	f.has_unreachable_peer = f.hops < 2 && !f.peer && choose(&of_node, 2);
+	f.next_peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
+	f.origin_peer = f.origin_wants_back && !f.next_peer && (!f.pin || hf_pin_is_obsolete(f.pin))
+				? ORIGIN
+				: 0;
+	f.has_unreachable_peer = f.hops < 2 && !f.next_peer && choose(&of_node, 2);
 	f.have_nodes_changed = choose(&of_node, 2);
-	f.is_backend = f.have_nodes_changed && choose(&of_node, 2);
+	f.is_also_backend = f.have_nodes_changed && choose(&of_node, 2);
 	f.is_lbnode_stalled = f.returned_by && choose(&of_node, 2);
 	f.has_search_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
 	f.has_older_peers = !f.hops && hf_pin_is_obsolete(f.pin) && choose(&of_node, 2);
-	f.pin_was_returned = f.pin && f.returned_by && choose(&of_node, 2);
-	f.fits_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
+	f.pinned_returned_earlier = f.pin && f.returned_by && choose(&of_node, 2);
+	f.fits_newer_conn_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
 	f.scan.next_backend = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
 	f.scan.is_incomplete = (has_rest || f.hops) && f.continues_tcp && choose(&of_node, 2);
 }
@@ -215,7 +216,7 @@ static void check_try(void)
 {
 	require(f.continues_tcp && !f.is_back_at_origin,
 		"only TCP is tried, and not after its round trip");
-	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host
+	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).return_host
 					     : f.scan.next_backend,
 		"only backends that return packets are tried");
 	require(step.backend != f.returned_by, "no backend is tried twice in a row");
@@ -226,12 +227,12 @@ static void check_try(void)
 static void check_for_good(void)
 {
 	const struct hf_backend_facts to = backend_with(step.backend);
-	const bool cannot_tell =
-		f.pin ? f.pinned.has_hidden_sockets || (!f.pinned.host && !f.pinned.is_unresponsive)
-		      : f.home.has_hidden_sockets;
+	const bool cannot_tell = f.pin ? f.pinned.has_hidden_sockets || (!f.pinned.return_host &&
+									 !f.pinned.is_unresponsive)
+				       : f.home.has_hidden_sockets;
 
 	if (step.action == HF_SEARCH_LAST_RESORT && !f.begins_flow && !f.is_stateless) {
-		require(!f.peer && !f.origin, "other nodes come before a guess");
+		require(!f.next_peer && !f.origin_peer, "other nodes come before a guess");
 		require(f.hops || !f.has_unreachable_peer || !f.have_nodes_changed,
 			"a node that has just lost its routes to the owners does not guess");
 	}
@@ -240,7 +241,7 @@ static void check_for_good(void)
 	if (f.returned_by) {
 		require(!f.next_try.id && (!f.scan.next_backend || cannot_tell),
 			"all backends are asked first");
-		require(!f.peer || !to.host || !to.are_sockets_visible,
+		require(!f.next_peer || !to.return_host || !to.are_sockets_visible,
 			"other nodes come before a backend that has denied it");
 	}
 	require(!f.scan.is_incomplete || to.has_hidden_sockets,
@@ -249,7 +250,7 @@ static void check_for_good(void)
 
 static void check_envelope(void)
 {
-	require(step.action == HF_SEARCH_TO_PEER ? f.peer : f.origin, "the node exists");
+	require(step.action == HF_SEARCH_TO_PEER ? f.next_peer : f.origin_peer, "the node exists");
 	require(!step.has_tried_backends || f.was_returned, "only returns count as denials");
 	if (step.has_tried_backends && !f.hops && is_segment())
 		require(!f.next_try.id && !f.scan.is_incomplete && !f.is_lbnode_stalled,
@@ -258,7 +259,7 @@ static void check_envelope(void)
 
 static void check_pin(void)
 {
-	require(step.pin == f.pin || (f.returned_by && f.returned_by == f.pinned.host),
+	require(step.pin == f.pin || (f.returned_by && f.returned_by == f.pinned.return_host),
 		"only its own backend changes a pin");
 	require(step.pin ? hf_pin_backend(step.pin) == hf_pin_backend(f.pin)
 			 : !f.pin || hf_pin_state(f.pin) == HF_PIN_TENTATIVE,

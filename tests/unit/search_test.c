@@ -11,7 +11,7 @@ static struct hf_search_step step;
 
 static struct hf_backend_facts with_lbhost(uint16_t id)
 {
-	return (struct hf_backend_facts){ .host = id,
+	return (struct hf_backend_facts){ .return_host = id,
 					  .id = id,
 					  .has_next_hop = true,
 					  .are_sockets_visible = true,
@@ -30,14 +30,15 @@ static int set_up(void **state)
 		.new_flow_backend = WEB3,
 		.home = with_lbhost(WEB1),
 		.choice = with_lbhost(WEB3),
-		.peer = LB1,
+		.next_peer = LB1,
 	};
 	return 0;
 }
 
 static enum hf_search_action take_step(void)
 {
-	const uint32_t hosts[] = { 0, f.home.host, f.pinned.host, f.choice.host };
+	const uint32_t hosts[] = { 0, f.home.return_host, f.pinned.return_host,
+				   f.choice.return_host };
 
 	hf_tries_fill(&f.tries, f.pin, &f.slot, &(struct hf_extra_candidates){ 0 }, false);
 	for (int i = 0; i < HF_TRIES; i++)
@@ -54,7 +55,7 @@ static void expect_try_and_return(uint16_t backend)
 	f.hops = 0;
 	f.returned_by = backend;
 	f.was_returned = true;
-	f.pin_was_returned |= backend == f.pinned.id;
+	f.pinned_returned_earlier |= backend == f.pinned.id;
 }
 
 static void the_home_is_tried_before_the_choice(void **state)
@@ -69,7 +70,7 @@ static void without_lbhost_an_owner_is_asked(void **state)
 {
 	(void)state;
 	f.has_homes = false;
-	f.home.host = f.choice.host = 0;
+	f.home.return_host = f.choice.return_host = 0;
 	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	f.hops = 1;
 	f.pin = hf_pin(1, WEB1, HF_PIN_ESTABLISHED);
@@ -84,11 +85,11 @@ static void a_first_datagram_comes_back_and_is_pinned(void **state)
 	assert_int_equal(take_step(), HF_SEARCH_TO_PEER);
 	assert_true(step.origin_wants_back);
 	f.hops = 2;
-	f.peer = 0;
-	f.origin = LB2;
+	f.next_peer = 0;
+	f.origin_peer = LB2;
 	assert_int_equal(take_step(), HF_SEARCH_SEND_BACK);
 	f.hops = 3;
-	f.origin = 0;
+	f.origin_peer = 0;
 	f.is_back_at_origin = true;
 	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 	assert_int_equal(step.backend, WEB3);
@@ -119,7 +120,7 @@ static void the_last_node_tries_backends_that_nobody_has_asked(void **state)
 {
 	(void)state;
 	f.hops = 2;
-	f.peer = 0;
+	f.next_peer = 0;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
 	f.has_search_just_failed = true; /* the packet has been here before */
 	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
@@ -131,9 +132,9 @@ static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
 	f.pin = hf_pin(1, WEB2, HF_PIN_ESTABLISHED);
 	f.pinned = with_lbhost(WEB2);
 	f.choice = (struct hf_backend_facts){ .id = WEB3 };
-	f.peer = 0;
+	f.next_peer = 0;
 	f.returned_by = WEB2;
-	f.was_returned = f.pin_was_returned = true;
+	f.was_returned = f.pinned_returned_earlier = true;
 	expect_try_and_return(WEB1);
 	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 	assert_true(step.must_drop);
@@ -147,15 +148,16 @@ static void a_returned_pin_waits_for_that_route_just_after_a_restart(void **stat
 {
 	(void)state;
 	f.pin = hf_pin(1, WEB2, HF_PIN_ESTABLISHED);
-	f.pinned = (struct hf_backend_facts){ .host = WEB2, .id = WEB2, .has_next_hop = true };
+	f.pinned =
+		(struct hf_backend_facts){ .return_host = WEB2, .id = WEB2, .has_next_hop = true };
 	f.home = (struct hf_backend_facts){ .id = WEB1 };
-	f.peer = 0;
+	f.next_peer = 0;
 	f.returned_by = WEB2;
-	f.was_returned = f.pin_was_returned = true;
+	f.was_returned = f.pinned_returned_earlier = true;
 	expect_try_and_return(WEB3);
 	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 	assert_true(step.must_drop);
-	f.is_backend = f.have_nodes_changed = true;
+	f.is_also_backend = f.have_nodes_changed = true;
 	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 	assert_true(step.must_drop);
 }
@@ -179,9 +181,9 @@ static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 	(void)state;
 	f.pin = hf_pin_as_silent(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
-	f.fits_tunnel = true;
+	f.fits_newer_conn_tunnel = true;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
-	f.pinned.has_stopped = true;
+	f.pinned.has_lbhost_exited = true;
 	assert_int_equal(take_step(), HF_SEARCH_USE_PIN);
 }
 
@@ -190,7 +192,7 @@ static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **s
 	(void)state;
 	f.pin = hf_pin_as_silent(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
 	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
-	f.fits_tunnel = true;
+	f.fits_newer_conn_tunnel = true;
 	f.scan.next_backend = WEB3 + 1;
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
@@ -204,7 +206,7 @@ static void a_denied_guess_gives_way_to_the_home(void **state)
 	(void)state;
 	f.pin = hf_pin_armed(hf_pin(1, WEB2, HF_PIN_TENTATIVE));
 	f.pinned = with_lbhost(WEB2);
-	f.peer = 0;
+	f.next_peer = 0;
 	/* This node's agent has just started. */
 	f.home.are_sockets_visible = f.home.has_conn_list = false;
 	expect_try_and_return(WEB1);
@@ -220,7 +222,7 @@ static void a_dead_home_is_not_the_last_resort(void **state)
 	(void)state;
 	f.home = (struct hf_backend_facts){ .id = WEB1, .member_state = HF_IN_POOL_DOWN };
 	f.choice = (struct hf_backend_facts){ .id = WEB3, .has_next_hop = true };
-	f.peer = 0;
+	f.next_peer = 0;
 	assert_int_equal(take_step(), HF_SEARCH_LAST_RESORT);
 	assert_int_equal(step.backend, WEB3);
 }

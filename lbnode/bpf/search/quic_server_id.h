@@ -67,7 +67,7 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	const struct hf_quic_formats *formats = bpf_map_lookup_elem(&quic_formats, &pool);
 	const struct hf_quic_format *format;
 	const struct hf_backend *backend;
-	const __u32 *id_backend;
+	const __u32 *found;
 
 	if (!formats)
 		return HF_NO_BACKEND;
@@ -78,21 +78,21 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	hf_quic_read_server_id(&reader, format, id);
 	key.length = format->length;
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
-	id_backend = hf_growing_lookup(server_ids, &key);
-	backend = id_backend ? hf_find_pool_backend(service, *id_backend) : NULL;
-	if (!backend || hf_find_member_state(service, backend, *id_backend) == HF_IN_POOL_DOWN)
+	found = hf_growing_lookup(server_ids, &key);
+	backend = found ? hf_find_pool_backend(service, *found) : NULL;
+	if (!backend || hf_find_member_state(service, backend, *found) == HF_IN_POOL_DOWN)
 		return HF_NO_BACKEND;
-	return *id_backend;
+	return *found;
 }
 
 /* Forwards a packet of a flow with a pin. The pin decides, whatever the ID says. */
-HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_flow *f, __u64 *cell,
-						   __u64 pin, __u16 id_backend)
+HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_flow *f,
+						   __u64 *pin_cell, __u64 pin, __u16 cid_backend)
 {
 	f->backend_id = hf_pin_backend(pin);
-	if (id_backend != HF_NO_BACKEND && id_backend != f->backend_id)
+	if (cid_backend != HF_NO_BACKEND && cid_backend != f->backend_id)
 		hf_count(HF_COUNT_QUIC_CONTRADICTED);
-	hf_refresh_pin(f, cell, pin);
+	hf_refresh_pin(f, pin_cell, pin);
 	return hf_forward_to_backend(ctx, f);
 }
 
@@ -105,8 +105,8 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 	struct hf_quic_id *id = bpf_map_lookup_elem(&quic_id, &zero);
 	struct hf_packet_meta *meta = hf_current_packet();
 	struct hf_flow f = { .service = meta ? hf_service_of(meta) : NULL };
-	__u64 pin = 0, *cell = NULL;
-	__u16 id_backend = HF_NO_BACKEND;
+	__u64 pin = 0, *pin_cell = NULL;
+	__u16 cid_backend = HF_NO_BACKEND;
 	__u8 length;
 
 	if (!id || !f.service)
@@ -115,19 +115,19 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 	f.flow_hash = meta->flow_hash;
 	length = hf_copy_connection_id(ctx, &meta->packet, id);
 	if (length)
-		id_backend = hf_backend_of_connection_id(f.service, id, length);
+		cid_backend = hf_backend_of_connection_id(f.service, id, length);
 	if (meta->may_have_pin)
-		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
-	if (cell)
-		return hf_forward_pinned_quic(ctx, &f, cell, pin, id_backend);
-	if (id_backend == HF_NO_BACKEND) {
+		pin_cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
+	if (pin_cell)
+		return hf_forward_pinned_quic(ctx, &f, pin_cell, pin, cid_backend);
+	if (cid_backend == HF_NO_BACKEND) {
 		/* The ID names no backend, so leave the packet to the general search for unknown
 		 * flows. */
 		if (length)
 			hf_count(HF_COUNT_QUIC_UNNAMED);
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
-	f.backend_id = id_backend;
+	f.backend_id = cid_backend;
 	f.outcome = hf_validate_unknown(meta);
 	if (!hf_should_continue(f.outcome))
 		return f.outcome;

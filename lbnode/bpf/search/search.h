@@ -71,7 +71,8 @@
 
 /* What the search knows about a backend, with respect to the packet's service. */
 struct hf_backend_facts {
-	__u32 host; /* hf_address_hash() of its address if it can return the packet, or else 0 */
+	/* hf_address_hash() of its address if it can return the packet, or else 0. */
+	__u32 return_host;
 	__u16 id;
 	/* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such backend. */
 	__u8 member_state;
@@ -80,7 +81,7 @@ struct hf_backend_facts {
 	bool are_sockets_visible;
 	bool is_unresponsive; /* dead or unreachable, so it can't return a packet */
 	bool has_conn_list;
-	bool has_stopped;	 /* the backend's lbhost has exited */
+	bool has_lbhost_exited;	 /* the backend's lbhost has exited */
 	bool has_hidden_sockets; /* the backend has had sockets that its lbhost can't see */
 };
 
@@ -105,7 +106,7 @@ struct hf_search_facts {
 	bool begins_flow;
 	/* The packet fits the tunnel to the backend that most likely has a newer connection with
 	 * the same ports as the pin (hf_newer_conn_backend()). */
-	bool fits_tunnel;
+	bool fits_newer_conn_tunnel;
 	/* The origin (the node that the router chose) wants the packet back if no node knows its
 	 * flow. */
 	bool origin_wants_back;
@@ -126,8 +127,8 @@ struct hf_search_facts {
 	bool refuses_unknown; /* the service drains, and an unknown flow would be a new one */
 	/* On this node, all backends have just returned a packet of the flow. */
 	bool has_search_just_failed;
-	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
-	__u64 pin;	       /* the flow's pin; 0: none */
+	bool pinned_returned_earlier; /* the pin's backend has returned an earlier packet */
+	__u64 pin;		      /* the flow's pin; 0: none */
 	struct hf_slot slot;
 	__u16 new_flow_backend; /* the slot's choice, unless new flows must avoid it */
 
@@ -142,14 +143,14 @@ struct hf_search_facts {
 	/* Facts about this node. */
 	bool is_lbnode_stalled;
 	/* This machine is a backend, too. */
-	bool is_backend;
+	bool is_also_backend;
 	/* Some nodes run an older release, which sends no packet back to its origin. */
 	bool has_older_peers;
 	bool have_nodes_changed;   /* a node has just joined, left, or become unreachable */
 	bool has_unreachable_peer; /* a node that may know the flow is unreachable */
-	__u16 peer;		   /* index of the next node that may know the flow; 0: none */
+	__u16 next_peer;	   /* index of the next node that may know the flow; 0: none */
 	/* Index of the origin, if it wants the packet back and no other node is left. */
-	__u16 origin;
+	__u16 origin_peer;
 };
 
 enum hf_search_action {
@@ -197,7 +198,7 @@ HF_INLINE bool hf_risks_reset(const struct hf_search_facts *f)
 
 HF_INLINE bool hf_is_returned_by_pinned(const struct hf_search_facts *f)
 {
-	return f->returned_by && f->returned_by == f->pinned.host;
+	return f->returned_by && f->returned_by == f->pinned.return_host;
 }
 
 /* Whether the backend really lacks the connection. A packet that has been returned has passed all
@@ -232,12 +233,13 @@ HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
  * socket yet. */
 HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
 {
-	return backend->host && (backend->are_sockets_visible || !backend->has_hidden_sockets);
+	return backend->return_host &&
+	       (backend->are_sockets_visible || !backend->has_hidden_sockets);
 }
 
 /* Whether a backend that this node can't try just now may have the connection. That lasts some
  * seconds at most. */
-HF_INLINE bool hf_has_untriable_backend(const struct hf_search_facts *f)
+HF_INLINE bool hf_has_skipped_backend(const struct hf_search_facts *f)
 {
 	return hf_risks_reset(f) && f->scan.is_incomplete;
 }
@@ -248,17 +250,18 @@ HF_INLINE bool hf_has_untriable_backend(const struct hf_search_facts *f)
  * for a newer connection at the slot's home. Such a connection has no record that would replace the
  * old pin. That matters only if the pin's backend can't deny packets, since it would then reset the
  * new connection. */
-HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
+HF_INLINE bool hf_suspects_port_reuse(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely =
 		hf_newer_conn_backend(&f->slot, f->pinned.id) == f->home.id ? &f->home : &f->choice;
 
 	/* If lbhost was removed from the pin's backend, it may just have been removed from the
 	 * home, too. The home would then reset the packet instead of returning it. */
-	if (!f->has_homes || (f->pinned.has_stopped && !f->pinned.host))
+	if (!f->has_homes || (f->pinned.has_lbhost_exited && !f->pinned.return_host))
 		return false;
-	return !(f->pinned.host && f->pinned.are_sockets_visible) && hf_pin_may_be_stale(f->pin) &&
-	       likely->host && likely->member_state != HF_IN_POOL_DOWN && f->fits_tunnel;
+	return !(f->pinned.return_host && f->pinned.are_sockets_visible) &&
+	       hf_pin_may_be_stale(f->pin) && likely->return_host &&
+	       likely->member_state != HF_IN_POOL_DOWN && f->fits_newer_conn_tunnel;
 }
 
 /*
@@ -281,7 +284,7 @@ HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
 		       hf_pin_needs_search(f->pin, f->pinned.is_unresponsive) ||
-		       hf_may_hide_newer_connection(f);
+		       hf_suspects_port_reuse(f);
 	/* From here on, the packet comes from another node. */
 	if (!hf_risks_reset(f) || f->has_search_just_failed)
 		return false;
@@ -317,7 +320,8 @@ HF_INLINE enum hf_try_effect hf_effect_of_try(const struct hf_search_facts *f,
  * end, whichever other backends deny it. */
 HF_INLINE bool hf_is_pinned_without_returns(const struct hf_search_facts *f)
 {
-	return f->pin && !f->pinned.host && !f->pinned.is_unresponsive && !f->scan.is_incomplete;
+	return f->pin && !f->pinned.return_host && !f->pinned.is_unresponsive &&
+	       !f->scan.is_incomplete;
 }
 
 /* Whether the most likely backend may have returned the packet only because its socket is hidden
@@ -363,8 +367,8 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 		return true;
 	}
 	/* The pin's backend has not been tried if the pin was created after the packet had left. */
-	if (f->returned_by && f->pinned.host && !step->is_returned_by_pinned &&
-	    !f->pin_was_returned) {
+	if (f->returned_by && f->pinned.return_host && !step->is_returned_by_pinned &&
+	    !f->pinned_returned_earlier) {
 		step->backend = f->pinned.id;
 		return true;
 	}
@@ -381,7 +385,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 /* Whether this node has just lost its routes to all nodes that may know the flow. */
 HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
 {
-	return f->have_nodes_changed && !f->peer && f->has_unreachable_peer && !f->hops &&
+	return f->have_nodes_changed && !f->next_peer && f->has_unreachable_peer && !f->hops &&
 	       !f->begins_flow && !f->is_stateless;
 }
 
@@ -395,8 +399,9 @@ HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 	/* An owner whose own pin is obsolete knows no better than an origin that wants the packet
 	 * back. */
 	if (f->hops)
-		return f->origin_wants_back && (f->peer || f->origin);
-	return !f->pinned.host && !f->has_older_peers && (f->peer || hf_is_cut_off_from_owners(f));
+		return f->origin_wants_back && (f->next_peer || f->origin_peer);
+	return !f->pinned.return_host && !f->has_older_peers &&
+	       (f->next_peer || hf_is_cut_off_from_owners(f));
 }
 
 /* Whether the packet goes to other nodes although the flow has a pin. */
@@ -408,7 +413,7 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 	if (hf_pin_state(f->pin) == HF_PIN_TENTATIVE && hf_can_deny(&f->pinned) &&
 	    f->was_returned && hf_can_deny(&f->home))
 		return true;
-	if (!f->returned_by || !f->peer)
+	if (!f->returned_by || !f->next_peer)
 		return false;
 	if (hf_has_denied(f, &f->pinned))
 		return true;
@@ -416,7 +421,8 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 	 * connection list would correct a wrong pin, but not while lbnode is stalled, and the
 	 * tables may then be outdated, too. So ask the owners. If the pin is right, they find the
 	 * same backend by their record, or as the slot's home. */
-	return f->is_lbnode_stalled && (hf_is_returned_by_pinned(f) || f->pin_was_returned) &&
+	return f->is_lbnode_stalled &&
+	       (hf_is_returned_by_pinned(f) || f->pinned_returned_earlier) &&
 	       (hf_pin_is_assured(f->pin) || hf_pin_is_closed(f->pin) ||
 		f->pinned.id == f->slot.home);
 }
@@ -426,7 +432,7 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
  * no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_cluster_converging(const struct hf_search_facts *f)
 {
-	return f->is_backend && f->have_nodes_changed && f->kind != HF_KIND_ICMP_ERROR &&
+	return f->is_also_backend && f->have_nodes_changed && f->kind != HF_KIND_ICMP_ERROR &&
 	       f->continues_tcp && f->has_homes;
 }
 
@@ -455,27 +461,27 @@ HF_INLINE __u16 hf_last_resort_backend(const struct hf_search_facts *f,
 {
 	/* Skip a home that is down. But a home that still returns packets is alive, whatever its
 	 * health checks say. */
-	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.host && !home->host)
+	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.return_host && !home->return_host)
 		return f->slot.backend;
 	/* If the choice has denied the packet, use the home, even if that has denied it, too: the
 	 * home's NAT may only have lost track of the connection. A new choice counts as having
 	 * denied it, although it has no socket yet that proves its sockets visible. */
 	if (hf_has_denied(f, &f->choice) ||
-	    (f->choice.host && f->choice.has_conn_list && !f->choice.has_hidden_sockets))
+	    (f->choice.return_host && f->choice.has_conn_list && !f->choice.has_hidden_sockets))
 		return home->id;
 	return hf_has_denied(f, home) ? f->slot.backend : home->id;
 }
 
 /* Selects the next node, and the backend of last resort. Other nodes are tried even if the slot has
  * not changed for hours: the flow may be older than its last change. */
-HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search_step *step)
+HF_INLINE void hf_search_peers(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *home = f->previous_home.id ? &f->previous_home : &f->home;
 	const bool has_home =
 		f->continues_tcp && f->has_homes && home->member_state != HF_IN_POOL_REMOVED;
 
-	step->action = f->origin ? HF_SEARCH_SEND_BACK : HF_SEARCH_LAST_RESORT;
-	if (f->peer && !f->is_stateless && !f->begins_flow)
+	step->action = f->origin_peer ? HF_SEARCH_SEND_BACK : HF_SEARCH_LAST_RESORT;
+	if (f->next_peer && !f->is_stateless && !f->begins_flow)
 		step->action = HF_SEARCH_TO_PEER;
 	step->backend = has_home ? hf_last_resort_backend(f, home) : f->slot.backend;
 	if (step->pin && hf_distrusts_obsolete_pin(f))
@@ -489,9 +495,9 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
 		return;
 	/* Pin the flow only if no better answer can come later: the flow is new, other nodes have
 	 * sent its datagram back, or there is no other node. */
-	step->creates_pin =
-		f->begins_flow || (f->is_back_at_origin && !f->continues_tcp) ||
-		(!f->peer && !f->has_unreachable_peer && !f->hops && f->kind != HF_KIND_ICMP_ERROR);
+	step->creates_pin = f->begins_flow || (f->is_back_at_origin && !f->continues_tcp) ||
+			    (!f->next_peer && !f->has_unreachable_peer && !f->hops &&
+			     f->kind != HF_KIND_ICMP_ERROR);
 	/* Treat such a datagram as a new flow. That also covers one that can't be passed to other
 	 * nodes because of the rate limit, since most of those start a flow. */
 	if (!f->continues_tcp && (step->creates_pin || (!f->hops && f->kind == HF_KIND_WHOLE)))
@@ -513,7 +519,7 @@ HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 		return true;
 	if (f->is_lbnode_stalled)
 		return false;
-	if (hf_has_untriable_backend(f) && f->was_returned)
+	if (hf_has_skipped_backend(f) && f->was_returned)
 		return true;
 	/* Without a pin, the best guess is the home of a changing slot, which a new node does not
 	 * know. */
@@ -532,9 +538,9 @@ HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 {
 	if (!f->was_returned || f->hops)
 		return f->was_returned;
-	if (f->is_lbnode_stalled || hf_has_untriable_backend(f))
+	if (f->is_lbnode_stalled || hf_has_skipped_backend(f))
 		return false;
-	return !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f));
+	return !f->has_homes || (f->home.return_host && !hf_is_slot_out_of_reach(f));
 }
 
 /* Returns the facts about the backend to which the step may send the packet for good. */
@@ -556,10 +562,10 @@ HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf
 {
 	const struct hf_backend_facts *to = hf_facts_of_target(f, step);
 
-	if (!step->backend || !hf_has_untriable_backend(f))
+	if (!step->backend || !hf_has_skipped_backend(f))
 		return;
 	step->must_drop |= hf_can_deny(to);
-	step->requests_return = !to->host && !to->has_hidden_sockets;
+	step->requests_return = !to->return_host && !to->has_hidden_sockets;
 	/* With a pin, the next packet would go to that backend for good. */
 	step->creates_pin &= !step->requests_return;
 }
@@ -572,7 +578,7 @@ HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step 
 	if (hf_should_try_backends(f) ? hf_search_backends(f, step) : f->returned_by)
 		return;
 	if (!step->pin || hf_distrusts_pin(f)) {
-		hf_search_nodes(f, step);
+		hf_search_peers(f, step);
 		step->origin_wants_back =
 			step->action == HF_SEARCH_TO_PEER && hf_origin_wants_back(f, step);
 		step->has_tried_backends = hf_has_tried_backends(f);

@@ -50,8 +50,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 
 /* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin. Also
  * skips unreachable nodes, and sets *has_skipped if there was one. */
-HF_INLINE __u16 hf_next_candidate(const struct hf_cluster *c, const struct hf_packet_meta *meta,
-				  bool *has_skipped)
+HF_INLINE __u16 hf_next_peer(const struct hf_cluster *c, const struct hf_packet_meta *meta,
+			     bool *has_skipped)
 {
 	const struct hf_shard *shard = &c->shard[hf_shard_of(meta->flow_hash)];
 
@@ -100,8 +100,8 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_packe
  * the difference is huge, so it counts as old. */
 HF_INLINE __u64 *hf_query_cell_if_older(__u64 flow_hash, __u32 ticks, __u64 *now)
 {
-	__u32 cell = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
-	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
+	__u32 index = flow_hash >> 8 & (HF_QUERY_TIME_CELLS - 1);
+	__u64 *last = bpf_map_lookup_elem(&asked, &index);
 
 	*now = (flow_hash & ~HF_QUERY_TIME_MASK) |
 	       (hf_coarse_us() >> HF_QUERY_TICK_SHIFT & HF_QUERY_TIME_MASK);
@@ -210,14 +210,14 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	*facts = (struct hf_backend_facts){ .id = id, .member_state = HF_IN_POOL_REMOVED };
 	if (!backend)
 		return 0;
-	facts->host = backend->return_support ? hf_returning_host(service->pool, id) : 0;
+	facts->return_host = backend->return_support ? hf_returning_host(service->pool, id) : 0;
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
 	facts->are_sockets_visible =
 		hf_are_sockets_visible(backend, service) && !hf_cannot_return_fragment(backend);
 	facts->is_unresponsive = hf_no_longer_returns(service, backend, id);
 	facts->has_conn_list = backend->has_conn_list;
-	facts->has_stopped = backend->has_stopped;
+	facts->has_lbhost_exited = backend->has_stopped;
 	facts->has_hidden_sockets = backend->has_hidden_sockets;
 	return 0;
 }
@@ -262,7 +262,7 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 	if (host == f->scan.last_host && !f->scan.last_backend)
 		f->scan.last_backend = id;
 	if (host > f->scan.last_host && (!f->scan.next_backend || host < f->scan.next_host) &&
-	    hf_tries_is_first(&f->tries, HF_TRIES, host) &&
+	    hf_tries_is_new_host(&f->tries, HF_TRIES, host) &&
 	    hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED) {
 		f->scan.next_backend = id;
 		f->scan.next_host = host;
@@ -351,10 +351,11 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_pack
 		!hf_query_cell_if_older(~meta->flow_hash, HF_FAILED_SEARCH_TICKS, &now);
 	f->is_lbnode_stalled = meta->was_returned && hf_is_lbnode_stalled_for(HF_LBNODE_STALLED_MS);
 	if (f->pin) {
-		f->fits_tunnel =
+		f->fits_newer_conn_tunnel =
 			hf_fits_tunnel(hf_newer_conn_backend(&f->slot, hf_pin_backend(f->pin)),
 				       meta->packet.length);
-		f->pin_was_returned = hf_history_has(meta->flow_hash, hf_pin_backend(f->pin));
+		f->pinned_returned_earlier =
+			hf_history_has(meta->flow_hash, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);
@@ -405,15 +406,15 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (slot)
 		f->slot = *slot;
 	if (c && meta->hops < HF_HOPS_MAX)
-		f->peer = hf_next_candidate(c, meta, &f->has_unreachable_peer);
-	f->is_backend = backend_interface;
+		f->next_peer = hf_next_peer(c, meta, &f->has_unreachable_peer);
+	f->is_also_backend = backend_interface;
 	f->has_older_peers = has_older_peers;
-	if (f->is_backend || f->has_unreachable_peer)
+	if (f->is_also_backend || f->has_unreachable_peer)
 		f->have_nodes_changed = hf_have_nodes_changed_for(service);
 	f->origin_wants_back = meta->origin_wants_back;
 	f->is_back_at_origin = c && meta->hops && meta->origin == c->self;
-	if (c && meta->origin_wants_back && !f->peer && (!pin || hf_pin_is_obsolete(pin)))
-		f->origin = hf_find_origin(c, meta);
+	if (c && meta->origin_wants_back && !f->next_peer && (!pin || hf_pin_is_obsolete(pin)))
+		f->origin_peer = hf_find_origin(c, meta);
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, meta, service);
 	else

@@ -20,7 +20,7 @@
 struct hf_target {
 	__u16 peer;    /* the node's index in the cluster table; 0: the packet goes to a backend */
 	__u16 backend; /* the backend's id */
-	bool is_tentative; /* no node knows whether this backend has the flow */
+	bool is_guess; /* no node knows whether this backend has the flow */
 	bool is_pool_scan; /* an unlikely backend, so the packet does not count as its traffic */
 	bool origin_wants_back; /* the origin wants the packet back if no node knows the flow */
 	/* Outer TTL; 0: the default. For a peer, HF_RETURN_TTL means that backends were tried. */
@@ -158,7 +158,7 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	inner.ttl = to->ttl;
 	/* Add a last chance: the address of a second backend, to which this one forwards the packet
 	 * if it lacks the connection. That needs GUE. */
-	if (to->is_tentative)
+	if (to->is_guess)
 		inner.option_words = hf_put_last_chance(&option, meta, backend, to->backend);
 	if (inner.option_words)
 		encapsulation = hf_as_gue(encapsulation);

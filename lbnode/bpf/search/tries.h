@@ -87,8 +87,8 @@ HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const str
 
 /* Whether no position before `position` has the host. Not static: if clang 14 inlines it, the
  * verifier of Linux 6.12 exceeds its limit of instructions. */
-__attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 position,
-						__u32 host)
+__attribute__((noinline)) int hf_tries_is_new_host(const struct hf_tries *t, __u32 position,
+						   __u32 host)
 {
 	if (!t)
 		return false;
@@ -110,7 +110,7 @@ __attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 retu
 		return HF_NO_BACKEND;
 	HF_UNROLL
 	for (__u32 i = 0; i < HF_TRIES; i++) {
-		if (!returned_by && t->host[i] && hf_tries_is_first(t, i, t->host[i]))
+		if (!returned_by && t->host[i] && hf_tries_is_new_host(t, i, t->host[i]))
 			return t->backend[i];
 		/* Once the loop has passed that host, `returned_by` is 0, and the next new host is
 		 * taken. */

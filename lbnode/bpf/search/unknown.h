@@ -82,17 +82,17 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 }
 
 /* Sets *to to the backend of the flow's pin, which may be tentative, and refreshes the pin. */
-HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *cell, __u64 pin,
+HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *pin_cell, __u64 pin,
 				struct hf_target *to)
 {
 	__u64 next = hf_pin_after_packet(pin, meta->packet.tcp_flags);
 
 	if (meta->kind != HF_KIND_ICMP_ERROR && next != pin)
-		hf_pin_swap(cell, pin, next);
+		hf_pin_swap(pin_cell, pin, next);
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
-	to->is_tentative = hf_pin_state(pin) == HF_PIN_TENTATIVE;
+	to->is_guess = hf_pin_state(pin) == HF_PIN_TENTATIVE;
 }
 
 /*
@@ -205,7 +205,7 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 	if (step->creates_pin)
 		hf_create_pin(&flow);
 	*to = (struct hf_target){ .backend = step->backend,
-				  .is_tentative = true,
+				  .is_guess = true,
 				  .ttl = hf_final_ttl(step) };
 	return hf_continue();
 }
@@ -225,15 +225,15 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
 HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 					    const struct hf_service *service,
 					    const struct hf_search_facts *facts,
-					    const struct hf_search_step *step, __u64 *cell,
+					    const struct hf_search_step *step, __u64 *pin_cell,
 					    struct hf_target *to)
 {
 	switch (step->action) {
 	case HF_SEARCH_TRY:
 		hf_apply_try_effect(meta, service, step->try_effect, step->backend);
 		/* This call only refreshes the pin and counts; *to is overwritten below. */
-		if (cell && step->backend == hf_pin_backend(step->pin))
-			hf_target_by_pin(meta, cell, step->pin, to);
+		if (pin_cell && step->backend == hf_pin_backend(step->pin))
+			hf_target_by_pin(meta, pin_cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
 		hf_count(step->backend == meta->cookie_backend ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
 		return hf_continue();
@@ -245,9 +245,9 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 		hf_count(HF_COUNT_TRIES);
 		return hf_continue();
 	case HF_SEARCH_USE_PIN:
-		if (!cell || step->must_drop)
+		if (!pin_cell || step->must_drop)
 			return hf_drop(HF_COUNT_DROP_STRAY);
-		hf_target_by_pin(meta, cell, step->pin, to);
+		hf_target_by_pin(meta, pin_cell, step->pin, to);
 		to->ttl = hf_final_ttl(step);
 		return hf_continue();
 	case HF_SEARCH_TO_PEER:
@@ -256,9 +256,9 @@ HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 			break;
 		if (meta->returned_by && hf_risks_reset(facts))
 			hf_record_failed_search(meta);
-		return hf_target_peer(facts->peer, step, to);
+		return hf_target_peer(facts->next_peer, step, to);
 	case HF_SEARCH_SEND_BACK:
-		return hf_target_peer(facts->origin, step, to);
+		return hf_target_peer(facts->origin_peer, step, to);
 	default:
 		break;
 	}
@@ -272,7 +272,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 {
 	const struct hf_service *service = hf_service_of(meta);
 	const struct hf_search_facts *facts = hf_current_facts();
-	__u64 pin = 0, *cell = NULL;
+	__u64 pin = 0, *pin_cell = NULL;
 	struct hf_search_step step;
 	struct hf_outcome checked;
 
@@ -281,9 +281,9 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	if (meta->is_filtered_out)
 		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (meta->may_have_pin && !service->is_stateless)
-		cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
+		pin_cell = hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 	/* Ignore a pin whose backend has left the pool. */
-	pin = cell && hf_find_pool_backend(service, hf_pin_backend(pin)) ? pin : 0;
+	pin = pin_cell && hf_find_pool_backend(service, hf_pin_backend(pin)) ? pin : 0;
 	__builtin_memset(&step, 0, sizeof(step));
 	if (!hf_read_search_facts(pin, !meta->hops && hf_is_first_of_flow(ctx, meta, service)) ||
 	    !hf_run_search(facts, &step))
@@ -299,13 +299,13 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 		return checked;
 	if (facts->returned_by)
 		hf_record_returned(meta, service, facts, &step);
-	if (cell && step.pin != facts->pin)
-		hf_pin_swap(cell, facts->pin, step.pin);
+	if (pin_cell && step.pin != facts->pin)
+		hf_pin_swap(pin_cell, facts->pin, step.pin);
 	if (step.queries_owners)
 		hf_query_within_limits(meta, service);
 	if (step.is_stray && hf_exceeds_stray_rate(meta->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
-	return hf_execute_step(meta, service, facts, &step, cell, to);
+	return hf_execute_step(meta, service, facts, &step, pin_cell, to);
 }
 
 /* Handles a packet of an unknown flow: runs one step of the search, and sends the packet on. */
