@@ -601,7 +601,7 @@ void harness_settle(struct harness *h)
 			slots[i].home = slots[i].backend;
 		summarise(h, pool, slots, size);
 		munmap(slots, size * sizeof(*slots));
-		h->bpf->bss->pool_modes[pool] = HF_POOL_SETTLES;
+		h->bpf->bss->pool_modes[pool] = HF_POOL_SKIPS_PINS;
 	}
 	for (uint32_t id = 1; id < h->backends->id_end; id++)
 		harness_set_host(h, id, true, true);

@@ -129,9 +129,9 @@ static void only_a_sample_of_new_connections_gets_pins(void **state)
 	sample = count_pins();
 	expect_limited(sample, 20, 100000, began);
 	assert_int_equal(harness_backend_traffic(&h, A).flows, 2000);
-	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS_NEW;
 	send_syns(5000, 100);
-	h.bpf->bss->pool_modes[0] = HF_POOL_SETTLES;
+	h.bpf->bss->pool_modes[0] = HF_POOL_SKIPS_PINS;
 	set_slots(B, A, A);
 	send_syns(6000, 100);
 	set_slots(A, 0, A);
@@ -289,7 +289,7 @@ static void a_slot_that_stays_reads_only_marked_pins(void **state)
 	const uint64_t digest = harness_digest(&ack);
 
 	(void)state;
-	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS_NEW;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
 	h.bpf->bss->pin_ranges.pools[hf_pin_range(digest)] =

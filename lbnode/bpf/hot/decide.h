@@ -240,15 +240,15 @@ HF_INLINE bool hf_try_without_pin(struct hf_cached_flow *cached, const struct hf
 }
 
 /* Whether the pool's summary may decide for this packet. The summary is a compact table of the
- * settled slots. While a pool changes (HF_POOL_HAS_HOMES), all new connections get pins. The
+ * settled slots. While a pool changes (HF_POOL_PINS_NEW), all new connections get pins. The
  * summary then still serves packets without SYN, FIN or RST, because the filter `pin_ranges` shows
  * which flows may have a pin. */
 HF_INLINE bool hf_can_use_summary(const struct hf_service *service, __u8 tcp_flags)
 {
 	const enum hf_pool_mode mode = hf_pool_mode_of(service);
 
-	return HF_LIKELY(mode == HF_POOL_SETTLES) ||
-	       (mode == HF_POOL_HAS_HOMES && !service->has_server_ids &&
+	return HF_LIKELY(mode == HF_POOL_SKIPS_PINS) ||
+	       (mode == HF_POOL_PINS_NEW && !service->has_server_ids &&
 		!(tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)));
 }
 

@@ -302,8 +302,8 @@ HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 index, _
 enum hf_pool_mode {
 	HF_POOL_PINS_ALL,
 	/* Some flows have no pin and go to their slot's home, but new flows get a pin. */
-	HF_POOL_HAS_HOMES,
-	HF_POOL_SETTLES, /* new flows in settled slots get no pin */
+	HF_POOL_PINS_NEW,
+	HF_POOL_SKIPS_PINS, /* new flows in settled slots get no pin */
 };
 
 /* Whether a packet can rely on its slot's home. The order matters: from HF_SLOT_WITH_EXCEPTIONS on,
@@ -371,7 +371,7 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 {
 	if (!slot->home)
 		return HF_SLOT_HAS_NO_HOME;
-	if (slot->home != slot->backend || mode != HF_POOL_SETTLES)
+	if (slot->home != slot->backend || mode != HF_POOL_SKIPS_PINS)
 		return HF_SLOT_CHANGING;
 	return hf_state_if_settled(may_have_pin);
 }

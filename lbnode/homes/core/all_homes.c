@@ -95,7 +95,7 @@ bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_servic
 		homes->pool[old->cell[i].pool].is_in_old_services |=
 			hf_is_stateful_tcp(&old->cell[i]);
 	if (is_remapped)
-		memset(homes->modes, HF_POOL_HAS_HOMES, homes->pool_end);
+		memset(homes->modes, HF_POOL_PINS_NEW, homes->pool_end);
 	return is_remapped;
 }
 
@@ -123,14 +123,14 @@ bool hf_all_homes_try_end_remap(struct hf_all_homes *homes)
 	return !must_retain;
 }
 
-/* Tells the data plane which flows of each pool get pins. In the mode HF_POOL_HAS_HOMES, old
+/* Tells the data plane which flows of each pool get pins. In the mode HF_POOL_PINS_NEW, old
  * connections may rely on homes, but all new ones get pins. */
 void hf_all_homes_write_modes(struct hf_all_homes *homes)
 {
 	homes->any_pool_has_homes = false;
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		const enum hf_pool_mode mode =
-			homes->old_services ? HF_POOL_HAS_HOMES : hf_homes_mode(&homes->pool[id]);
+			homes->old_services ? HF_POOL_PINS_NEW : hf_homes_mode(&homes->pool[id]);
 
 		if (homes->modes[id] != mode)
 			homes->modes[id] = mode;

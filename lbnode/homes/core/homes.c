@@ -91,8 +91,8 @@ bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 	return true;
 }
 
-/* Returns which connections the data plane pins. New ones go without pins (HF_POOL_SETTLES) only if
- * all nodes have the same table, and the same slots wait on all. In the mode HF_POOL_HAS_HOMES,
+/* Returns which connections the data plane pins. New ones go without pins (HF_POOL_SKIPS_PINS) only
+ * if all nodes have the same table, and the same slots wait on all. In the mode HF_POOL_PINS_NEW,
  * only the old ones do. */
 enum hf_pool_mode hf_homes_mode(const struct hf_pool_homes *pool)
 {
@@ -100,8 +100,8 @@ enum hf_pool_mode hf_homes_mode(const struct hf_pool_homes *pool)
 		return HF_POOL_PINS_ALL;
 	return pool->can_have_homes && pool->agreement == HF_TABLES_AGREE &&
 			       pool->do_pending_moves_agree
-		       ? HF_POOL_SETTLES
-		       : HF_POOL_HAS_HOMES;
+		       ? HF_POOL_SKIPS_PINS
+		       : HF_POOL_PINS_NEW;
 }
 
 /* Returns a hash of the slots whose home waits to move, which nodes compare. A pool without any

@@ -82,7 +82,7 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *impor
 		return HF_OFFER_TO_EXPORT;
 	if (import->backend != slot->backend || is_remapped)
 		return HF_OFFER_EXCEPTION;
-	return import->backend == slot->home && homes->modes[pool] == HF_POOL_SETTLES
+	return import->backend == slot->home && homes->modes[pool] == HF_POOL_SKIPS_PINS
 		       ? HF_OFFER_AT_HOME
 		       : HF_OFFER_AT_CHOICE;
 }

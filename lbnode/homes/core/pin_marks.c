@@ -2,7 +2,7 @@
 /*
  * Maintains the filter that lets most TCP packets skip the look-up of their pin (flow table entry).
  * Without that look-up, a packet goes to its Maglev slot's home: the backend that has the slot's
- * unpinned connections. A pool in the mode HF_POOL_SETTLES relies on this for new connections;
+ * unpinned connections. A pool in the mode HF_POOL_SKIPS_PINS relies on this for new connections;
  * other pools pin them all.
  *
  * The filter has a byte for each range of flow hashes, and each pool is assigned one of its bits.
@@ -50,7 +50,7 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 			continue;
 		slot = &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 		has_homes |= pool->has_any_home;
-		is_redundant &= homes->modes[member->pool] == HF_POOL_SETTLES &&
+		is_redundant &= homes->modes[member->pool] == HF_POOL_SKIPS_PINS &&
 				!pool->has_client_affinity && slot->backend == backend &&
 				slot->home == backend;
 	}
@@ -130,7 +130,7 @@ static bool may_be_from_pool_that_pins(const struct hf_all_homes *homes, uint64_
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 
-	while (member && (homes->modes[member->pool] == HF_POOL_SETTLES ||
+	while (member && (homes->modes[member->pool] == HF_POOL_SKIPS_PINS ||
 			  !may_have_chosen(&homes->pool[member->pool], flow_hash, backend)))
 		member = hf_memberships_next(homes->memberships, member);
 	return member;
@@ -156,7 +156,7 @@ static void mark_for_likely_pools(struct hf_all_homes *homes, uint64_t flow_hash
 	}
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
-		if (homes->modes[member->pool] != HF_POOL_SETTLES ||
+		if (homes->modes[member->pool] != HF_POOL_SKIPS_PINS ||
 		    (is_open && hf_may_have_pin(homes->pin_ranges, flow_hash, member->pool) &&
 		     may_have_chosen(&homes->pool[member->pool], flow_hash, backend)))
 			mark_for_pool(homes, flow_hash, member->pool);

@@ -366,7 +366,7 @@ static void must_cost_first_pool_nothing(void)
 
 		must(!n->maps.have_peers_other_tables[0], "new UDP flows take no second chance");
 		must(!pool->has_any_home ||
-			     (n->maps.modes[0] == HF_POOL_SETTLES && !pool->pending_digest),
+			     (n->maps.modes[0] == HF_POOL_SKIPS_PINS && !pool->pending_digest),
 		     "new connections need no pins");
 	}
 }

@@ -167,7 +167,7 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	change_pool(0, HF_TABLES_AGREE);
 	move_homes();
 	assert_int_equal(n.slots[0].home, HOME);
-	assert_int_equal(n.modes[0], HF_POOL_SETTLES);
+	assert_int_equal(n.modes[0], HF_POOL_SKIPS_PINS);
 	assert_true(hf_all_homes_is_at_risk(&n.settled, HOME));
 	assert_false(hf_all_homes_is_at_risk(&n.settled, OTHER));
 }

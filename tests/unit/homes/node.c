@@ -123,7 +123,7 @@ int set_up(void **state)
 					 BUCKETS,   NULL,    .context = NULL };
 	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
 	start_settled();
-	return n.modes[0] != HF_POOL_SETTLES;
+	return n.modes[0] != HF_POOL_SKIPS_PINS;
 }
 
 int tear_down(void **state)
