@@ -415,7 +415,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		       sizeof(bpf->bss->returning_backends.of_pool));
 		bpf->bss->pool_tries_until = bpf->bss->oversized_until = 0;
 		bpf->bss->unreported_until = 0;
-		memset(bpf->bss->unlisted_backends, 0, sizeof(bpf->bss->unlisted_backends));
+		memset(bpf->bss->unreconciled_backends, 0, sizeof(bpf->bss->unreconciled_backends));
 		memset(bpf->bss->flow_history, 0, sizeof(bpf->bss->flow_history));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
 		memset(bpf->bss->ever_visible_services, 0, sizeof(bpf->bss->ever_visible_services));

@@ -120,7 +120,7 @@ static int map_shared_state(struct hf_dataplane *dp)
 	dp->counters = mmap_array(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	dp->pool_modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
-	dp->unlisted_backends = dp->bpf->bss->unlisted_backends;
+	dp->unreconciled_backends = dp->bpf->bss->unreconciled_backends;
 	dp->returning_backends = &dp->bpf->bss->returning_backends;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;

@@ -63,7 +63,7 @@ struct hf_dataplane {
 	/* Pointers to the program's global variables, which bpf/maps/maps.h describes: */
 	uint8_t *pool_modes;
 	struct hf_pin_ranges *pin_ranges;
-	struct hf_unlisted_backends *unlisted_backends;
+	struct hf_unreconciled_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
 	uint32_t *ever_visible_services;
 	bool *has_filter, *has_failed_over, *do_tables_differ;

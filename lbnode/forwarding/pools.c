@@ -42,7 +42,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->backends = backends;
 	p->homes.memberships = &p->memberships;
 	p->homes.modes = dataplane->pool_modes;
-	p->homes.unreconciled_backends = dataplane->unlisted_backends;
+	p->homes.unreconciled_backends = dataplane->unreconciled_backends;
 	p->homes.returning_backends = dataplane->returning_backends;
 	p->homes.pin_ranges = dataplane->pin_ranges;
 	return p;

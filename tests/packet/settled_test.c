@@ -441,7 +441,7 @@ static void backends_without_a_list_are_tried_too(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	harness_set_host(&h, D, true, false);
-	h.bpf->bss->unlisted_backends[0].backend[0] = D;
+	h.bpf->bss->unreconciled_backends[0].backend[0] = D;
 	assert_string_equal(path_of(&ack), "ADa");
 	assert_int_equal(count_pins(), 0);
 }

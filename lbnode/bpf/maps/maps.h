@@ -67,7 +67,7 @@ __u32 epoch = 1;
 /* By pool id: whether the pool's TCP flows need pins. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
 /* By pool id: the backends whose connection list this node lacks. */
-struct hf_unlisted_backends unlisted_backends[HF_MAX_POOLS] = {};
+struct hf_unreconciled_backends unreconciled_backends[HF_MAX_POOLS] = {};
 /* Each pool's backends that return packets. */
 struct hf_returning_backends returning_backends = {};
 /* By pool id: whether a backend is down and its connections are being reset, while at most one

@@ -333,9 +333,9 @@ struct hf_pin_ranges {
 /* The maximum number of a pool's unlisted backends. These may have connections that were in no
  * connection list which this node has received, so packets of unknown flows are tried there,
  * too. */
-#define HF_UNLISTED_MAX 8
-struct hf_unlisted_backends {
-	__u16 backend[HF_UNLISTED_MAX];
+#define HF_UNRECONCILED_MAX 8
+struct hf_unreconciled_backends {
+	__u16 backend[HF_UNRECONCILED_MAX];
 };
 
 #define HF_RETURNING_PER_POOL 256   /* capacity for one pool */

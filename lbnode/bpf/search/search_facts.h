@@ -227,8 +227,9 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
  * hf_penalty_substitute(); it takes the place of the previous home if there is none. */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
-	struct hf_extra_candidates extra = { .unlisted =
-						     unlisted_backends[pool & (HF_MAX_POOLS - 1)] };
+	struct hf_extra_candidates extra = {
+		.unreconciled = unreconciled_backends[pool & (HF_MAX_POOLS - 1)]
+	};
 
 	if (!f || !hf_should_try_backends(f))
 		return 0;

@@ -25,12 +25,12 @@ enum hf_try {
 	HF_TRY_SLOT_SECOND, /* the other one of the slot's home and choice */
 	HF_TRY_PREVIOUS_HOME,
 	HF_TRY_PREVIOUS_CHOICE, /* the slot's choice before the last change */
-	/* HF_UNLISTED_MAX positions for backends that have not reported all their connections to
-	 * this node. */
-	HF_TRY_UNLISTED,
+	/* HF_UNRECONCILED_MAX positions for backends that have not reported all their connections
+	 * to this node. */
+	HF_TRY_UNRECONCILED,
 	/* The backend of a tentative pin. It comes last, because a try may create or remove such a
 	 * pin. */
-	HF_TRY_TENTATIVE = HF_TRY_UNLISTED + HF_UNLISTED_MAX,
+	HF_TRY_TENTATIVE = HF_TRY_UNRECONCILED + HF_UNRECONCILED_MAX,
 };
 
 #define HF_TRIES (HF_TRY_TENTATIVE + 1)
@@ -48,7 +48,7 @@ struct hf_extra_candidates {
 	 * backend to which new flows were diverted while the slot's choice was failing its
 	 * clients. */
 	__u16 previous_home;
-	struct hf_unlisted_backends unlisted;
+	struct hf_unreconciled_backends unreconciled;
 };
 
 /* Fills t->backend in the order of tries; the caller fills t->host. `pin` is the flow's pin, or 0.
@@ -64,8 +64,8 @@ HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot
 	t->backend[HF_TRY_SLOT_SECOND] = home_is_down ? slot->home : slot->backend;
 	t->backend[HF_TRY_PREVIOUS_HOME] = extra->previous_home;
 	t->backend[HF_TRY_PREVIOUS_CHOICE] = slot->previous;
-	for (int i = 0; i < HF_UNLISTED_MAX; i++)
-		t->backend[HF_TRY_UNLISTED + i] = extra->unlisted.backend[i];
+	for (int i = 0; i < HF_UNRECONCILED_MAX; i++)
+		t->backend[HF_TRY_UNRECONCILED + i] = extra->unreconciled.backend[i];
 	t->backend[HF_TRY_TENTATIVE] = hf_pin_backend(pin);
 }
 

@@ -237,9 +237,9 @@ bool hf_all_homes_may_serve_pool(const struct hf_all_homes *homes, uint16_t pool
 
 /* Adds the backend to the unlisted backends (see below) of each of its pools that has homes. One
  * that sends lists (`sends_lists`) is added only until it is reconciled, and only if there is
- * space. The others are counted even if they don't fit, so a count above HF_UNLISTED_MAX means that
- * a search would miss some. */
-static void add_unreconciled(struct hf_all_homes *homes, struct hf_unlisted_backends *by_pool,
+ * space. The others are counted even if they don't fit, so a count above HF_UNRECONCILED_MAX means
+ * that a search would miss some. */
+static void add_unreconciled(struct hf_all_homes *homes, struct hf_unreconciled_backends *by_pool,
 			     uint16_t id, bool sends_lists)
 {
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, id);
@@ -250,10 +250,10 @@ static void add_unreconciled(struct hf_all_homes *homes, struct hf_unlisted_back
 		    !(pool->can_have_homes || pool->has_any_home) ||
 		    (sends_lists && hf_homes_is_reconciled(pool, &homes->agents, id)))
 			continue;
-		if (pool->unreconciled_count < HF_UNLISTED_MAX)
+		if (pool->unreconciled_count < HF_UNRECONCILED_MAX)
 			by_pool[member->pool].backend[pool->unreconciled_count] = id;
 		pool->unreconciled_count +=
-			!sends_lists || pool->unreconciled_count < HF_UNLISTED_MAX;
+			!sends_lists || pool->unreconciled_count < HF_UNRECONCILED_MAX;
 	}
 }
 
@@ -268,7 +268,7 @@ static void add_unreconciled(struct hf_all_homes *homes, struct hf_unlisted_back
  */
 static void write_unreconciled(struct hf_all_homes *homes)
 {
-	struct hf_unlisted_backends by_pool[HF_MAX_POOLS];
+	struct hf_unreconciled_backends by_pool[HF_MAX_POOLS];
 
 	memset(by_pool, 0, homes->pool_end * sizeof(*by_pool));
 	for (uint32_t id = 0; id < homes->pool_end; id++)
@@ -330,7 +330,7 @@ bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
 		is_found_by_search &=
-			homes->pool[member->pool].unreconciled_count <= HF_UNLISTED_MAX;
+			homes->pool[member->pool].unreconciled_count <= HF_UNRECONCILED_MAX;
 	return agent->blocks_home_move && !agent->is_given_up &&
 	       hf_agents_cannot_reconcile(&homes->agents, backend) && !is_found_by_search;
 }

@@ -32,7 +32,7 @@ struct hf_all_homes {
 	/* These two are in the data plane, too. For each pool they have the backends to try for a
 	 * packet of an unknown connection: first those without a recent connection list, and then
 	 * all the rest. */
-	struct hf_unlisted_backends *unreconciled_backends;
+	struct hf_unreconciled_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
 	/* The data plane's filter of the flow hashes that may have pins (pin_marks.h). */
 	struct hf_pin_ranges *pin_ranges;

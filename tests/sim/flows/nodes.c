@@ -303,7 +303,7 @@ void boot_node(struct node *n)
 					      .buckets = BUCKETS,
 					      .pool_modes = n->maps.modes,
 					      .pin_ranges = &n->maps.ranges,
-					      .unlisted_backends = n->maps.unlisted,
+					      .unreconciled_backends = n->maps.unreconciled,
 					      .returning_backends = &n->maps.askable_backends,
 					      .do_tables_differ = n->maps.have_peers_other_tables,
 					      .has_failed_over = n->maps.has_failed_over };

@@ -132,7 +132,7 @@ static void load_variables(const struct xdp_maps *maps)
 	epoch++;
 	pool_tries_until = 0;
 	memcpy(pool_modes, maps->modes, sizeof(maps->modes));
-	memcpy(unlisted_backends, maps->unlisted, sizeof(maps->unlisted));
+	memcpy(unreconciled_backends, maps->unreconciled, sizeof(maps->unreconciled));
 	memcpy(has_failed_over, maps->has_failed_over, sizeof(maps->has_failed_over));
 	memcpy(do_tables_differ, maps->have_peers_other_tables,
 	       sizeof(maps->have_peers_other_tables));

@@ -23,7 +23,7 @@ struct xdp_maps {
 	struct hf_service_table *services;
 	struct hf_slot *slots[POOLS];
 	struct hf_summary *summary[POOLS];
-	struct hf_unlisted_backends unlisted[POOLS];
+	struct hf_unreconciled_backends unreconciled[POOLS];
 	struct hf_returning_backends askable_backends;
 	bool has_failed_over[POOLS];
 	uint32_t member_state[POOLS][BACKENDS]; /* the map `standings` */

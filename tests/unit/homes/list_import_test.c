@@ -175,8 +175,8 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 static bool is_tried(uint16_t backend)
 {
 	move_homes();
-	for (int i = 0; i < HF_UNLISTED_MAX; i++)
-		if (n.unlisted[0].backend[i] == backend)
+	for (int i = 0; i < HF_UNRECONCILED_MAX; i++)
+		if (n.unreconciled[0].backend[i] == backend)
 			return true;
 	return false;
 }

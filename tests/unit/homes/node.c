@@ -88,7 +88,7 @@ static void start_settled(void)
 	s->memberships = n.memberships;
 	s->modes = n.modes;
 	s->returning_backends = &n.askable;
-	s->unreconciled_backends = n.unlisted;
+	s->unreconciled_backends = n.unreconciled;
 	s->pin_ranges = &n.ranges;
 	s->pool_end = 1;
 	s->backend_end = BACKEND_END;

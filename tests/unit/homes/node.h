@@ -19,7 +19,7 @@ extern struct node {
 	uint64_t counters[HF_SHARING_COUNTER_END];
 	uint8_t modes[POOLS];
 	struct hf_pin_ranges ranges;
-	struct hf_unlisted_backends unlisted[POOLS];
+	struct hf_unreconciled_backends unreconciled[POOLS];
 	struct hf_returning_backends askable;
 	struct hf_slot slots[SLOTS];
 	struct hf_sharing sharing;
