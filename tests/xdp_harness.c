@@ -142,7 +142,7 @@ static void set_filters(struct harness *h, const uint16_t *ids)
 	int fd;
 
 	hf_filters_set_flags(h->bpf->bss->has_filter, h->config, ids);
-	if (!hf_filters_key(h->config, ids))
+	if (!hf_filters_hash(h->config, ids))
 		return;
 	fd = make_array(sizeof(*cells), count, BPF_F_INNER_MAP | BPF_F_MMAPABLE);
 	cells = mmap(NULL, count * sizeof(*cells), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
@@ -202,8 +202,8 @@ static void set_standings(struct harness *h, int64_t now)
 		const struct hf_backend_info *record = hf_backends_get(h->backends, id);
 		const struct hf_membership *of = hf_memberships_first(h->memberships, id);
 
-		h->backends->info[id].has_per_pool_state =
-			hf_memberships_differ(h->memberships, id, hf_backend_member_state(record));
+		h->backends->info[id].has_per_pool_state = hf_memberships_has_state_other_than(
+			h->memberships, id, hf_backend_member_state(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
 			uint32_t member_state = hf_membership_dataplane_state(of);
 
@@ -262,9 +262,9 @@ void harness_let_answer(struct harness *h)
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
 		struct hf_backend_info *record = &h->backends->info[id];
 
-		if (!hf_backend_exists(record) || record->accepts_queries)
+		if (!hf_backend_exists(record) || record->supports_claims)
 			continue;
-		record->accepts_queries = true;
+		record->supports_claims = true;
 		set_backend(h, id, HARNESS_NEXTHOP_BACK);
 	}
 }
@@ -577,7 +577,7 @@ void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 
 void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_lbhost_flags facts)
 {
-	h->backends->info[id].host = facts;
+	h->backends->info[id].lbhost = facts;
 	set_backend(h, id, HARNESS_NEXTHOP_BACK);
 }
 

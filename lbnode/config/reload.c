@@ -364,7 +364,7 @@ static void start_due_change(void *context)
 				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 
 	/* If the plan worker is busy, it calls this function again when it is free. */
-	if (!is_due || hf_plan_worker_must_wait(r->deps.plan_worker, start_due_change, r))
+	if (!is_due || hf_plan_worker_defer_if_busy(r->deps.plan_worker, start_due_change, r))
 		return;
 	hf_plan_worker_begin(r->deps.plan_worker);
 	if (!r->is_pending) {

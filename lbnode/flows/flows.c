@@ -320,7 +320,7 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	 * node, and those without a tunnel, which reset the connection. Any other backend may
 	 * silently pass the packets on to the slot's previous backend. That matters if the slot has
 	 * changed. */
-	return !info->host.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
+	return !info->lbhost.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
 

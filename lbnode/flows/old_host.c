@@ -41,7 +41,7 @@ static void handle_claim_support(const struct hf_flows *f, const struct hf_claim
 
 		if (id == HF_NO_BACKEND)
 			continue;
-		hf_backends_set_accepts_queries(f->backends, id);
+		hf_backends_set_supports_claims(f->backends, id);
 		hf_forwarding_update_backend(f->forwarding, id);
 	}
 }

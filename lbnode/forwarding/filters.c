@@ -23,7 +23,7 @@ static int build_filter_table(const struct hf_config *config, const uint16_t *se
 int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 			   const uint16_t *service_ids)
 {
-	const uint64_t lists_hash = hf_filters_key(config, service_ids);
+	const uint64_t lists_hash = hf_filters_hash(config, service_ids);
 	HF_AUTO_CLOSE int table_fd = -1;
 	int err;
 

@@ -301,7 +301,8 @@ static int write_member_state(struct hf_forwarding *f, uint16_t id)
 	const struct hf_memberships *memberships = &f->pools->memberships;
 	const struct hf_membership *member = hf_memberships_first(memberships, id);
 	struct hf_backend_info *info = &f->backends->info[id];
-	bool states_differ = hf_memberships_differ(memberships, id, hf_backend_member_state(info));
+	bool states_differ =
+		hf_memberships_has_state_other_than(memberships, id, hf_backend_member_state(info));
 	int err = 0;
 
 	for (; states_differ && member && !err; member = hf_memberships_next(memberships, member))

@@ -36,7 +36,7 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	for (uint32_t i = 1; p->has_peers && i <= p->memberships.count; i++) {
 		const struct hf_membership *member = &p->memberships.all[i];
 
-		if (member->pool == pool && !hf_membership_is_forgotten(member) &&
+		if (member->pool == pool && !hf_membership_has_left(member) &&
 		    !member->new_since.ms)
 			is_known[member->backend] = true;
 	}
@@ -75,7 +75,7 @@ static void publish_backend(const struct hf_pools *p, const struct hf_membership
 		return;
 	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;
-	drain.is_down = member->member_state == HF_IN_POOL_DOWN;
+	drain.is_down = member->state == HF_IN_POOL_DOWN;
 	drain.services = p->pool[member->pool].services;
 	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + ENTRY_LIFETIME_MS), kv);
 }
@@ -158,7 +158,7 @@ static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_
 static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uint16_t pool,
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
-	struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING, .until = until,
+	struct hf_membership member = { pool, .state = HF_IN_POOL_DRAINING, .drain_end = until,
 					.is_down_elsewhere = drain->is_down, .new_since = now };
 
 	if (!p->pool[pool].services.count || !hf_pools_differ(p, pool) ||
@@ -207,7 +207,7 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 	while (do_tables_differ && (entry = hf_next_drain_entry(kv, &cursor, &drain)))
 		if (drain.still_serves && entry->author != kv->self_id)
 			count += learn_backend(p, backends, &drain, kv->now, until);
-	count += hf_memberships_expire_remote_down(&p->memberships, until);
+	count += hf_memberships_expire_down_elsewhere(&p->memberships, until);
 	/* Make homes/core/ recompute which backends may have each pool's connections. */
 	p->homes.agents.change_count += count > 0;
 	return count;

@@ -67,7 +67,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p);
 }
 
-void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choices *choices)
+void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices)
 {
 	pools->precomputed_choices = choices;
 }
@@ -339,7 +339,7 @@ bool hf_pools_is_draining(const struct hf_pools *p, const struct hf_config_pool 
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member))
 		if (is_same_pool(&p->pool[member->pool], pool))
-			return member->member_state == HF_IN_POOL_DRAINING;
+			return member->state == HF_IN_POOL_DRAINING;
 	return false;
 }
 

@@ -92,7 +92,7 @@ struct hf_pools {
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	/* Choices computed in advance for the next plan; NULL: none. */
-	const struct hf_choices *precomputed_choices;
+	const struct hf_choice_cache *precomputed_choices;
 	struct installed_pool pool[HF_MAX_POOLS];
 	struct hf_memberships memberships; /* which pools each backend is in */
 	bool is_purging[HF_MAX_BACKENDS];  /* backends that are being removed from the slots */
@@ -123,7 +123,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 void hf_pools_delete(struct hf_pools *pools);
 
 /* Sets the choices that were computed in advance for the next plan, or NULL. They are borrowed. */
-void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choices *choices);
+void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices);
 /* Sets the keys that encrypt server IDs, for plans of this configuration. Both arguments are
  * borrowed. */
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,

@@ -91,9 +91,9 @@ static int stage_table(const struct hf_pools *p, const struct installed_pool *in
 {
 	const uint32_t size = pool->config->table_size;
 	uint16_t *choices = calloc(size, sizeof(*choices));
-	int err = choices ? hf_pool_table_build(
-				    choices, pool, p->backends,
-				    hf_choices_find(p->precomputed_choices, staged->choices_key))
+	int err = choices ? hf_pool_table_build(choices, pool, p->backends,
+						hf_choice_cache_find(p->precomputed_choices,
+								     staged->choices_key))
 			  : -ENOMEM;
 
 	if (err)

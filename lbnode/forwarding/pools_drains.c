@@ -87,11 +87,11 @@ void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_kv_access
 		const struct hf_membership *member = &p->memberships.all[i];
 		struct hf_drain drain;
 
-		if (member->member_state != HF_IN_POOL_DRAINING ||
+		if (member->state != HF_IN_POOL_DRAINING ||
 		    !hf_backend_exists(hf_backends_get(p->backends, member->backend)))
 			continue;
 		drain = hf_pools_describe_member(p, member);
-		published_count += hf_publish_drain(&drain, member->until, kv);
+		published_count += hf_publish_drain(&drain, member->drain_end, kv);
 	}
 }
 
@@ -126,7 +126,7 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	if (drain->still_serves)
 		return !member || !hf_membership_is_in_use(member);
 	return !hf_backends_id(p->backends, drain->backend.identity) ||
-	       (member && member->member_state != HF_IN_POOL_DRAINING);
+	       (member && member->state != HF_IN_POOL_DRAINING);
 }
 
 /* Returns whether a KV entry calls a backend down that is up on this node. Any node withdraws such
@@ -135,7 +135,7 @@ static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
 {
 	const struct hf_membership *member = drain->is_down ? find_drain_member(p, drain) : NULL;
 
-	return member && member->member_state == HF_IN_POOL_ACTIVE;
+	return member && member->state == HF_IN_POOL_ACTIVE;
 }
 
 /* Withdraws this node's entries whose drain has ended early, and anyone's for a backend that is up
@@ -236,13 +236,13 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 
 	while ((entry = hf_next_drain_entry(kv, &cursor, &drain))) {
 		const int pool = drain.is_service ? -1 : hf_pools_find_by_hash(p, drain.pool_hash);
-		struct hf_membership member = { pool, .member_state = HF_IN_POOL_DRAINING,
-						.until = drain_deadline(entry, kv) };
+		struct hf_membership member = { pool, .state = HF_IN_POOL_DRAINING,
+						.drain_end = drain_deadline(entry, kv) };
 
 		if (pool < 0 || drain.still_serves)
 			continue;
-		member.backend =
-			hf_backends_add_draining(backends, &drain.backend, kv->now, member.until);
+		member.backend = hf_backends_add_draining(backends, &drain.backend, kv->now,
+							  member.drain_end);
 		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))
 			count += !hf_memberships_add(&p->memberships, &member);
 	}

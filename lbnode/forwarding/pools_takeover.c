@@ -59,10 +59,9 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	 * keeps that state. */
 	for (uint32_t i = 0; i < installed->size; i++)
 		if (slots[i].backend != HF_NO_BACKEND)
-			hf_memberships_add(
-				&p->memberships,
-				&(struct hf_membership){ a->new_id, slots[i].backend,
-							 .member_state = HF_IN_POOL_ACTIVE });
+			hf_memberships_add(&p->memberships,
+					   &(struct hf_membership){ a->new_id, slots[i].backend,
+								    .state = HF_IN_POOL_ACTIVE });
 }
 
 static void collect_member_state(void *context, uint16_t pool, uint16_t backend,
@@ -74,8 +73,8 @@ static void collect_member_state(void *context, uint16_t pool, uint16_t backend,
 		a->member_states[a->member_state_count++] =
 			(struct hf_membership){ .pool = pool,
 						.backend = backend,
-						.member_state = member_state,
-						.until = a->drain_until };
+						.state = member_state,
+						.drain_end = a->drain_until };
 }
 
 static void adopt_member_states(const struct adoption *a, uint16_t old_id)

@@ -54,7 +54,7 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 	     member; member = hf_memberships_next(&p->memberships, member))
 		if (p->pool[member->pool].udp.has_udp_service &&
 		    (p->homes.pool[member->pool].has_client_affinity
-			     ? member->member_state == HF_IN_POOL_ACTIVE
+			     ? member->state == HF_IN_POOL_ACTIVE
 			     : hf_pools_choice(p, member->pool, hf_slot_hash(flow_hash)) ==
 				       backend))
 			return true;

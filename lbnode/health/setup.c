@@ -55,7 +55,7 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
 		return HF_HOST_OTHER;
 	return expects_returns && !hf_backends_get(setup->forwarding->backends, id)
-					   ->host.return_support
+					   ->lbhost.return_support
 		       ? HF_HOST_OWN_UNREADY
 		       : HF_HOST_OWN;
 }

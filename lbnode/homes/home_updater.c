@@ -167,7 +167,7 @@ static void write_agent_state(struct hf_home_updater *u, uint16_t id)
 
 	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
 				      is_direct ? 0 : hf_agent_ever_visible_services(agent));
-	hf_backends_set_host(u->backends, id, flags);
+	hf_backends_set_lbhost_flags(u->backends, id, flags);
 	hf_forwarding_update_backend(forwarding, id);
 }
 
@@ -219,8 +219,8 @@ static bool reset_if_id_reassigned(struct hf_home_updater *u, uint16_t id, struc
 	if (exists != (u->secret[id] != 0)) {
 		u->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
 		hf_agents_reset(u->agents, id,
-				exists ? info->host.return_support : HF_RETURNS_NOTHING, now);
-		if (exists && info->host.is_unresponsive)
+				exists ? info->lbhost.return_support : HF_RETURNS_NOTHING, now);
+		if (exists && info->lbhost.is_unresponsive)
 			hf_agents_set_unreachable(u->agents, id);
 	}
 	return exists;

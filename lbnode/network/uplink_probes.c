@@ -191,7 +191,7 @@ static void probe_backends(struct hf_uplink_probes *probes, bool select_down)
 
 		probes->has_had_lbhost[id] =
 			hf_backend_exists(backend_info) &&
-			(probes->has_had_lbhost[id] || backend_info->host.return_support);
+			(probes->has_had_lbhost[id] || backend_info->lbhost.return_support);
 		if (backend_info->is_down == select_down)
 			probe_backend(probes, id);
 	}

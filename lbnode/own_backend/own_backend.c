@@ -279,10 +279,9 @@ static void supervise_lbhost(struct hf_own_backend *o)
 		!o->wanted_options[0] && (!is_draining || !deps->forwarding->own_backend_ifindex);
 
 	if (!is_external && !is_unneeded)
-		save_remaining_vips(
-			o, hf_host_options_add_draining(o->wanted_options,
-							is_draining ? o->active_options : "",
-							may_drain, deps->l2_announcer));
+		save_remaining_vips(o, hf_host_options_merge(o->wanted_options,
+							     is_draining ? o->active_options : "",
+							     may_drain, deps->l2_announcer));
 	if (replace_text(&o->command, build_command(o)) || is_external || is_unneeded)
 		terminate_child(o);
 	/* A problem is over if no child is needed, or if the restarted child has kept running for a
@@ -421,8 +420,8 @@ static bool is_other_vip(void *released, const struct hf_prefix *vips)
 void hf_own_backend_release_vips(struct hf_own_backend *o, const struct hf_prefix *vips)
 {
 	if (o->active_options && o->active_options[0])
-		save_remaining_vips(o, hf_host_options_add_draining("", o->active_options,
-								    is_other_vip, (void *)vips));
+		save_remaining_vips(o, hf_host_options_merge("", o->active_options, is_other_vip,
+							     (void *)vips));
 }
 
 void hf_own_backend_restore_vips(const struct hf_own_backend *o)

@@ -98,8 +98,8 @@ static void publish_own_member(struct hf_health *health, const struct hf_config_
 
 /* Returns whether the set of members that are nodes has changed. Also publishes which members are
  * this node. */
-bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,
-			   const struct hf_cluster *cluster, bool is_in_cluster)
+bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health *health,
+			  const struct hf_cluster *cluster, bool is_in_cluster)
 {
 	struct known_nodes nodes = { .health = health, .cluster = cluster };
 	bool has_changed = false;

@@ -24,7 +24,7 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
  * that from the address, since a node may gossip from another one. They also use it to move a VIP
  * to the node that is the VIP's only active backend.
  */
-bool hf_node_tunnels_check(const struct hf_all_members *members, struct hf_health *health,
-			   const struct hf_cluster *cluster, bool is_in_cluster);
+bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health *health,
+			  const struct hf_cluster *cluster, bool is_in_cluster);
 
 #endif

@@ -52,7 +52,7 @@ struct hf_planner {
 	struct hf_pool_keys *pool_keys; /* the secret keys of the pools of `config` */
 	struct hf_all_members *members; /* the members from which `plan` was built */
 	struct hf_plan *plan;		/* the active plan */
-	struct hf_plan *next;		/* the plan that is being prepared; NULL: none */
+	struct hf_plan *pending_plan;	/* the plan that is being prepared; NULL: none */
 	uint64_t generation;		/* number of plans applied so far */
 	struct hf_ms last_planned;	/* when the last plan was built */
 	bool members_changed;		/* members have changed since the last plan */
@@ -76,7 +76,7 @@ void hf_planner_delete(struct hf_planner *planner)
 	if (!planner)
 		return;
 	hf_discovery_delete(planner->discovery);
-	hf_plan_delete(planner->next);
+	hf_plan_delete(planner->pending_plan);
 	hf_plan_delete(planner->plan);
 	hf_all_members_delete(planner->members);
 	hf_pool_keys_free(planner->pool_keys, planner->config);
@@ -129,8 +129,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 
 /* Builds the members from the current results of discovery, and applies them. On failure, the
  * health checks go back to `old_members`. */
-static int apply_discovered_members(struct hf_planner *planner,
-				    const struct hf_all_members *old_members)
+static int try_apply_discovery(struct hf_planner *planner, const struct hf_all_members *old_members)
 {
 	const struct hf_config *config = planner->config;
 	uint32_t left_out[HF_CONFIG_POOLS_MAX] = { 0 };
@@ -154,12 +153,13 @@ static int apply_discovered_members(struct hf_planner *planner,
 /* Applies planner->config with the members that discovery has found. If the backend ids run out
  * (-ENOSPC), the longest list of discovered members is rejected, so that one pool does not block
  * the others. */
-static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *old_members)
+static int apply_discovery_with_retries(struct hf_planner *planner,
+					const struct hf_all_members *old_members)
 {
 	int err;
 
 	do
-		err = apply_discovered_members(planner, old_members);
+		err = try_apply_discovery(planner, old_members);
 	while (err == -ENOSPC &&
 	       hf_discovery_reject_longest_list(planner->discovery, TOO_MANY_BACKENDS));
 	if (!err)
@@ -172,9 +172,9 @@ static int apply_discovery(struct hf_planner *planner, const struct hf_all_membe
 static void on_maglev_tables_ready(void *context)
 {
 	struct hf_planner *planner = context;
-	struct hf_plan *plan = planner->next;
+	struct hf_plan *plan = planner->pending_plan;
 
-	planner->next = NULL;
+	planner->pending_plan = NULL;
 	if (hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now()) == 0) {
 		hf_plan_log_changes(planner->plan, plan);
 		set_active_plan(planner, plan);
@@ -186,7 +186,7 @@ static void on_maglev_tables_ready(void *context)
 
 /* Builds a new plan from the same members, after health verdicts, overrides or weights have
  * changed. */
-static void replan(struct hf_planner *planner)
+static void replan_same_members(struct hf_planner *planner)
 {
 	struct hf_plan *plan = hf_plan_new(planner->members, planner->health, hf_now());
 
@@ -197,7 +197,7 @@ static void replan(struct hf_planner *planner)
 		hf_plan_delete(plan);
 		return;
 	}
-	planner->next = plan;
+	planner->pending_plan = plan;
 	hf_plan_worker_begin(planner->deps.worker);
 	hf_plan_worker_build_choices(planner->deps.worker, plan, on_maglev_tables_ready, planner);
 }
@@ -208,15 +208,15 @@ static void on_plan_timer(uv_timer_t *timer)
 	struct hf_planner *planner = timer->data;
 
 	/* If another change is in progress, the worker calls hf_planner_schedule() when it ends. */
-	if (hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
+	if (hf_plan_worker_defer_if_busy(planner->deps.worker, hf_planner_schedule, planner))
 		return;
 	/* The members must also be rebuilt if other nodes report removed backends that this node
 	 * does not have yet. */
 	if (planner->members_changed ||
 	    hf_health_has_unknown_removed(planner->health, planner->members, hf_now()))
-		apply_discovery(planner, planner->members);
+		apply_discovery_with_retries(planner, planner->members);
 	else
-		replan(planner);
+		replan_same_members(planner);
 	planner->members_changed = false;
 	/* Save the gossiped key-value store, which has the health verdicts, for the next lbnode
 	 * process. */
@@ -230,7 +230,7 @@ void hf_planner_schedule(void *context)
 	int64_t wait = planner->last_planned.ms + MIN_INTERVAL_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_plan_worker_must_wait(planner->deps.worker, hf_planner_schedule, planner))
+	    hf_plan_worker_defer_if_busy(planner->deps.worker, hf_planner_schedule, planner))
 		return;
 	uv_timer_start(&planner->timer, on_plan_timer, wait < COALESCE_MS ? COALESCE_MS : wait, 0);
 }
@@ -256,8 +256,8 @@ static void update_differing_pools(struct hf_planner *planner)
 
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
-	if (hf_node_tunnels_check(planner->members, planner->health,
-				  &planner->deps.forwarding->cluster, planner->deps.sync->ready))
+	if (hf_node_tunnels_tick(planner->members, planner->health,
+				 &planner->deps.forwarding->cluster, planner->deps.sync->ready))
 		on_members_changed(planner);
 	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
 	update_differing_pools(planner);
@@ -275,7 +275,7 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 /* Applies a configuration, and rolls back on failure. `old_sources` and `old_members` belong to the
  * previous configuration. */
 static int configure(struct hf_planner *planner, const struct hf_config *config,
-		     const struct hf_discovery *old_sources,
+		     const struct hf_discovery *inherited_discovery,
 		     const struct hf_all_members *old_members)
 {
 	HF_TIMED_STEP("applying the configuration");
@@ -285,11 +285,11 @@ static int configure(struct hf_planner *planner, const struct hf_config *config,
 	int err;
 
 	set_config(planner, config,
-		   hf_discovery_new(config, old_sources, on_members_changed, planner),
+		   hf_discovery_new(config, inherited_discovery, on_members_changed, planner),
 		   hf_pool_keys_read(config));
 	err = !planner->discovery   ? -ENOMEM
 	      : !planner->pool_keys ? -EINVAL
-				    : apply_discovery(planner, old_members);
+				    : apply_discovery_with_retries(planner, old_members);
 	if (err) {
 		hf_discovery_delete(planner->discovery);
 		hf_pool_keys_free(planner->pool_keys, config);
@@ -314,15 +314,16 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
 			       const struct hf_config *old_config)
 {
-	struct hf_discovery *sources =
+	struct hf_discovery *saved_discovery =
 		hf_discovery_load(old_config ?: config, planner->deps.lbnode->instance);
-	struct hf_all_members *members = sources ? hf_discovery_build_members(sources, NULL) : NULL;
+	struct hf_all_members *members =
+		saved_discovery ? hf_discovery_build_members(saved_discovery, NULL) : NULL;
 	int err;
 
 	hf_health_restore_members(planner->health, old_config ? members : NULL);
-	err = members ? configure(planner, config, sources, members) : -ENOMEM;
+	err = members ? configure(planner, config, saved_discovery, members) : -ENOMEM;
 	hf_all_members_delete(members);
-	hf_discovery_delete(sources);
+	hf_discovery_delete(saved_discovery);
 	return err;
 }
 

@@ -38,7 +38,7 @@ struct hf_plan_worker {
 	/* For computing choices: */
 	const struct hf_plan *plan;
 	bool is_outdated[HF_CONFIG_POOLS_MAX]; /* by pool index in the plan: needs new choices */
-	struct hf_choices *choices;
+	struct hf_choice_cache *choices;
 	void (*on_built)(void *context);
 };
 
@@ -57,13 +57,14 @@ struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct
 void hf_plan_worker_delete(struct hf_plan_worker *w)
 {
 	if (w)
-		hf_choices_delete(w->choices);
+		hf_choice_cache_delete(w->choices);
 	free(w);
 }
 
 /* Returns whether a change is in progress. If so, registers the caller as a waiter, unless it is
  * one already. */
-bool hf_plan_worker_must_wait(struct hf_plan_worker *w, void (*retry)(void *context), void *context)
+bool hf_plan_worker_defer_if_busy(struct hf_plan_worker *w, void (*retry)(void *context),
+				  void *context)
 {
 	uint32_t i = 0;
 
@@ -87,7 +88,7 @@ void hf_plan_worker_end(struct hf_plan_worker *w)
 	uint32_t count = w->waiter_count;
 
 	hf_pools_set_choices(w->pools, NULL);
-	hf_choices_delete(w->choices);
+	hf_choice_cache_delete(w->choices);
 	w->choices = NULL;
 	w->is_busy = false;
 	/* Iterate over a copy: the first waiter may begin a new change, and the others then
@@ -135,7 +136,7 @@ static void build_outdated_choices(uv_work_t *work)
 
 	for (uint32_t i = 0; i < w->plan->config->pool_count; i++)
 		if (w->is_outdated[i])
-			hf_choices_add_pool(w->choices, &w->plan->pools[i]);
+			hf_choice_cache_add_pool(w->choices, &w->plan->pools[i]);
 }
 
 static void on_choices_built(uv_work_t *work, int status)
@@ -157,7 +158,7 @@ void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan
 	w->plan = plan;
 	w->on_built = done;
 	w->context = context;
-	w->choices = count ? hf_choices_new(count) : NULL;
+	w->choices = count ? hf_choice_cache_new(count) : NULL;
 	/* If no pool is outdated or memory is short, skip the thread. Missing choices are computed
 	 * when the plan is applied. */
 	if (w->choices)

@@ -23,8 +23,8 @@ void hf_plan_worker_delete(struct hf_plan_worker *worker);
 
 /* Returns whether a change is in progress. If so, retry(context) is called once, when that change
  * has ended. */
-bool hf_plan_worker_must_wait(struct hf_plan_worker *worker, void (*retry)(void *context),
-			      void *context);
+bool hf_plan_worker_defer_if_busy(struct hf_plan_worker *worker, void (*retry)(void *context),
+				  void *context);
 
 /* Mark the start and the end of a change. No other change must begin in between. */
 void hf_plan_worker_begin(struct hf_plan_worker *worker);

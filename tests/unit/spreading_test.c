@@ -118,7 +118,7 @@ static enum hf_pool_member_state member_state_of(int node, uint16_t pool, uint8_
 
 static void set_first_backend(int node, enum hf_pool_member_state member_state)
 {
-	nodes[node].pools->memberships.all[1].member_state = member_state;
+	nodes[node].pools->memberships.all[1].state = member_state;
 }
 
 static void a_backend_follows_its_services_into_other_pools(void **state)

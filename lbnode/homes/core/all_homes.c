@@ -231,7 +231,7 @@ bool hf_all_homes_may_serve_pool(const struct hf_all_homes *homes, uint16_t pool
 
 	/* A backend without any pool was already draining when lbnode restarted, so it may have
 	 * been in this one. */
-	return member ? member->member_state != HF_IN_POOL_REMOVED
+	return member ? member->state != HF_IN_POOL_REMOVED
 		      : !hf_memberships_first(homes->memberships, backend);
 }
 
@@ -246,7 +246,7 @@ static void add_unreconciled(struct hf_all_homes *homes, struct hf_unreconciled_
 	     member; member = hf_memberships_next(homes->memberships, member)) {
 		struct hf_pool_homes *pool = &homes->pool[member->pool];
 
-		if (member->member_state == HF_IN_POOL_REMOVED ||
+		if (member->state == HF_IN_POOL_REMOVED ||
 		    !(pool->can_have_homes || pool->has_any_home) ||
 		    (sends_lists && hf_homes_is_reconciled(pool, &homes->agents, id)))
 			continue;

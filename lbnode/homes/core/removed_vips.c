@@ -138,7 +138,7 @@ static uint64_t find_used_at_backend(const struct hf_all_homes *homes, uint16_t 
 		const bool is_reconciled =
 			hf_homes_is_reconciled(&homes->pool[member->pool], &homes->agents, id);
 
-		if (member->member_state != HF_IN_POOL_REMOVED)
+		if (member->state != HF_IN_POOL_REMOVED)
 			used |= homes->removed_vips.by_pool[member->pool] &
 				(is_reconciled ? ~proven_unused : UINT64_MAX);
 	}

@@ -15,7 +15,7 @@ _Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_GUARANTEED_BACKENDS, "lbctl wa
 
 static bool may_return_packets(const struct hf_membership *member, const struct hf_agents *agents)
 {
-	return member->backend && member->member_state != HF_IN_POOL_REMOVED &&
+	return member->backend && member->state != HF_IN_POOL_REMOVED &&
 	       !agents->by_backend[member->backend].is_skipped_by_search;
 }
 

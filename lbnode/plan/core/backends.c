@@ -21,7 +21,7 @@
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/plan/core/plan.h"
 
-#define INDEX_CELLS (2 * HF_MAX_BACKENDS)
+#define INDEX_SIZE (2 * HF_MAX_BACKENDS)
 
 struct hf_backends *hf_backends_new(void)
 {
@@ -41,18 +41,18 @@ bool hf_backend_exists(const struct hf_backend_info *info)
 
 static void index_add(struct hf_backends *b, uint16_t id)
 {
-	uint32_t at = hf_backend_short_identity(b->info[id].identity) % INDEX_CELLS;
+	uint32_t at = hf_backend_short_identity(b->info[id].identity) % INDEX_SIZE;
 
-	while (b->index[at] != HF_NO_BACKEND)
-		at = (at + 1) % INDEX_CELLS;
-	b->index[at] = id;
+	while (b->id_by_identity[at] != HF_NO_BACKEND)
+		at = (at + 1) % INDEX_SIZE;
+	b->id_by_identity[at] = id;
 	if (id >= b->id_end)
 		b->id_end = id + 1;
 }
 
 static void index_rebuild(struct hf_backends *b)
 {
-	memset(b->index, 0, sizeof(b->index));
+	memset(b->id_by_identity, 0, sizeof(b->id_by_identity));
 	for (uint32_t id = 1; id < b->id_end; id++)
 		if (hf_backend_exists(&b->info[id]))
 			index_add(b, id);
@@ -60,21 +60,22 @@ static void index_rebuild(struct hf_backends *b)
 
 uint16_t hf_backends_id(const struct hf_backends *b, uint64_t identity)
 {
-	uint32_t at = hf_backend_short_identity(identity) % INDEX_CELLS;
+	uint32_t at = hf_backend_short_identity(identity) % INDEX_SIZE;
 
-	while (b->index[at] != HF_NO_BACKEND && b->info[b->index[at]].identity != identity)
-		at = (at + 1) % INDEX_CELLS;
-	return b->index[at];
+	while (b->id_by_identity[at] != HF_NO_BACKEND &&
+	       b->info[b->id_by_identity[at]].identity != identity)
+		at = (at + 1) % INDEX_SIZE;
+	return b->id_by_identity[at];
 }
 
 uint16_t hf_backends_find_by_short_identity(const struct hf_backends *b, uint32_t short_identity)
 {
-	uint32_t at = short_identity % INDEX_CELLS;
+	uint32_t at = short_identity % INDEX_SIZE;
 
-	while (b->index[at] != HF_NO_BACKEND &&
-	       hf_backend_short_identity(b->info[b->index[at]].identity) != short_identity)
-		at = (at + 1) % INDEX_CELLS;
-	return b->index[at];
+	while (b->id_by_identity[at] != HF_NO_BACKEND &&
+	       hf_backend_short_identity(b->info[b->id_by_identity[at]].identity) != short_identity)
+		at = (at + 1) % INDEX_SIZE;
+	return b->id_by_identity[at];
 }
 
 /* Gives `id` to the backend that a BPF map entry describes, such as one that the previous lbnode
@@ -91,8 +92,8 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain_timeout.ms),
 		.encapsulation = hf_backend_entry_encapsulation(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.host = { .return_support = entry->return_support,
-			  .is_unresponsive = entry->is_unresponsive },
+		.lbhost = { .return_support = entry->return_support,
+			    .is_unresponsive = entry->is_unresponsive },
 	};
 	info->address = hf_backend_entry_address(entry);
 	index_add(b, id);
@@ -215,7 +216,7 @@ static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *
 		return;
 	if (b->info[id].state == HF_BACKEND_FREE)
 		b->info[id].state = HF_BACKEND_DRAINING;
-	b->info[id].is_reserved = true;
+	b->info[id].may_become_fallback = true;
 }
 
 /* Members are applied in four passes over all pools. Serving members that already have an id come
@@ -253,7 +254,7 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 	for (uint32_t id = 1; id < b->id_end; id++) {
 		struct hf_backend_info *info = &b->info[id];
 
-		info->is_reserved = false;
+		info->may_become_fallback = false;
 		if (info->state == HF_BACKEND_SERVING) {
 			info->is_down = false;
 			info->state = HF_BACKEND_DRAINING;
@@ -276,9 +277,9 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 		return -ENOMEM;
 	memcpy(saved, b, sizeof(*saved));
 	drain_all(b, now, HF_MS(plan->config->timeouts.drain_ms));
-	b->has_cookies = false;
+	b->has_cookie_pool = false;
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
-		b->has_cookies |= plan->config->pools[p].cookie_bits > 0;
+		b->has_cookie_pool |= plan->config->pools[p].cookie_bits > 0;
 	for (enum pass pass = PASS_SERVING_WITH_ID; pass < PASS_COUNT; pass++)
 		for (uint32_t p = 0; p < plan->config->pool_count && !err; p++)
 			err = apply_pool(b, &plan->pools[p], pass, now);
@@ -300,14 +301,14 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 	return hf_backends_id(b, hf_backend_identity(address, encapsulation, gue_port));
 }
 
-uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t member_id,
+uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t sibling_id,
 				     const struct hf_address *address, uint16_t gue_port)
 {
 	/* Find out from the member's identity whether its pool uses GUE. The member's
 	 * `encapsulation` does not show that, since it may differ from the pool's. */
-	const struct hf_backend_info *known = &b->info[member_id];
+	const struct hf_backend_info *sibling = &b->info[sibling_id];
 	const bool is_gue =
-		known->identity != hf_backend_identity(&known->address, HF_CONFIG_IPIP, 0);
+		sibling->identity != hf_backend_identity(&sibling->address, HF_CONFIG_IPIP, 0);
 
 	return hf_backends_find_by_address(b, address, is_gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP,
 					   gue_port);
@@ -330,14 +331,14 @@ void hf_backends_set_may_lack_pins(struct hf_backends *b, bool may_lack_pins)
 	b->may_lack_pins = may_lack_pins;
 }
 
-void hf_backends_set_host(struct hf_backends *b, uint16_t id, struct hf_lbhost_flags host)
+void hf_backends_set_lbhost_flags(struct hf_backends *b, uint16_t id, struct hf_lbhost_flags flags)
 {
-	b->info[id].host = host;
+	b->info[id].lbhost = flags;
 }
 
-void hf_backends_set_accepts_queries(struct hf_backends *b, uint16_t id)
+void hf_backends_set_supports_claims(struct hf_backends *b, uint16_t id)
 {
-	b->info[id].accepts_queries = true;
+	b->info[id].supports_claims = true;
 }
 
 /* A drain ends at its timeout, or earlier if a whole sweep that began during the drain found no
@@ -347,7 +348,7 @@ static bool has_drain_ended(const struct hf_backends *b, const struct hf_backend
 			    uint32_t pin_count, struct hf_ms sweep_start, struct hf_ms now)
 {
 	return now.ms >= info->drain_until.ms ||
-	       (!b->may_lack_pins && !b->has_cookies && pin_count == 0 &&
+	       (!b->may_lack_pins && !b->has_cookie_pool && pin_count == 0 &&
 		sweep_start.ms > info->drain_started.ms);
 }
 
@@ -362,7 +363,7 @@ void hf_backends_on_sweep_done(struct hf_backends *b, const uint32_t *pin_counts
 
 		if (info->state == HF_BACKEND_GONE && pin_counts[id] == 0) {
 			info->state = HF_BACKEND_FREE;
-		} else if (info->state == HF_BACKEND_DRAINING && !info->is_reserved &&
+		} else if (info->state == HF_BACKEND_DRAINING && !info->may_become_fallback &&
 			   has_drain_ended(b, info, pin_counts[id], sweep_start, now)) {
 			info->state = HF_BACKEND_GONE;
 			changed = true;

@@ -65,25 +65,24 @@ struct hf_backend_info {
 	uint16_t gue_port;
 	/* DRAINING, but never becomes GONE: the backend serves again if its pool has no other
 	 * usable one, and health checks may need its tunnel. */
-	bool is_reserved;
+	bool may_become_fallback;
 	/* A node can ask the backend's lbhost whether it has a given connection. */
-	bool accepts_queries;
+	bool supports_claims;
 	bool has_per_pool_state; /* the backend's state differs between its pools */
-	struct hf_lbhost_flags host;
+	struct hf_lbhost_flags lbhost;
 };
 
 struct hf_backends {
 	/* Indexed by id. */
 	struct hf_backend_info info[HF_MAX_BACKENDS];
 	/* Hash table from identity to id, with open addressing. Rebuilt when a backend is gone. */
-	uint16_t index[2 * HF_MAX_BACKENDS];
+	uint16_t id_by_identity[2 * HF_MAX_BACKENDS];
 	uint16_t last_assigned;
 	uint32_t id_end; /* one more than the highest id assigned so far */
-	/* may_lack_pins: some flows may have no pin on this node.
-	 * has_cookies: some pool routes flows by a server ID in TCP cookies, which needs no pin.
-	 * In both cases a backend without pins may still have flows, so its drain lasts the full
-	 * timeout. */
-	bool may_lack_pins, has_cookies;
+	/* may_lack_pins: some flows may have no pin on this node. has_cookie_pool: some pool routes
+	 * flows by a server ID in TCP cookies, which needs no pin. In both cases a backend without
+	 * pins may still have flows, so its drain lasts the full timeout. */
+	bool may_lack_pins, has_cookie_pool;
 };
 
 /* Returns NULL if out of memory. The caller frees the result with hf_backends_delete(). */
@@ -110,9 +109,10 @@ int hf_backends_apply(struct hf_backends *backends, const struct hf_plan *plan, 
 /* Sets whether flows may have no pin on this node. */
 void hf_backends_set_may_lack_pins(struct hf_backends *backends, bool may_lack_pins);
 /* Sets the flags of the backend's lbhost. */
-void hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_lbhost_flags host);
+void hf_backends_set_lbhost_flags(struct hf_backends *backends, uint16_t id,
+				  struct hf_lbhost_flags flags);
 /* Records that the backend's lbhost can be asked whether it has a given connection. */
-void hf_backends_set_accepts_queries(struct hf_backends *backends, uint16_t id);
+void hf_backends_set_supports_claims(struct hf_backends *backends, uint16_t id);
 
 /* Returns the id of the backend with this identity, or HF_NO_BACKEND. */
 uint16_t hf_backends_id(const struct hf_backends *backends, uint64_t identity);
@@ -125,7 +125,7 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *backends,
 				     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
 /* Like hf_backends_find_by_address(), but prefers the kind of tunnel that the pool of the backend
  * `member_id` uses. */
-uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t member_id,
+uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t sibling_id,
 				     const struct hf_address *address, uint16_t gue_port);
 
 /* Returns the id of a backend, or HF_NO_BACKEND. `short_identity` is the 32-bit form of its

@@ -10,11 +10,11 @@
 
 #include "lib/cluster/maglev.h"
 
-struct hf_choices {
+struct hf_choice_cache {
 	uint32_t count;
 	struct {
 		uint64_t key;
-		uint16_t *members;
+		uint16_t *positions;
 	} by_pool[];
 };
 
@@ -49,7 +49,7 @@ static uint32_t scale_weight(const struct hf_backend_status *u, uint32_t scale)
 
 /* Fills members[] with each slot's backend, as its position in the pool plus 1; 0 means none.
  * Returns 0 or -ENOMEM. */
-int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
+int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 {
 	struct hf_maglev_member *candidates = calloc(pool->backend_count + 1, sizeof(*candidates));
 	const uint32_t scale = find_weight_scale(pool);
@@ -68,9 +68,9 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 	}
 	/* If operators have taken all backends out of service, the table stays empty, and new flows
 	 * have nowhere to go. */
-	memset(members, 0, pool->config->table_size * sizeof(*members));
+	memset(positions, 0, pool->config->table_size * sizeof(*positions));
 	if (count)
-		err = hf_maglev_fill(candidates, count, members, pool->config->table_size);
+		err = hf_maglev_fill(candidates, count, positions, pool->config->table_size);
 	free(candidates);
 	return err;
 }
@@ -99,35 +99,35 @@ uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 	return key;
 }
 
-struct hf_choices *hf_choices_new(uint32_t pool_count)
+struct hf_choice_cache *hf_choice_cache_new(uint32_t pool_count)
 {
-	return calloc(1, sizeof(struct hf_choices) +
-				 pool_count * sizeof(((struct hf_choices *)0)->by_pool[0]));
+	return calloc(1, sizeof(struct hf_choice_cache) +
+				 pool_count * sizeof(((struct hf_choice_cache *)0)->by_pool[0]));
 }
 
-void hf_choices_delete(struct hf_choices *c)
+void hf_choice_cache_delete(struct hf_choice_cache *c)
 {
 	for (uint32_t i = 0; c && i < c->count; i++)
-		free(c->by_pool[i].members);
+		free(c->by_pool[i].positions);
 	free(c);
 }
 
-void hf_choices_add_pool(struct hf_choices *c, const struct hf_plan_pool *pool)
+void hf_choice_cache_add_pool(struct hf_choice_cache *c, const struct hf_plan_pool *pool)
 {
-	uint16_t *members = malloc(pool->config->table_size * sizeof(*members));
+	uint16_t *positions = malloc(pool->config->table_size * sizeof(*positions));
 
-	if (!members || hf_choose_members(members, pool) < 0) {
-		free(members);
+	if (!positions || hf_choices_compute(positions, pool) < 0) {
+		free(positions);
 		return;
 	}
 	c->by_pool[c->count].key = hf_choices_key(pool);
-	c->by_pool[c->count++].members = members;
+	c->by_pool[c->count++].positions = positions;
 }
 
-const uint16_t *hf_choices_find(const struct hf_choices *c, uint64_t key)
+const uint16_t *hf_choice_cache_find(const struct hf_choice_cache *c, uint64_t key)
 {
 	for (uint32_t i = 0; c && i < c->count; i++)
 		if (c->by_pool[i].key == key)
-			return c->by_pool[i].members;
+			return c->by_pool[i].positions;
 	return NULL;
 }

@@ -29,27 +29,27 @@ static bool has_client_lists(const struct hf_config_service *s)
 	return hf_client_rule_is_set(&s->allow) || hf_client_rule_is_set(&s->deny);
 }
 
-static uint64_t mix_rule(uint64_t key, const struct hf_client_rule *rule)
+static uint64_t mix_rule(uint64_t hash, const struct hf_client_rule *rule)
 {
 	for (int i = 0; i < 2; i++)
-		key = hf_hash_mix64(key + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
-	return key;
+		hash = hf_hash_mix64(hash + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
+	return hash;
 }
 
 /* Returns a hash that changes when the table does. It is 0 only if no service has a list. */
-uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids)
+uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service_ids)
 {
-	uint64_t key = 0;
+	uint64_t hash = 0;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 
 		if (!has_client_lists(s))
 			continue;
-		key = hf_hash_mix64(key + (ids[i] << 8 | s->vips.address.family));
-		key = mix_rule(mix_rule(key, &s->allow), &s->deny) | 1;
+		hash = hf_hash_mix64(hash + (service_ids[i] << 8 | s->vips.address.family));
+		hash = mix_rule(mix_rule(hash, &s->allow), &s->deny) | 1;
 	}
-	return key;
+	return hash;
 }
 
 uint32_t hf_filters_count_cells(const struct hf_config *config)
@@ -96,7 +96,7 @@ static struct hf_filter_list build_run(struct filter_builder *b, const struct hf
 }
 
 void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,
-		      const uint16_t *ids)
+		      const uint16_t *service_ids)
 {
 	struct filter_builder b = { cells, HF_MAX_SERVICES, config, { 0 } };
 
@@ -106,9 +106,9 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 		const struct hf_config_service *s = &config->services[i];
 
 		for (int k = 0; k < 2; k++) {
-			cells[ids[i]].allow[k] =
+			cells[service_ids[i]].allow[k] =
 				build_run(&b, s->allow.list[k], s->vips.address.family);
-			cells[ids[i]].deny[k] =
+			cells[service_ids[i]].deny[k] =
 				build_run(&b, s->deny.list[k], s->vips.address.family);
 		}
 	}
@@ -117,11 +117,11 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 /* The data plane reads has_filter[] concurrently, so the flags are built in a copy. Clearing and
  * then setting them in place would let packets pass unfiltered for a moment. */
 void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
-			  const uint16_t *ids)
+			  const uint16_t *service_ids)
 {
 	bool next[HF_MAX_SERVICES] = { false };
 
 	for (uint32_t i = 0; i < config->service_count; i++)
-		next[ids[i]] = has_client_lists(&config->services[i]);
+		next[service_ids[i]] = has_client_lists(&config->services[i]);
 	memcpy(has_filter, next, sizeof(next));
 }

@@ -10,15 +10,15 @@
 
 /* Returns a hash that changes when the table does; 0 if no service has a list, so that no table is
  * needed. */
-uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids);
+uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service_ids);
 
 uint32_t hf_filters_count_cells(const struct hf_config *config);
 /* Fills the table. `cells` must have hf_filters_count_cells() elements, all 0. */
 void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,
-		      const uint16_t *ids);
+		      const uint16_t *service_ids);
 
 /* Sets, for each service id, whether the service has an allow or deny list. */
 void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
-			  const uint16_t *ids);
+			  const uint16_t *service_ids);
 
 #endif

@@ -71,8 +71,8 @@ static bool vip_passes_test(const char *line, hf_vip_predicate test, void *conte
 
 /* Returns `wanted`, plus the lines of `old_options` for removed VIPs whose connections may still
  * drain. The caller frees the result. */
-char *hf_host_options_add_draining(const char *wanted, const char *old_options,
-				   hf_vip_predicate may_drain, void *context)
+char *hf_host_options_merge(const char *wanted, const char *old_options,
+			    hf_vip_predicate should_retain, void *context)
 {
 	char *options = malloc(strlen(wanted) + strlen(old_options) + 1), *end;
 
@@ -82,7 +82,7 @@ char *hf_host_options_add_draining(const char *wanted, const char *old_options,
 	/* Search `wanted` for the line's first word, "--vip=ADDRESS", with the space after it. */
 	for (const char *next; (next = strchr(old_options, '\n')); old_options = next + 1)
 		if (!memmem(wanted, strlen(wanted), old_options, strcspn(old_options, " \n") + 1) &&
-		    vip_passes_test(old_options, may_drain, context))
+		    vip_passes_test(old_options, should_retain, context))
 			end = mempcpy(end, old_options, next + 1 - old_options);
 	*end = '\0';
 	return options;

@@ -22,7 +22,7 @@ char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_ow
 			    const void *context);
 /* Returns `wanted`, plus the lines of `old_options` for the VIPs that `wanted` lacks and for which
  * may_drain() returns true. That keeps removed VIPs configured while their connections drain. */
-char *hf_host_options_add_draining(const char *wanted, const char *old_options,
-				   hf_vip_predicate may_drain, void *context);
+char *hf_host_options_merge(const char *wanted, const char *old_options,
+			    hf_vip_predicate should_retain, void *context);
 
 #endif

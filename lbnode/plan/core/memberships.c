@@ -27,19 +27,19 @@ const struct hf_membership *hf_memberships_first(const struct hf_memberships *m,
 }
 
 const struct hf_membership *hf_memberships_next(const struct hf_memberships *m,
-						const struct hf_membership *member)
+						const struct hf_membership *membership)
 {
-	return member->next ? &m->all[member->next] : NULL;
+	return membership->next ? &m->all[membership->next] : NULL;
 }
 
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
 						uint16_t backend)
 {
-	const struct hf_membership *member = hf_memberships_first(m, backend);
+	const struct hf_membership *membership = hf_memberships_first(m, backend);
 
-	while (member && member->pool != pool)
-		member = hf_memberships_next(m, member);
-	return member;
+	while (membership && membership->pool != pool)
+		membership = hf_memberships_next(m, membership);
+	return membership;
 }
 
 int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *membership)
@@ -66,32 +66,32 @@ int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *mem
  * lacks. Returns whether anything besides the drain's end has changed. */
 bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membership *drain)
 {
-	struct hf_membership *member =
+	struct hf_membership *membership =
 		(struct hf_membership *)hf_memberships_find(m, drain->pool, drain->backend);
-	const bool is_new = !member || member->member_state != HF_IN_POOL_DRAINING;
+	const bool is_new = !membership || membership->state != HF_IN_POOL_DRAINING;
 	bool has_changed;
 
 	m->has_new |= is_new;
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
-	if (!member)
+	if (!membership)
 		return !hf_memberships_add(m, drain);
 	/* The same `until` means that another node's report has already extended this drain in this
 	 * round. The first report wins; otherwise two reports that disagree would count as a change
 	 * in every round. */
-	if (!is_new && member->until.ms == drain->until.ms)
+	if (!is_new && membership->drain_end.ms == drain->drain_end.ms)
 		return false;
-	has_changed = is_new || member->is_down_elsewhere != drain->is_down_elsewhere;
-	member->member_state = HF_IN_POOL_DRAINING;
-	member->until = drain->until;
-	member->is_down_elsewhere = drain->is_down_elsewhere;
+	has_changed = is_new || membership->is_down_elsewhere != drain->is_down_elsewhere;
+	membership->state = HF_IN_POOL_DRAINING;
+	membership->drain_end = drain->drain_end;
+	membership->is_down_elsewhere = drain->is_down_elsewhere;
 	if (is_new)
-		member->new_since = drain->new_since;
+		membership->new_since = drain->new_since;
 	return has_changed;
 }
 
 /* Clears `is_down_elsewhere` for the backends that no node reports any more, whose drains were
  * therefore not extended to `until`. Returns how many it has cleared. */
-uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_ms until)
+uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *m, struct hf_ms until)
 {
 	uint32_t count = 0;
 
@@ -99,13 +99,13 @@ uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_m
 		return 0;
 	m->has_down_elsewhere = false;
 	for (uint32_t i = 1; i <= m->count; i++) {
-		struct hf_membership *member = &m->all[i];
+		struct hf_membership *membership = &m->all[i];
 
-		if (member->is_down_elsewhere && member->until.ms != until.ms) {
-			member->is_down_elsewhere = false;
+		if (membership->is_down_elsewhere && membership->drain_end.ms != until.ms) {
+			membership->is_down_elsewhere = false;
 			count++;
 		}
-		m->has_down_elsewhere |= member->is_down_elsewhere;
+		m->has_down_elsewhere |= membership->is_down_elsewhere;
 	}
 	return count;
 }
@@ -114,20 +114,19 @@ uint32_t hf_memberships_expire_remote_down(struct hf_memberships *m, struct hf_m
  * backend's connections are being reset, so it gets no drain. */
 static struct hf_membership membership_of(const struct hf_backend_status *usable, struct hf_ms now)
 {
-	struct hf_membership m = { .member_state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
+	struct hf_membership m = { .state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
 
 	if (usable->is_reset) {
-		m.member_state = HF_IN_POOL_REMOVED;
-		m.until = now;
+		m.state = HF_IN_POOL_REMOVED;
+		m.drain_end = now;
 	} else if (hf_backend_is_out_of_service(usable)) {
-		m.member_state =
-			usable->drain_left.ms > 0 ? HF_IN_POOL_DRAINING : HF_IN_POOL_REMOVED;
-		m.until.ms = now.ms + usable->drain_left.ms;
-		m.has_no_server = usable->has_stopped;
+		m.state = usable->drain_left.ms > 0 ? HF_IN_POOL_DRAINING : HF_IN_POOL_REMOVED;
+		m.drain_end.ms = now.ms + usable->drain_left.ms;
+		m.has_no_udp_server = usable->has_stopped;
 	} else if (hf_backend_is_unused(usable)) {
-		m.member_state = HF_IN_POOL_DOWN;
+		m.state = HF_IN_POOL_DOWN;
 	} else if (usable->fails_only_locally) {
-		m.member_state = HF_IN_POOL_CUT_OFF;
+		m.state = HF_IN_POOL_CUT_OFF;
 	}
 	return m;
 }
@@ -160,41 +159,41 @@ static int carry_over_membership(struct hf_memberships *m, const struct hf_membe
 	copy.pool = successor;
 	copy.is_in_plan = false;
 	/* A Kubernetes worker that has left the pool no longer answers UDP for its services. */
-	copy.has_no_server |= is_kubernetes_worker;
+	copy.has_no_udp_server |= is_kubernetes_worker;
 	if (hf_membership_is_in_use(&copy)) {
-		copy.member_state = HF_IN_POOL_DRAINING;
-		copy.until = until;
-	} else if (copy.until.ms > until.ms) {
-		copy.until = until;
+		copy.state = HF_IN_POOL_DRAINING;
+		copy.drain_end = until;
+	} else if (copy.drain_end.ms > until.ms) {
+		copy.drain_end = until;
 	}
 	return hf_memberships_add(m, &copy);
 }
 
-static bool is_remembered(const struct hf_membership *member, const struct hf_backends *backends,
-			  struct hf_ms now)
+static bool should_carry_over(const struct hf_membership *membership,
+			      const struct hf_backends *backends, struct hf_ms now)
 {
-	return hf_backend_exists(hf_backends_get(backends, member->backend)) &&
-	       (member->member_state != HF_IN_POOL_REMOVED ||
-		now.ms < member->until.ms + RETENTION_MS);
+	return hf_backend_exists(hf_backends_get(backends, membership->backend)) &&
+	       (membership->state != HF_IN_POOL_REMOVED ||
+		now.ms < membership->drain_end.ms + RETENTION_MS);
 }
 
 /* A machine in a pool. A backend id stands for an address and a kind of tunnel. So after a pool has
  * changed its tunnel, one machine has two ids there: the current one, and an old one that
  * drains. */
-struct server {
+struct pool_machine {
 	uint32_t pool;
 	struct hf_address address;
 };
 
-static int compare_servers(const void *a, const void *b)
+static int compare_machines(const void *a, const void *b)
 {
-	return memcmp(a, b, sizeof(struct server));
+	return memcmp(a, b, sizeof(struct pool_machine));
 }
 
 /* Lists the machines whose flows must end at once, because they are reset or disabled. Sorts the
  * list, and returns its length. */
-static uint32_t list_terminated_servers(struct server *servers, const struct hf_plan *plan,
-					const uint16_t *pool_ids)
+static uint32_t list_terminated_machines(struct pool_machine *machines, const struct hf_plan *plan,
+					 const uint16_t *pool_ids)
 {
 	uint32_t count = 0;
 
@@ -203,10 +202,10 @@ static uint32_t list_terminated_servers(struct server *servers, const struct hf_
 			const struct hf_backend_status *u = &plan->pools[p].backends[i];
 
 			if (u->is_reset || u->state == HF_USABLE_DISABLED)
-				servers[count++] =
-					(struct server){ pool_ids[p], u->member.address };
+				machines[count++] =
+					(struct pool_machine){ pool_ids[p], u->member.address };
 		}
-	qsort(servers, count, sizeof(*servers), compare_servers);
+	qsort(machines, count, sizeof(*machines), compare_machines);
 	return count;
 }
 
@@ -217,7 +216,7 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 			   const uint16_t *pool_ids, const struct hf_backends *backends,
 			   struct hf_ms now)
 {
-	struct server *terminated;
+	struct pool_machine *terminated;
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
@@ -225,18 +224,18 @@ static int end_old_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
 	terminated = calloc(count + 1, sizeof(*terminated));
 	if (!terminated)
 		return -ENOMEM;
-	count = list_terminated_servers(terminated, plan, pool_ids);
+	count = list_terminated_machines(terminated, plan, pool_ids);
 	for (uint32_t i = 1; i <= m->count; i++) {
-		struct hf_membership *member = &m->all[i];
-		const struct server server = {
-			member->pool, hf_backends_get(backends, member->backend)->address
+		struct hf_membership *membership = &m->all[i];
+		const struct pool_machine machine = {
+			membership->pool, hf_backends_get(backends, membership->backend)->address
 		};
 
-		if (member->member_state != HF_IN_POOL_DRAINING || member->is_in_plan ||
-		    !bsearch(&server, terminated, count, sizeof(*terminated), compare_servers))
+		if (membership->state != HF_IN_POOL_DRAINING || membership->is_in_plan ||
+		    !bsearch(&machine, terminated, count, sizeof(*terminated), compare_machines))
 			continue;
-		member->member_state = HF_IN_POOL_REMOVED;
-		member->until = now;
+		membership->state = HF_IN_POOL_REMOVED;
+		membership->drain_end = now;
 	}
 	free(terminated);
 	return 0;
@@ -249,29 +248,29 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 {
 	for (uint32_t i = pool->backend_count; i < hf_plan_total_backends(pool); i++) {
 		const struct hf_backend_status *u = &pool->backends[i];
-		const struct hf_membership *member = hf_memberships_find(
+		const struct hf_membership *membership = hf_memberships_find(
 			m, pool_id, hf_backends_id(backends, u->member.identity));
 
-		if (member && !member->is_in_plan)
-			m->all[member - m->all].has_no_server = u->has_stopped;
+		if (membership && !membership->is_in_plan)
+			m->all[membership - m->all].has_no_udp_server = u->has_stopped;
 	}
 }
 
 /* Sets `new_since` for the memberships that `old_set` lacks. Nothing counts as new in a node's
  * first plan. */
-static void mark_new_members(struct hf_memberships *m, const struct hf_memberships *old_set,
-			     struct hf_ms now)
+static void mark_new_memberships(struct hf_memberships *m, const struct hf_memberships *old_set,
+				 struct hf_ms now)
 {
 	for (uint32_t i = 1; old_set->all && i <= m->count; i++) {
-		struct hf_membership *member = &m->all[i];
+		struct hf_membership *membership = &m->all[i];
 		const struct hf_membership *old =
-			hf_memberships_find(old_set, member->pool, member->backend);
+			hf_memberships_find(old_set, membership->pool, membership->backend);
 
-		if (old && !hf_membership_is_forgotten(old))
-			member->new_since = old->new_since;
-		else if (member->is_in_plan)
-			member->new_since = now;
-		m->has_new |= member->new_since.ms != 0;
+		if (old && !hf_membership_has_left(old))
+			membership->new_since = old->new_since;
+		else if (membership->is_in_plan)
+			membership->new_since = now;
+		m->has_new |= membership->new_since.ms != 0;
 	}
 }
 
@@ -295,7 +294,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		first_successor[successors[j].pool] = j;
 	/* Carry each old membership over into all successors of its pool. */
 	for (uint32_t i = 1; i <= m->count && !err; i++)
-		if (is_remembered(&m->all[i], backends, now))
+		if (should_carry_over(&m->all[i], backends, now))
 			for (uint32_t j = first_successor[m->all[i].pool];
 			     j < successor_count && successors[j].pool == m->all[i].pool && !err;
 			     j++)
@@ -306,7 +305,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		err = end_old_tunnels(&rebuilt, plan, pool_ids, backends, now);
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
 		mark_stopped(&rebuilt, &plan->pools[i], pool_ids[i], backends);
-	mark_new_members(&rebuilt, m, now);
+	mark_new_memberships(&rebuilt, m, now);
 	free(err ? rebuilt.all : m->all);
 	if (!err)
 		*m = rebuilt;
@@ -318,9 +317,9 @@ bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 	bool ended = false;
 
 	for (uint32_t i = 1; i <= m->count; i++) {
-		if (m->all[i].member_state != HF_IN_POOL_DRAINING || now.ms < m->all[i].until.ms)
+		if (m->all[i].state != HF_IN_POOL_DRAINING || now.ms < m->all[i].drain_end.ms)
 			continue;
-		m->all[i].member_state = HF_IN_POOL_REMOVED;
+		m->all[i].state = HF_IN_POOL_REMOVED;
 		ended = true;
 	}
 	return ended;
@@ -335,12 +334,12 @@ void hf_memberships_remove_backend(struct hf_memberships *m, uint16_t backend)
 
 /* Returns whether the backend's state in any of its pools differs from `best`, the best of these
  * states. */
-bool hf_memberships_differ(const struct hf_memberships *m, uint16_t backend,
-			   enum hf_pool_member_state best)
+bool hf_memberships_has_state_other_than(const struct hf_memberships *m, uint16_t backend,
+					 enum hf_pool_member_state best)
 {
-	const struct hf_membership *member = hf_memberships_first(m, backend);
+	const struct hf_membership *membership = hf_memberships_first(m, backend);
 
-	while (member && hf_membership_dataplane_state(member) == best)
-		member = hf_memberships_next(m, member);
-	return member;
+	while (membership && hf_membership_dataplane_state(membership) == best)
+		membership = hf_memberships_next(m, membership);
+	return membership;
 }

@@ -23,14 +23,14 @@
 
 struct hf_membership {
 	uint16_t pool, backend; /* ids of the pool and of the backend */
-	enum hf_pool_member_state member_state;
+	enum hf_pool_member_state state;
 	/* When the drain ends (HF_IN_POOL_DRAINING), or when it ended (HF_IN_POOL_REMOVED). */
-	struct hf_ms until;
+	struct hf_ms drain_end;
 	uint32_t next; /* index of the backend's next membership; 0: it has no more */
 	/* For a draining backend: no program answers UDP there, so UDP flows should move away.
 	 * Either its server process has stopped, or it is a Kubernetes worker that has left the
 	 * pool. */
-	bool has_no_server;
+	bool has_no_udp_server;
 	/* For a backend that drains here, but is still in the pool on another node: that node finds
 	 * it down. */
 	bool is_down_elsewhere;
@@ -42,28 +42,27 @@ struct hf_membership {
 };
 
 /* Returns whether the backend gets new flows of the pool, or will when it is up. */
-static inline bool hf_membership_is_in_use(const struct hf_membership *member)
+static inline bool hf_membership_is_in_use(const struct hf_membership *membership)
 {
-	return member->member_state != HF_IN_POOL_DRAINING &&
-	       member->member_state != HF_IN_POOL_REMOVED;
+	return membership->state != HF_IN_POOL_DRAINING && membership->state != HF_IN_POOL_REMOVED;
 }
 
 /* Returns whether the backend has left both the plan and the pool, so that it would be new if it
  * came back. */
-static inline bool hf_membership_is_forgotten(const struct hf_membership *member)
+static inline bool hf_membership_has_left(const struct hf_membership *membership)
 {
-	return member->member_state == HF_IN_POOL_REMOVED && !member->is_in_plan;
+	return membership->state == HF_IN_POOL_REMOVED && !membership->is_in_plan;
 }
 
 /* Returns the state to write into the data plane. A draining backend that no longer answers is
  * written as HF_IN_POOL_DOWN, so that its UDP flows move away and only its TCP connections stay. */
 static inline enum hf_pool_member_state
-hf_membership_dataplane_state(const struct hf_membership *member)
+hf_membership_dataplane_state(const struct hf_membership *membership)
 {
-	if (member->member_state == HF_IN_POOL_DRAINING &&
-	    (member->has_no_server || member->is_down_elsewhere))
+	if (membership->state == HF_IN_POOL_DRAINING &&
+	    (membership->has_no_udp_server || membership->is_down_elsewhere))
 		return HF_IN_POOL_DOWN;
-	return member->member_state;
+	return membership->state;
 }
 
 /* All memberships, in one linked list for each backend. Zero-initialize it; the caller frees
@@ -105,7 +104,8 @@ bool hf_memberships_extend_drain(struct hf_memberships *memberships,
 /* Clears stale `is_down_elsewhere` flags. Call it after extending, to `until`, the drains of all
  * backends that other nodes still report. The remaining backends are no longer checked by any node.
  * Returns how many flags it has cleared. */
-uint32_t hf_memberships_expire_remote_down(struct hf_memberships *memberships, struct hf_ms until);
+uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *memberships,
+					      struct hf_ms until);
 
 /* Ends the drains whose time is up. Returns whether there were any. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);
@@ -131,7 +131,7 @@ const struct hf_membership *hf_memberships_find(const struct hf_memberships *mem
 
 /* Returns whether the backend's state in any of its pools differs from `best`, the best of these
  * states. */
-bool hf_memberships_differ(const struct hf_memberships *memberships, uint16_t backend,
-			   enum hf_pool_member_state best);
+bool hf_memberships_has_state_other_than(const struct hf_memberships *memberships, uint16_t backend,
+					 enum hf_pool_member_state best);
 
 #endif

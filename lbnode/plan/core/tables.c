@@ -41,11 +41,11 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 
 /* Adds the lookup for the service's prefix length and drain state to the table's list of lookups,
  * if it is missing. Returns false if the list is full. */
-static bool add_lookup(struct hf_service_table *table, const struct hf_service *service)
+static bool add_pass(struct hf_service_table *table, const struct hf_service *service)
 {
-	struct hf_lookup_pass lookup = { .family = service->family,
-					 .vip_bits = service->vip_bits,
-					 .is_draining = service->is_draining };
+	struct hf_lookup_pass pass = { .family = service->family,
+				       .vip_bits = service->vip_bits,
+				       .is_draining = service->is_draining };
 	uint32_t i = 0;
 
 	if (hf_service_pass_of(table, service))
@@ -55,11 +55,11 @@ static bool add_lookup(struct hf_service_table *table, const struct hf_service *
 	if (i == HF_PASSES_MAX)
 		return false;
 	for (uint32_t word = 0; word < 4; word++)
-		lookup.mask[word] = hf_prefix_mask(lookup.vip_bits, word);
-	table->passes[i] = lookup;
+		pass.mask[word] = hf_prefix_mask(pass.vip_bits, word);
+	table->passes[i] = pass;
 	/* Tell the data plane, at this lookup and all earlier ones, that a service that is not
 	 * draining can still be found. */
-	for (uint32_t j = 0; j <= i && !lookup.is_draining; j++)
+	for (uint32_t j = 0; j <= i && !pass.is_draining; j++)
 		table->passes[j].has_prefixes_from_here = true;
 	return true;
 }
@@ -88,12 +88,12 @@ static bool add_vip_marker(struct hf_service_table *table, const struct hf_servi
 	 * One test in the data plane then covers all lengths. */
 	if (service->vip_bits < 8 * hf_address_length(service->family))
 		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
-	return add_lookup(table, &marker) && add_service(table, &marker);
+	return add_pass(table, &marker) && add_service(table, &marker);
 }
 
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service)
 {
-	return add_vip_marker(table, service) && add_lookup(table, service) &&
+	return add_vip_marker(table, service) && add_pass(table, service) &&
 	       add_service(table, service);
 }
 
@@ -236,19 +236,19 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 /* Fills slots[] with backend ids. `members` is the Maglev table with positions in the pool, counted
  * from 1; if NULL, it is computed in place in slots[]. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
-			const struct hf_backends *backends, const uint16_t *members)
+			const struct hf_backends *backends, const uint16_t *positions)
 {
 	uint16_t *ids = calloc(pool->backend_count + 1, sizeof(*ids));
 	int err = ids ? 0 : -ENOMEM;
 
-	if (!err && !members) {
-		err = hf_choose_members(slots, pool);
-		members = slots;
+	if (!err && !positions) {
+		err = hf_choices_compute(slots, pool);
+		positions = slots;
 	}
 	for (uint32_t i = 0; i < pool->backend_count && !err; i++)
 		ids[i + 1] = hf_backends_id(backends, pool->backends[i].member.identity);
 	for (uint32_t i = 0; i < pool->config->table_size && !err; i++)
-		slots[i] = ids[members[i]];
+		slots[i] = ids[positions[i]];
 	free(ids);
 	return err;
 }
@@ -306,14 +306,15 @@ static uint32_t partial_ip_checksum(uint32_t address)
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info)
 {
 	entry->has_per_pool_state = info->has_per_pool_state;
-	entry->supports_claims = info->accepts_queries;
-	entry->return_support = hf_is_direct(entry->encapsulation) ? 0 : info->host.return_support;
-	entry->has_conn_list = info->host.has_conn_list;
-	entry->has_hidden_sockets = info->host.has_hidden_sockets;
-	entry->has_stopped = info->host.has_stopped;
-	entry->is_unresponsive = info->host.is_unresponsive;
-	entry->reports_health = info->host.reports_health;
-	entry->visible_services = info->host.visible_services;
+	entry->supports_claims = info->supports_claims;
+	entry->return_support =
+		hf_is_direct(entry->encapsulation) ? 0 : info->lbhost.return_support;
+	entry->has_conn_list = info->lbhost.has_conn_list;
+	entry->has_hidden_sockets = info->lbhost.has_hidden_sockets;
+	entry->has_stopped = info->lbhost.has_stopped;
+	entry->is_unresponsive = info->lbhost.is_unresponsive;
+	entry->reports_health = info->lbhost.reports_health;
+	entry->visible_services = info->lbhost.visible_services;
 }
 
 struct hf_backend hf_backend_entry(const struct hf_backend_info *info,

@@ -159,7 +159,7 @@ static void write_member_states(struct node *n, uint16_t id)
 		entry->member_state = HF_IN_POOL_REMOVED;
 	for (; of; of = hf_memberships_next(m, of))
 		entry->member_state = MIN(entry->member_state, hf_membership_dataplane_state(of));
-	entry->has_per_pool_state = hf_memberships_differ(m, id, entry->member_state);
+	entry->has_per_pool_state = hf_memberships_has_state_other_than(m, id, entry->member_state);
 	for (uint16_t pool = 0; pool < POOLS; pool++) {
 		of = hf_memberships_find(m, pool, id);
 		n->maps.member_state[pool][id] =
@@ -174,13 +174,13 @@ static void write_backend(struct node *n, uint16_t id)
 	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
-	record->host = (struct hf_lbhost_flags){ h->visible_services,
-						 h->return_support,
-						 h->sends_lists,
-						 h->has_hidden_sockets,
-						 false,
-						 h->has_stopped,
-						 h->is_unreachable };
+	record->lbhost = (struct hf_lbhost_flags){ h->visible_services,
+						   h->return_support,
+						   h->sends_lists,
+						   h->has_hidden_sockets,
+						   false,
+						   h->has_stopped,
+						   h->is_unreachable };
 	n->maps.visible_before[id] = hf_agent_ever_visible_services(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	write_member_states(n, id);
@@ -233,7 +233,7 @@ static void follow_ids(struct node *n)
 
 		hf_agents_reset(&settled->agents, id, settled->agents.by_backend[id].return_support,
 				NOW);
-		if (hf_backends_get(n->backends, id)->host.is_unresponsive)
+		if (hf_backends_get(n->backends, id)->lbhost.is_unresponsive)
 			hf_agents_set_unreachable(&settled->agents, id);
 		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
 							    .sweeper = &flows->sweeper } };

@@ -218,11 +218,11 @@ static void backends_that_may_be_asked(void **state)
 	(void)state;
 	assert_int_equal(apply(1, 0), 0);
 	id = id_of(0);
-	assert_false(hf_backends_get(backends, id)->accepts_queries);
-	backends->info[id].accepts_queries = true;
+	assert_false(hf_backends_get(backends, id)->supports_claims);
+	backends->info[id].supports_claims = true;
 	assert_int_equal(apply(0, 1), 0);
 	assert_int_equal(apply(1, 2), 0);
-	assert_true(hf_backends_get(backends, id)->accepts_queries);
+	assert_true(hf_backends_get(backends, id)->supports_claims);
 }
 
 static void a_new_agent_takes_over(void **state)

@@ -27,22 +27,22 @@ static int begin(void **state)
 
 static void what_is_made_ahead_is_the_same(void **state)
 {
-	struct hf_choices *choices = hf_choices_new(1);
+	struct hf_choice_cache *choices = hf_choice_cache_new(1);
 	uint16_t members[SIZE];
 	uint32_t slots[5] = { 0 };
 
 	(void)state;
-	assert_null(hf_choices_find(choices, hf_choices_key(&pool)));
-	hf_choices_add_pool(choices, &pool);
-	assert_int_equal(hf_choose_members(members, &pool), 0);
-	assert_memory_equal(hf_choices_find(choices, hf_choices_key(&pool)), members,
+	assert_null(hf_choice_cache_find(choices, hf_choices_key(&pool)));
+	hf_choice_cache_add_pool(choices, &pool);
+	assert_int_equal(hf_choices_compute(members, &pool), 0);
+	assert_memory_equal(hf_choice_cache_find(choices, hf_choices_key(&pool)), members,
 			    sizeof(members));
 	for (uint32_t i = 0; i < SIZE; i++)
 		slots[members[i]]++;
 	assert_int_equal(slots[0], 0);
 	assert_int_equal(slots[1], 0);
 	assert_in_range(slots[4], SIZE / 2 - 2, SIZE / 2 + 2);
-	hf_choices_delete(choices);
+	hf_choice_cache_delete(choices);
 }
 
 static void a_key_names_all_that_matters(void **state)
@@ -77,7 +77,7 @@ static void a_pool_without_servers_chooses_nobody(void **state)
 	(void)state;
 	memset(members, 1, sizeof(members));
 	pool.backend_count = 1;
-	assert_int_equal(hf_choose_members(members, &pool), 0);
+	assert_int_equal(hf_choices_compute(members, &pool), 0);
 	for (uint32_t i = 0; i < SIZE; i++)
 		assert_int_equal(members[i], 0);
 }

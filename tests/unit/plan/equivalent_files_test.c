@@ -130,7 +130,7 @@ static void find_outcome(struct outcome *o, const struct hf_all_members *members
 			o->backend[p][u->member.name[1] - '0'].state = u->state;
 			o->backend[p][u->member.name[1] - '0'].weight = u->weight;
 		}
-		assert_int_equal(hf_choose_members(choices, pool), 0);
+		assert_int_equal(hf_choices_compute(choices, pool), 0);
 		for (uint32_t s = 0; s < SLOTS; s++)
 			o->slot[p][s] =
 				choices[s] ? pool->backends[choices[s] - 1].member.name[1] : 0;

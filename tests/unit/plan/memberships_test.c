@@ -88,7 +88,7 @@ static int member_state(uint16_t pool, int backend)
 
 	while (of && of->pool != pool)
 		of = hf_memberships_next(m, of);
-	return of ? (int)of->member_state : -1;
+	return of ? (int)of->state : -1;
 }
 
 static void who_is_taken_out_leaves(void **state)
