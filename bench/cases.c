@@ -297,9 +297,9 @@ static void join_cluster(struct harness *h)
 	static const struct hf_cluster nothing;
 	static struct hf_cluster_report news = {
 		.self = 1,
-		.member = { { .id = 1, .address = { { 0x010200c0 }, 4 }, .ready = true },
-			    { .id = 2, .address = { { 0x020200c0 }, 4 }, .ready = true } },
-		.member_count = 2,
+		.node = { { .id = 1, .address = { { 0x010200c0 }, 4 }, .ready = true },
+			  { .id = 2, .address = { { 0x020200c0 }, 4 }, .ready = true } },
+		.node_count = 2,
 		.replicas = 1,
 	};
 	static uint16_t owners[HF_SHARDS];

@@ -298,7 +298,7 @@ void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_report *up
 	/* Find the shards (ranges of flow hashes) that this node owns, and those whose flows
 	 * another node counts. */
 	hf_cluster_find_owned(update, &f->sharing.owned);
-	hf_cluster_find_led_by_others(update, &f->sharing.counted_elsewhere);
+	hf_cluster_find_first_owned_by_others(update, &f->sharing.counted_elsewhere);
 }
 
 static bool is_backend_gone(void *context, uint16_t id)

@@ -316,8 +316,8 @@ void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_
 	uint32_t count = 0;
 
 	v->has_announcer = false;
-	for (const struct hf_cluster_member *m = cluster->member;
-	     m < cluster->member + cluster->member_count; m++) {
+	for (const struct hf_reported_node *m = cluster->node;
+	     m < cluster->node + cluster->node_count; m++) {
 		v->has_announcer |= !m->gone && m->can_announce;
 		if (!m->gone && m->id != cluster->self)
 			others[count++] = m->id;

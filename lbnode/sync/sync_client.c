@@ -295,9 +295,9 @@ static void handle_export_again(struct hf_sync_client *c, const Holdfast__Export
 	hf_sharing_tables_changed(c->sharing);
 }
 
-static bool parse_member(const Holdfast__NodeMember *from, struct hf_cluster_member *to)
+static bool parse_member(const Holdfast__NodeMember *from, struct hf_reported_node *to)
 {
-	*to = (struct hf_cluster_member){
+	*to = (struct hf_reported_node){
 		.id = from->id,
 		.ready = from->ready,
 		.gone = from->gone,
@@ -334,8 +334,7 @@ static bool parse_owners(const Holdfast__Owners *owners, struct hf_cluster_repor
 			owners->previous.len ? (const void *)owners->previous.data : NULL,
 	};
 	for (size_t i = 0; i < owners->n_members && is_valid; i++)
-		is_valid =
-			parse_member(owners->members[i], &update->member[update->member_count++]);
+		is_valid = parse_member(owners->members[i], &update->node[update->node_count++]);
 	return is_valid;
 }
 
@@ -343,8 +342,8 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 {
 	status->live_peer_count = 0;
 	status->has_lost_node = false;
-	for (const struct hf_cluster_member *m = update->member;
-	     m < update->member + update->member_count; m++) {
+	for (const struct hf_reported_node *m = update->node; m < update->node + update->node_count;
+	     m++) {
 		status->has_lost_node |= m->gone;
 		/* `config` is 0 until the node's lbnode has reported its configuration's digest. */
 		if (m->id != update->self && !m->gone && m->config_digest)

@@ -17,17 +17,17 @@ void put_beside(struct harness *h, const char *self, const char *other)
 	struct hf_cluster_report news = {
 		.self = SELF,
 		.epoch = 77,
-		.member = { { .id = SELF, .address = { .family = 4 }, .ready = true },
-			    { .id = OTHER, .address = { .family = 4 }, .ready = true } },
-		.member_count = 2,
+		.node = { { .id = SELF, .address = { .family = 4 }, .ready = true },
+			  { .id = OTHER, .address = { .family = 4 }, .ready = true } },
+		.node_count = 2,
 		.replicas = 1,
 		.owners = now,
 	};
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		now[i] = 1;
-	inet_pton(AF_INET, self, news.member[0].address.word);
-	inet_pton(AF_INET, other, news.member[1].address.word);
+	inet_pton(AF_INET, self, news.node[0].address.word);
+	inet_pton(AF_INET, other, news.node[1].address.word);
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);
 	table.hop_key_count = 1;
 	harness_set_cluster(h, &table);

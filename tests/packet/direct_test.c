@@ -55,13 +55,13 @@ static void add_peer(bool is_on_link)
 	static uint16_t owners[HF_SHARDS];
 
 	news = (struct hf_cluster_report){
-		.self = 1, .member_count = 2, .replicas = 1, .owners = owners
+		.self = 1, .node_count = 2, .replicas = 1, .owners = owners
 	};
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		owners[i] = 1;
 	for (uint32_t i = 0; i < 2; i++) {
-		news.member[i] = (struct hf_cluster_member){ .id = i + 1, .ready = true };
-		hf_address_parse(i ? "198.51.100.33" : "198.51.100.17", &news.member[i].address);
+		news.node[i] = (struct hf_reported_node){ .id = i + 1, .ready = true };
+		hf_address_parse(i ? "198.51.100.33" : "198.51.100.17", &news.node[i].address);
 	}
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)

@@ -214,16 +214,16 @@ static void add_peer(void)
 	static struct hf_cluster table;
 	static struct hf_cluster_report news = {
 		.self = 1,
-		.member = { { .id = 1, .ready = true }, { .id = 2, .ready = true } },
-		.member_count = 2,
+		.node = { { .id = 1, .ready = true }, { .id = 2, .ready = true } },
+		.node_count = 2,
 		.replicas = 1,
 		.owners = owners,
 	};
 
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		owners[i] = 1;
-	hf_address_parse(NODE4, &news.member[0].address);
-	hf_address_parse("198.51.100.33", &news.member[1].address);
+	hf_address_parse(NODE4, &news.node[0].address);
+	hf_address_parse("198.51.100.33", &news.node[1].address);
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);
 	table.hop_key_count = 1;
 	harness_set_cluster(&h, &table);

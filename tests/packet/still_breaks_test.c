@@ -104,15 +104,15 @@ static void set_cluster(bool other)
 	static struct hf_cluster table;
 	struct hf_cluster_report news = {
 		.self = SELF,
-		.member = { { .id = SELF, .address = { .family = 4 }, .ready = true },
-			    { .id = 0x100000002, .address = { .family = 4 }, .ready = true } },
-		.member_count = 2,
+		.node = { { .id = SELF, .address = { .family = 4 }, .ready = true },
+			  { .id = 0x100000002, .address = { .family = 4 }, .ready = true } },
+		.node_count = 2,
 		.replicas = 1,
 		.owners = owners,
 	};
 
-	inet_pton(AF_INET, NODE, news.member[0].address.word);
-	inet_pton(AF_INET, NODE2, news.member[1].address.word);
+	inet_pton(AF_INET, NODE, news.node[0].address.word);
+	inet_pton(AF_INET, NODE2, news.node[1].address.word);
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
 		owners[i] = other;
 	assert_int_equal(hf_cluster_build(&table, &news, &nothing), 0);

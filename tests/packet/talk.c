@@ -95,9 +95,9 @@ static void set_cluster(void)
 	struct hf_cluster_report news = {
 		.self = SELF,
 		.epoch = 77,
-		.member = { { .id = SELF, .address = talk_address(NODE4), .ready = true },
-			    { .id = 0x100000002, .address = talk_address(NODE2), .ready = true } },
-		.member_count = 2,
+		.node = { { .id = SELF, .address = talk_address(NODE4), .ready = true },
+			  { .id = 0x100000002, .address = talk_address(NODE2), .ready = true } },
+		.node_count = 2,
 		.replicas = 1,
 		.owners = now,
 	};

@@ -186,8 +186,8 @@ int hf_lease_update_speakers(struct hf_speakers *speakers, const struct hf_clust
 	struct hf_speaker speaker[HF_MAX_PEERS];
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; report && i < report->member_count; i++) {
-		const struct hf_cluster_member *m = &report->member[i];
+	for (uint32_t i = 0; report && i < report->node_count; i++) {
+		const struct hf_reported_node *m = &report->node[i];
 
 		if (m->can_announce)
 			speaker[count++] = (struct hf_speaker){ m->id, m->weight, m->config_digest,

@@ -23,8 +23,8 @@
 
 static int find_self(const struct hf_cluster_report *report)
 {
-	for (uint32_t i = 0; i < report->member_count; i++)
-		if (report->member[i].id == report->self)
+	for (uint32_t i = 0; i < report->node_count; i++)
+		if (report->node[i].id == report->self)
 			return i;
 	return -ENOENT;
 }
@@ -48,7 +48,7 @@ static bool index_address(struct hf_cluster *c, uint16_t peer)
 
 /* Fills the map entry for another node. Its tunnel is GUE, as to a backend, but comes from this
  * node's own address. */
-static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m,
+static void fill_peer(struct hf_backend *peer, const struct hf_reported_node *m,
 		      const struct hf_address *self)
 {
 	const struct hf_backend_info info = {
@@ -63,27 +63,27 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 	*peer = hf_backend_entry(&info, &source, 0);
 }
 
-#define NO_MEMBER 0xffff
+#define NO_NODE 0xffff
 
 /* State for building one shard's list of nodes to query. */
 struct candidate_list {
 	const struct hf_cluster_report *report;
-	/* For each peer of the old table, its index in the report; NO_MEMBER: it has left. */
-	const uint16_t *member_by_old_peer;
+	/* For each peer of the old table, its index in the report; NO_NODE: it has left. */
+	const uint16_t *node_by_old_peer;
 	struct hf_shard *shard;
 	uint32_t count;
 	/* This node's index in the report. */
 	uint32_t self;
 };
 
-static void add_candidate(struct candidate_list *list, uint16_t member)
+static void add_candidate(struct candidate_list *list, uint16_t node)
 {
-	if (member == list->self || list->count == HF_CANDIDATES_MAX)
+	if (node == list->self || list->count == HF_CANDIDATES_MAX)
 		return;
 	for (uint32_t i = 0; i < list->count; i++)
-		if (list->shard->candidate[i] == member + 1)
+		if (list->shard->candidate[i] == node + 1)
 			return;
-	list->shard->candidate[list->count++] = member + 1;
+	list->shard->candidate[list->count++] = node + 1;
 }
 
 /* Adds those owners that are not gone, and whose `ready` flag has this value. `owners` can be
@@ -91,16 +91,15 @@ static void add_candidate(struct candidate_list *list, uint16_t member)
 static void add_owners(struct candidate_list *list, const uint16_t *owners, bool ready)
 {
 	for (uint32_t i = 0; owners && i < list->report->replicas; i++)
-		if (owners[i] < list->report->member_count &&
-		    !list->report->member[owners[i]].gone &&
-		    list->report->member[owners[i]].ready == ready)
+		if (owners[i] < list->report->node_count && !list->report->node[owners[i]].gone &&
+		    list->report->node[owners[i]].ready == ready)
 			add_candidate(list, owners[i]);
 }
 
-static bool contains_member(const uint16_t *owners, uint32_t count, uint32_t member)
+static bool contains_node(const uint16_t *owners, uint32_t count, uint32_t node)
 {
 	for (uint32_t i = 0; i < count; i++)
-		if (owners[i] == member)
+		if (owners[i] == node)
 			return true;
 	return false;
 }
@@ -112,10 +111,10 @@ static void add_recently_lost(struct candidate_list *list, const uint16_t *owner
 	const struct hf_cluster_report *report = list->report;
 
 	for (uint32_t i = 0; i < report->replicas; i++)
-		if (owners[i] < report->member_count && !report->member[owners[i]].gone)
+		if (owners[i] < report->node_count && !report->node[owners[i]].gone)
 			return;
 	for (uint32_t i = 0; i < report->replicas; i++)
-		if (owners[i] < report->member_count && report->member[owners[i]].is_recently_lost)
+		if (owners[i] < report->node_count && report->node[owners[i]].is_recently_lost)
 			add_candidate(list, owners[i]);
 }
 
@@ -123,10 +122,10 @@ static void add_recently_lost(struct candidate_list *list, const uint16_t *owner
 static void add_old_candidates(struct candidate_list *list, const struct hf_shard *old)
 {
 	for (uint32_t i = 0; i < HF_CANDIDATES_MAX; i++) {
-		uint16_t member = list->member_by_old_peer[old->candidate[i] % HF_MAX_PEERS];
+		uint16_t node = list->node_by_old_peer[old->candidate[i] % HF_MAX_PEERS];
 
-		if (member != NO_MEMBER && !list->report->member[member].gone)
-			add_candidate(list, member);
+		if (node != NO_NODE && !list->report->node[node].gone)
+			add_candidate(list, node);
 	}
 }
 
@@ -137,7 +136,7 @@ static void fill_shard(struct candidate_list list, uint32_t shard_index, const s
 	const uint16_t *previous =
 		report->previous_owners ? report->previous_owners + shard_index * report->replicas
 					: NULL;
-	bool is_owner = contains_member(current, report->replicas, list.self);
+	bool is_owner = contains_node(current, report->replicas, list.self);
 
 	/* Ready nodes come before suspect ones. An owner tries the previous owners first, because
 	 * the other current owners probably know no more than it does. */
@@ -149,31 +148,31 @@ static void fill_shard(struct candidate_list list, uint32_t shard_index, const s
 	add_old_candidates(&list, old);
 }
 
-static uint16_t find_member(const struct hf_cluster_report *report, const struct hf_backend *peer)
+static uint16_t find_node(const struct hf_cluster_report *report, const struct hf_backend *peer)
 {
-	for (uint32_t i = 0; peer->encapsulation != HF_ENCAP_NONE && i < report->member_count; i++)
-		if (report->member[i].id == peer->identity)
+	for (uint32_t i = 0; peer->encapsulation != HF_ENCAP_NONE && i < report->node_count; i++)
+		if (report->node[i].id == peer->identity)
 			return i;
-	return NO_MEMBER;
+	return NO_NODE;
 }
 
 int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *report,
 		     const struct hf_cluster *old)
 {
 	int self = find_self(report);
-	uint16_t member_by_old_peer[HF_MAX_PEERS];
+	uint16_t node_by_old_peer[HF_MAX_PEERS];
 	const struct hf_address *own_address;
 
 	memset(c, 0, sizeof(*c));
 	if (self < 0)
 		return self;
-	own_address = &report->member[self].address;
+	own_address = &report->node[self].address;
 	c->self = report->self;
 	c->epoch = report->epoch;
 	c->own_family = own_address->family;
 	memcpy(c->own_address, own_address->word, sizeof(c->own_address));
-	for (uint32_t i = 0; i < report->member_count && i < HF_MAX_PEERS - 1; i++) {
-		const struct hf_cluster_member *m = &report->member[i];
+	for (uint32_t i = 0; i < report->node_count && i < HF_MAX_PEERS - 1; i++) {
+		const struct hf_reported_node *m = &report->node[i];
 
 		if (i == (uint32_t)self || m->address.family != own_address->family)
 			continue;
@@ -182,9 +181,9 @@ int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *repor
 			return -ENOSPC;
 	}
 	for (uint32_t i = 0; i < HF_MAX_PEERS; i++)
-		member_by_old_peer[i] = find_member(report, &old->peer[i]);
+		node_by_old_peer[i] = find_node(report, &old->peer[i]);
 	for (uint32_t i = 0; i < HF_SHARDS; i++)
-		fill_shard((struct candidate_list){ report, member_by_old_peer, &c->shard[i],
+		fill_shard((struct candidate_list){ report, node_by_old_peer, &c->shard[i],
 						    .self = self },
 			   i, &old->shard[i]);
 	return 0;
@@ -197,7 +196,7 @@ bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *c,
 {
 	for (const struct hf_shard *shard = c->shard; shard < c->shard + HF_SHARDS; shard++)
 		for (uint32_t i = 0; i < HF_CANDIDATES_MAX && shard->candidate[i]; i++)
-			if (!report->member[shard->candidate[i] - 1].config_digest)
+			if (!report->node[shard->candidate[i] - 1].config_digest)
 				return true;
 	return false;
 }
@@ -208,8 +207,8 @@ bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report)
 	int self = find_self(report);
 
 	return self >= 0 &&
-	       (contains_member(report->owners, count, self) ||
-		(report->previous_owners && contains_member(report->previous_owners, count, self)));
+	       (contains_node(report->owners, count, self) ||
+		(report->previous_owners && contains_node(report->previous_owners, count, self)));
 }
 
 void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned)
@@ -223,14 +222,14 @@ void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_sha
 }
 
 /* Finds the shards whose first owner is another node. */
-void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
-				   struct hf_shard_set *shards)
+void hf_cluster_find_first_owned_by_others(const struct hf_cluster_report *report,
+					   struct hf_shard_set *shards)
 {
 	const int self = find_self(report);
 
 	memset(shards, 0, sizeof(*shards));
 	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i += report->replicas)
-		if (report->owners[i] < report->member_count && report->owners[i] != self)
+		if (report->owners[i] < report->node_count && report->owners[i] != self)
 			hf_shard_set_add(shards, i / report->replicas);
 }
 
@@ -240,9 +239,9 @@ uint64_t hf_cluster_digest(const struct hf_cluster_report *report)
 {
 	uint64_t digest = report->epoch;
 
-	for (uint32_t i = 0; i < report->member_count; i++)
-		if (!report->member[i].gone)
-			digest += hf_hash_mix64(report->member[i].id);
+	for (uint32_t i = 0; i < report->node_count; i++)
+		if (!report->node[i].gone)
+			digest += hf_hash_mix64(report->node[i].id);
 	return digest;
 }
 
@@ -251,7 +250,7 @@ bool hf_cluster_has_other_owners(const struct hf_cluster_report *report)
 	const int self = find_self(report);
 
 	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
-		if (report->owners[i] < report->member_count && report->owners[i] != self)
+		if (report->owners[i] < report->node_count && report->owners[i] != self)
 			return true;
 	return false;
 }

@@ -27,7 +27,7 @@
 #include "lib/net/address.h"
 
 /* A node of the cluster. */
-struct hf_cluster_member {
+struct hf_reported_node {
 	uint64_t id;
 	struct hf_address address;
 	bool ready;	       /* the node is not suspected to be dead */
@@ -42,14 +42,14 @@ struct hf_cluster_member {
 };
 
 /* syncd's report of the nodes and the shards' owners. An owner is an index into `member`; an index
- * beyond member_count means none. */
+ * beyond node_count means none. */
 struct hf_cluster_report {
 	/* This node's id. */
 	uint64_t self;
 	/* Rises when the set of owners changes. */
 	uint32_t epoch;
-	struct hf_cluster_member member[HF_MAX_PEERS];
-	uint32_t member_count;
+	struct hf_reported_node node[HF_MAX_PEERS];
+	uint32_t node_count;
 	uint32_t replicas; /* owners per shard, in each of the two arrays */
 	/* Each has `replicas` elements for each shard. previous_owners is NULL once the previous
 	 * owners have handed over their replicas. */
@@ -73,8 +73,8 @@ bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report);
 
 void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned);
 /* Finds the shards whose first owner is another node. */
-void hf_cluster_find_led_by_others(const struct hf_cluster_report *report,
-				   struct hf_shard_set *shards);
+void hf_cluster_find_first_owned_by_others(const struct hf_cluster_report *report,
+					   struct hf_shard_set *shards);
 
 /* Returns a digest that changes when a node joins or leaves, or the owners change. */
 uint64_t hf_cluster_digest(const struct hf_cluster_report *report);

@@ -16,7 +16,7 @@ static enum hf_presence find_presence(const struct hf_presences *all, uint64_t i
 /* `gone` means dead or left; `ready` means not suspected to be dead. syncd marks a dead node as
  * `is_recently_lost` only for a short time, after which it looks like a node that has left. So a
  * node that was dead stays dead. */
-static enum hf_presence derive_presence(const struct hf_cluster_member *m,
+static enum hf_presence derive_presence(const struct hf_reported_node *m,
 					enum hf_presence old_presence)
 {
 	if (!m->gone)
@@ -30,8 +30,8 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_repor
 	const struct hf_presences old = *all;
 
 	all->count = 0;
-	for (uint32_t i = 0; report && i < report->member_count; i++) {
-		const struct hf_cluster_member *m = &report->member[i];
+	for (uint32_t i = 0; report && i < report->node_count; i++) {
+		const struct hf_reported_node *m = &report->node[i];
 		const enum hf_presence old_presence = find_presence(&old, m->id);
 		const enum hf_presence presence = derive_presence(m, old_presence);
 

@@ -120,11 +120,11 @@ static const struct hf_cluster_report *read_members(const struct node *n)
 	static struct hf_cluster_report news;
 
 	news.self = n->gossip->id;
-	news.member_count = members->count;
+	news.node_count = members->count;
 	for (uint32_t i = 0; i < members->count; i++) {
 		const struct hf_member *m = members->all[i];
 
-		news.member[i] = (struct hf_cluster_member){
+		news.node[i] = (struct hf_reported_node){
 			.id = m->identity.id,
 			.address = { { 1 + sim_find(world.sim, m->identity.id)->index }, 4 },
 			.ready = m->state == HF_MEMBER_ALIVE,

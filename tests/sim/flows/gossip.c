@@ -178,7 +178,7 @@ static void change_owners(void)
 		owners[shard][1] = choose_owner(shard, owners[shard][0]);
 		for (int rank = 0; rank < OWNERS; rank++)
 			if (before[shard][rank] != UINT16_MAX &&
-			    news.member[before[shard][rank]].gone)
+			    news.node[before[shard][rank]].gone)
 				hf_shard_set_add(&lost, shard);
 	}
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
@@ -197,11 +197,11 @@ void start_gossip(void)
 	memset(store, 0, sizeof(store));
 	memset(owners, 0xff, sizeof(owners));
 	message_count = 0;
-	news = (struct hf_cluster_report){ .member_count = w.node_count,
+	news = (struct hf_cluster_report){ .node_count = w.node_count,
 					   .replicas = OWNERS,
 					   .owners = owners[0] };
 	for (uint32_t i = 0; i < w.node_count; i++)
-		news.member[i] = (struct hf_cluster_member){
+		news.node[i] = (struct hf_reported_node){
 			.id = BACKENDS + i,
 			.config_digest = 1,
 			.address = { .family = 4, .word = { ADDRESS_OF(BACKENDS + i) } },
@@ -267,8 +267,8 @@ void run_gossip(void)
 		if (w.turn - n->since != GOSSIP)
 			continue;
 		n->is_owner = n->state == NODE_UP;
-		news.member[i].gone = n->state == NODE_OFF;
-		news.member[i].ready = n->state != NODE_OFF;
+		news.node[i].gone = n->state == NODE_OFF;
+		news.node[i].ready = n->state != NODE_OFF;
 		has_changed = true;
 	}
 	if (has_changed)

@@ -218,18 +218,18 @@ static void suspicion_ends_and_spares_other_hosts(void **state)
 
 static void a_dead_node_stays_dead_and_is_news_once(void **state)
 {
-	static struct hf_cluster_report news = { .member = { { .id = 2, .gone = true } },
-						 .member_count = 1 };
+	static struct hf_cluster_report news = { .node = { { .id = 2, .gone = true } },
+						 .node_count = 1 };
 	static struct hf_presences known;
 
 	(void)state;
 	hf_presences_update(&known, &news);
 	assert_int_equal(known.node[0].presence, HF_PRESENCE_LEFT);
 	assert_false(known.node[0].has_changed);
-	news.member[0].is_recently_lost = true;
+	news.node[0].is_recently_lost = true;
 	hf_presences_update(&known, &news);
 	assert_true(known.node[0].has_changed);
-	news.member[0].is_recently_lost = false;
+	news.node[0].is_recently_lost = false;
 	hf_presences_update(&known, &news);
 	assert_int_equal(known.node[0].presence, HF_PRESENCE_DEAD);
 	assert_false(known.node[0].has_changed);

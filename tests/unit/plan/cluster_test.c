@@ -20,12 +20,12 @@ static void begin(uint16_t first, uint16_t second)
 	memset(&former, 0, sizeof(former));
 	news.self = 1000;
 	news.epoch = 5;
-	news.member_count = 4;
+	news.node_count = 4;
 	news.replicas = 2;
 	for (uint32_t i = 0; i < 4; i++) {
-		news.member[i] = (struct hf_cluster_member){ .id = 1000 + i, .ready = true };
-		news.member[i].address.family = 4;
-		news.member[i].address.word[0] = htonl(0xc0000201 + i);
+		news.node[i] = (struct hf_reported_node){ .id = 1000 + i, .ready = true };
+		news.node[i].address.family = 4;
+		news.node[i].address.word[0] = htonl(0xc0000201 + i);
 	}
 	for (uint32_t i = 0; i < HF_SHARDS; i++) {
 		now[2 * i] = first;
@@ -66,7 +66,7 @@ static bool is_led_by_others(uint16_t first, uint16_t second)
 	struct hf_shard_set shards;
 
 	begin(first, second);
-	hf_cluster_find_led_by_others(&news, &shards);
+	hf_cluster_find_first_owned_by_others(&news, &shards);
 	return hf_shard_set_has(&shards, 17);
 }
 
@@ -91,7 +91,7 @@ static void suspects_come_last(void **state)
 {
 	(void)state;
 	begin(2, 1);
-	news.member[2].ready = false;
+	news.node[2].ready = false;
 	candidates_are(1, 2, -1);
 	previously(3, 1);
 	candidates_are(1, 3, 2);
@@ -103,10 +103,10 @@ static void the_gone_are_known(void **state)
 	(void)state;
 	begin(2, 1);
 	previously(3, 2);
-	news.member[3].gone = true;
-	news.member[2].gone = true;
+	news.node[3].gone = true;
+	news.node[2].gone = true;
 	candidates_are(1, -1, -1);
-	assert_true(hf_is_peer(&c, news.member[3].address.word));
+	assert_true(hf_is_peer(&c, news.node[3].address.word));
 }
 
 /* They may only have been late: where nobody else knows, their data planes are asked. */
@@ -115,19 +115,19 @@ static void the_lost_are_asked_if_nobody_else_knows(void **state)
 	(void)state;
 	begin(0, 1);
 	previously(3, 2);
-	news.member[3].gone = news.member[3].is_recently_lost = true;
-	news.member[2].gone = news.member[2].is_recently_lost = true;
+	news.node[3].gone = news.node[3].is_recently_lost = true;
+	news.node[2].gone = news.node[2].is_recently_lost = true;
 	candidates_are(1, 3, 2);
-	news.member[2].is_recently_lost = false;
+	news.node[2].is_recently_lost = false;
 	candidates_are(1, 3, -1);
 	/* One of them lives, or is this node. */
-	news.member[2].gone = false;
+	news.node[2].gone = false;
 	candidates_are(2, 1, -1);
 	previously(3, 0);
 	candidates_are(1, -1, -1);
 	/* Handed over long ago. */
 	begin(2, 3);
-	news.member[3].gone = news.member[2].gone = true;
+	news.node[3].gone = news.node[2].gone = true;
 	candidates_are(-1, -1, -1);
 }
 
@@ -144,15 +144,15 @@ static void who_was_asked_before_may_still_know(void **state)
 		now[2 * i + 1] = 99;
 	}
 	candidates_are(2, 1, -1);
-	news.member[1].ready = false;
+	news.node[1].ready = false;
 	candidates_are(2, 1, -1);
-	news.member[1].gone = true;
+	news.node[1].gone = true;
 	candidates_are(2, -1, -1);
 	/* Members have other places, and one has left for good. */
-	news.member[1].gone = false;
-	news.member[2].id = 4711;
-	news.member[3].id = 1001;
-	news.member[1].id = 1003;
+	news.node[1].gone = false;
+	news.node[2].id = 4711;
+	news.node[3].id = 1001;
+	news.node[1].id = 1003;
 	candidates_are(3, -1, -1);
 }
 
@@ -162,7 +162,7 @@ static void only_a_node_that_is_asked_needs_an_agent(void **state)
 	begin(0, 1);
 	candidates_are(1, -1, -1);
 	assert_true(hf_cluster_queries_node_without_lbnode(&c, &news));
-	news.member[1].config_digest = 7;
+	news.node[1].config_digest = 7;
 	assert_false(hf_cluster_queries_node_without_lbnode(&c, &news));
 }
 
@@ -186,15 +186,15 @@ static void so_many_that_there_is_room_for(void **state)
 {
 	(void)state;
 	begin(1, 2);
-	news.member_count = HF_MAX_PEERS;
+	news.node_count = HF_MAX_PEERS;
 	for (uint32_t i = 0; i < HF_MAX_PEERS; i++) {
-		news.member[i] = (struct hf_cluster_member){ .id = 1000 + i, .ready = true };
-		news.member[i].address.family = 4;
-		news.member[i].address.word[0] = htonl(0x0a000001 + i * 7);
+		news.node[i] = (struct hf_reported_node){ .id = 1000 + i, .ready = true };
+		news.node[i].address.family = 4;
+		news.node[i].address.word[0] = htonl(0x0a000001 + i * 7);
 	}
 	assert_int_equal(hf_cluster_build(&c, &news, &former), 0);
 	for (uint32_t i = 1; i < HF_MAX_PEERS - 1; i++)
-		assert_true(hf_is_peer(&c, news.member[i].address.word));
+		assert_true(hf_is_peer(&c, news.node[i].address.word));
 }
 
 static void a_view_without_this_node_is_refused(void **state)
