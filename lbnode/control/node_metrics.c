@@ -81,7 +81,7 @@ static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 			    hf_dataplane_read_counter(dataplane, hf_counter_aliases[i].counter));
 	put_drops(dataplane, out);
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
-		put_counter(out, &hf_sharing_info[i], dataplane->counters[i]);
+		put_counter(out, &hf_sharing_info[i], dataplane->sharing_counters[i]);
 }
 
 static void put_flows(const struct hf_flows *flows, FILE *out)

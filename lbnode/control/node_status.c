@@ -81,7 +81,7 @@ static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		HF_APPEND(to, sharing_counters,
 			  make_counter(hf_sharing_info[i].name, hf_sharing_info[i].text,
-				       dataplane->counters[i]));
+				       dataplane->sharing_counters[i]));
 	for (int i = HF_PIN_NONE + 1; i < HF_PIN_STATES; i++) {
 		HF_APPEND(to, pin_states,
 			  make_counter(hf_pin_state_names[i], "", counts->state[i]));

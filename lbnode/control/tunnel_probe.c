@@ -27,10 +27,11 @@ static int connect_through_tunnel(const struct hf_health_setup *health_setup, ui
 	/* The index in the tunnel's table of targets. Count down from the top, since health checks
 	 * use the low indexes. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
-	const uint32_t mark = health_setup->tunnel
-				      ? hf_probe_tunnel_mark(health_setup->tunnel, tunnel_target,
-							     id, &target->address)
-				      : 0;
+	const uint32_t mark =
+		health_setup->tunnel
+			? hf_probe_tunnel_set_target(health_setup->tunnel, tunnel_target, id,
+						     &target->address)
+			: 0;
 	struct hf_address placeholder = member->address;
 	struct sockaddr_storage to;
 	const bool is_this_machine = hf_forwarding_is_own_backend(health_setup->forwarding, id);

@@ -117,7 +117,8 @@ static int map_shared_state(struct hf_dataplane *dp)
 	dp->flows = mmap_array(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
 	dp->export_states =
 		mmap_array(dp->bpf->maps.marks, sizeof(*dp->export_states) * dp->buckets);
-	dp->counters = mmap_array(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
+	dp->sharing_counters =
+		mmap_array(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	dp->pool_modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
 	dp->unreconciled_backends = dp->bpf->bss->unreconciled_backends;
@@ -126,7 +127,7 @@ static int map_shared_state(struct hf_dataplane *dp)
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
 	dp->ever_visible_services = dp->bpf->bss->ever_visible_services;
-	return dp->flows && dp->export_states && dp->counters ? 0 : -ENOMEM;
+	return dp->flows && dp->export_states && dp->sharing_counters ? 0 : -ENOMEM;
 }
 
 static int update_entry(struct bpf_map *map, uint32_t key, const void *value, size_t size)
@@ -240,7 +241,7 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	hf_old_table_close(&dp->old_table);
 	hf_kernel_table_unmap(dp->flows, sizeof(*dp->flows) * dp->buckets);
 	hf_kernel_table_unmap(dp->export_states, sizeof(*dp->export_states) * dp->buckets);
-	hf_kernel_table_unmap(dp->counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
+	hf_kernel_table_unmap(dp->sharing_counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	if (dp->resender.fd >= 0)
 		close(dp->resender.fd);
 	for (size_t i = 0; i < sizeof(dp->loss_links) / sizeof(dp->loss_links[0]); i++)
@@ -272,7 +273,7 @@ static void find_previous_tables(struct hf_dataplane *dp, const char *instance)
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
 		      hf_adopt_backend_callback adopt, void *context)
 {
-	struct hf_layout layout = hf_takeover_layout(settings->flow_key, settings->buckets);
+	struct hf_layout layout = hf_takeover_own_layout(settings->flow_key, settings->buckets);
 	struct hf_dataplane *dp;
 	struct hf_previous_flows previous;
 	int err;

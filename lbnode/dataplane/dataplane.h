@@ -53,8 +53,8 @@ struct hf_dataplane {
 	struct hf_bucket *flows; /* the flow table */
 	/* When each flow was last sent to other nodes; one element per bucket of the flow table. */
 	struct hf_bucket_export_state *export_states;
-	uint64_t *counters; /* lbnode's own counters (HF_SHARING_COUNTERS) */
-	uint32_t buckets;   /* number of buckets in the flow table */
+	uint64_t *sharing_counters; /* lbnode's own counters (HF_SHARING_COUNTERS) */
+	uint32_t buckets;	    /* number of buckets in the flow table */
 	/* The previous lbnode's flow table, if it has another size. Open until this lbnode's
 	 * program is attached. */
 	struct hf_old_table old_table;

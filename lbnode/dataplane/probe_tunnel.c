@@ -213,8 +213,8 @@ static void grow_reply_map_if_busy(struct hf_probe_tunnel *t, struct hf_ms now)
 
 /* Stores the backend and the VIP in the map `targets`. Returns the socket mark for probes of that
  * target, whose lower half is the index, or 0 on failure. */
-uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t target_index, uint16_t backend,
-			      const struct hf_address *vip)
+uint32_t hf_probe_tunnel_set_target(struct hf_probe_tunnel *t, uint32_t target_index,
+				    uint16_t backend, const struct hf_address *vip)
 {
 	struct hf_tunnel_target target = { .backend = backend, .family = vip->family };
 

@@ -32,8 +32,8 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *tunnel);
 /* Stores the backend and the VIP in the programs' array of targets, at the index `target`, which
  * must be below HF_PROBE_TARGETS. Returns the socket mark (SO_MARK) that sends packets for `vip`
  * through that backend's tunnel, or 0 on failure. The mark is valid until the index is reused. */
-uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *tunnel, uint32_t target, uint16_t backend,
-			      const struct hf_address *vip);
+uint32_t hf_probe_tunnel_set_target(struct hf_probe_tunnel *tunnel, uint32_t target,
+				    uint16_t backend, const struct hf_address *vip);
 
 /* Removes the instance's programs from all interfaces. Needs no open `tunnel`, so it can clean up
  * after an lbnode that was killed. */

@@ -139,7 +139,7 @@ static void show_services(struct report *s)
 	uint32_t shown = 0;
 
 	fprintf(s->out, s->json ? "\n \"services\": [" : "Services\n");
-	if (table && hf_takeover_services(s->instance, HF_SERVICES_ACTIVE, table) == 0) {
+	if (table && hf_takeover_read_services(s->instance, HF_SERVICES_ACTIVE, table) == 0) {
 		/* Skip empty cells, and those without a protocol, which only mark an address as a
 		 * VIP. */
 		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
@@ -207,7 +207,7 @@ static int open_maps(struct report *s)
 		return *maps[i].fd;
 	}
 	/* These two maps are optional. The extension exists only if `more_counts` has been full. */
-	s->more_counts.extension = hf_takeover_extension(s->instance, "more_counts_extension");
+	s->more_counts.extension = hf_takeover_open_extension(s->instance, "more_counts_extension");
 	s->more_counts.base =
 		hf_bpffs_open_map(s->instance, "more_counts", sizeof(struct hf_backend_counts));
 	return 0;

@@ -29,7 +29,7 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/siphash.h"
 
-struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets)
+struct hf_layout hf_takeover_own_layout(const uint64_t flow_key[2], uint32_t buckets)
 {
 	struct hf_sip_key key = { flow_key[0], flow_key[1] };
 	struct hf_sip sip;
@@ -169,7 +169,7 @@ static int find_only_id(const char *instance, const char *outer_name, uint32_t *
 	return find_ids(instance, outer_name, &(struct hf_outer_entry){ .key = 0 }, 1, id);
 }
 
-int hf_takeover_extension(const char *instance, const char *outer_name)
+int hf_takeover_open_extension(const char *instance, const char *outer_name)
 {
 	uint32_t id = 0;
 	const int err = find_only_id(instance, outer_name, &id);
@@ -227,12 +227,13 @@ int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 	return err ? err : find_ids(instance, "pools", pools, count, ids->pools);
 }
 
-int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster)
+int hf_takeover_read_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster)
 {
 	return read_inner(instance, id, cluster, sizeof(*cluster));
 }
 
-int hf_takeover_services(const char *instance, uint32_t table_key, struct hf_service_table *table)
+int hf_takeover_read_services(const char *instance, uint32_t table_key,
+			      struct hf_service_table *table)
 {
 	struct hf_outer_entry entry = { .key = table_key };
 	uint32_t ids[HF_SERVICE_TABLES] = { 0 };
@@ -241,7 +242,7 @@ int hf_takeover_services(const char *instance, uint32_t table_key, struct hf_ser
 	return err ? err : read_inner(instance, ids[table_key], table, sizeof(*table));
 }
 
-int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size)
+int hf_takeover_map_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size)
 {
 	int table = open_inner(instance, id, sizeof(**slots), size);
 
@@ -277,12 +278,12 @@ static bool is_growable_map(int map)
 	       info.max_entries < HF_MAX_MEMBER_STATES;
 }
 
-void hf_takeover_member_states(const char *instance, hf_member_state_callback callback,
-			       void *context)
+void hf_takeover_read_member_states(const char *instance, hf_member_state_callback callback,
+				    void *context)
 {
 	HF_AUTO_CLOSE int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
 	HF_AUTO_CLOSE int extension =
-		is_growable_map(base) ? hf_takeover_extension(instance, "standings_extension")
+		is_growable_map(base) ? hf_takeover_open_extension(instance, "standings_extension")
 				      : -ENOENT;
 
 	read_member_states(base, callback, context);

@@ -537,7 +537,7 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());
 	f->sharing = (struct hf_sharing){ f->dataplane->flows,
 					  f->dataplane->export_states,
-					  f->dataplane->counters,
+					  f->dataplane->sharing_counters,
 					  f->dataplane->buckets,
 					  &output,
 					  .context = f,

@@ -53,7 +53,8 @@ void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 {
 	struct hf_cluster old_cluster;
 
-	if (hf_takeover_cluster(instance, f->dataplane->previous_tables.cluster, &old_cluster) == 0)
+	if (hf_takeover_read_cluster(instance, f->dataplane->previous_tables.cluster,
+				     &old_cluster) == 0)
 		replace_cluster_table(f, &old_cluster);
 }
 

@@ -34,7 +34,8 @@ static int open_old_slots(const struct adoption *a, uint16_t old_id, struct hf_s
 {
 	const uint32_t *ids = a->pools->dataplane->previous_tables.pools;
 
-	return hf_takeover_slots(a->instance, old_id < HF_MAX_POOLS ? ids[old_id] : 0, slots, size);
+	return hf_takeover_map_slots(a->instance, old_id < HF_MAX_POOLS ? ids[old_id] : 0, slots,
+				     size);
 }
 
 /* Makes `slots`, a memory-mapped table, the table of the pool a->new_id. The pools own the mapping
@@ -178,7 +179,7 @@ static void adopt_services(struct adoption *a, const struct hf_config *config,
 		    renumber_pool(a, &removed))
 			hf_service_drains_add(&a->pools->service_drains, &removed, a->drain_until);
 	}
-	if (hf_takeover_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
+	if (hf_takeover_read_services(a->instance, HF_SERVICES_PREVIOUS, table) == 0)
 		adopt_other_pools(a, table);
 	/* Drop the services whose pool could not be adopted: protocol 0 marks an empty cell. */
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
@@ -197,12 +198,12 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 
 	a.member_states = calloc(HF_MAX_MEMBER_STATES, sizeof(*a.member_states));
 	if (!table || !a.member_states ||
-	    hf_takeover_services(instance, HF_SERVICES_ACTIVE, table)) {
+	    hf_takeover_read_services(instance, HF_SERVICES_ACTIVE, table)) {
 		free(a.member_states);
 		free(table);
 		return;
 	}
-	hf_takeover_member_states(instance, collect_member_state, &a);
+	hf_takeover_read_member_states(instance, collect_member_state, &a);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 		const struct hf_service key = hf_service_key(s),

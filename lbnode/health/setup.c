@@ -40,8 +40,9 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 	const struct hf_health_setup *setup = context;
 	uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
-	return setup->tunnel ? hf_probe_tunnel_mark(setup->tunnel, probe_id, id, &pool->check.vip)
-			     : 0;
+	return setup->tunnel
+		       ? hf_probe_tunnel_set_target(setup->tunnel, probe_id, id, &pool->check.vip)
+		       : 0;
 }
 
 /* Returns whether the backend is this machine and, if so, whether its lbhost is ready. */

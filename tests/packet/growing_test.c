@@ -68,7 +68,7 @@ static uint32_t count_taken_over(enum hf_pool_member_state member_state)
 {
 	uint32_t counts[HF_IN_POOL_REMOVED + 1] = { 0 };
 
-	hf_takeover_member_states(INSTANCE, count_standing, counts);
+	hf_takeover_read_member_states(INSTANCE, count_standing, counts);
 	return counts[member_state];
 }
 

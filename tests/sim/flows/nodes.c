@@ -299,7 +299,7 @@ void boot_node(struct node *n)
 	n->maps.is_backend = own_backend(n);
 	n->dataplane = (struct hf_dataplane){ .flows = n->maps.buckets,
 					      .export_states = n->marks,
-					      .counters = n->counters,
+					      .sharing_counters = n->counters,
 					      .buckets = BUCKETS,
 					      .pool_modes = n->maps.modes,
 					      .pin_ranges = &n->maps.ranges,
