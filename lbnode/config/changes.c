@@ -84,15 +84,15 @@ struct hf_changes {
 	bool is_busy;		  /* queue[0] is being executed */
 	bool needs_rollback_file; /* queue[0] writes a rollback file before it reloads */
 	/* Side effects of queue[0] on the file, which need a warning. */
-	struct hf_restored restored;
+	struct hf_restore_effects file_effects;
 	/* The last request has saved a copy of unloaded edits, but had no requester to warn. */
-	bool owes_edits_warning;
+	bool has_unsent_warning;
 	/* Set while lbnode has rewritten the configuration file, and the journal on disk does not
 	 * show that yet. After a crash, the marker distinguishes such a file from one edited by
 	 * hand. */
 	enum hf_file_marker file_marker;
 	struct hf_staging staging;
-	struct hf_rollback_file rollback_file;
+	struct hf_rollback_file_job rollback_file;
 	uv_work_t work;
 	struct hf_file_watch watch;
 	struct hf_catch_up catch_up;
@@ -101,7 +101,7 @@ struct hf_changes {
 	/* For `lbctl status`: the last change by an operator that was dropped in favour of a
 	 * conflicting one, as after a partition. */
 	struct hf_lost_decision lost_decision;
-	struct hf_ms polled_at, last_traffic_at;
+	struct hf_ms activity_polled_at, last_traffic_at;
 	uint64_t forwarded_packets;
 	bool is_node_missing;
 };
@@ -155,14 +155,15 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 	if (error[0] && c->needs_rollback_file)
 		drop_rollback_file(c);
 	if (done.is_staged)
-		c->restored.has_saved_edits = hf_staging_end(&c->staging, error[0]);
+		c->file_effects.has_saved_edits = hf_staging_end(&c->staging, error[0]);
 	/* A rollback can arrive by gossip before lbctl's request for it does. lbnode has then
 	 * replaced the file on its own, with nobody to warn about the unloaded edits. So give that
 	 * warning in the reply to the rollback request that follows. */
-	c->restored.has_saved_edits |= c->owes_edits_warning && done.kind == ROLLBACK && !remark[0];
-	c->owes_edits_warning = c->restored.has_saved_edits && !done.requester.reply;
-	hf_messages_warn_of_file(c->deps.lbnode->config_path, &c->restored, warning);
-	c->restored = (struct hf_restored){ .has_saved_edits = false };
+	c->file_effects.has_saved_edits |=
+		c->has_unsent_warning && done.kind == ROLLBACK && !remark[0];
+	c->has_unsent_warning = c->file_effects.has_saved_edits && !done.requester.reply;
+	hf_messages_warn_of_file_effects(c->deps.lbnode->config_path, &c->file_effects, warning);
+	c->file_effects = (struct hf_restore_effects){ .has_saved_edits = false };
 	c->is_busy = c->needs_rollback_file = false;
 	memmove(c->queue, c->queue + 1, --c->queue_length * sizeof(c->queue[0]));
 	if (done.requester.reply)
@@ -185,7 +186,7 @@ static void save_config_text(const struct hf_changes *c, bool replaces_unconfirm
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
 	hf_saved_config_update(lbnode->instance, lbnode->config, replaces_unconfirmed);
-	if (!hf_journal_find_bytes(&c->saved_journal, c->deps.reload->digest.bytes))
+	if (!hf_journal_find_bytes(&c->saved_journal, c->deps.reload->active_digest.bytes))
 		hf_journal_text_save(lbnode->instance, lbnode->config->text,
 				     lbnode->config->text_length);
 }
@@ -199,14 +200,14 @@ static void record_reload(struct hf_changes *c, const struct request *request)
 			 request->kind == RELOAD && hf_journal_is_unconfirmed(&c->rollout.journal));
 	/* The configuration file was read-only, so a stored copy was loaded in its place. The file
 	 * still has the change that was rolled back, and a restart must not load that. */
-	if (c->restored.copy_path[0])
-		hf_file_watch_reject(&c->watch, &reload->digest);
+	if (c->file_effects.copy_path[0])
+		hf_file_watch_reject(&c->watch, &reload->active_digest);
 	else
-		hf_file_watch_on_loaded(&c->watch, &reload->digest);
+		hf_file_watch_on_loaded(&c->watch, &reload->active_digest);
 	if (request->restores_goal)
-		hf_rollout_on_restored(&c->rollout, &reload->digest);
+		hf_rollout_on_restored(&c->rollout, &reload->active_digest);
 	else
-		hf_rollout_on_reloaded(&c->rollout, &request->reload, &reload->digest,
+		hf_rollout_on_reloaded(&c->rollout, &request->reload, &reload->active_digest,
 				       reload->summary, hf_now());
 	/* An operator has made a new change, so stop reporting the one that was dropped. */
 	if (request->requester.reply && !request->reload.is_catch_up)
@@ -295,8 +296,8 @@ static void restore_and_reload(struct hf_changes *c, struct request *request, bo
 	if (restores_goal)
 		set_file_marker(c,
 				request->kind == ROLLBACK ? HF_MARKER_ROLLBACK : HF_MARKER_WRITE);
-	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->restored)
-			    : hf_restore_previous(lbnode, &c->restored);
+	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->file_effects)
+			    : hf_restore_previous(lbnode, &c->file_effects);
 	if (err) {
 		if (restores_goal)
 			hf_rollout_on_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT,
@@ -309,7 +310,8 @@ static void restore_and_reload(struct hf_changes *c, struct request *request, bo
 	hf_daemon_reloads_start(&c->daemon_reloads, lbnode->loop, lbnode->instance);
 	/* If the file is read-only, `copy_path` names a stored copy to load instead. */
 	hf_reload_schedule(c->deps.reload,
-			   c->restored.copy_path[0] ? c->restored.copy_path : lbnode->config_path,
+			   c->file_effects.copy_path[0] ? c->file_effects.copy_path
+							: lbnode->config_path,
 			   on_reloaded, c);
 }
 
@@ -482,7 +484,7 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
  * Clear that mark once the history shows them as final. */
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
-	const struct hf_text_digest *running = &c->deps.reload->digest;
+	const struct hf_text_digest *running = &c->deps.reload->active_digest;
 	enum hf_edit_verdict verdict;
 
 	hf_file_watch_tick(&c->watch, now);
@@ -497,7 +499,7 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 {
 	const uint64_t forwarded = hf_dataplane_read_counter(c->deps.dataplane, HF_COUNT_FORWARDED);
 
-	c->polled_at = now;
+	c->activity_polled_at = now;
 	if (forwarded != c->forwarded_packets)
 		c->last_traffic_at = now;
 	c->forwarded_packets = forwarded;
@@ -525,10 +527,11 @@ void hf_changes_tick(struct hf_changes *c)
 {
 	const struct hf_ms now = hf_now();
 
-	if (now.ms - c->polled_at.ms >= POLL_MS)
+	if (now.ms - c->activity_polled_at.ms >= POLL_MS)
 		poll_activity(c, now);
 	update_peers(c, now);
-	hf_messages_check_overrides(hf_health_last_conflict(c->deps.health), &c->lost_decision);
+	hf_messages_report_lost_override(hf_health_last_conflict(c->deps.health),
+					 &c->lost_decision);
 	/* Clear the marker once all state files, including the journal, are on disk. */
 	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_last_seq()) == 0)
 		set_file_marker(c, HF_MARKER_NONE);
@@ -588,8 +591,8 @@ void hf_changes_start(struct hf_changes *c)
 		hf_journal_file_migrate(instance, &c->rollout);
 	summarize_start(deps->lbnode, summary);
 	save_config_text(c, false);
-	hf_rollout_start(&c->rollout, &deps->reload->digest, summary, c->file_marker);
-	hf_file_watch_init(&c->watch, deps->lbnode, &deps->reload->digest);
+	hf_rollout_start(&c->rollout, &deps->reload->active_digest, summary, c->file_marker);
+	hf_file_watch_init(&c->watch, deps->lbnode, &deps->reload->active_digest);
 }
 
 void hf_changes_stop(struct hf_changes *c)
@@ -630,13 +633,13 @@ const struct hf_rollout *hf_changes_rollout(const struct hf_changes *c)
 
 const char *hf_changes_describe_file(const struct hf_changes *c)
 {
-	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->deps.reload->digest);
+	return c->is_busy ? "" : hf_file_watch_describe(&c->watch, &c->deps.reload->active_digest);
 }
 
 /* Returns the digest of the file's unloaded edits if they are marked as rejected, or else 0. */
 uint64_t hf_changes_rejected_edit(const struct hf_changes *c)
 {
-	const uint64_t edit = hf_text_edit_digest(&c->deps.reload->digest, &c->watch.file);
+	const uint64_t edit = hf_text_edit_digest(&c->deps.reload->active_digest, &c->watch.file);
 
 	return edit == c->watch.rejected_edit ? edit : 0;
 }

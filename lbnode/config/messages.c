@@ -108,19 +108,20 @@ void hf_messages_log_restore(const struct hf_rollout *r, const char *author, con
 		   author, reason[0] ? ": " : "", reason);
 }
 
-void hf_messages_warn_of_file(const char *config_path, const struct hf_restored *restored,
-			      char warning[HF_WARNING_SIZE])
+void hf_messages_warn_of_file_effects(const char *config_path,
+				      const struct hf_restore_effects *effects,
+				      char warning[HF_WARNING_SIZE])
 {
 	char path[PATH_MAX];
 
 	warning[0] = '\0';
-	if (restored->has_saved_edits)
+	if (effects->has_saved_edits)
 		snprintf(warning, HF_WARNING_SIZE,
 			 "its file had edits that were never loaded; they are kept in "
 			 "%.500s" HF_UNLOADED_SUFFIX,
 			 realpath(config_path, path) ?: config_path);
 	/* The file could not be replaced, so a stored copy was loaded instead. */
-	if (restored->copy_path[0])
+	if (effects->copy_path[0])
 		snprintf(warning, HF_WARNING_SIZE,
 			 "%.500s is read-only, and still has the change; lbnode runs its copy of "
 			 "the former file until you restore that, and run `lbctl reload`",
@@ -135,8 +136,8 @@ static const char *describe_override(const struct hf_override *o)
 }
 
 /* Reports the latest conflict between two overrides, unless it was reported already. */
-void hf_messages_check_overrides(const struct hf_override_conflict *last,
-				 struct hf_lost_decision *lost)
+void hf_messages_report_lost_override(const struct hf_override_conflict *last,
+				      struct hf_lost_decision *lost)
 {
 	if (last->count == lost->override_count)
 		return;

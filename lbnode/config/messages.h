@@ -31,12 +31,13 @@ void hf_messages_log_restore(const struct hf_rollout *rollout, const char *autho
 #define HF_WARNING_SIZE 1024
 /* Warns if a change has replaced a file with edits that were never loaded, or could not replace a
  * read-only file. Logs the warning, and writes it to `warning`; "" if there is none. */
-void hf_messages_warn_of_file(const char *config_path, const struct hf_restored *restored,
-			      char warning[HF_WARNING_SIZE]);
+void hf_messages_warn_of_file_effects(const char *config_path,
+				      const struct hf_restore_effects *effects,
+				      char warning[HF_WARNING_SIZE]);
 
 /* Logs `last`, the latest conflict between two overrides, and stores it in `lost`. Does nothing if
  * that conflict was reported already. */
-void hf_messages_check_overrides(const struct hf_override_conflict *last,
-				 struct hf_lost_decision *lost);
+void hf_messages_report_lost_override(const struct hf_override_conflict *last,
+				      struct hf_lost_decision *lost);
 
 #endif

@@ -56,7 +56,7 @@ void hf_reload_init(struct hf_reload *r, const struct hf_reload_deps *deps)
 
 	r->deps = *deps;
 	r->applied_at = hf_now();
-	r->digest = hf_text_digest_make(config->text, config->text_length);
+	r->active_digest = hf_text_digest_make(config->text, config->text_length);
 }
 
 void hf_reload_close(struct hf_reload *r)
@@ -193,7 +193,7 @@ static void finish_reload(struct hf_reload *r, int err)
 		hf_error("reload refused; the running configuration stays in force");
 	} else {
 		r->applied_at = hf_now();
-		r->digest = r->next_digest;
+		r->active_digest = r->next_digest;
 		hf_planner_log(r->deps.planner, "reloaded");
 	}
 	r->is_reloading = false;
@@ -219,7 +219,7 @@ static void finish_change(struct hf_reload *r, int err)
 		finish_reload(r, err);
 	} else if (err) {
 		hf_error("can't put the service files in force: %s", strerror(-err));
-		r->files_digest = 0; /* makes the next poll try again */
+		r->file_stats_digest = 0; /* makes the next poll try again */
 	} else {
 		hf_saved_config_update_files(lbnode->instance, lbnode->config);
 		hf_planner_log(r->deps.planner, lbnode->config->service_file_count
@@ -248,11 +248,12 @@ static void digest_next_config(struct hf_reload *r)
 {
 	const struct hf_config *current = r->deps.lbnode->config, *next = r->next;
 
-	r->next_digest = r->digest.bytes == hf_text_digest_bytes(next->text, next->text_length)
-				 ? r->digest
-				 : hf_text_digest_make(next->text, next->text_length);
+	r->next_digest =
+		r->active_digest.bytes == hf_text_digest_bytes(next->text, next->text_length)
+			? r->active_digest
+			: hf_text_digest_make(next->text, next->text_length);
 	r->summary[0] = '\0';
-	if (hf_text_edit_digest(&r->digest, &r->next_digest))
+	if (hf_text_edit_digest(&r->active_digest, &r->next_digest))
 		hf_config_summarize(current->text, current->text_length, next->text,
 				    next->text_length, r->summary);
 }
@@ -334,11 +335,11 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	free(r->tables_in_use);
 	r->tables_in_use = hf_pools_list_tables(r->deps.forwarding->pools);
 	r->tables_digest = hf_pools_tables_digest(r->deps.forwarding->pools);
-	/* This reload adds the first service file. Until now recheck_constraints() had no reason to
-	 * collect the nodes' addresses, so do it here. */
+	/* This reload adds the first service file. Until now recheck_service_files() had no reason
+	 * to collect the nodes' addresses, so do it here. */
 	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
 		update_node_addresses(r);
-	r->files_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
+	r->file_stats_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
 	uv_queue_work(r->deps.lbnode->loop, &r->work, read_watched_files, on_watched_files_read);
 }
 
@@ -358,20 +359,20 @@ static void start_due_change(void *context)
 {
 	struct hf_reload *r = context;
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
-	const bool is_due =
-		r->is_pending || (hf_config_watched_file(lbnode->config, 0) &&
-				  digest_file_stats(lbnode->config) != r->files_digest &&
-				  hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
+	const bool is_due = r->is_reload_pending ||
+			    (hf_config_watched_file(lbnode->config, 0) &&
+			     digest_file_stats(lbnode->config) != r->file_stats_digest &&
+			     hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
 
 	/* If the plan worker is busy, it calls this function again when it is free. */
 	if (!is_due || hf_plan_worker_defer_if_busy(r->deps.plan_worker, start_due_change, r))
 		return;
 	hf_plan_worker_begin(r->deps.plan_worker);
-	if (!r->is_pending) {
+	if (!r->is_reload_pending) {
 		start_loading_files(r, NULL);
 		return;
 	}
-	r->is_pending = false;
+	r->is_reload_pending = false;
 	r->is_reloading = true;
 	r->log_mark = hf_log_last_number();
 	hf_notify_reloading();
@@ -384,15 +385,15 @@ void hf_reload_schedule(struct hf_reload *r, const char *path,
 	r->path = path;
 	r->on_done = on_done;
 	r->context = context;
-	r->is_pending = true;
+	r->is_reload_pending = true;
 	start_due_change(r);
 }
 
-/* Forces the service files to be loaded again, by clearing `files_digest`, if that could now give
- * another result. There are three cases: a node has joined whose address is a VIP; an entry was
- * skipped, and the nodes' addresses have changed; or a pool was skipped for lack of Maglev tables,
- * and the set of tables has changed. */
-static void recheck_constraints(struct hf_reload *r)
+/* Forces the service files to be loaded again, by clearing `file_stats_digest`, if that could now
+ * give another result. There are three cases: a node has joined whose address is a VIP; an entry
+ * was skipped, and the nodes' addresses have changed; or a pool was skipped for lack of Maglev
+ * tables, and the set of tables has changed. */
+static void recheck_service_files(struct hf_reload *r)
 {
 	const struct hf_config *config = r->deps.lbnode->config;
 
@@ -402,17 +403,17 @@ static void recheck_constraints(struct hf_reload *r)
 	r->addresses_checked_at = hf_now();
 	if (update_node_addresses(r) &&
 	    (config->learned.fault_count || hf_node_addresses_conflict(&r->node_addresses, config)))
-		r->files_digest = 0;
+		r->file_stats_digest = 0;
 	hf_node_addresses_end_drains(&r->node_addresses, r->deps.forwarding->pools,
 				     r->deps.own_backend);
 	if (config->learned.waits_for_drains &&
 	    hf_pools_tables_digest(r->deps.forwarding->pools) != r->tables_digest)
-		r->files_digest = 0;
+		r->file_stats_digest = 0;
 }
 
 static void on_poll_timer(uv_timer_t *timer)
 {
-	recheck_constraints(timer->data);
+	recheck_service_files(timer->data);
 	start_due_change(timer->data);
 }
 

@@ -49,9 +49,9 @@ struct hf_reload {
 	/* The plan of `next`. Its Maglev tables are computed before `next` becomes active. */
 	struct hf_plan *plan;
 	/* The last reload: */
-	char error[512];	      /* why it was refused; "": it succeeded, or there was none */
-	struct hf_ms applied_at;      /* when the active configuration was applied */
-	struct hf_text_digest digest; /* digests of the active configuration's text */
+	char error[512];	 /* why it was refused; "": it succeeded, or there was none */
+	struct hf_ms applied_at; /* when the active configuration was applied */
+	struct hf_text_digest active_digest; /* digests of the active configuration's text */
 	/* How the active configuration differs from the previous one. */
 	char summary[HF_SUMMARY_SIZE];
 	/* Called when the reload ends. */
@@ -69,10 +69,10 @@ struct hf_reload {
 	uint64_t tables_digest;
 	bool is_loading_files; /* set from the start of `work` until its result is active */
 	struct hf_ms addresses_checked_at; /* when `node_addresses` was last updated */
-	bool is_pending; /* a reload is requested, but waits for the plan worker */
+	bool is_reload_pending; /* a reload is requested, but waits for the plan worker */
 	/* Digest of the watched files' inodes, sizes and times, from before they were last read; 0:
 	 * the next poll reads them again. */
-	uint64_t files_digest;
+	uint64_t file_stats_digest;
 	struct hf_ms files_loaded_at; /* when loading them last ended */
 };
 

@@ -42,9 +42,9 @@ static char *combine_sections(const struct hf_config *running, const char *store
  * `bytes_digest` identifies it. The restore then succeeds only if the rollback file, the copy next
  * to the configuration file, has that text. */
 static int write_config_file(const struct hf_lbnode *lbnode, const char *text, size_t length,
-			     uint64_t bytes_digest, struct hf_restored *restored)
+			     uint64_t bytes_digest, struct hf_restore_effects *effects)
 {
-	struct hf_restore restore = {
+	struct hf_restore_request restore = {
 		lbnode->config_path,
 		text,
 		length,
@@ -54,7 +54,7 @@ static int write_config_file(const struct hf_lbnode *lbnode, const char *text, s
 	};
 	const int err = hf_rollback_file_restore(&restore);
 
-	restored->has_saved_edits = !err && restore.has_saved_edits;
+	effects->has_saved_edits = !err && restore.has_saved_edits;
 	return err;
 }
 
@@ -71,7 +71,7 @@ static int report_read_only(const struct hf_lbnode *lbnode, const char *copy, in
 }
 
 int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
-		    struct hf_restored *restored)
+		    struct hf_restore_effects *effects)
 {
 	const uint64_t bytes_digest = r->goal.stored->text.bytes;
 	size_t length = 0;
@@ -80,7 +80,7 @@ int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 				 ? combine_sections(lbnode->config, stored, &length)
 				 : NULL;
 	const int err = write_config_file(lbnode, r->restores_whole_file ? stored : combined,
-					  length, bytes_digest, restored);
+					  length, bytes_digest, effects);
 	char copy[PATH_MAX];
 
 	free(stored);
@@ -90,11 +90,11 @@ int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *r,
 	 * only, succeed, and have the caller load the stored copy. */
 	if (!hf_is_read_only(err) || !hf_journal_is_unconfirmed(&r->journal))
 		return report_read_only(lbnode, copy, err);
-	memcpy(restored->copy_path, copy, sizeof(copy));
+	memcpy(effects->copy_path, copy, sizeof(copy));
 	return 0;
 }
 
-int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored)
+int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restore_effects *effects)
 {
 	size_t length;
 	char *text = (char *)hf_saved_config_previous_text(lbnode->instance, &length);
@@ -106,7 +106,7 @@ int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *rest
 			 "time");
 		return -ENOENT;
 	}
-	err = write_config_file(lbnode, text, length, 0, restored);
+	err = write_config_file(lbnode, text, length, 0, effects);
 	free(text);
 	hf_saved_config_previous_path(lbnode->instance, copy);
 	return report_read_only(lbnode, copy, err);

@@ -11,7 +11,7 @@
 struct hf_lbnode;
 
 /* Side effects of a restore, which the operator must be warned of. */
-struct hf_restored {
+struct hf_restore_effects {
 	/* The replaced file had edits that were never loaded; a copy was saved. */
 	bool has_saved_edits;
 	/* If the configuration file is read-only: the stored copy to load instead. Otherwise "". */
@@ -21,9 +21,9 @@ struct hf_restored {
 /* Restores rollout->goal, the configuration that this node should run. Call this when
  * hf_rollout_tick() has returned HF_ROLLOUT_RESTORE. */
 int hf_restore_goal(const struct hf_lbnode *lbnode, const struct hf_rollout *rollout,
-		    struct hf_restored *restored);
+		    struct hf_restore_effects *effects);
 /* Restores the text that was active before the current one, even if the two differ only in a
  * comment. */
-int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restored *restored);
+int hf_restore_previous(const struct hf_lbnode *lbnode, struct hf_restore_effects *effects);
 
 #endif

@@ -48,25 +48,26 @@ static int find_paths(const char *config_path, const char *suffix, struct paths 
 	return 0;
 }
 
-void hf_rollback_file_prepare(struct hf_rollback_file *job, const char *instance,
+void hf_rollback_file_prepare(struct hf_rollback_file_job *job, const char *instance,
 			      const char *config_path, const struct hf_config *config,
 			      uint32_t confirm_s)
 {
-	*job = (struct hf_rollback_file){ instance, config_path, malloc(config->text_length + 1),
-					  config->text_length, .confirm_s = confirm_s };
+	*job = (struct hf_rollback_file_job){ instance, config_path,
+					      malloc(config->text_length + 1), config->text_length,
+					      .confirm_s = confirm_s };
 	if (job->text)
 		memcpy(job->text, config->text, job->length);
 	else
 		snprintf(job->error, sizeof(job->error), "%s", strerror(ENOMEM));
 }
 
-void hf_rollback_file_free(struct hf_rollback_file *job)
+void hf_rollback_file_free(struct hf_rollback_file_job *job)
 {
 	free(job->text);
 	job->text = NULL;
 }
 
-static void set_write_error(struct hf_rollback_file *job, const char *location, int err)
+static void set_write_error(struct hf_rollback_file_job *job, const char *location, int err)
 {
 	snprintf(job->error, sizeof(job->error),
 		 "it can't promise a rollback, because it can't write to %.300s: %s; mend that, or "
@@ -76,8 +77,8 @@ static void set_write_error(struct hf_rollback_file *job, const char *location, 
 
 /* Writes the text to a draft, and then writes the state file `marker_name` and waits until it is on
  * disk. A read-only folder is no error. Other failures set job->error. */
-static void write_files(struct hf_rollback_file *job, const char *suffix, const char *marker_name,
-			struct paths *p)
+static void write_files(struct hf_rollback_file_job *job, const char *suffix,
+			const char *marker_name, struct paths *p)
 {
 	const struct hf_new_file file = { job->text, job->length, .mode = 0644 };
 	int err = find_paths(job->config_path, suffix, p)
@@ -96,7 +97,7 @@ static void write_files(struct hf_rollback_file *job, const char *suffix, const 
 }
 
 /* Tests whether both files could be written, under temporary names. */
-void hf_rollback_file_dry_run(struct hf_rollback_file *job)
+void hf_rollback_file_dry_run(struct hf_rollback_file_job *job)
 {
 	const char *name = HF_FORMAT("try-%d", gettid());
 	struct paths p = { .draft = "" };
@@ -106,7 +107,7 @@ void hf_rollback_file_dry_run(struct hf_rollback_file *job)
 	hf_state_remove(job->instance, name);
 }
 
-void hf_rollback_file_write(struct hf_rollback_file *job)
+void hf_rollback_file_write(struct hf_rollback_file_job *job)
 {
 	struct paths p;
 
@@ -159,7 +160,7 @@ static int report_failure(const char *config_path, int err)
 	return err;
 }
 
-static int write_draft(const struct hf_restore *request, const struct paths *p)
+static int write_draft(const struct hf_restore_request *request, const struct paths *p)
 {
 	const struct hf_new_file file = { request->text, request->length, .mode = 0644 };
 	int err;
@@ -176,7 +177,7 @@ static int write_draft(const struct hf_restore *request, const struct paths *p)
 /* Saves the file as FILE.unloaded if it has edits that were never loaded, that is, if it matches
  * neither the running text nor the one to restore. Returns whether it did. Uses a hard link, which
  * needs no disk space. */
-static bool save_unloaded_edits(const struct hf_restore *request, const char *path)
+static bool save_unloaded_edits(const struct hf_restore_request *request, const char *path)
 {
 	const uint64_t bytes = digest_file(path);
 	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
@@ -191,7 +192,7 @@ static bool save_unloaded_edits(const struct hf_restore *request, const char *pa
 
 /* Replaces FILE by the requested text. Uses .FILE.rollback if that has the text, and otherwise
  * writes a new draft. */
-int hf_rollback_file_restore(struct hf_restore *request)
+int hf_rollback_file_restore(struct hf_restore_request *request)
 {
 	struct paths p;
 	int err = find_paths(request->config_path, "rollback", &p);
@@ -217,7 +218,7 @@ int hf_rollback_file_restore(struct hf_restore *request)
  * is no text to restore. */
 static int restore_unconfirmed(const char *instance, const char *config_path, bool has_draft)
 {
-	struct hf_restore restore = { .config_path = config_path };
+	struct hf_restore_request restore = { .config_path = config_path };
 	struct paths p;
 	char *text = NULL;
 	int err = find_paths(config_path, "rollback", &p);

@@ -27,7 +27,7 @@
 #define HF_UNLOADED_SUFFIX ".unloaded"
 
 /* A job that writes the rollback file. Zero-initialize before use. */
-struct hf_rollback_file {
+struct hf_rollback_file_job {
 	const char *instance, *config_path;
 	char *text;
 	size_t length;
@@ -37,22 +37,22 @@ struct hf_rollback_file {
 };
 
 /* Copies the text of `config`, so that a worker thread can write it. */
-void hf_rollback_file_prepare(struct hf_rollback_file *file, const char *instance,
+void hf_rollback_file_prepare(struct hf_rollback_file_job *file, const char *instance,
 			      const char *config_path, const struct hf_config *config,
 			      uint32_t confirm_s);
-void hf_rollback_file_free(struct hf_rollback_file *file);
+void hf_rollback_file_free(struct hf_rollback_file_job *file);
 
 /* These two functions block on the disk, so call them in a worker thread. The dry run only tests
  * whether the files can be written, and removes them again. */
-void hf_rollback_file_dry_run(struct hf_rollback_file *file);
-void hf_rollback_file_write(struct hf_rollback_file *file);
+void hf_rollback_file_dry_run(struct hf_rollback_file_job *file);
+void hf_rollback_file_write(struct hf_rollback_file_job *file);
 
 /* Removes .FILE.rollback and INSTANCE.unconfirmed, if they exist. A restart of lbnode then no
  * longer rolls back. */
 void hf_rollback_file_drop(const char *instance, const char *config_path);
 
 /* A request to replace the configuration file by an earlier text. */
-struct hf_restore {
+struct hf_restore_request {
 	const char *config_path;
 	const char *text; /* NULL: use .FILE.rollback, if it matches `text_digest` */
 	size_t length;
@@ -64,7 +64,7 @@ struct hf_restore {
 
 /* Replaces the configuration file. Returns 0 or a negative errno. The error is logged, unless
  * hf_is_read_only() is true for it. */
-int hf_rollback_file_restore(struct hf_restore *restore);
+int hf_rollback_file_restore(struct hf_restore_request *restore);
 
 /* Whether the error means that lbnode is not able to replace the file at all, as on a read-only
  * mount. */

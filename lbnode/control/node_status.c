@@ -190,7 +190,7 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	/* lbctl does not compare a digest of 0. */
 	to->shared = may_settings_differ(deps->lbnode->config)
 			     ? 0
-			     : deps->reload->digest.shared.unordered;
+			     : deps->reload->active_digest.shared.unordered;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - deps->reload->applied_at.ms;

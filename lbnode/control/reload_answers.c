@@ -117,7 +117,7 @@ struct dry_run {
 	struct hf_staging *staging; /* NULL: test the file as it is */
 	/* The active configuration, which a rollback would restore; its `text` is NULL if none is
 	 * needed. */
-	struct hf_rollback_file rollback_file;
+	struct hf_rollback_file_job rollback_file;
 	struct hf_deferred_reply deferred;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: the file is invalid */
@@ -196,7 +196,7 @@ bool hf_dry_run_answer(const struct hf_reload_answers_deps *deps, const Holdfast
 		return send_done(to, error);
 	}
 	run->deps = deps;
-	run->active_digest = deps->reload->digest;
+	run->active_digest = deps->reload->active_digest;
 	run->staging = request->staged.len ? staging : NULL;
 	/* A change that may be rolled back needs a copy of the active configuration on disk. */
 	if (request->confirm_s || (run->staging && request->change))
