@@ -264,7 +264,8 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	/* Whether lbhost currently sends health reports: it offers a port, and no error is
 	 * known. */
 	to->reports = evidence.had_lbhost &&
-		      hf_home_updater_agent(deps->home_updater, id)->list_port && !evidence.error;
+		      hf_home_updater_agent(deps->home_updater, id)->list_port &&
+		      !evidence.report_error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
 	to->endpoint = backend->member.identity;

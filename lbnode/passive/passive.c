@@ -162,21 +162,21 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.service_count = passive->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_PER_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
-		.node = host->is_local
-				? HF_PRESENCE_ALIVE
-				: hf_presences_find(passive->deps.presences, &u->member.address),
+		.node_presence = host->is_local ? HF_PRESENCE_ALIVE
+						: hf_presences_find(passive->deps.presences,
+								    &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.has_sent_conn_list = host->has_ever_sent_list,
-		.returns_probes = host->return_support,
+		.returns_tunnel_probes = host->return_support,
 		.answers_pings = hf_path_probes_has_replied(passive->deps.path_probes, id),
 		.answers_no_client = hf_answer_rate_is_failing(counts, &passive->pool_counts),
 		.connections_started = counts->last_two.begun,
 		.connections_answered = counts->last_two.answered,
-		.has_answered = passive->has_answered,
+		.service_has_answered = passive->has_answered,
 	};
 	int ignored_error;
 
-	e.report = hf_reports_get(passive->reports, id, &e.error);
+	e.report = hf_reports_get(passive->reports, id, &e.report_error);
 	for (uint32_t i = 0; i < passive->peer_count && e.peer_count < HF_PEERS_MAX; i++)
 		if (passive->peers[i] != id)
 			e.peer[e.peer_count++] =
@@ -317,7 +317,7 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 		hf_reports_request(passive->reports, id_of_member(passive, u), &key);
 		if (service && has_recent_clients(service))
 			arrivals = HF_ARRIVALS_SEEN;
-		else if (arrivals != HF_ARRIVALS_SEEN && !e.error)
+		else if (arrivals != HF_ARRIVALS_SEEN && !e.report_error)
 			arrivals = e.report ? HF_ARRIVALS_NONE : HF_ARRIVALS_REQUESTED;
 	}
 	return arrivals;
@@ -395,7 +395,8 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 	const struct hf_service *service;
 
 	if (penalty->is_pool_wide) {
-		for (size_t i = 0; i < (penalty->finding.lacks_tunnel ? sizeof(protocols) : 1); i++)
+		for (size_t i = 0; i < (penalty->finding.is_tunnel_broken ? sizeof(protocols) : 1);
+		     i++)
 			add_penalty_entry(passive, hf_pool_penalty_key(pool, protocols[i], backend),
 					  penalty);
 		return;

@@ -31,7 +31,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	if (hf_report_read(bytes, length, &report) != 0)
 		return 0;
 	e.report = e.peer[0] = report;
-	e.returns_probes = length % 2;
+	e.returns_tunnel_probes = length % 2;
 	pool.check.vip = report->count ? report->service[0].key.vip : pool.check.vip;
 	pool.check.port = report->count ? report->service[0].key.port : 0;
 	finding = hf_outlier_detect(&e);

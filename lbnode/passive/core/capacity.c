@@ -84,8 +84,8 @@ static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
 
 /* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
  * in use. `f` describes its fault, and `weight_share` is its fraction of the pool's weights. */
-double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-			     double weight_share)
+double hf_pool_estimate_failure_rate(const struct hf_evidence *e,
+				     const struct hf_outlier_finding *f, double weight_fraction)
 {
 	struct outcomes pool = { 0 }, service = { 0 };
 
@@ -96,12 +96,12 @@ double hf_pool_failing_share(const struct hf_evidence *e, const struct hf_outlie
 	/* The fault affects only one service, so scale by that service's part of the pool's
 	 * connections. */
 	if (service.total && pool.total)
-		weight_share *= service.total / pool.total;
+		weight_fraction *= service.total / pool.total;
 	/* The backend's failures plus those of the peers. The peers' rate gets two extra failures
 	 * and two extra passes, because a few connections that all passed don't show that none
 	 * fails (Agresti and Coull, 1998). */
-	return weight_share * (1 - f->pass_rate) +
-	       (1 - weight_share) * (pool.failed + 2) / (pool.total + 4);
+	return weight_fraction * (1 - f->pass_rate) +
+	       (1 - weight_fraction) * (pool.failed + 2) / (pool.total + 4);
 }
 
 /* Whether the peers' failure rate in the last `seconds` is significantly above `baseline`. Most
@@ -129,7 +129,7 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 
 /* Tests windows of doubling length, up to `seconds`. Short windows detect a sharp rise quickly, and
  * long ones a small rise. */
-bool hf_pool_fails_more(const struct hf_evidence *e, double baseline, uint32_t seconds)
+bool hf_peers_fail_more_than(const struct hf_evidence *e, double baseline, uint32_t seconds)
 {
 	for (uint32_t window = 2; window <= HF_REPORT_SECONDS; window *= 2)
 		if (fails_more_within(e, baseline, MIN(window, seconds)))

@@ -250,18 +250,18 @@ static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence no
 static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool *pool,
 			   const struct hf_evidence *e)
 {
-	if (e->returns_probes || !e->had_lbhost)
+	if (e->returns_tunnel_probes || !e->had_lbhost)
 		return false;
-	if (e->error == -ECONNREFUSED && e->node != HF_PRESENCE_UNKNOWN &&
+	if (e->report_error == -ECONNREFUSED && e->node_presence != HF_PRESENCE_UNKNOWN &&
 	    !pool->check.needs_lbhost) {
-		explain_lbhost_of_node(out, e->node);
-	} else if (e->error == -ECONNREFUSED || e->error == -ECONNRESET) {
+		explain_lbhost_of_node(out, e->node_presence);
+	} else if (e->report_error == -ECONNREFUSED || e->report_error == -ECONNRESET) {
 		append_text(out, "its lbhost does not run, or does not allow this node");
-		set_remedy(out, e->error == -ECONNRESET ? "lbhost --doctor"
-							: "systemctl restart lbhost");
+		set_remedy(out, e->report_error == -ECONNRESET ? "lbhost --doctor"
+							       : "systemctl restart lbhost");
 		/* The fetch had no answer. That points to the host if lbhost's port was reachable
 		 * before (it has sent its list of connections), or if pings fail too. */
-	} else if (e->error && (e->has_sent_conn_list || !e->answers_pings)) {
+	} else if (e->report_error && (e->has_sent_conn_list || !e->answers_pings)) {
 		append_text(
 			out,
 			"the host is down, or can't be reached: its lbhost does not answer either");
@@ -293,7 +293,7 @@ static bool explain_finding(struct hf_diagnosis *out, const struct hf_outlier_fi
 	if (!s)
 		return explain_tunnel(out, pool, e);
 	append_text(out, "at %s, ", hf_endpoint_format(&s->key.vip, s->key.port, service));
-	if (f->blocking_facts & HF_TLS_STALLS) {
+	if (f->cause_facts & HF_TLS_STALLS) {
 		append_text(out,
 			    "its service may hang: it completes TLS handshakes, but then sends "
 			    "less than usual, and clients wait");
@@ -349,7 +349,7 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	const struct hf_service_report *s = NULL;
 	struct hf_report_key key;
 
-	if (pool->check.needs_lbhost && !e->returns_probes) {
+	if (pool->check.needs_lbhost && !e->returns_tunnel_probes) {
 		if (explain_tunnel(out, pool, e))
 			return true;
 		append_text(out, "its lbhost does not run, tunnelSources lacks this node, or a "
@@ -364,7 +364,8 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	}
 	if (hf_diagnosis_checked_service(pool, e, &key))
 		s = hf_report_find(e->report, &key);
-	if (is_silent && (is_tunnelled || e->error == -ETIMEDOUT) && explain_tunnel(out, pool, e))
+	if (is_silent && (is_tunnelled || e->report_error == -ETIMEDOUT) &&
+	    explain_tunnel(out, pool, e))
 		return true;
 	if (!s)
 		return false;
@@ -406,7 +407,7 @@ static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 	/* Any failure other than silence shows that packets get through the tunnel. */
 	if (!is_tunnelled || !e->answers_pings || !has_prefix(cause, HF_CAUSE_SILENT))
 		return "";
-	if (!e->had_lbhost && !e->returns_probes && e->node != HF_PRESENCE_ALIVE)
+	if (!e->had_lbhost && !e->returns_tunnel_probes && e->node_presence != HF_PRESENCE_ALIVE)
 		return "; its own address answers pings, but it may not have joined yet: run "
 		       "`lbctl join` or "
 		       "`lbhost enable` there; if you have, look at lbhost, its --allow, and "
@@ -432,7 +433,7 @@ void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
 		append_text(out, "%s; %s", cause, detail.text);
 	else
 		append_text(out, "%s%s", cause,
-			    e->had_lbhost && e->returns_probes
+			    e->had_lbhost && e->returns_tunnel_probes
 				    ? ""
 				    : troubleshooting_hint(
 					      cause,

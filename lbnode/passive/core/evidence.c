@@ -10,9 +10,10 @@
 
 /* Lets only the last `seconds` count for one service. Returns false if the array of limits is
  * full. */
-bool hf_evidence_add_limit(struct hf_evidence *e, const struct hf_report_key *key, uint32_t seconds)
+bool hf_evidence_limit_window(struct hf_evidence *e, const struct hf_report_key *key,
+			      uint32_t seconds)
 {
-	if (e->limit_count == HF_LIMITS_MAX)
+	if (e->limit_count == HF_WINDOW_LIMITS_MAX)
 		return false;
 	e->limit[e->limit_count].key = *key;
 	e->limit[e->limit_count++].seconds = seconds;
@@ -21,7 +22,7 @@ bool hf_evidence_add_limit(struct hf_evidence *e, const struct hf_report_key *ke
 
 /* Returns how many of the last seconds count for a service: the minimum of the backend's window and
  * the service's limits. */
-uint32_t hf_evidence_seconds(const struct hf_evidence *e, const struct hf_report_key *key)
+uint32_t hf_evidence_window_s(const struct hf_evidence *e, const struct hf_report_key *key)
 {
 	uint32_t seconds = MIN(e->seconds, HF_REPORT_SECONDS);
 
@@ -57,7 +58,7 @@ const struct hf_config_service *hf_evidence_find_service(const struct hf_evidenc
 }
 
 /* Whether the service has ever served a client, according to the report or to this node's own
- * record (`has_answered`). */
+ * record (`service_has_answered`). */
 bool hf_evidence_is_service_used(const struct hf_evidence *e,
 				 const struct hf_service_report *report)
 {
@@ -65,8 +66,8 @@ bool hf_evidence_is_service_used(const struct hf_evidence *e,
 
 	if (report->facts & HF_HAS_OPENED)
 		return true;
-	for (uint32_t i = 0; e->has_answered && i < e->service_count; i++)
+	for (uint32_t i = 0; e->service_has_answered && i < e->service_count; i++)
 		if (e->services[i] == service)
-			return e->has_answered[i];
+			return e->service_has_answered[i];
 	return false;
 }

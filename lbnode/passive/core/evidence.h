@@ -10,8 +10,8 @@
 #include "lib/backend/service_report.h"
 #include "lib/config/config.h"
 
-#define HF_PEERS_MAX  4
-#define HF_LIMITS_MAX HF_REPORT_REQUESTED_MAX
+#define HF_PEERS_MAX	     4
+#define HF_WINDOW_LIMITS_MAX HF_REPORT_REQUESTED_MAX
 
 /* What a node knows about one backend of a pool. */
 struct hf_evidence {
@@ -31,12 +31,12 @@ struct hf_evidence {
 	 * this node. */
 	bool has_sent_conn_list;
 	/* lbhost sends back the test packets that this node sends through the tunnel. */
-	bool returns_probes;
+	bool returns_tunnel_probes;
 	bool answers_pings; /* the backend's own address answers pings */
-	int error;	    /* why there is no report: a negative errno, or 0 */
+	int report_error;   /* why there is no report: a negative errno, or 0 */
 	/* If the backend's machine is also a load balancer node: whether that node is alive. Such a
 	 * node runs the backend's lbhost. */
-	enum hf_presence node;
+	enum hf_presence node_presence;
 
 	/* The next three fields are observed in the packets of this node's clients, over all of the
 	 * backend's services. */
@@ -44,7 +44,7 @@ struct hf_evidence {
 	bool answers_no_client;
 	uint64_t connections_started, connections_answered; /* counts for the last 10 s */
 	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
-	const bool *has_answered;
+	const bool *service_has_answered;
 
 	/* Limits for single services: for these, only the last `limit[i].seconds` count. This
 	 * excludes failures from before a service's ejection has ended. */
@@ -52,15 +52,15 @@ struct hf_evidence {
 	struct {
 		struct hf_report_key key;
 		uint32_t seconds;
-	} limit[HF_LIMITS_MAX];
+	} limit[HF_WINDOW_LIMITS_MAX];
 };
 
 /* Limits the evidence about a service to the last `seconds`. Returns false if the array of limits
  * is full. */
-bool hf_evidence_add_limit(struct hf_evidence *evidence, const struct hf_report_key *key,
-			   uint32_t seconds);
+bool hf_evidence_limit_window(struct hf_evidence *evidence, const struct hf_report_key *key,
+			      uint32_t seconds);
 /* Returns how many of the last seconds count for a service. */
-uint32_t hf_evidence_seconds(const struct hf_evidence *evidence, const struct hf_report_key *key);
+uint32_t hf_evidence_window_s(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
 /* Whether the configured service covers the VIP, port and protocol in `key`. */
 bool hf_service_matches_key(const struct hf_config_service *service,

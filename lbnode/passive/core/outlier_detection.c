@@ -41,7 +41,7 @@
 
 /* Returns the **blocking facts**: those of the service's facts that explain this result. A missing
  * listener counts only if there once was one, since lbhost can't see listeners in containers. */
-static uint16_t find_blocking_facts(const struct hf_service_report *s, enum hf_conn_result result)
+static uint16_t find_cause_facts(const struct hf_service_report *s, enum hf_conn_result result)
 {
 	if (result == HF_RESULT_REFUSED)
 		return s->facts & HF_HAD_LISTENER ? s->facts & HF_NO_LISTENER : 0;
@@ -151,13 +151,13 @@ static void add_failures(struct failure_sum *sum, const struct hf_second_stats *
 /* Whether some peer lacks the facts that block this backend, and has passed connections. If lbhost
  * has seen no listener at that peer, its facts prove little, so it must also have no recent
  * failures. */
-static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outlier_finding *f)
+static bool has_peer_without_cause(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
 		const struct hf_step_counts all = count_step(s, f->step, HF_REPORT_SECONDS);
 
-		if (s && !find_blocking_facts(s, f->result) && all.passed &&
+		if (s && !find_cause_facts(s, f->result) && all.passed &&
 		    (s->facts & HF_HAD_LISTENER ||
 		     !count_step(s, f->step, SERVING_WINDOW_S).failed))
 			return true;
@@ -167,8 +167,8 @@ static bool has_unblocked_peer(const struct hf_evidence *e, const struct hf_outl
 
 /* Returns the fraction of connections that fail at the peers which have served in the last
  * `seconds`. */
-static double peer_failure_rate(const struct hf_evidence *e, const struct hf_outlier_finding *f,
-				uint32_t seconds)
+static double peer_usual_failure_rate(const struct hf_evidence *e,
+				      const struct hf_outlier_finding *f, uint32_t seconds)
 {
 	double failed = 0, all = 1;
 
@@ -188,8 +188,8 @@ static double peer_failure_rate(const struct hf_evidence *e, const struct hf_out
  * the last `seconds`. Returns 0 for other failures, or if it did not serve most connections then.
  * The peers' rate may be too low a baseline, for example if they answer even bots with an error
  * page. */
-static double own_earlier_close_rate(const struct hf_evidence *e,
-				     const struct hf_outlier_finding *f, uint32_t seconds)
+static double own_usual_close_rate(const struct hf_evidence *e, const struct hf_outlier_finding *f,
+				   uint32_t seconds)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
 	const struct hf_step_counts all = count_step(s, f->step, HF_REPORT_SECONDS),
@@ -205,8 +205,8 @@ static double own_earlier_close_rate(const struct hf_evidence *e,
 static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outlier_finding *f,
 			       const struct hf_step_counts *own, uint32_t seconds)
 {
-	const double rate =
-		MAX(peer_failure_rate(e, f, seconds), own_earlier_close_rate(e, f, seconds + 1));
+	const double rate = MAX(peer_usual_failure_rate(e, f, seconds),
+				own_usual_close_rate(e, f, seconds + 1));
 	double p_value = 1;
 
 	if (own->failed > MIN_FAILURES * MIN_FAILURES)
@@ -274,7 +274,7 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
 	    !hf_service_wait_is_failure(s))
 		return false;
-	return f->blocking_facts & ~HF_NO_ROUTE ||
+	return f->cause_facts & ~HF_NO_ROUTE ||
 	       is_majority_of_clients_failing(e, s, f->step, seconds);
 }
 
@@ -288,8 +288,8 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 
 	/* A blocking fact is proof of the fault. A missing route is the exception, since it may
 	 * affect only one client. */
-	if (f->blocking_facts & ~HF_NO_ROUTE)
-		return has_unblocked_peer(e, f);
+	if (f->cause_facts & ~HF_NO_ROUTE)
+		return has_peer_without_cause(e, f);
 	/* The last comparison tests that peers have passed a connection between the oldest and the
 	 * newest failure. */
 	return is_worse_than_peers(own, &until_now, f->result) &&
@@ -321,7 +321,7 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	const enum hf_harm harm =
 		hf_evidence_is_service_used(e, s) ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
 
-	if (find_blocking_facts(s, failures->dominant))
+	if (find_cause_facts(s, failures->dominant))
 		return harm;
 	switch (failures->dominant) {
 	case HF_RESULT_REFUSED:
@@ -346,8 +346,8 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
  * answered here may be one that is not meant to. If just one peer answers, that peer may be the
  * broken one, and be sending error messages. So at least two must answer. Always true for other
  * failures. */
-static bool should_answer(const struct hf_service_report *s, enum hf_conn_result failure,
-			  const struct peer_counts *peers)
+static bool is_answer_expected(const struct hf_service_report *s, enum hf_conn_result failure,
+			       const struct peer_counts *peers)
 {
 	return !hf_result_fails_step(failure, HF_CONN_STEP_ANSWER) || failure == HF_RESULT_CUT ||
 	       s->facts & HF_HAS_ANSWERED || peers->serving_peers > 1;
@@ -369,7 +369,7 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE },
 				  f = { .key = s->key, .step = step };
 	struct failure_sum failures = { .syn_retries = 0 };
-	const uint32_t seconds = hf_evidence_seconds(e, &s->key);
+	const uint32_t seconds = hf_evidence_window_s(e, &s->key);
 	struct hf_step_counts own = { 0 };
 
 	for (uint32_t ago = 0; ago < seconds && !is_healthy(&own); ago++) {
@@ -379,21 +379,21 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 		hf_step_counts_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.dominant;
-		f.blocking_facts = find_blocking_facts(s, f.result);
+		f.cause_facts = find_cause_facts(s, f.result);
 		/* Skips a window that adds no failure, has no recent one, or has only a short burst
 		 * that no fact explains. */
 		if (own.failed == old_failed || failures.newest > RECENT_S ||
-		    (!f.blocking_facts && failures.oldest - failures.newest < MIN_DURATION_S))
+		    (!f.cause_facts && failures.oldest - failures.newest < MIN_DURATION_S))
 			continue;
 		if (!are_failures_meaningful(e, s, &f, ago + 1))
 			continue;
-		f.pass_rate = f.blocking_facts ? 0 : (double)own.passed / (own.passed + own.failed);
+		f.pass_rate = f.cause_facts ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = count_at_peers(e, &s->key, step, ago + 1);
 		/* Either the peers do better, or they fail too: in the second branch, hardly more
 		 * than a tenth of their connections pass. */
 		if (is_outlier(e, &f, &own, &failures))
-			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
-								    : HF_HARM_POSSIBLE;
+			f.harm = is_answer_expected(s, f.result, &peers) ? HF_HARM_AVOIDABLE
+									 : HF_HARM_POSSIBLE;
 		else if (!own.passed && own.failed >= MIN_FAILURES_IF_ALL_FAIL &&
 			 peers.passed * 10 < peers.total + 10)
 			f.harm = classify_total_failure(e, s, &failures);
@@ -464,10 +464,10 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 			       : hf_evidence_is_service_used(e, s) ? HF_HARM_CERTAIN
 								   : HF_HARM_POSSIBLE;
 		finding.result = HF_RESULT_DROPPED;
-		finding.blocking_facts = s->facts & VIP_FACTS;
+		finding.cause_facts = s->facts & VIP_FACTS;
 	} else if (does_tls_stall_here(e, s)) {
 		finding.harm = HF_HARM_POSSIBLE;
-		finding.blocking_facts = HF_TLS_STALLS;
+		finding.cause_facts = HF_TLS_STALLS;
 	}
 	return finding;
 }
@@ -494,7 +494,7 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 {
 	struct hf_outlier_finding worst = { .harm = HF_HARM_NONE };
 	/* A working lbhost returns the probes that this node sends through its tunnel. */
-	const bool lacks_tunnel = e->had_lbhost && !e->returns_probes;
+	const bool is_tunnel_broken = e->had_lbhost && !e->returns_tunnel_probes;
 	bool sees_clients = false;
 
 	for (uint32_t i = 0; e->report && i < e->report->count; i++) {
@@ -506,23 +506,24 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 		sees_clients |= count_step(s, HF_CONN_STEP_ACCEPT, RECENT_S).passed ||
 				count_step(s, HF_CONN_STEP_ACCEPT, RECENT_S).failed ||
 				s->facts & VIP_FACTS;
-		if (hf_evidence_seconds(e, &s->key))
+		if (hf_evidence_window_s(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
 	}
 	/* This node's own connection counts distinguish neither services nor clients, so they are a
 	 * last resort. Skip them if they reach back to before the backend's last change of state.
 	 * Also skip them if the tunnel works, and the report shows clients or is still awaited. */
 	if (e->seconds < NODE_COUNTS_WINDOW_S ||
-	    (e->returns_probes && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
+	    (e->returns_tunnel_probes &&
+	     (sees_clients || (e->had_lbhost && !e->report && !e->report_error))))
 		return worst;
 	if (e->answers_no_client ||
-	    (lacks_tunnel && e->connections_started >= MIN_FAILURES_IF_ALL_FAIL &&
+	    (is_tunnel_broken && e->connections_started >= MIN_FAILURES_IF_ALL_FAIL &&
 	     !e->connections_answered))
 		update_worst(&worst, (struct hf_outlier_finding){
 					     .harm = e->answers_no_client ? HF_HARM_AVOIDABLE
 									  : HF_HARM_CERTAIN,
 					     .step = HF_CONN_STEP_HANDSHAKE,
-					     .lacks_tunnel = lacks_tunnel,
+					     .is_tunnel_broken = is_tunnel_broken,
 				     });
 	return worst;
 }
@@ -581,23 +582,23 @@ static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_r
 
 /* Decides whether a backend has recovered from the fault `f`, for which it was ejected. It now gets
  * only a few test connections (half-open), or none. `e->seconds` is the time since that phase
- * began. HF_RECOVERY_BLOCKED means that the cause persists, so that a test is pointless. */
+ * began. HF_RECOVERY_CAUSE_PERSISTS means that the cause persists, so that a test is pointless. */
 enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 				       const struct hf_evidence *e)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
 	struct hf_step_counts own = count_step(s, f->step, e->seconds);
 
-	if (f->lacks_tunnel)
-		return e->returns_probes ? HF_RECOVERY_DONE : HF_RECOVERY_BLOCKED;
+	if (f->is_tunnel_broken)
+		return e->returns_tunnel_probes ? HF_RECOVERY_DONE : HF_RECOVERY_CAUSE_PERSISTS;
 	/* The facts that explained the fault are gone. Or there were none, and the peers are no
 	 * better. */
-	if (s && (f->blocking_facts ? !(s->facts & f->blocking_facts) : peers_fail_too(e, f)))
+	if (s && (f->cause_facts ? !(s->facts & f->cause_facts) : peers_fail_too(e, f)))
 		return HF_RECOVERY_DONE;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
 		return HF_RECOVERY_DONE;
-	if (s && (hf_service_is_stuck(s) || s->facts & f->blocking_facts & HF_VIP_NOT_IN_OPTIONS))
-		return HF_RECOVERY_BLOCKED;
+	if (s && (hf_service_is_stuck(s) || s->facts & f->cause_facts & HF_VIP_NOT_IN_OPTIONS))
+		return HF_RECOVERY_CAUSE_PERSISTS;
 	if (s && fails_again(e, s, f))
 		return HF_RECOVERY_STILL_FAILS;
 	/* Most test connections pass. Wait a few seconds for failures, and longer after only one
@@ -607,7 +608,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 		return HF_RECOVERY_DONE;
 	/* Count an idle service as recovered: without clients, no test connection can show
 	 * anything. */
-	if (s && !f->blocking_facts && e->seconds >= IDLE_S && !own.failed &&
+	if (s && !f->cause_facts && e->seconds >= IDLE_S && !own.failed &&
 	    !count_at_peers(e, &f->key, HF_CONN_STEP_ACCEPT, IDLE_S).total)
 		return HF_RECOVERY_DONE;
 	/* The last resort is this node's own counts, if the report shows no test connection. They

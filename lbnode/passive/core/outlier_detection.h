@@ -32,9 +32,9 @@ struct hf_outlier_finding {
 	enum hf_conn_result result; /* the most frequent failure */
 	/* The flags in the report (enum hf_service_fact) that explain the failure, such as a
 	 * missing listener; 0: none. */
-	uint16_t blocking_facts;
+	uint16_t cause_facts;
 	/* The backend's tunnel is broken: lbhost does not return this node's test packets. */
-	bool lacks_tunnel;
+	bool is_tunnel_broken;
 	/* Peers are overloaded, so they could not take over the backend's clients. */
 	bool lacks_capacity;
 	double pass_rate; /* the fraction of the backend's connections that still pass */
@@ -46,7 +46,8 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *evidence);
 enum hf_recovery {
 	HF_RECOVERY_UNKNOWN,
 	HF_RECOVERY_STILL_FAILS,
-	HF_RECOVERY_BLOCKED, /* the cause persists, so test connections are certain to fail */
+	/* The cause persists, so test connections are certain to fail. */
+	HF_RECOVERY_CAUSE_PERSISTS,
 	HF_RECOVERY_DONE,
 };
 

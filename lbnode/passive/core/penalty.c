@@ -89,7 +89,7 @@ void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t 
 		if (p->is_pool_wide)
 			e->seconds = MIN(e->seconds, seconds);
 		else
-			hf_evidence_add_limit(e, &p->finding.key, seconds);
+			hf_evidence_limit_window(e, &p->finding.key, seconds);
 	}
 }
 
@@ -114,7 +114,7 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 /* Whether the member can get a penalty. It can't if health checks or an operator have already taken
  * it out of service, or if it is exempt from checks. The pool's `passive` setting must be one of
  * the two that eject backends. */
-static bool may_have_penalty(const struct hf_suspect *s)
+static bool is_eligible(const struct hf_suspect *s)
 {
 	return s->member->weight && s->member->state != HF_USABLE_DOWN &&
 	       !s->member->member.is_unchecked &&
@@ -127,8 +127,7 @@ static bool may_have_penalty(const struct hf_suspect *s)
  * NAT, no report would show that it listens again. */
 static bool may_be_restart(const struct hf_penalty *p)
 {
-	return p->finding.result == HF_RESULT_REFUSED && !p->finding.blocking_facts &&
-	       !p->is_repeat;
+	return p->finding.result == HF_RESULT_REFUSED && !p->finding.cause_facts && !p->is_repeat;
 }
 
 /* Whether it is time to test the backend. Normally that is after the backoff. It is earlier if the
@@ -139,7 +138,7 @@ static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidenc
 {
 	return stamp.tenths >= hf_penalty_next_half_open(p).tenths ||
 	       (e->seconds >= BACKOFF_MIN_S &&
-		hf_pool_fails_more(e, p->baseline_failure_rate / 4, e->seconds));
+		hf_peers_fail_more_than(e, p->baseline_failure_rate / 4, e->seconds));
 }
 
 static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, struct hf_evidence e,
@@ -150,14 +149,15 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 	/* Undoes the penalty at the first sign of overload at the peers, without waiting for
 	 * clients to time out. Once queues have grown, they take long to shrink. */
 	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
-	    hf_pool_fails_more(&e, p->baseline_failure_rate, seconds_since(p->started_at, stamp)))
+	    hf_peers_fail_more_than(&e, p->baseline_failure_rate,
+				    seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
 	e.seconds = seconds_since(p->changed_at, stamp);
 	recovery = hf_outlier_reevaluate(&p->finding, &e);
 	if (recovery == HF_RECOVERY_DONE || (may_be_restart(p) && e.seconds >= RESTART_PENALTY_S))
 		return HF_PENALTY_ENDED;
 	/* The cause of the fault persists, so a test would be pointless. */
-	if (recovery == HF_RECOVERY_BLOCKED)
+	if (recovery == HF_RECOVERY_CAUSE_PERSISTS)
 		return HF_PENALTY_EJECTED;
 	if (p->state == HF_PENALTY_EJECTED)
 		return is_half_open_due(p, &e, stamp) ? HF_PENALTY_HALF_OPEN : HF_PENALTY_EJECTED;
@@ -171,7 +171,7 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 static bool has_caused_overload(const struct hf_penalty *p, const struct hf_suspect *s,
 				struct hf_stamp stamp)
 {
-	return seconds_since(p->last_active, stamp) <= LATE_OVERLOAD_S &&
+	return seconds_since(p->last_active_at, stamp) <= LATE_OVERLOAD_S &&
 	       hf_peers_are_overloaded(&s->evidence, &p->finding.key);
 }
 
@@ -184,10 +184,10 @@ static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 	if (p->state == HF_PENALTY_ENDED)
 		return has_caused_overload(p, s, stamp) ? HF_PENALTY_UNDONE : HF_PENALTY_ENDED;
 	if (hf_penalty_is_active(p))
-		return may_have_penalty(s) ? next_state_of_active(p, s->evidence, stamp)
-					   : HF_PENALTY_ENDED;
+		return is_eligible(s) ? next_state_of_active(p, s->evidence, stamp)
+				      : HF_PENALTY_ENDED;
 	/* The penalty is UNDONE. */
-	if (seconds_since(p->last_failing, stamp) >= QUIET_S ||
+	if (seconds_since(p->last_failing_at, stamp) >= QUIET_S ||
 	    seconds_since(p->changed_at, stamp) >= UNDONE_MAX_S)
 		return HF_PENALTY_ENDED;
 	return HF_PENALTY_UNDONE;
@@ -203,7 +203,7 @@ static uint32_t compute_share(const struct hf_penalty *p, const struct hf_suspec
 
 	if (hf_penalty_is_active(p))
 		return p->state == HF_PENALTY_HALF_OPEN;
-	if (p->state == HF_PENALTY_UNDONE || !may_have_penalty(s) ||
+	if (p->state == HF_PENALTY_UNDONE || !is_eligible(s) ||
 	    elapsed_ms >= s->pool->slow_start_ms)
 		return HF_PENALTY_PARTS;
 	return MAX(p->share, 1 + elapsed_ms * HF_PENALTY_PARTS / s->pool->slow_start_ms);
@@ -217,17 +217,17 @@ static void update_penalty(const struct hf_penalties *penalties, struct hf_penal
 	const enum hf_penalty_state old_state = p->state;
 
 	if (hf_penalty_is_active(p) || !report || hf_service_seems_failing(report))
-		p->last_failing = stamp;
+		p->last_failing_at = stamp;
 	if (hf_penalty_is_active(p))
-		p->last_active = stamp;
+		p->last_active_at = stamp;
 	p->state = next_penalty_state(p, s, stamp);
 	if (p->state != old_state) {
 		p->changed_at = stamp;
 		penalties->on_change(s, p, old_state);
 	}
 	p->share = compute_share(p, s, stamp);
-	p->is_retained = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
-			 seconds_since(p->changed_at, stamp) < QUIET_S;
+	p->survives_round = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
+			    seconds_since(p->changed_at, stamp) < QUIET_S;
 }
 
 static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *b)
@@ -262,7 +262,7 @@ static bool can_pool_afford(const struct hf_penalties *penalties, const struct h
 	       hf_pool_can_lose(s->members, s->member_count, ejected);
 }
 
-static double share_of_pool(const struct hf_suspect *s)
+static double weight_fraction(const struct hf_suspect *s)
 {
 	double weights = 0;
 
@@ -305,11 +305,12 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 		.member_key = key_of_suspect(s),
 		.pool_key = hf_health_key(s->pool->name, 0),
 		.finding = *f,
-		.is_pool_wide = !f->key.vip.family || count >= HF_LIMITS_MAX / 2,
+		.is_pool_wide = !f->key.vip.family || count >= HF_WINDOW_LIMITS_MAX / 2,
 		.started_at = stamp,
 		.changed_at = stamp,
-		.baseline_failure_rate = hf_pool_failing_share(&s->evidence, f, share_of_pool(s)),
-		.is_retained = true,
+		.baseline_failure_rate =
+			hf_pool_estimate_failure_rate(&s->evidence, f, weight_fraction(s)),
+		.survives_round = true,
 	};
 
 	if (can_pool_afford(penalties, s, &candidate) && insert_penalty(penalties, &candidate))
@@ -328,7 +329,7 @@ void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspe
 	for (uint32_t i = find_first_penalty(penalties, member_key);
 	     i < penalties->count && penalties->items[i].member_key == member_key; i++)
 		update_penalty(penalties, &penalties->items[i], s, stamp);
-	if (!may_have_penalty(s))
+	if (!is_eligible(s))
 		return;
 	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
 	/* Returns only the worst finding. A limit of 0 seconds then hides its service, so that the
@@ -336,7 +337,7 @@ void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspe
 	do
 		finding = hf_outlier_detect(&e);
 	while (finding.harm == HF_HARM_AVOIDABLE && start_penalty(penalties, s, &finding, stamp) &&
-	       hf_evidence_add_limit(&e, &finding.key, 0));
+	       hf_evidence_limit_window(&e, &finding.key, 0));
 }
 
 /* Removes the penalties that were not evaluated in this round, or are no longer needed. */
@@ -345,10 +346,10 @@ void hf_penalties_end_round(struct hf_penalties *p)
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < p->count; i++) {
-		if (!p->items[i].is_retained)
+		if (!p->items[i].survives_round)
 			continue;
 		p->items[kept] = p->items[i];
-		p->items[kept++].is_retained = false;
+		p->items[kept++].survives_round = false;
 	}
 	p->count = kept;
 }
@@ -358,7 +359,7 @@ static bool covers_service(const struct hf_penalty *p, const struct hf_config_se
 	if (!hf_penalty_is_active(p) || service->stateless)
 		return false;
 	if (p->is_pool_wide)
-		return service->protocol == IPPROTO_TCP || p->finding.lacks_tunnel;
+		return service->protocol == IPPROTO_TCP || p->finding.is_tunnel_broken;
 	return service->port == service->last_port &&
 	       hf_service_matches_key(service, &p->finding.key);
 }
@@ -370,7 +371,7 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 	const struct hf_penalty *first;
 	const uint32_t count = hf_penalties_find(penalties, key_of_suspect(s), &first);
 
-	if (!may_have_penalty(s))
+	if (!is_eligible(s))
 		return sum;
 	for (const struct hf_penalty *p = first; p < first + count; p++) {
 		sum.was_undone |= p->state == HF_PENALTY_UNDONE;

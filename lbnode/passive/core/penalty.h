@@ -43,10 +43,11 @@ struct hf_penalty {
 	uint32_t share;
 	/* When the penalty began, and when `state` last changed, by the cluster's clock. */
 	struct hf_stamp started_at, changed_at;
-	struct hf_stamp last_active; /* when the penalty last kept connections from the backend */
+	/* When the penalty last kept connections from the backend. */
+	struct hf_stamp last_active_at;
 	/* When the penalty was last active, or the backend's report last showed failures or was
 	 * missing. */
-	struct hf_stamp last_failing;
+	struct hf_stamp last_failing_at;
 	/* The fraction of the pool's connections that failed before the penalty. If more fail with
 	 * it, it is undone. */
 	double baseline_failure_rate;
@@ -54,7 +55,7 @@ struct hf_penalty {
 	bool is_repeat;
 	/* The penalty was evaluated in this round, and is still needed. hf_penalties_end_round()
 	 * removes the others. */
-	bool is_retained;
+	bool survives_round;
 };
 
 /* A pool member under evaluation, and the evidence about it. */

@@ -108,7 +108,7 @@ static void judge_backend(uint32_t b, struct hf_stamp stamp)
 	const struct hf_config_service *services[] = { &service[0], &service[1], &service[2] };
 	struct hf_suspect s = { &pool, usable, &usable[b], run.cell.backends,
 				.evidence = { services, 3, report[b], .had_lbhost = true,
-					      .returns_probes = true } };
+					      .returns_tunnel_probes = true } };
 	enum hf_harm harm;
 
 	s.evidence.seconds =

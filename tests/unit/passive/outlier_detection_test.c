@@ -43,7 +43,7 @@ static int begin(void **state)
 	peer = make_report();
 	e = (struct hf_evidence){ services, 1,	  own,
 				  { peer }, 1,	  60,
-				  true,	    true, .returns_probes = true };
+				  true,	    true, .returns_tunnel_probes = true };
 	return 0;
 }
 
@@ -143,9 +143,9 @@ static void a_failure_everywhere_needs_real_clients(void **state)
 	must_find(HF_HARM_CERTAIN, "or a router", "(uRPF).");
 	own->service[0].facts = 0;
 	must_find(HF_HARM_POSSIBLE, "do not arrive", "");
-	e.has_answered = (const bool[]){ true }; /* before its lbhost was restarted */
+	e.service_has_answered = (const bool[]){ true }; /* before its lbhost was restarted */
 	must_find(HF_HARM_CERTAIN, "do not arrive", "");
-	e.has_answered = NULL;
+	e.service_has_answered = NULL;
 	fill(own, HF_RESULT_ABANDONED, false); /* it has never answered, and may not be meant to */
 	must_find(HF_HARM_NONE, "", "");
 	own->service[0].facts = HF_HAS_ANSWERED; /* long polls */
@@ -231,7 +231,7 @@ static void the_report_overrules_a_nodes_counts(void **state)
 	must_find(HF_HARM_AVOIDABLE, "", "");
 	fill(own, HF_RESULT_ANSWERED, false);
 	must_find(HF_HARM_NONE, "", "");
-	e.returns_probes = false; /* other nodes' clients are served */
+	e.returns_tunnel_probes = false; /* other nodes' clients are served */
 	must_find(HF_HARM_AVOIDABLE, "a filter on the path drops GUE", "UDP port 6080");
 }
 
@@ -247,11 +247,11 @@ static void failed_checks_are_explained(void **state)
 	e = (struct hf_evidence){ .had_lbhost = true,
 				  .has_sent_conn_list = true,
 				  .answers_pings = true };
-	e.error = -ECONNREFUSED;
+	e.report_error = -ECONNREFUSED;
 	must_explain(silent, "its lbhost does not run", "systemctl restart lbhost");
-	e.node = HF_PRESENCE_LEFT;
+	e.node_presence = HF_PRESENCE_LEFT;
 	must_explain(silent, "its lbhost has ended with its node", "remove it from the pool");
-	e.error = -ETIMEDOUT;
+	e.report_error = -ETIMEDOUT;
 	must_explain(silent, "the host is down", "");
 	e.had_lbhost = false;
 	must_explain(silent, "its own address answers pings", "");
