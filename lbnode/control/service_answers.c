@@ -55,7 +55,7 @@ static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config
 	to->probes = (char *)hf_reach_name(watched->reach);
 	to->probes_arrived = watched->arrived_count;
 	to->why_unknown = (char *)watched->unknown_reason;
-	to->passed_over = hf_probe_share_missed(&watched->share);
+	to->passed_over = hf_hit_rate_missed_hits(&watched->hit_rate);
 	/* The values from HF_REACH_LOST on mean that no probe arrives at any node. */
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;
 }

@@ -214,7 +214,7 @@ static const char *inconclusive_reason(void *context, const struct hf_config_ser
 }
 
 /* Each router normally brings a certain share of this node's probes for a service back to it
- * (`own_share`). Returns the router that is furthest behind that share, or NULL. Sets *missed to
+ * (`own_hit_rate`). Returns the router that is furthest behind that share, or NULL. Sets *missed to
  * the number of expected probes that have not come. */
 const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 						  const struct hf_watched_service *w,
@@ -226,12 +226,12 @@ const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 
 	*missed = 0;
 	for (uint32_t i = 0; i < all->count; i++) {
-		if (!hf_probe_share_is_known(&w->own_share[i]) ||
+		if (!hf_hit_rate_is_known(&w->own_hit_rate[i]) ||
 		    !hf_vip_probes_router_delivers(all, i, select_protocol(&w->service)) ||
-		    hf_probe_share_missed(&w->own_share[i]) < *missed)
+		    hf_hit_rate_missed_hits(&w->own_hit_rate[i]) < *missed)
 			continue;
 		worst = &all->route[i];
-		*missed = hf_probe_share_missed(&w->own_share[i]);
+		*missed = hf_hit_rate_missed_hits(&w->own_hit_rate[i]);
 	}
 	return worst;
 }

@@ -32,10 +32,10 @@
 #define PROBES_IF_SUSPECT 8
 #define PROBES_NORMAL	  2 /* for other services; enough for a node to get one in most rounds */
 /* Routers spread probes over the nodes. A **hit** is a round in which a probe for a service reaches
- * this node. The node's share of hits is estimated once it has SHARE_HITS_MIN of them. Beyond
- * SHARE_HITS_MAX, the counts are halved, so that old rounds fade. */
-#define SHARE_HITS_MAX 64
-#define SHARE_HITS_MIN 5
+ * this node. The node's share of hits is estimated once it has RATE_HITS_MIN of them. Beyond
+ * RATE_HITS_MAX, the counts are halved, so that old rounds fade. */
+#define RATE_HITS_MAX 64
+#define RATE_HITS_MIN 5
 
 #define NOT_ALL_NODES_REPORT                                                                      \
 	"a node does not report probes: it is older, has other services, or its lbnode does not " \
@@ -155,19 +155,19 @@ void hf_blackhole_on_probe(struct hf_blackhole_detector *d, uint16_t index)
 {
 	setbit(d->arrived_here, index);
 	setbit(d->arrived_anywhere, index);
-	d->watched[index].share.is_hit = true;
+	d->watched[index].hit_rate.is_hit = true;
 	d->watched[index].arrived_count++;
 }
 
 void hf_blackhole_on_own_probe(struct hf_blackhole_detector *d, uint16_t index, uint32_t router)
 {
-	d->watched[index].own_share[router].is_hit = true;
+	d->watched[index].own_hit_rate[router].is_hit = true;
 }
 
 void hf_blackhole_reset_routers(struct hf_blackhole_detector *d)
 {
 	for (uint32_t i = 0; i < d->count; i++)
-		memset(d->watched[i].own_share, 0, sizeof(d->watched[i].own_share));
+		memset(d->watched[i].own_hit_rate, 0, sizeof(d->watched[i].own_hit_rate));
 }
 
 static void write_entry_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
@@ -268,41 +268,41 @@ static void count_miss(struct hf_watched_service *w, const struct hf_blackhole_c
 					 w->packets_baseline;
 }
 
-static void update_share(struct hf_probe_share *share)
+static void update_hit_rate(struct hf_hit_rate *hit_rate)
 {
-	if (!share->is_hit) {
-		share->rounds_since_hit++;
+	if (!hit_rate->is_hit) {
+		hit_rate->rounds_since_hit++;
 		return;
 	}
-	share->rounds += 1 + MIN(share->rounds_since_hit, SHARE_HITS_MAX);
-	share->hits++;
-	share->rounds_since_hit = 0;
-	share->is_hit = false;
-	if (share->hits > SHARE_HITS_MAX) {
-		share->rounds /= 2;
-		share->hits /= 2;
+	hit_rate->rounds += 1 + MIN(hit_rate->rounds_since_hit, RATE_HITS_MAX);
+	hit_rate->hits++;
+	hit_rate->rounds_since_hit = 0;
+	hit_rate->is_hit = false;
+	if (hit_rate->hits > RATE_HITS_MAX) {
+		hit_rate->rounds /= 2;
+		hit_rate->hits /= 2;
 	}
 }
 
-bool hf_probe_share_is_known(const struct hf_probe_share *share)
+bool hf_hit_rate_is_known(const struct hf_hit_rate *hit_rate)
 {
-	return share->hits >= SHARE_HITS_MIN;
+	return hit_rate->hits >= RATE_HITS_MIN;
 }
 
 /* Returns how many hits were expected since the last one, or 0 if the share is not known. */
-uint32_t hf_probe_share_missed(const struct hf_probe_share *share)
+uint32_t hf_hit_rate_missed_hits(const struct hf_hit_rate *hit_rate)
 {
-	return hf_probe_share_is_known(share)
-		       ? (uint64_t)share->rounds_since_hit * share->hits / share->rounds
+	return hf_hit_rate_is_known(hit_rate)
+		       ? (uint64_t)hit_rate->rounds_since_hit * hit_rate->hits / hit_rate->rounds
 		       : 0;
 }
 
 /* Counts a round in which a node got a probe for the service. */
 static void count_arrival(struct hf_watched_service *w)
 {
-	update_share(&w->share);
+	update_hit_rate(&w->hit_rate);
 	for (int i = 0; i < HF_ROUTERS_MAX && w->was_probed; i++)
-		update_share(&w->own_share[i]);
+		update_hit_rate(&w->own_hit_rate[i]);
 	w->has_ever_arrived = true;
 	w->is_filtered = false;
 	set_reach(w, HF_REACH_ARRIVES, "");
@@ -347,7 +347,7 @@ static void evaluate_service(struct hf_watched_service *w, const char *inconclus
 	else if (inconclusive)
 		set_reach(w, HF_REACH_UNKNOWN, inconclusive);
 	if (w->missed_rounds <
-	    (w->has_ever_arrived ? HF_BLACKHOLE_LOST_ROUNDS : HF_BLACKHOLE_NEW_ROUNDS))
+	    (w->has_ever_arrived ? HF_BLACKHOLE_LOST_ROUNDS : HF_BLACKHOLE_NEW_LOST_ROUNDS))
 		return;
 	if (may_share_filter(w, vip) || may_share_filter(w, family)) {
 		set_reach(w, HF_REACH_UNKNOWN, "routers filter the probes for other services, too");
@@ -359,7 +359,7 @@ static void evaluate_service(struct hf_watched_service *w, const char *inconclus
 	 * range. */
 	w->reach = !w->has_ever_arrived &&
 				   (vip->has_ever_arrived || has_port_or_vip_range(&w->service))
-			   ? HF_REACH_NEVER
+			   ? HF_REACH_NEVER_ARRIVED
 			   : HF_REACH_LOST;
 }
 
@@ -433,7 +433,8 @@ static void probe_services(struct hf_blackhole_detector *d,
 			continue;
 		callbacks->send_probes(callbacks->context, &w->service, *cursor,
 				       w->missed_rounds >= SUSPECT_ROUNDS &&
-						       w->missed_rounds < HF_BLACKHOLE_NEW_ROUNDS
+						       w->missed_rounds <
+							       HF_BLACKHOLE_NEW_LOST_ROUNDS
 					       ? PROBES_IF_SUSPECT
 					       : PROBES_NORMAL);
 		w->was_probed = true;

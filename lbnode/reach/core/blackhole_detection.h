@@ -28,7 +28,7 @@
 #define HF_BLACKHOLE_LOST_ROUNDS 6 /* rounds without a probe until a service is lost */
 /* Replaces HF_BLACKHOLE_LOST_ROUNDS for a service whose probes have never arrived. It is higher,
  * since routers may still be learning the route. */
-#define HF_BLACKHOLE_NEW_ROUNDS 15
+#define HF_BLACKHOLE_NEW_LOST_ROUNDS 15
 /* The maximum number of services that are probed in a round. It applies separately to those whose
  * probes are missing, and to the others. */
 #define HF_BLACKHOLE_SERVICES_PER_ROUND 64
@@ -41,7 +41,7 @@ enum hf_reach {
 	/* No probe has ever arrived, but that may be intended, so it is no outage. Either probes
 	 * for other ports of the VIP have arrived, or the service has a range of ports or
 	 * addresses, of which only one is probed. */
-	HF_REACH_NEVER,
+	HF_REACH_NEVER_ARRIVED,
 };
 
 const char *hf_reach_name(enum hf_reach reach);
@@ -49,15 +49,15 @@ const char *hf_reach_name(enum hf_reach reach);
 /* Routers spread a service's probes over the nodes. This struct estimates the share of rounds in
  * which one reaches this node (a **hit**): `hits` out of `rounds`, counted up to the last hit.
  * Rounds in which no node got a probe for the service are left out. */
-struct hf_probe_share {
+struct hf_hit_rate {
 	uint32_t rounds, hits, rounds_since_hit;
 	bool is_hit; /* a probe has arrived in this round */
 };
 
 /* Whether there have been enough hits to estimate the share. */
-bool hf_probe_share_is_known(const struct hf_probe_share *share);
+bool hf_hit_rate_is_known(const struct hf_hit_rate *hit_rate);
 /* Returns how many hits were expected since the last one, or 0 if the share is not known. */
-uint32_t hf_probe_share_missed(const struct hf_probe_share *share);
+uint32_t hf_hit_rate_missed_hits(const struct hf_hit_rate *hit_rate);
 
 struct hf_watched_service {
 	struct hf_config_service service;
@@ -67,9 +67,9 @@ struct hf_watched_service {
 	/* Routers deliver clients' packets, but drop the probes. */
 	bool is_filtered;
 	uint64_t arrived_count;	     /* number of probes that have reached this node */
-	struct hf_probe_share share; /* how often a probe from any node reaches this node */
+	struct hf_hit_rate hit_rate; /* how often a probe from any node reaches this node */
 	/* For each router, how often this node's own probes come back through it. */
-	struct hf_probe_share own_share[HF_ROUTERS_MAX];
+	struct hf_hit_rate own_hit_rate[HF_ROUTERS_MAX];
 
 	/* The remaining fields are private to blackhole_detection.c. `was_probed`: probes were sent
 	 * in the last round. `is_in_outage`: the start of an outage was reported, and its end not

@@ -165,11 +165,11 @@ static void probes_at_another_node_count(void **state)
 	world.skips_second = true;
 	run(20);
 	expect_reach(HTTP, HF_REACH_ARRIVES);
-	assert_int_equal(hf_probe_share_missed(&watched(0, HTTP)->share), 0);
-	assert_in_range(hf_probe_share_missed(&watched(1, HTTP)->share), 15, 20);
+	assert_int_equal(hf_hit_rate_missed_hits(&watched(0, HTTP)->hit_rate), 0);
+	assert_in_range(hf_hit_rate_missed_hits(&watched(1, HTTP)->hit_rate), 15, 20);
 	world.skips_second = false;
 	run(2);
-	assert_int_equal(hf_probe_share_missed(&watched(1, HTTP)->share), 0);
+	assert_int_equal(hf_hit_rate_missed_hits(&watched(1, HTTP)->hit_rate), 0);
 }
 
 static void a_standby_node_is_not_passed_over(void **state)
@@ -177,7 +177,7 @@ static void a_standby_node_is_not_passed_over(void **state)
 	(void)state;
 	world.skips_second = true;
 	run(100);
-	assert_int_equal(hf_probe_share_missed(&watched(1, HTTP)->share), 0);
+	assert_int_equal(hf_hit_rate_missed_hits(&watched(1, HTTP)->hit_rate), 0);
 }
 
 static void a_filter_of_probes_is_remembered_after_clients_have_left(void **state)
@@ -247,10 +247,10 @@ static void a_port_that_was_never_open_is_not_an_outage(void **state)
 {
 	(void)state;
 	world.drops[HTTPS] = world.drops[OTHER_VIP] = true;
-	run(HF_BLACKHOLE_NEW_ROUNDS - 1);
+	run(HF_BLACKHOLE_NEW_LOST_ROUNDS - 1);
 	expect_reach(OTHER_VIP, HF_REACH_UNKNOWN);
 	run(5);
-	expect_reach(HTTPS, HF_REACH_NEVER);
+	expect_reach(HTTPS, HF_REACH_NEVER_ARRIVED);
 	expect_reach(OTHER_VIP, HF_REACH_LOST);
 }
 
