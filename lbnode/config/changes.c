@@ -223,7 +223,7 @@ static void on_reloaded(void *changes, const char *error)
 	if (!error[0])
 		record_reload(c, &c->queue[0]);
 	else if (c->queue[0].restores_goal)
-		hf_rollout_on_failed(&c->rollout, false, hf_now());
+		hf_rollout_on_restore_failed(&c->rollout, false, hf_now());
 	finish_request(c, error, "");
 }
 
@@ -233,7 +233,7 @@ static void commit_and_reload(struct hf_changes *c)
 	const char *error;
 
 	/* The sections come from an apply or a catch-up, so lbnode is about to rewrite the file. */
-	if (c->queue[0].reload.is_applied)
+	if (c->queue[0].reload.is_from_apply)
 		set_file_marker(c, HF_MARKER_WRITE);
 	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
 	if (error[0])
@@ -266,8 +266,8 @@ static void start_reload(struct hf_changes *c, struct request *request)
 {
 	const struct hf_lbnode *lbnode = c->deps.lbnode;
 
-	/* Sets the request's `is_applied` and `is_catch_up`, and returns true if the reload must be
-	 * confirmed and there is no rollback file yet. */
+	/* Sets the request's `is_from_apply` and `is_catch_up`, and returns true if the reload must
+	 * be confirmed and there is no rollback file yet. */
 	c->needs_rollback_file = hf_rollout_prepare_reload(
 		&c->rollout, &request->reload, request->is_staged ? &c->staging.digest : NULL);
 	/* A catch-up has fetched these sections, but they are no longer the goal. */
@@ -300,8 +300,8 @@ static void restore_and_reload(struct hf_changes *c, struct request *request, bo
 			    : hf_restore_previous(lbnode, &c->file_effects);
 	if (err) {
 		if (restores_goal)
-			hf_rollout_on_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT,
-					     hf_now());
+			hf_rollout_on_restore_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT,
+						     hf_now());
 		finish_request(c, hf_log_error_since(log_mark), "");
 		return;
 	}

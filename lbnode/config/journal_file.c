@@ -63,14 +63,14 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 {
 	holdfast__journal_entry__init(&to->body);
 	hf_shared_digest_pack(e->text.shared, to->body.shared = &to->shared);
-	hf_shared_digest_pack(e->missed_values, to->body.missed = &to->missed);
+	hf_shared_digest_pack(e->skipped_values, to->body.missed = &to->missed);
 	to->body.revision = e->revision;
 	to->body.bytes = e->text.bytes;
 	to->body.text_own = e->text.own;
 	to->body.lines = e->text.lines;
 	to->body.own = e->original_own;
 	to->body.is_applied = e->is_applied;
-	to->body.is_unplaced = e->is_unmatched;
+	to->body.is_unplaced = e->is_origin_unknown;
 	return &to->body;
 }
 
@@ -128,10 +128,10 @@ static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
 	return (struct hf_journal_entry){
 		.revision = e->revision,
 		.text = { e->bytes, hf_shared_digest_unpack(e->shared), e->text_own, e->lines },
-		.missed_values = hf_shared_digest_unpack(e->missed),
+		.skipped_values = hf_shared_digest_unpack(e->missed),
 		.original_own = e->own,
 		.is_applied = e->is_applied,
-		.is_unmatched = e->is_unplaced,
+		.is_origin_unknown = e->is_unplaced,
 	};
 }
 

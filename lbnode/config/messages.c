@@ -44,7 +44,7 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 	case HF_CONFIG_EVENT_BEHIND:
 		hf_notice("this node has missed an `lbctl apply`, and catches up");
 		return;
-	case HF_CONFIG_EVENT_EDITED:
+	case HF_CONFIG_EVENT_HAND_EDIT_STAYS:
 		hf_warning("this node has missed an `lbctl apply`, but keeps its file, which was "
 			   "edited by hand; see `lbctl diff`");
 		return;
@@ -52,21 +52,21 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 		hf_warning(
 			"this node can't catch up, and keeps its file for now; see `lbctl diff`");
 		return;
-	case HF_CONFIG_EVENT_LOST:
+	case HF_CONFIG_EVENT_APPLY_SUPERSEDED:
 		report_lost_decision(
 			lost,
 			"the last `lbctl apply` here has lost against a later one, which was "
 			"made on nodes that had not heard of it",
 			"lbctl history");
 		return;
-	case HF_CONFIG_EVENT_OVERRULED:
+	case HF_CONFIG_EVENT_OVERRULED_BY_PEER:
 		report_lost_decision(
 			lost,
 			"the last change here was made while this node heard no other, "
 			"and has lost against the configuration of those that kept running",
 			"lbctl history");
 		return;
-	case HF_CONFIG_EVENT_HAS_OVERRULED:
+	case HF_CONFIG_EVENT_OVERRULES_PEER:
 		report_lost_decision(
 			lost,
 			"another node has changed its configuration while it heard no other; "

@@ -48,7 +48,7 @@ static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revis
 {
 	return revision->state == HF_REVISION_UNCONFIRMED && revision != rollout->history.list &&
 	       revision->id != rollout->journal.unconfirmed &&
-	       !hf_revisions_is_restored(&rollout->history, revision->id);
+	       !hf_revisions_is_rollback_target(&rollout->history, revision->id);
 }
 
 static Holdfast__HistoryEntry *pack_entry(const struct hf_revision *revision,

@@ -148,7 +148,8 @@ static enum ruling_state state_for_ruling(const struct hf_rollout *r, const stru
 {
 	if (rev->is_undone)
 		return UNDONE;
-	if (rev->state == HF_REVISION_FINAL || hf_revisions_is_restored(&r->history, rev->id))
+	if (rev->state == HF_REVISION_FINAL ||
+	    hf_revisions_is_rollback_target(&r->history, rev->id))
 		return DONE;
 	if (rev->state == HF_REVISION_UNCONFIRMED)
 		return UNCONFIRMED;
@@ -485,8 +486,8 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	to->signature = last_change_signature(r);
 	to->is_undone = last && last != current;
 	to->is_on_trial = hf_journal_is_unconfirmed(j);
-	to->has_skipped = current->missed_values.unordered &&
-			  current->missed_values.unordered != previous.text.shared.unordered;
+	to->has_skipped = current->skipped_values.unordered &&
+			  current->skipped_values.unordered != previous.text.shared.unordered;
 	to->text = current->text.bytes;
 	to->shared = current->text.shared.unordered;
 	to->is_applied = current->is_applied;

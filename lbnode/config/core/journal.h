@@ -26,14 +26,14 @@ struct hf_journal_entry {
 	struct hf_text_digest text;
 	/* If this node has skipped ahead to this revision, as when it was off: the digest of the
 	 * shared values that the cluster had just before. Otherwise all 0. */
-	struct hf_shared_digest missed_values;
+	struct hf_shared_digest skipped_values;
 	/* text.own, the digest of the own sections, when the entry was added. A later edit of those
 	 * sections that is no revision only updates `text`. */
 	uint64_t original_own;
 	bool is_applied; /* the shared sections came from `lbctl apply`, not from an edit by hand */
 	/* lbnode found this text in the file when it started, and does not know yet whether it
 	 * belongs to a revision that other nodes have made. */
-	bool is_unmatched;
+	bool is_origin_unknown;
 };
 
 /* Zero-initialize before use. */

@@ -23,7 +23,7 @@ static bool is_effective(const struct hf_revisions *history, const struct hf_jou
 	if (r->is_undone)
 		return false;
 	if (r->state == HF_REVISION_FINAL || r->id == journal->confirmed_locally ||
-	    hf_revisions_is_restored(history, r->id))
+	    hf_revisions_is_rollback_target(history, r->id))
 		return true;
 	/* An unconfirmed revision counts if this node has not abandoned it, and either runs its
 	 * confirmation timer or knows no later revision. */
@@ -50,7 +50,7 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 				    hf_revisions_is_undone(history, e->revision))
 			continue;
 		if (!best || (e->revision > best->revision &&
-			      (r || hf_revisions_is_restored(history, e->revision))))
+			      (r || hf_revisions_is_rollback_target(history, e->revision))))
 			best = e;
 	}
 	return best;
@@ -59,13 +59,13 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 /* Whether the reload `r` applies to this node although the node never loaded it, because it was off
  * or had not joined yet. If a rollback returns to that time, the node adopts what the other nodes
  * had then. */
-static bool inherits_reload(const struct hf_revisions *history, const struct hf_journal *journal,
-			    const struct hf_revision *r)
+static bool must_adopt_reload(const struct hf_revisions *history, const struct hf_journal *journal,
+			      const struct hf_revision *r)
 {
 	/* The node has skipped over the reload's values, on its way to a later revision. */
 	for (const struct hf_journal_entry *e = journal->list; e < journal->list + journal->count;
 	     e++)
-		if (e->revision > r->id && hf_shared_digest_equal(e->missed_values, r->digest))
+		if (e->revision > r->id && hf_shared_digest_equal(e->skipped_values, r->digest))
 			return true;
 	/* A rollback has returned to a point at or after the reload, but before this node
 	 * joined. */
@@ -95,7 +95,7 @@ static const struct hf_revision *find_missed_revision(const struct hf_revisions 
 	HF_EACH_REVISION (r, history)
 		if ((!e || r->id > e->revision) && r->kind != HF_REVISION_ROLLBACK &&
 		    is_effective(history, journal, r) &&
-		    (r->kind == HF_REVISION_APPLY || !e || inherits_reload(history, journal, r)))
+		    (r->kind == HF_REVISION_APPLY || !e || must_adopt_reload(history, journal, r)))
 			return r;
 	return NULL;
 }
@@ -143,7 +143,7 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 {
 	const struct hf_journal_entry *e = find_effective_entry(history, journal);
 	const struct hf_revision *missed = find_missed_revision(history, journal, e);
-	uint64_t skipped = 0;
+	uint64_t declined_id = 0;
 
 	/* Nothing is effective, so return to where the cluster began. */
 	if (!e && !missed && history->count)
@@ -155,10 +155,11 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 		    hf_shared_digest_equal(missed->digest, e->text.shared))
 			return make_missed_goal(journal, missed->id, missed->digest);
 		/* Catching up would overwrite an edit by hand, so keep the edit. */
-		skipped = missed->id;
+		declined_id = missed->id;
 	}
 	e = e ?: journal->list;
-	return (struct hf_goal){ e->revision, e->text.shared, .stored = e, .skipped = skipped };
+	return (struct hf_goal){ e->revision, e->text.shared, .stored = e,
+				 .declined_id = declined_id };
 }
 
 /* `found` is a text that lbnode found in its file when it started. Returns the earliest revision

@@ -26,7 +26,7 @@ struct hf_goal {
 	const struct hf_journal_entry *stored;
 	bool is_missed; /* the node has never loaded this revision */
 	/* Id of a later revision that the node skips in order to keep an edit by hand; 0: none. */
-	uint64_t skipped;
+	uint64_t declined_id;
 };
 
 /* Computes the goal. The journal must have at least one entry. The result points into the

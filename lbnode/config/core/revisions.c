@@ -224,7 +224,7 @@ bool hf_revisions_is_undone(const struct hf_revisions *history, uint64_t id)
 	return false;
 }
 
-bool hf_revisions_is_restored(const struct hf_revisions *history, uint64_t id)
+bool hf_revisions_is_rollback_target(const struct hf_revisions *history, uint64_t id)
 {
 	HF_EACH_REVISION (r, history)
 		if (hf_revision_is_active_rollback(r) && r->target == id)
@@ -254,7 +254,7 @@ bool hf_revision_matches(const struct hf_revision *r, uint64_t edit, struct hf_s
 
 /* Whether two revisions are the same change, made on different nodes, as when an operator reloads
  * the same edit on each node in turn. */
-static bool is_same_change(const struct hf_revision *later, const struct hf_revision *r)
+static bool is_repeat_of(const struct hf_revision *later, const struct hf_revision *r)
 {
 	if (later->kind != r->kind || later->state != r->state || r->kind == HF_REVISION_APPLY)
 		return false;
@@ -274,7 +274,7 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *hi
 	for (const struct hf_revision *r = from; r < history->list + history->count; r++) {
 		if (!r->edit)
 			continue;
-		if (latest && !is_same_change(latest, r))
+		if (latest && !is_repeat_of(latest, r))
 			break;
 		latest = latest ?: r;
 		*first = r;
@@ -297,7 +297,8 @@ static bool has_returned_to_target(const struct hf_revisions *history, const str
  * id - 1. If `change` is itself a rollback, the target is its parent. If the parent is a rollback,
  * too, the parent's target is used, since a chain of rollbacks could lead to revisions that have
  * been pruned. */
-static uint64_t find_id_before(const struct hf_revisions *history, const struct hf_revision *change)
+static uint64_t find_undo_target(const struct hf_revisions *history,
+				 const struct hf_revision *change)
 {
 	const struct hf_revision *r = hf_revisions_find(history, change->parent);
 
@@ -324,6 +325,6 @@ struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *history)
 		return (struct hf_undo){ .change = 0 };
 	if (r->state == HF_REVISION_EXPIRED)
 		return (struct hf_undo){ r->id, r->id, .is_redo = true };
-	return (struct hf_undo){ r->id, find_id_before(history, first),
+	return (struct hf_undo){ r->id, find_undo_target(history, first),
 				 .is_redo = r->kind == HF_REVISION_ROLLBACK };
 }

@@ -92,7 +92,7 @@ uint64_t hf_revisions_head(const struct hf_revisions *history);
 /* Whether an active rollback has undone the revision with this id. */
 bool hf_revisions_is_undone(const struct hf_revisions *history, uint64_t id);
 /* Whether an active rollback has this id as its target. */
-bool hf_revisions_is_restored(const struct hf_revisions *history, uint64_t id);
+bool hf_revisions_is_rollback_target(const struct hf_revisions *history, uint64_t id);
 
 /* Returns the digest of the values that the cluster had as of this id; all 0 if it is unknown. */
 struct hf_shared_digest hf_revisions_digest_at(const struct hf_revisions *history, uint64_t id);

@@ -11,7 +11,7 @@
  * A reload request is one of these:
  * - A reload of this node alone: `revision` is 0.
  * - A reload of all nodes, each from its own file: lbctl has chosen the id, `revision`.
- * - An apply: lbctl also brings the shared sections (`is_applied`). With `announces`, nodes that
+ * - An apply: lbctl also brings the shared sections (`is_from_apply`). With `announces`, nodes that
  *   are away must load them later.
  * - A catch-up, which brings the sections of a goal that this node has missed.
  *
@@ -66,7 +66,7 @@ void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_stat
 	hf_rollout_publish(r, revision);
 }
 
-void hf_rollout_stop_timer(struct hf_rollout *r)
+void hf_rollout_stop_confirm_timer(struct hf_rollout *r)
 {
 	r->journal.unconfirmed = 0;
 	r->calls.drop_rollback_file(r->calls.context);
@@ -113,17 +113,17 @@ bool hf_rollout_prepare_reload(const struct hf_rollout *r, struct hf_reload_requ
 	if (request->is_catch_up) {
 		request->revision = r->goal.revision;
 		if (goal && goal->state == HF_REVISION_UNCONFIRMED &&
-		    !hf_revisions_is_restored(&r->history, goal->id))
+		    !hf_revisions_is_rollback_target(&r->history, goal->id))
 			request->confirm_s = goal->confirm_s;
 	}
-	request->is_applied = request->is_catch_up || (staged && request->revision);
+	request->is_from_apply = request->is_catch_up || (staged && request->revision);
 	return request->confirm_s && !hf_journal_is_unconfirmed(&r->journal);
 }
 
 /* Returns the head if loading this text repeats the head's change, as when nodes are reloaded one
  * by one. Otherwise returns NULL. */
-static const struct hf_revision *find_same_change(const struct hf_rollout *r,
-						  const struct hf_text_digest *text)
+static const struct hf_revision *find_repeated_head(const struct hf_rollout *r,
+						    const struct hf_text_digest *text)
 {
 	const struct hf_revision *head = r->history.list;
 	const struct hf_journal_entry *active = r->journal.list;
@@ -148,9 +148,9 @@ static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_req
 			  const struct hf_text_digest *text)
 {
 	const uint64_t edit = hf_text_edit_digest(&r->journal.list[0].text, text);
-	const struct hf_revision *same = find_same_change(r, text);
+	const struct hf_revision *same = find_repeated_head(r, text);
 
-	if (same && !request->confirm_s && !request->is_applied)
+	if (same && !request->confirm_s && !request->is_from_apply)
 		return same->id;
 	/* The last argument supplies the id's random bits. HF_STAMP(0) keeps the clock out of the
 	 * id. */
@@ -209,8 +209,8 @@ static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_
 /* Whether loading the text counts as a change. An edit of comments never does. An edit of the
  * node's own sections does only if the reload was requested of all nodes, or if a confirmation is
  * involved. */
-static bool is_change(const struct hf_rollout *r, const struct hf_reload_request *request,
-		      const struct hf_text_digest *text)
+static bool needs_revision(const struct hf_rollout *r, const struct hf_reload_request *request,
+			   const struct hf_text_digest *text)
 {
 	const struct hf_text_digest *before = &r->journal.list[0].text;
 
@@ -228,12 +228,12 @@ static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct h
 	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied };
 
 	if (known) {
-		entry.missed_values = known->missed_values;
-		entry.is_unmatched = known->is_unmatched;
+		entry.skipped_values = known->skipped_values;
+		entry.is_origin_unknown = known->is_origin_unknown;
 	} else if (revision && r->is_behind && id == r->goal.revision) {
 		/* The node skips ahead. Remember what it has skipped, since a rollback may return
 		 * there. */
-		entry.missed_values = revision->previous_digest;
+		entry.skipped_values = revision->previous_digest;
 	}
 	hf_journal_push(&r->journal, entry);
 	r->is_behind = false;
@@ -250,8 +250,8 @@ static void update_active_text(struct hf_rollout *r, const struct hf_text_digest
 /* Records a change as a revision and in the journal, and returns its id. If an earlier change still
  * waits for its confirmation, the new one takes its place in the journal, so that a rollback undoes
  * both. */
-static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request request,
-			      const struct hf_text_digest *text, const char *summary)
+static uint64_t record_revision(struct hf_rollout *r, struct hf_reload_request request,
+				const struct hf_text_digest *text, const char *summary)
 {
 	const struct hf_journal_entry before = r->journal.list[0];
 	const struct hf_revision *replaced = hf_revisions_find(&r->history, before.revision);
@@ -269,7 +269,8 @@ static uint64_t record_change(struct hf_rollout *r, struct hf_reload_request req
 	}
 	id = choose_id(r, &request, text);
 	publish_reload(r, id, &request, text, summary);
-	push_journal_entry(r, id, text, request.is_applied || (keeps_values && before.is_applied));
+	push_journal_entry(r, id, text,
+			   request.is_from_apply || (keeps_values && before.is_applied));
 	return id;
 }
 
@@ -285,15 +286,15 @@ static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_reque
 		push_journal_entry(r, request->revision, text, true);
 		return request->revision;
 	}
-	if (is_change(r, request, text) ||
-	    (hf_journal_is_unconfirmed(&r->journal) && (request->confirm_s || request->is_applied)))
-		return record_change(r, *request, text, summary);
+	if (needs_revision(r, request, text) || (hf_journal_is_unconfirmed(&r->journal) &&
+						 (request->confirm_s || request->is_from_apply)))
+		return record_revision(r, *request, text, summary);
 	/* From here on, the text has no change that counts. */
 	update_active_text(r, text);
-	r->journal.list[0].is_applied |= request->is_applied;
-	r->journal.list[0].is_unmatched &= !request->revision;
+	r->journal.list[0].is_applied |= request->is_from_apply;
+	r->journal.list[0].is_origin_unknown &= !request->revision;
 	/* A plain reload of all nodes confirms the revision that was waiting, if any. */
-	if (request->revision && !request->confirm_s && !request->is_applied)
+	if (request->revision && !request->confirm_s && !request->is_from_apply)
 		hf_rollout_advance(r, r->journal.unconfirmed, HF_REVISION_FINAL);
 	/* A revision is still needed if there is something to confirm, or to announce to absent
 	 * nodes. */
@@ -317,7 +318,7 @@ void hf_rollout_on_reloaded(struct hf_rollout *r, const struct hf_reload_request
 		r->confirm_deadline.ms = now.ms + request->confirm_s * INT64_C(1000);
 		r->calls.notify(r->calls.context, HF_CONFIG_EVENT_UNCONFIRMED);
 	} else if (id || request->is_catch_up) {
-		hf_rollout_stop_timer(r);
+		hf_rollout_stop_confirm_timer(r);
 	}
 	hf_rollout_save(r);
 }
@@ -327,7 +328,7 @@ void hf_rollout_on_restored(struct hf_rollout *r, const struct hf_text_digest *t
 	r->restored_at_head = hf_revisions_head(&r->history);
 	push_journal_entry(r, r->goal.revision, text,
 			   r->goal.is_missed || r->goal.stored->is_applied);
-	hf_rollout_stop_timer(r);
+	hf_rollout_stop_confirm_timer(r);
 	hf_rollout_save(r);
 }
 
@@ -350,7 +351,7 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 		hf_rollout_advance(r, unconfirmed_id, HF_REVISION_FINAL);
 	else if (!id)
 		r->journal.confirmed_locally = unconfirmed_id;
-	hf_rollout_stop_timer(r);
+	hf_rollout_stop_confirm_timer(r);
 	hf_rollout_save(r);
 	return true;
 }
@@ -450,7 +451,7 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 	const struct hf_journal_entry *known = hf_journal_find_values(&r->journal, text->shared);
 	const struct hf_reload_request start = { .author = "a start of lbnode" };
 
-	if (!is_change(r, &start, text)) {
+	if (!needs_revision(r, &start, text)) {
 		update_active_text(r, text);
 	} else if (marker == HF_MARKER_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
@@ -460,9 +461,9 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 		if (marker)
 			push_journal_entry(r, HF_REVISION_UNKNOWN, text, true);
 		else
-			record_change(r, start, text, summary);
+			record_revision(r, start, text, summary);
 		/* Gossip may yet show that the text belongs to a revision of other nodes. */
-		r->journal.list[0].is_unmatched = true;
+		r->journal.list[0].is_origin_unknown = true;
 	}
 }
 
@@ -493,7 +494,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 		record_text_at_start(r, text, summary, marker);
 	} else {
 		push_journal_entry(r, 0, text, false);
-		j->list[0].is_unmatched = true;
+		j->list[0].is_origin_unknown = true;
 	}
 	hf_rollout_save(r);
 }

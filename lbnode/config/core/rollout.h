@@ -51,9 +51,9 @@ struct hf_reload_request {
 	bool is_fetched;
 	char author[HF_AUTHOR_SIZE];
 	/* Set by hf_rollout_prepare_reload(). `is_catch_up`: the request brings the goal that this
-	 * node has missed. `is_applied`: its sections come from an apply or a catch-up, and not
+	 * node has missed. `is_from_apply`: its sections come from an apply or a catch-up, and not
 	 * from the node's file. */
-	bool is_applied, is_catch_up;
+	bool is_from_apply, is_catch_up;
 };
 
 struct hf_rollback_request {
@@ -70,14 +70,14 @@ enum hf_rollout_event {
 	HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE,
 	HF_CONFIG_EVENT_BEHIND,
 	/* The node is behind, but keeps its file, which was edited by hand. */
-	HF_CONFIG_EVENT_EDITED,
+	HF_CONFIG_EVENT_HAND_EDIT_STAYS,
 	HF_CONFIG_EVENT_STILL_BEHIND, /* several attempts to catch up have failed */
 	/* This node's apply was superseded by one whose author did not know it. */
-	HF_CONFIG_EVENT_LOST,
+	HF_CONFIG_EVENT_APPLY_SUPERSEDED,
 	/* Other nodes refuse a change that this node made while isolated. */
-	HF_CONFIG_EVENT_OVERRULED,
+	HF_CONFIG_EVENT_OVERRULED_BY_PEER,
 	/* This node refuses a change that another made while isolated. */
-	HF_CONFIG_EVENT_HAS_OVERRULED,
+	HF_CONFIG_EVENT_OVERRULES_PEER,
 };
 
 struct hf_rollout_calls {
@@ -114,8 +114,8 @@ struct hf_rollout {
 	/* Restore the node's own sections, too, and not only the shared ones. */
 	bool restores_whole_file;
 	uint64_t restored_at_head; /* id of the head when the node last restored a text */
-	/* The last goal.skipped for which HF_CONFIG_EVENT_EDITED was sent. */
-	uint64_t reported_skip;
+	/* The last goal.skipped for which HF_CONFIG_EVENT_HAND_EDIT_STAYS was sent. */
+	uint64_t reported_declined_id;
 	/* Attempts to reach the goal since the history or the peers last changed. */
 	uint32_t attempts;
 	/* Time of the next attempt; 0: at once; INT64_MAX: not until something changes. */
@@ -126,7 +126,7 @@ struct hf_rollout {
 enum hf_rollout_step {
 	HF_ROLLOUT_IDLE,
 	/* Write goal.stored to the file, reload, and call hf_rollout_on_restored() or
-	 * hf_rollout_on_failed(). */
+	 * hf_rollout_on_restore_failed(). */
 	HF_ROLLOUT_RESTORE,
 	/* Fetch the shared sections with the digest goal.digest, and request a reload with them. */
 	HF_ROLLOUT_FETCH,
@@ -147,7 +147,7 @@ void hf_rollout_start(struct hf_rollout *rollout, const struct hf_text_digest *t
 enum hf_rollout_step hf_rollout_tick(struct hf_rollout *rollout, struct hf_ms staged_at,
 				     struct hf_ms now);
 
-/* Call this before a reload. Sets the request's `is_applied` and `is_catch_up`. `staged` is the
+/* Call this before a reload. Sets the request's `is_from_apply` and `is_catch_up`. `staged` is the
  * digest of the shared sections that the request brings, or NULL. Returns true if the caller must
  * first write the active text to a rollback file. If that write fails, the caller must refuse the
  * request. */
@@ -161,7 +161,7 @@ void hf_rollout_on_reloaded(struct hf_rollout *rollout, const struct hf_reload_r
 void hf_rollout_on_restored(struct hf_rollout *rollout, const struct hf_text_digest *text);
 /* Call this when restoring the goal has failed. If `is_transient`, as for a full disk, the restore
  * is retried after a while. */
-void hf_rollout_on_failed(struct hf_rollout *rollout, bool is_transient, struct hf_ms now);
+void hf_rollout_on_restore_failed(struct hf_rollout *rollout, bool is_transient, struct hf_ms now);
 
 /* The next functions handle operators' other requests. They change no file; the next tick returns
  * what the caller must load. */

@@ -15,7 +15,7 @@ void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision);
 void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_state state);
 /* Stops the timer that would undo an unconfirmed change on this node, and has the caller remove its
  * copy of the previous configuration file. */
-void hf_rollout_stop_timer(struct hf_rollout *r);
+void hf_rollout_stop_confirm_timer(struct hf_rollout *r);
 /* Has the caller save the journal: the list of the configuration texts that this node has
  * loaded. */
 void hf_rollout_save(struct hf_rollout *r);

@@ -39,7 +39,7 @@ static void notify(struct hf_rollout *r, enum hf_rollout_event event)
 	r->calls.notify(r->calls.context, event);
 }
 
-static bool is_stable(const struct hf_rollout *r, struct hf_ms now)
+static bool is_gossip_stable(const struct hf_rollout *r, struct hf_ms now)
 {
 	return r->peers.reachable_count && now.ms - r->changed_at.ms >= STABLE_MS;
 }
@@ -101,7 +101,7 @@ static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 	reviewed.is_accepted = accepts_isolated_revision(r, isolated, now);
 	if (!reviewed.is_accepted) {
 		reviewed.state = HF_REVISION_OVERRULED;
-		notify(r, HF_CONFIG_EVENT_HAS_OVERRULED);
+		notify(r, HF_CONFIG_EVENT_OVERRULES_PEER);
 	}
 	hf_rollout_publish(r, reviewed);
 }
@@ -131,7 +131,7 @@ static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 
 /* Expires this node's unconfirmed revision at its deadline, and stops the timer once the revision
  * has been decided. */
-static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
+static void check_confirm_timer(struct hf_rollout *r, struct hf_ms now)
 {
 	const uint64_t id = r->journal.unconfirmed;
 	const struct hf_revision *revision;
@@ -143,7 +143,7 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 	revision = hf_revisions_find(&r->history, id);
 	/* Not decided yet. */
 	if (revision && revision->state == HF_REVISION_UNCONFIRMED && !revision->is_undone &&
-	    id != r->journal.dropped_locally && !hf_revisions_is_restored(&r->history, id))
+	    id != r->journal.dropped_locally && !hf_revisions_is_rollback_target(&r->history, id))
 		return;
 	/* The node must still roll back. Stopping the timer would remove the rollback file. */
 	if (hf_journal_is_unconfirmed(&r->journal) &&
@@ -151,7 +151,7 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
 		return;
 	if (revision && revision->state == HF_REVISION_FINAL)
 		notify(r, HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE);
-	hf_rollout_stop_timer(r);
+	hf_rollout_stop_confirm_timer(r);
 	hf_rollout_save(r);
 }
 
@@ -163,13 +163,13 @@ static void check_own_timeout(struct hf_rollout *r, struct hf_ms now)
  * The search ends once the history is stable. The exception is the node's very first text (revision
  * 0): the first peers that the node meets may not know that text's revision either.
  */
-static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
+static void resolve_origin(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
 	struct hf_journal *j = &r->journal;
 	const struct hf_revision *origin = hf_merge_find_origin(&r->history, j, found);
 	const bool is_first = !found->revision;
 
-	if (!origin && (!is_stable(r, now) || (is_first && j->joined_at)))
+	if (!origin && (!is_gossip_stable(r, now) || (is_first && j->joined_at)))
 		return;
 	/* Remember where in the history this node joined. The 1 is added since 0 means "not
 	 * yet". */
@@ -177,9 +177,9 @@ static void match_found_text(struct hf_rollout *r, struct hf_journal_entry *foun
 		j->joined_at = hf_revisions_head(&r->history) + 1;
 	if (origin) {
 		found->revision = origin->id;
-		found->missed_values = origin->previous_digest;
+		found->skipped_values = origin->previous_digest;
 	}
-	found->is_unmatched = !found->revision;
+	found->is_origin_unknown = !found->revision;
 	hf_rollout_save(r);
 }
 
@@ -194,13 +194,13 @@ static bool has_reached_goal(const struct hf_rollout *r)
 }
 
 /* Logs once that the node skips a revision in order to keep a file that was edited by hand. */
-static void report_skipped(struct hf_rollout *r, struct hf_ms now)
+static void report_declined(struct hf_rollout *r, struct hf_ms now)
 {
-	if (r->goal.skipped == r->reported_skip || !is_stable(r, now))
+	if (r->goal.declined_id == r->reported_declined_id || !is_gossip_stable(r, now))
 		return;
-	r->reported_skip = r->goal.skipped;
-	if (r->goal.skipped)
-		notify(r, HF_CONFIG_EVENT_EDITED);
+	r->reported_declined_id = r->goal.declined_id;
+	if (r->goal.declined_id)
+		notify(r, HF_CONFIG_EVENT_HAND_EDIT_STAYS);
 }
 
 static void report_why_behind(struct hf_rollout *r)
@@ -213,11 +213,11 @@ static void report_why_behind(struct hf_rollout *r)
 	if ((loaded && loaded->state == HF_REVISION_OVERRULED && loaded->isolation) ||
 	    (r->history.count && head->state == HF_REVISION_OVERRULED && head->isolation &&
 	     head->node == r->peers.self))
-		notify(r, HF_CONFIG_EVENT_OVERRULED);
+		notify(r, HF_CONFIG_EVENT_OVERRULED_BY_PEER);
 	/* The goal's author did not know this node's apply, which lies after the goal's parent. */
 	else if (loaded && goal && loaded->kind == HF_REVISION_APPLY && loaded->id < goal->id &&
 		 loaded->id > goal->parent && r->goal.is_missed)
-		notify(r, HF_CONFIG_EVENT_LOST);
+		notify(r, HF_CONFIG_EVENT_APPLY_SUPERSEDED);
 	else if (r->goal.is_missed)
 		notify(r, HF_CONFIG_EVENT_BEHIND);
 }
@@ -274,17 +274,17 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 	hf_rollout_refresh(r);
 	review_isolated_revision(r, now);
 	check_head_timeout(r, now);
-	check_own_timeout(r, now);
+	check_confirm_timer(r, now);
 	detect_changes(r, now);
 	for (uint32_t i = 0; i < j->count; i++)
-		if (j->list[i].is_unmatched)
-			match_found_text(r, &r->journal.list[i], now);
+		if (j->list[i].is_origin_unknown)
+			resolve_origin(r, &r->journal.list[i], now);
 	r->goal = hf_merge_goal(&r->history, j);
-	report_skipped(r, now);
+	report_declined(r, now);
 	/* lbnode may have written the active text for a revision that it failed to record. Keep
 	 * that text until it is matched, or the search has ended. */
-	r->is_behind = !has_reached_goal(r) &&
-		       !(j->list[0].is_unmatched && j->list[0].revision == HF_REVISION_UNKNOWN);
+	r->is_behind = !has_reached_goal(r) && !(j->list[0].is_origin_unknown &&
+						 j->list[0].revision == HF_REVISION_UNKNOWN);
 	/* Also wait while a review may still change the goal, or an apply may bring it. */
 	if (!r->is_behind || (r->peers.reachable_count && find_unreviewed(r)) ||
 	    awaits_apply(r, staged_at, now))
@@ -295,12 +295,12 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 /* Restoring the goal has failed. A transient failure, such as a full disk, is retried. After any
  * other, there is no retry (INT64_MAX) until the history or the peers change, or an operator
  * asks. */
-void hf_rollout_on_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
+void hf_rollout_on_restore_failed(struct hf_rollout *r, bool is_transient, struct hf_ms now)
 {
 	r->retry_at.ms = is_transient ? now.ms + DISK_RETRY_MS : INT64_MAX;
 	if (is_transient || !r->journal.unconfirmed)
 		return;
-	hf_rollout_stop_timer(r);
+	hf_rollout_stop_confirm_timer(r);
 	hf_rollout_save(r);
 }
 

@@ -300,7 +300,7 @@ bool node_reload(struct node *n, struct hf_reload_request request, uint64_t stag
 		return false;
 	if (secures)
 		n->rollback_file = n->saved.in_force;
-	if (request.is_applied)
+	if (request.is_from_apply)
 		n->disk.unrecorded = HF_MARKER_WRITE;
 	n->file.text = staged ?: n->file.text;
 	text = put_in_force(n, n->file);
@@ -320,7 +320,7 @@ static bool restore_goal(struct node *n, bool is_asked)
 	n->is_dirty = true;
 	if (n->is_etc_full && memcmp(&file, &n->rollback_file, sizeof(file)) != 0) {
 		sim_note(world.sim, "%s: can't write its file", n->host->name);
-		hf_rollout_on_failed(&n->rollout, true, now_at(n));
+		hf_rollout_on_restore_failed(&n->rollout, true, now_at(n));
 		return false;
 	}
 	n->file = file;

@@ -168,7 +168,7 @@ static void a_file_that_was_edited_by_hand_is_kept(void **state)
 	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
 	load(0, 777);
 	assert_int_equal(goal_values(), 777);
-	assert_int_equal(hf_merge_goal(&history, &journal).skipped, 10);
+	assert_int_equal(hf_merge_goal(&history, &journal).declined_id, 10);
 }
 
 static void a_reinstalled_node_is_placed_by_its_values(void **state)
