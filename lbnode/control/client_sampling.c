@@ -81,8 +81,8 @@ static void on_tick(uv_timer_t *timer)
 	update_sessions(timer->data, hf_now());
 }
 
-void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
-		       const struct hf_forwarding *forwarding, struct hf_tap *tap)
+void hf_sampling_init(struct hf_sampling *sampling, uv_loop_t *loop,
+		      const struct hf_forwarding *forwarding, struct hf_tap *tap)
 {
 	sampling->forwarding = forwarding;
 	sampling->tap = tap;
@@ -102,7 +102,7 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 {
 	struct hf_sampling_session *session;
 
-	if (sampling->session_count == HF_SAMPLING_SESSIONS)
+	if (sampling->session_count == HF_SAMPLING_SESSIONS_MAX)
 		return "too many `lbctl clients` are running; try again in a few seconds";
 	session = calloc(1, sizeof(*session));
 	if (!session)

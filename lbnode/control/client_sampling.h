@@ -10,7 +10,7 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-#define HF_SAMPLING_SESSIONS 8 /* a session costs about 1 MB, and CPU time for each sample */
+#define HF_SAMPLING_SESSIONS_MAX 8 /* a session costs about 1 MB, and CPU time for each sample */
 
 /* The fields are private to client_sampling.c. */
 struct hf_sampling {
@@ -18,13 +18,13 @@ struct hf_sampling {
 	/* The hook in the data plane to which the sampler's BPF program is attached. */
 	struct hf_tap *tap;
 	struct hf_sampler *sampler; /* NULL: there is no session */
-	struct hf_sampling_session *sessions[HF_SAMPLING_SESSIONS];
+	struct hf_sampling_session *sessions[HF_SAMPLING_SESSIONS_MAX];
 	uint32_t session_count;
 	uv_timer_t tick_timer;
 };
 
-void hf_sampling_start(struct hf_sampling *sampling, uv_loop_t *loop,
-		       const struct hf_forwarding *forwarding, struct hf_tap *tap);
+void hf_sampling_init(struct hf_sampling *sampling, uv_loop_t *loop,
+		      const struct hf_forwarding *forwarding, struct hf_tap *tap);
 void hf_sampling_stop(struct hf_sampling *sampling);
 
 /* Begins, continues or ends a session, as the request says. Only the reply that ends a session has

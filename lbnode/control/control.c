@@ -148,12 +148,12 @@ void hf_control_start(struct hf_control *c, const struct hf_control_deps *deps)
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
 					      .live = deps->forwarding->dataplane->bpf,
 					      .loop = lbnode->loop };
-	hf_reply_queue_start(&c->deferred, lbnode, deps->check_runner);
+	hf_reply_queue_init(&c->deferred, lbnode, deps->check_runner);
 	hf_server_start(c->server, lbnode->loop);
-	hf_manual_probe_start(&c->manual_probe, lbnode->loop, &deps->manual_probe);
+	hf_manual_probe_init(&c->manual_probe, lbnode->loop, &deps->manual_probe);
 	c->tap.data_plane = deps->forwarding->dataplane->bpf;
-	hf_tracing_start(&c->tracing, lbnode->loop, deps->forwarding, &c->tap);
-	hf_sampling_start(&c->sampling, lbnode->loop, deps->forwarding, &c->tap);
+	hf_tracing_init(&c->tracing, lbnode->loop, deps->forwarding, &c->tap);
+	hf_sampling_init(&c->sampling, lbnode->loop, deps->forwarding, &c->tap);
 }
 
 void hf_control_stop(struct hf_control *c)

@@ -176,8 +176,8 @@ void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const cha
 		hf_deferred_reply_send(&to, HF_ANSWER(DONE, done, &body));
 }
 
-void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
-			  struct hf_check_runner *check_runner)
+void hf_reply_queue_init(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
+			 struct hf_check_runner *check_runner)
 {
 	replies->lbnode = lbnode;
 	replies->check_runner = check_runner;

@@ -24,8 +24,8 @@ struct hf_reply_queue {
 	uv_timer_t timer;
 };
 
-void hf_reply_queue_start(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
-			  struct hf_check_runner *check_runner);
+void hf_reply_queue_init(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
+			 struct hf_check_runner *check_runner);
 void hf_reply_queue_stop(struct hf_reply_queue *replies);
 
 /* These two functions save the KV store, and then reply with a Result message that lists `entries`.

@@ -226,8 +226,8 @@ bool hf_manual_probe_answer(struct hf_manual_probe *manual, const Holdfast__Prob
 	return hf_connection_send(to, HF_ANSWER(PROBED, probed, &body)) == 0;
 }
 
-void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
-			   const struct hf_manual_probe_deps *deps)
+void hf_manual_probe_init(struct hf_manual_probe *manual, uv_loop_t *loop,
+			  const struct hf_manual_probe_deps *deps)
 {
 	manual->deps = *deps;
 	uv_timer_init(loop, &manual->session_timer);

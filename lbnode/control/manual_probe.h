@@ -35,8 +35,8 @@ struct hf_manual_probe {
 	} backend[HF_MANUAL_PROBES];
 };
 
-void hf_manual_probe_start(struct hf_manual_probe *manual, uv_loop_t *loop,
-			   const struct hf_manual_probe_deps *deps);
+void hf_manual_probe_init(struct hf_manual_probe *manual, uv_loop_t *loop,
+			  const struct hf_manual_probe_deps *deps);
 void hf_manual_probe_stop(struct hf_manual_probe *manual);
 
 /* Begins a session if the request says so, and replies with the results so far. Returns false if

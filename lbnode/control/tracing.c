@@ -236,8 +236,8 @@ static void on_idle_timeout(uv_timer_t *timer)
 	end_tracing(timer->data);
 }
 
-void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
-		      const struct hf_forwarding *forwarding, struct hf_tap *tap)
+void hf_tracing_init(struct hf_tracing *tracing, uv_loop_t *loop,
+		     const struct hf_forwarding *forwarding, struct hf_tap *tap)
 {
 	tracing->forwarding = forwarding;
 	tracing->tap = tap;

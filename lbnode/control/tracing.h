@@ -20,8 +20,8 @@ struct hf_tracing {
 	uv_timer_t idle_timer; /* ends the trace when lbctl stops requesting packets */
 };
 
-void hf_tracing_start(struct hf_tracing *tracing, uv_loop_t *loop,
-		      const struct hf_forwarding *forwarding, struct hf_tap *tap);
+void hf_tracing_init(struct hf_tracing *tracing, uv_loop_t *loop,
+		     const struct hf_forwarding *forwarding, struct hf_tap *tap);
 void hf_tracing_stop(struct hf_tracing *tracing);
 
 /* Begins, continues or ends a trace, and replies with the packets that were traced since the last
