@@ -104,7 +104,7 @@ static void restore_kernel_state(struct hf_parts *p)
 	hf_l2_announcer_repair(&p->l2_announcer);
 	hf_direct_monitor_tick(&p->direct_monitor, hf_planner_plan(p->planner));
 	hf_reconcile_run(&p->reconcile, &changes, &p->lbnode, &p->interfaces);
-	if (changes.held_addresses)
+	if (changes.expiring_address_gone)
 		hf_own_backend_restore_vips(&p->own_backend);
 }
 

@@ -68,8 +68,9 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	if (is_answered_by_lbnode(l2, addr))
 		return hf_l2_socket_subscribe(&l2->socket, addr->ifindex, &addr->address,
 					      lifetime.ms);
-	return hf_netlink_hold_address(l2->deps.forwarding->netlink, addr->ifindex, &addr->address,
-				       (uint32_t)((lifetime.ms + 999) / 1000));
+	return hf_netlink_set_address_lifetime(l2->deps.forwarding->netlink, addr->ifindex,
+					       &addr->address,
+					       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
 /* Stops answering for the address. Errors are ignored, because the kernel may have removed the
@@ -379,11 +380,11 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 void hf_l2_announcer_on_network_change(struct hf_l2_announcer *l2,
 				       const struct hf_netlink_changes *changes)
 {
-	if (!changes->routes && !changes->held_addresses)
+	if (!changes->routes && !changes->expiring_address_gone)
 		return;
 	l2->is_nic_count_current &= !changes->routes;
 	l2->are_routers_current &= !changes->routes;
-	assign_interfaces(l2, changes->held_addresses);
+	assign_interfaces(l2, changes->expiring_address_gone);
 	run_election(l2);
 }
 
@@ -586,7 +587,7 @@ void hf_l2_announcer_release_all(const struct hf_config *config)
 	/* `held` is a negative errno, or else the number of addresses that are released by setting
 	 * their lifetime to 0. */
 	if (!held)
-		held = hf_netlink_hold_all(netlink, 0);
+		held = hf_netlink_set_all_lifetimes(netlink, 0);
 	if (held < 0)
 		hf_warning(
 			"can't release next hops and VIPs: %s; they expire within bgp.lease_time",

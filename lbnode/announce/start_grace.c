@@ -22,7 +22,8 @@
 static int extend_held_addresses(const struct hf_config *config, struct hf_netlink *netlink,
 				 uint32_t lease_times)
 {
-	return hf_netlink_hold_all(netlink, howmany(lease_times * config->bgp.lease_time_ms, 1000));
+	return hf_netlink_set_all_lifetimes(netlink,
+					    howmany(lease_times * config->bgp.lease_time_ms, 1000));
 }
 
 /* Returns whether any address was extended. Only the first start after a completed one extends

@@ -25,7 +25,7 @@ void hf_reconcile_add_changes(struct hf_reconcile *reconcile,
 	reconcile->pending.links_or_neighbours |= changes->links_or_neighbours;
 	reconcile->pending.routes |= changes->routes;
 	reconcile->pending.filters |= changes->filters;
-	reconcile->pending.held_addresses |= changes->held_addresses;
+	reconcile->pending.expiring_address_gone |= changes->expiring_address_gone;
 	reconcile->pending.settings |= changes->settings;
 }
 

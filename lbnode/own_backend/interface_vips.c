@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* On a node that is also a backend, adds the VIPs of DNS and NTP services to the interface
  * HF_HOST_LINK, because such servers bind only the addresses that interfaces have.
- * hf_netlink_hold_address() adds an address for a limited lifetime; a lifetime of 0 removes it. */
+ * hf_netlink_set_address_lifetime() adds an address for a limited lifetime; a lifetime of 0 removes
+ * it. */
 #include "lbnode/own_backend/interface_vips.h"
 
 #include <net/if.h>
@@ -63,12 +64,13 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 		wanted.last_renewal = hf_now();
 	for (uint32_t i = 0; i < vips->count; i++)
 		if (!contains_vip(&wanted, &vips->addresses[i]))
-			hf_netlink_hold_address(netlink, wanted.ifindex, &vips->addresses[i], 0);
+			hf_netlink_set_address_lifetime(netlink, wanted.ifindex,
+							&vips->addresses[i], 0);
 	for (uint32_t i = 0; i < wanted.count; i++)
 		if (wanted.last_renewal.ms != vips->last_renewal.ms ||
 		    !contains_vip(vips, &wanted.addresses[i]))
-			hf_netlink_hold_address(netlink, wanted.ifindex, &wanted.addresses[i],
-						LIFETIME_S);
+			hf_netlink_set_address_lifetime(netlink, wanted.ifindex,
+							&wanted.addresses[i], LIFETIME_S);
 	*vips = wanted;
 }
 
@@ -91,8 +93,8 @@ void hf_interface_vips_restore(const struct hf_interface_vips *vips, struct hf_n
 	if (!vips->count || getifaddrs(&ifaddrs) < 0)
 		return;
 	for (uint32_t i = 0; i < vips->count; i++)
-		if (hf_netlink_hold_address(netlink, vips->ifindex, &vips->addresses[i],
-					    LIFETIME_S) == 0)
+		if (hf_netlink_set_address_lifetime(netlink, vips->ifindex, &vips->addresses[i],
+						    LIFETIME_S) == 0)
 			was_missing |= !is_on_host_link(ifaddrs, &vips->addresses[i]);
 	if (was_missing &&
 	    hf_repair_record("the VIPs on " HF_HOST_LINK, HF_REPAIR_RESTORED, hf_now()))

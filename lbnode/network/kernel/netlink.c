@@ -21,9 +21,9 @@
 
 #define BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
 #define RECEIVE_BUFFER (4 << 20)
-#define HELD_MAX       512
+#define EXPIRING_MAX   512
 /* The IFA_PROTO value that marks held addresses ("h" in ASCII). No other program uses it. */
-#define HELD_PROTO 104
+#define EXPIRING_PROTO 104
 
 struct hf_netlink {
 	struct mnl_socket *events;
@@ -164,13 +164,13 @@ static int apply_neighbour_message(const struct nlmsghdr *message, struct hf_net
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
-/* Whether hf_netlink_hold_address() has added the address. */
-static bool is_held(const struct nlmsghdr *message)
+/* Whether hf_netlink_set_address_lifetime() has added the address. */
+static bool is_expiring_address(const struct nlmsghdr *message)
 {
 	const struct nlattr *attrs[IFA_MAX + 1] = { 0 };
 
 	hf_netlink_parse_attrs(message, sizeof(struct ifaddrmsg), attrs, IFA_MAX);
-	return attrs[IFA_PROTO] && mnl_attr_get_u8(attrs[IFA_PROTO]) == HELD_PROTO;
+	return attrs[IFA_PROTO] && mnl_attr_get_u8(attrs[IFA_PROTO]) == EXPIRING_PROTO;
 }
 
 struct event_context {
@@ -198,10 +198,10 @@ static int handle_event(const struct nlmsghdr *message, void *data)
 		break;
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
-		if (!is_held(message)) /* held addresses change no route */
+		if (!is_expiring_address(message)) /* held addresses change no route */
 			ctx->changes.routes = true;
 		else
-			ctx->changes.held_addresses |= message->nlmsg_type == RTM_DELADDR;
+			ctx->changes.expiring_address_gone |= message->nlmsg_type == RTM_DELADDR;
 		break;
 	case RTM_NEWQDISC:
 	case RTM_DELQDISC:
@@ -334,8 +334,8 @@ int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
  * (its preferred lifetime is 0) and has no subnet, so that the kernel never chooses it as a source.
  * Its scope is global, since the kernel would list an address of narrower scope before the host's
  * own addresses. */
-int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
-			    const struct hf_address *address, uint32_t seconds)
+int hf_netlink_set_address_lifetime(struct hf_netlink *nl, uint32_t ifindex,
+				    const struct hf_address *address, uint32_t seconds)
 {
 	const struct ifa_cacheinfo lifetime = { .ifa_valid = seconds };
 	uint32_t length = hf_address_length(address->family);
@@ -352,48 +352,49 @@ int hf_netlink_hold_address(struct hf_netlink *nl, uint32_t ifindex,
 	if (seconds) {
 		mnl_attr_put_u32(nl->request, IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE);
 		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(lifetime), &lifetime);
-		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD_PROTO);
+		mnl_attr_put_u8(nl->request, IFA_PROTO, EXPIRING_PROTO);
 	}
 	return hf_netlink_request_on(nl->queries, nl->request, NULL, NULL);
 }
 
-struct held_addresses {
-	struct hf_address address[HELD_MAX];
-	uint32_t ifindex[HELD_MAX], count;
+struct expiring_addresses {
+	struct hf_address address[EXPIRING_MAX];
+	uint32_t ifindex[EXPIRING_MAX], count;
 };
 
 /* Collects the held addresses, except those on HF_HOST_LINK, the veth of a backend on this
  * machine. */
-static int collect_held_address(const struct nlmsghdr *message, void *data)
+static int collect_expiring_address(const struct nlmsghdr *message, void *data)
 {
 	const struct ifaddrmsg *ifa = mnl_nlmsg_get_payload(message);
 	const struct nlattr *attrs[IFA_MAX + 1] = { 0 };
-	struct held_addresses *held = data;
+	struct expiring_addresses *list = data;
 
 	hf_netlink_parse_attrs(message, sizeof(*ifa), attrs, IFA_MAX);
-	if (is_held(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
-	    held->count < HELD_MAX &&
+	if (is_expiring_address(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
+	    list->count < EXPIRING_MAX &&
 	    hf_netlink_attr_address(attrs[IFA_ADDRESS], ifa->ifa_family,
-				    &held->address[held->count]))
-		held->ifindex[held->count++] = ifa->ifa_index;
+				    &list->address[list->count]))
+		list->ifindex[list->count++] = ifa->ifa_index;
 	return MNL_CB_OK;
 }
 
 /* Renews all held addresses for `seconds`, or removes them if that is 0. Returns their number, or a
  * negative errno. */
-int hf_netlink_hold_all(struct hf_netlink *nl, uint32_t seconds)
+int hf_netlink_set_all_lifetimes(struct hf_netlink *nl, uint32_t seconds)
 {
-	struct held_addresses held = { .count = 0 };
+	struct expiring_addresses list = { .count = 0 };
 	int err = -EINTR;
 
 	for (int i = 0; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
-		held.count = 0;
+		list.count = 0;
 		err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC,
-			   collect_held_address, &held);
+			   collect_expiring_address, &list);
 	}
-	for (uint32_t i = 0; i < held.count && !err; i++)
-		err = hf_netlink_hold_address(nl, held.ifindex[i], &held.address[i], seconds);
-	return err ? err : (int)held.count;
+	for (uint32_t i = 0; i < list.count && !err; i++)
+		err = hf_netlink_set_address_lifetime(nl, list.ifindex[i], &list.address[i],
+						      seconds);
+	return err ? err : (int)list.count;
 }
 
 struct interface_list {

@@ -24,9 +24,10 @@ struct hf_netlink;
 /* What netlink has reported as changed. */
 struct hf_netlink_changes {
 	bool links_or_neighbours;
-	bool routes;	     /* routes, addresses or rules: any route may have changed */
-	bool filters;	     /* tc filters or qdiscs */
-	bool held_addresses; /* an address added by hf_netlink_hold_address() is gone */
+	bool routes;  /* routes, addresses or rules: any route may have changed */
+	bool filters; /* tc filters or qdiscs */
+	/* An address added by hf_netlink_set_address_lifetime() is gone. */
+	bool expiring_address_gone;
 	bool settings; /* sysctls of interfaces, as far as the kernel reports them: rp_filter */
 };
 
@@ -70,13 +71,13 @@ int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
 /* Adds an address to an interface for `seconds` from now, or renews it for that long; 0 removes it.
  * The kernel answers ARP and ND for the address, never sends from it, and removes it when the time
  * is up. */
-int hf_netlink_hold_address(struct hf_netlink *netlink, uint32_t ifindex,
-			    const struct hf_address *address, uint32_t seconds);
+int hf_netlink_set_address_lifetime(struct hf_netlink *netlink, uint32_t ifindex,
+				    const struct hf_address *address, uint32_t seconds);
 
 /* Renews all held addresses of the machine for `seconds`, or removes them if that is 0. Those on
  * the node's veth pair (hf_node_link_ensure()) are left alone. Returns how many there were, or a
  * negative errno. */
-int hf_netlink_hold_all(struct hf_netlink *netlink, uint32_t seconds);
+int hf_netlink_set_all_lifetimes(struct hf_netlink *netlink, uint32_t seconds);
 
 /* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
  * `extra`, at most `capacity` in all. For a VLAN device it writes the device below, since only that
