@@ -59,9 +59,9 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	hf_reconcile_add_changes(&p->reconcile, &changes);
 	if (changes.routes)
 		hf_vip_probes_on_route_change(&p->vip_probes);
-	hf_interfaces_update(&p->interfaces);
+	hf_interfaces_reattach(&p->interfaces);
 	if (changes.routes)
-		hf_auto_interfaces_update(&p->interfaces);
+		hf_auto_interfaces_add_default_routes(&p->interfaces);
 	hf_lease_client_renew_soon(&p->lease);
 	if (p->checks.tunnel)
 		hf_probe_tunnel_update(p->checks.tunnel);

@@ -77,7 +77,7 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 		return -EIO;
 	}
 	hf_forwarding_set_interfaces(f, deps->interfaces->names, deps->interfaces->count,
-				     hf_interfaces_send_by_kernel(deps->interfaces));
+				     hf_interfaces_uses_kernel_tx(deps->interfaces));
 	hf_forwarding_set_keys(f, lbnode->keys);
 	/* The previous lbnode's tables of peers and pools refer to its backend ids and its flow
 	 * hash. So they can be reused only if its data plane was taken over. */

@@ -119,8 +119,8 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 	/* Routers may send VIP traffic on any link with a BGP session, so propose those links for
 	 * the data plane. */
 	for (size_t i = 0; i < reply.unattached_link_count; i++)
-		hf_auto_interfaces_offer(deps->interfaces,
-					 hf_netlink_get_ifindex(reply.unattached_links[i]));
+		hf_auto_interfaces_add_uplink(deps->interfaces,
+					      hf_netlink_get_ifindex(reply.unattached_links[i]));
 	/* A node that yields its addresses to other nodes must not be elected to hold them. */
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),

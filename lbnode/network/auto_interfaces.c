@@ -117,13 +117,13 @@ static bool is_attached_or_declined(const struct hf_interfaces *ifaces, uint32_t
 }
 
 /* Adds an interface that leads to a router, or the device below it if it is a VLAN device. */
-void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
+void hf_auto_interfaces_add_uplink(struct hf_interfaces *ifaces, uint32_t ifindex)
 {
 	const uint32_t device = hf_network_base_device(&ifaces->forwarding->network, ifindex);
 	const struct hf_link *link = hf_network_link(&ifaces->forwarding->network, device);
 	char name[IF_NAMESIZE];
 
-	if (ifaces->are_configured || !link || !link->ethernet ||
+	if (ifaces->are_names_configured || !link || !link->ethernet ||
 	    is_attached_or_declined(ifaces, device) || !if_indextoname(device, name))
 		return;
 	if (!is_covered(ifaces, ifaces->nic_count, name)) {
@@ -140,9 +140,9 @@ void hf_auto_interfaces_offer(struct hf_interfaces *ifaces, uint32_t ifindex)
 }
 
 /* Offers the interface of each path of the IPv4 and IPv6 default routes. */
-void hf_auto_interfaces_update(struct hf_interfaces *ifaces)
+void hf_auto_interfaces_add_default_routes(struct hf_interfaces *ifaces)
 {
-	for (uint32_t family = 4; family <= 6 && !ifaces->are_configured; family += 2) {
+	for (uint32_t family = 4; family <= 6 && !ifaces->are_names_configured; family += 2) {
 		const struct hf_address anywhere = hf_default_route_test_address(family, 1);
 		struct hf_fib_match match;
 
@@ -151,6 +151,6 @@ void hf_auto_interfaces_update(struct hf_interfaces *ifaces)
 		    match.length)
 			continue;
 		for (uint32_t i = 0; i < match.path_count; i++)
-			hf_auto_interfaces_offer(ifaces, match.path[i].ifindex);
+			hf_auto_interfaces_add_uplink(ifaces, match.path[i].ifindex);
 	}
 }

@@ -19,10 +19,10 @@ void hf_auto_interfaces_find(struct hf_interfaces *interfaces, const struct hf_c
 			     struct hf_netlink *netlink);
 
 /* Adds the interfaces of new default routes. Call this when routes have changed. */
-void hf_auto_interfaces_update(struct hf_interfaces *interfaces);
+void hf_auto_interfaces_add_default_routes(struct hf_interfaces *interfaces);
 
 /* Adds an interface on which a router may send packets for VIPs. Does nothing if it is not
  * Ethernet, or if its packets already pass through a chosen interface, such as its bond. */
-void hf_auto_interfaces_offer(struct hf_interfaces *interfaces, uint32_t ifindex);
+void hf_auto_interfaces_add_uplink(struct hf_interfaces *interfaces, uint32_t ifindex);
 
 #endif

@@ -33,7 +33,7 @@ _Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "an attempt covers al
 /* Whether an older release, up to 0.3.0, ran here before the last boot. Those releases wrote no
  * NATIVE_FILE, and used native XDP wherever the driver accepted it. Such a node is treated as if it
  * had run in native XDP. */
-static bool was_left_to_driver(const char *instance, const char *interface)
+static bool ran_old_release(const char *instance, const char *interface)
 {
 	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_saved_config_exists(instance) &&
 	       !hf_node_hooks_is_attached(instance, interface);
@@ -44,7 +44,7 @@ static bool was_native(const char *instance, const char *interface)
 {
 	size_t length;
 	char *text = hf_state_load(instance, NATIVE_FILE, &length);
-	bool found = was_left_to_driver(instance, interface);
+	bool found = ran_old_release(instance, interface);
 
 	for (char *rest = text; rest && !found;)
 		found = strcmp(strsep(&rest, "\n"), interface) == 0;
@@ -78,7 +78,7 @@ static void check_lro(struct hf_interfaces *ifaces)
 /* The first step: replaces HF_CONFIG_XDP_AUTO in `wanted_mode` by a hook. Attaching in native mode
  * restarts some NICs, so failed starts back off: returns -EAGAIN if it is too early for another
  * one, and otherwise 0. */
-int hf_hook_choice_make(struct hf_interfaces *ifaces)
+int hf_hook_choice_precheck(struct hf_interfaces *ifaces)
 {
 	const struct hf_xdp_request request = make_request(ifaces);
 
@@ -95,8 +95,8 @@ int hf_hook_choice_make(struct hf_interfaces *ifaces)
 
 /* The second step: tries native XDP, unless the configuration has set the hook. Returns false if a
  * driver refuses it. */
-bool hf_hook_choice_confirm(struct hf_interfaces *ifaces,
-			    uint32_t attach_order[HF_XDP_INTERFACES_MAX])
+bool hf_hook_choice_try_native(struct hf_interfaces *ifaces,
+			       uint32_t attach_order[HF_XDP_INTERFACES_MAX])
 {
 	const struct hf_xdp_request request = make_request(ifaces);
 

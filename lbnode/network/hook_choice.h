@@ -15,13 +15,13 @@
 
 /* Sets interfaces->wanted_mode, by checks that disturb no NIC. Returns 0, or a negative errno,
  * which is logged. */
-int hf_hook_choice_make(struct hf_interfaces *interfaces);
+int hf_hook_choice_precheck(struct hf_interfaces *interfaces);
 
 /* Call this just before attaching. Writes the indexes of the interfaces to `attach_order`, in the
  * order in which to attach them. Returns false if a driver refuses native XDP, so that tc must be
  * used after all. */
-bool hf_hook_choice_confirm(struct hf_interfaces *interfaces,
-			    uint32_t attach_order[HF_XDP_INTERFACES_MAX]);
+bool hf_hook_choice_try_native(struct hf_interfaces *interfaces,
+			       uint32_t attach_order[HF_XDP_INTERFACES_MAX]);
 
 /* Whether an interface that is added later supports the chosen hook. */
 bool hf_hook_choice_allows(struct hf_interfaces *interfaces, const char *name);

@@ -7,7 +7,7 @@
  * The arrays of struct hf_interfaces have `count` entries: first `nic_count` NICs, and then, if it
  * is used, HF_NODE_LINK. That is this node's end of a veth pair, which is needed if the node is
  * also a backend, or runs in tc. `attached_ifindex` is 0 for an interface without the program, and
- * `link_fds` holds the BPF links of the XDP attachments.
+ * `bpf_link_fds` holds the BPF links of the XDP attachments.
  */
 #include "lbnode/network/interfaces.h"
 
@@ -47,7 +47,7 @@ bool hf_interfaces_had_node_link(const char *instance)
 	       hf_node_hooks_is_attached(instance, HF_NODE_LINK);
 }
 
-bool hf_interfaces_send_by_kernel(const struct hf_interfaces *ifaces)
+bool hf_interfaces_uses_kernel_tx(const struct hf_interfaces *ifaces)
 {
 	/* The kernel sends all redirected packets in tc and in generic XDP. The exception is a node
 	 * with HF_NODE_LINK, whose XDP program is native even in generic mode. */
@@ -62,7 +62,7 @@ void hf_interfaces_add_node_link(struct hf_interfaces *ifaces)
 	ifaces->names[ifaces->count++] = HF_NODE_LINK;
 	if (ifaces->forwarding)
 		hf_forwarding_set_interfaces(ifaces->forwarding, ifaces->names, ifaces->count,
-					     hf_interfaces_send_by_kernel(ifaces));
+					     hf_interfaces_uses_kernel_tx(ifaces));
 }
 
 int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
@@ -71,7 +71,7 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 	const struct hf_config_node *node = &config->node;
 
 	ifaces->instance = instance;
-	ifaces->are_configured = node->interface_count;
+	ifaces->are_names_configured = node->interface_count;
 	ifaces->is_hook_configured = node->xdp_mode != HF_CONFIG_XDP_AUTO;
 	ifaces->wanted_mode = node->xdp_mode;
 	for (uint32_t i = 0; i < node->interface_count; i++)
@@ -101,24 +101,24 @@ int hf_interfaces_prepare(struct hf_interfaces *ifaces)
 		if (!is_temporarily_gone(ifaces, i))
 			err = hf_node_hooks_check(ifaces->instance, ifaces->names[i]);
 	if (!err)
-		err = hf_hook_choice_make(ifaces);
+		err = hf_hook_choice_precheck(ifaces);
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_TC ||
 	    hf_interfaces_had_node_link(ifaces->instance))
 		hf_interfaces_add_node_link(ifaces);
 	return err;
 }
 
-static void close_link(struct hf_interfaces *ifaces, uint32_t i)
+static void close_bpf_link(struct hf_interfaces *ifaces, uint32_t i)
 {
-	if (ifaces->link_fds[i] > 0)
-		close(ifaces->link_fds[i]);
-	ifaces->link_fds[i] = 0;
+	if (ifaces->bpf_link_fds[i] > 0)
+		close(ifaces->bpf_link_fds[i]);
+	ifaces->bpf_link_fds[i] = 0;
 }
 
 void hf_interfaces_close(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++)
-		close_link(ifaces, i);
+		close_bpf_link(ifaces, i);
 	hf_xdp_attempt_close(&ifaces->xdp_attempt);
 }
 
@@ -175,7 +175,7 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	ifaces->mode[i] = choose_mode(ifaces, i);
 	err = hf_node_hooks_attach(ifaces->instance, ifaces->names[i], ifaces->dataplane->bpf,
 				   ifaces->mode[i]);
-	close_link(ifaces, i);
+	close_bpf_link(ifaces, i);
 	ifaces->attached_ifindex[i] = err ? 0 : if_nametoindex(ifaces->names[i]);
 	disable_lro(ifaces, i);
 	if (ifaces->mode[i] == HF_CONFIG_XDP_TC)
@@ -183,7 +183,7 @@ static int attach_one(struct hf_interfaces *ifaces, uint32_t i)
 	hf_xdp_attempt_record_refusal(ifaces->instance, ifaces->names[i], err);
 	hf_nic_for_each(ifaces->names[i], warn_of_vlan_tags, &ifaces->mode[i]);
 	if (!err)
-		ifaces->link_fds[i] = hf_bpffs_open(
+		ifaces->bpf_link_fds[i] = hf_bpffs_open(
 			ifaces->instance, hf_xdp_link_bpffs_pin(ifaces->names[i], bpffs_pin));
 	return err;
 }
@@ -224,7 +224,7 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
 			   "the kernel before they are forwarded; remove that key");
-	if (!err && !hf_hook_choice_confirm(ifaces, attach_order))
+	if (!err && !hf_hook_choice_try_native(ifaces, attach_order))
 		return -ERESTART;
 	for (uint32_t i = 0; i < ifaces->nic_count && !err; i++)
 		err = attach_unless_gone(ifaces, attach_order[i]);
@@ -249,10 +249,10 @@ static void move_node_link(struct hf_interfaces *ifaces, uint32_t from, uint32_t
 {
 	ifaces->names[to] = ifaces->names[from];
 	ifaces->attached_ifindex[to] = ifaces->attached_ifindex[from];
-	ifaces->link_fds[to] = ifaces->link_fds[from];
+	ifaces->bpf_link_fds[to] = ifaces->bpf_link_fds[from];
 	ifaces->mode[to] = ifaces->mode[from];
 	ifaces->losses[to] = ifaces->losses[from];
-	ifaces->attached_ifindex[from] = ifaces->link_fds[from] = 0;
+	ifaces->attached_ifindex[from] = ifaces->bpf_link_fds[from] = 0;
 }
 
 /* Grows or shrinks the list of NICs by its last entry, and updates the forwarding tables. */
@@ -268,7 +268,7 @@ static void set_nic_count(struct hf_interfaces *ifaces, uint32_t count)
 	/* Make the next poll of the loss counters a first one, which only sets their baselines. */
 	ifaces->next_loss_poll.ms = 0;
 	hf_forwarding_set_interfaces(ifaces->forwarding, ifaces->names, ifaces->count,
-				     hf_interfaces_send_by_kernel(ifaces));
+				     hf_interfaces_uses_kernel_tx(ifaces));
 	hf_forwarding_write(ifaces->forwarding);
 }
 
@@ -293,7 +293,7 @@ bool hf_interfaces_add(struct hf_interfaces *ifaces, const char *name)
 
 /* Attaches the program to each interface whose ifindex has changed. An interface that disappears
  * loses its program, so one that returns needs it again. */
-void hf_interfaces_update(struct hf_interfaces *ifaces)
+void hf_interfaces_reattach(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->count; i++) {
 		const char *name = ifaces->names[i];
@@ -349,7 +349,7 @@ static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 /* Restores the XDP program of the i-th interface, or else the bpffs file of its BPF link. Returns
  * true if that file was missing, and stores any error in *err. tc filters are restored
  * elsewhere. */
-static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
+static bool repair_xdp_attachment(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
 	const char *name = ifaces->names[i];
 	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
@@ -360,9 +360,10 @@ static bool repair_one(struct hf_interfaces *ifaces, uint32_t i, int *err)
 		*err = restore_program(ifaces, i);
 		return false;
 	}
-	if (ifaces->link_fds[i] <= 0 || is_in_bpffs(ifaces, hf_xdp_link_bpffs_pin(name, bpffs_pin)))
+	if (ifaces->bpf_link_fds[i] <= 0 ||
+	    is_in_bpffs(ifaces, hf_xdp_link_bpffs_pin(name, bpffs_pin)))
 		return false;
-	*err = hf_bpffs_pin(ifaces->instance, bpffs_pin, ifaces->link_fds[i]);
+	*err = hf_bpffs_pin(ifaces->instance, bpffs_pin, ifaces->bpf_link_fds[i]);
 	return true;
 }
 
@@ -379,7 +380,7 @@ static void update_loss_counter(struct hf_loss_counter *loss, int64_t counter, b
 
 /* Marks the veth interfaces that drop all that a native XDP program sends, if that breaks this
  * node's forwarding. */
-static void check_veths(struct hf_interfaces *ifaces)
+static void mark_veths_that_drop(struct hf_interfaces *ifaces)
 {
 	const bool xdp_tx_fails =
 		ifaces->wanted_mode == HF_CONFIG_XDP_NATIVE &&
@@ -403,7 +404,7 @@ static void poll_loss_counters(struct hf_interfaces *ifaces)
 		update_loss_counter(&ifaces->losses[i].rx_missed, hf_ethtool_rx_missed(name),
 				    is_first);
 	}
-	check_veths(ifaces);
+	mark_veths_that_drop(ifaces);
 	ifaces->next_loss_poll.ms = hf_now().ms + LOSS_POLL_MS;
 }
 
@@ -451,9 +452,9 @@ void hf_interfaces_repair(struct hf_interfaces *ifaces)
 	}
 	if (!err)
 		err = ensure_node_link(ifaces);
-	hf_interfaces_update(ifaces); /* netlink may not have reported a change yet */
+	hf_interfaces_reattach(ifaces); /* netlink may not have reported a change yet */
 	for (uint32_t i = 0; i < ifaces->count && !err; i++)
-		had_missing_files |= repair_one(ifaces, i, &err);
+		had_missing_files |= repair_xdp_attachment(ifaces, i, &err);
 	if (err)
 		ifaces->retry_at.ms = hf_now().ms + RETRY_MS;
 	else if (had_missing_files &&
@@ -470,8 +471,9 @@ bool hf_interfaces_is_attached(const struct hf_interfaces *ifaces, uint32_t i)
 		return ifaces->attached_ifindex[i] &&
 		       hf_tc_filter_position(&hf_tc_node_filter, ifaces->instance,
 					     ifaces->names[i]) != HF_TC_MISSING;
-	if (ifaces->link_fds[i] > 0)
-		return hf_xdp_link_is_attached_to(ifaces->link_fds[i], ifaces->attached_ifindex[i]);
+	if (ifaces->bpf_link_fds[i] > 0)
+		return hf_xdp_link_is_attached_to(ifaces->bpf_link_fds[i],
+						  ifaces->attached_ifindex[i]);
 	return ifaces->attached_ifindex[i] && hf_xdp_has_program(ifaces->attached_ifindex[i]);
 }
 

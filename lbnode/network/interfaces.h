@@ -48,7 +48,7 @@ struct hf_interfaces {
 	struct hf_forwarding *forwarding; /* NULL until the program is attached */
 	/* Whether the configuration named the interfaces, and whether it named the hook, at
 	 * lbnode's start. Otherwise they are chosen automatically. */
-	bool are_configured, is_hook_configured;
+	bool are_names_configured, is_hook_configured;
 	/* HF_CONFIG_XDP_AUTO is replaced once the hook is chosen. */
 	enum hf_config_xdp_mode wanted_mode;
 	/* The result of trying native XDP, with the reason if it can't be used. */
@@ -61,7 +61,7 @@ struct hf_interfaces {
 	uint32_t attached_ifindex[HF_INTERFACES_MAX];
 	/* Descriptors of the BPF links. They keep the programs attached if the files in bpffs are
 	 * deleted. 0: not open. */
-	int link_fds[HF_INTERFACES_MAX];
+	int bpf_link_fds[HF_INTERFACES_MAX];
 	/* The mode in which the program runs on each interface. It differs from `wanted_mode` where
 	 * the driver requires that. */
 	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX];
@@ -103,7 +103,7 @@ void hf_interfaces_add_node_link(struct hf_interfaces *interfaces);
 
 /* Attaches the program again to interfaces that have come back. Call this when the network has
  * changed. */
-void hf_interfaces_update(struct hf_interfaces *interfaces);
+void hf_interfaces_reattach(struct hf_interfaces *interfaces);
 /* Restores the tc filters that other programs have removed. Call this when filters have changed. */
 void hf_interfaces_restore_filters(struct hf_interfaces *interfaces);
 /* Restores detached programs and deleted files in bpffs, and polls the drivers' error counters.
@@ -119,6 +119,6 @@ const char *hf_interfaces_problem(const struct hf_interfaces *interfaces);
 
 /* Whether all packets that the program redirects are sent by the kernel, which can use any
  * device. */
-bool hf_interfaces_send_by_kernel(const struct hf_interfaces *interfaces);
+bool hf_interfaces_uses_kernel_tx(const struct hf_interfaces *interfaces);
 
 #endif
