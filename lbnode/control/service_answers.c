@@ -72,7 +72,7 @@ static void fill_service_traffic(const struct hf_service_answers_deps *deps,
 		sum = hf_dataplane_service_traffic(deps->dataplane, entry->id);
 		fill_client_activity(&deps->flows->arrivals[entry->id], to);
 		to->backend_probe =
-			(char *)hf_service_probes_result(deps->service_probes, entry->id);
+			(char *)hf_service_probes_result_name(deps->service_probes, entry->id);
 	}
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;

@@ -102,7 +102,7 @@ static void probe_next_service(struct hf_service_probes *probes)
 		if (!activity || !hf_service_is_suspect(service, activity))
 			continue;
 		has_suspect = true;
-		if (hf_service_verdict_is_due(&probes->verdict[entry->id], activity, hf_now()))
+		if (hf_service_probe_is_due(&probes->last_result[entry->id], activity, hf_now()))
 			probe_service(probes, plan, service, entry->id);
 	}
 	set_tunnel_needed(probes, has_suspect);
@@ -130,8 +130,8 @@ static void poll_probes(struct hf_service_probes *probes)
 	}
 	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < probes->deadline.ms)
 		return;
-	probes->verdict[probes->service_id] =
-		(struct hf_service_verdict){ best, hf_now(), probes->unanswered_since };
+	probes->last_result[probes->service_id] =
+		(struct hf_service_probe_result){ best, hf_now(), probes->unanswered_since };
 	close_probes(probes);
 }
 
@@ -147,12 +147,12 @@ static void on_probe_timer(uv_timer_t *timer)
 	uv_timer_start(timer, on_probe_timer, probes->open_count ? POLL_MS : IDLE_MS, 0);
 }
 
-const char *hf_service_probes_result(const struct hf_service_probes *probes, uint32_t id)
+const char *hf_service_probes_result_name(const struct hf_service_probes *probes, uint32_t id)
 {
-	const struct hf_service_verdict *verdict = &probes->verdict[id];
+	const struct hf_service_probe_result *last = &probes->last_result[id];
 
-	return hf_service_verdict_is_valid(verdict, &probes->deps.flows->arrivals[id])
-		       ? hf_connect_result_name(verdict->result)
+	return hf_service_probe_is_current(last, &probes->deps.flows->arrivals[id])
+		       ? hf_connect_result_name(last->result)
 		       : "";
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Tells a service that is down from one that is only being scanned or flooded
- * (core/service_verdict.h). If a service has clients but has never answered one, this node opens
- * test TCP connections to its backends, one service at a time. `lbctl status` shows the results. */
+ * (core/service_probe_policy.h). If a service has clients but has never answered one, this node
+ * opens test TCP connections to its backends, one service at a time. `lbctl status` shows the
+ * results. */
 #ifndef HF_LBNODE_SERVICE_PROBES_H
 #define HF_LBNODE_SERVICE_PROBES_H
 
@@ -24,7 +25,7 @@ struct hf_service_probes {
 	bool holds_tunnel;
 	uint32_t next_service; /* index into the configuration's services */
 	/* The last probe's result, indexed by service id. */
-	struct hf_service_verdict verdict[HF_MAX_SERVICES];
+	struct hf_service_probe_result last_result[HF_MAX_SERVICES];
 
 	/* The service that is being probed, and the number of entries in `probe`; 0: none is being
 	 * probed. */
@@ -40,6 +41,6 @@ void hf_service_probes_stop(struct hf_service_probes *probes);
 
 /* Returns the name of the last probe's result for the service with this id, for lbctl. Returns ""
  * if the service has not been probed since its clients last got an answer. */
-const char *hf_service_probes_result(const struct hf_service_probes *probes, uint32_t id);
+const char *hf_service_probes_result_name(const struct hf_service_probes *probes, uint32_t id);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* When the backends of a service are probed, and how long the result holds. */
-#include "lbnode/control/core/service_verdict.h"
+#include "lbnode/control/core/service_probe_policy.h"
 #include "tests/unit/unit.h"
 
 #include <netinet/in.h>
@@ -48,38 +48,38 @@ static void only_services_whose_first_clients_fail_are_probed(void **state)
 
 static void a_failed_probe_is_repeated_sooner(void **state)
 {
-	struct hf_service_verdict v = { .result = HF_CONNECT_NOT_SENT };
+	struct hf_service_probe_result v = { .result = HF_CONNECT_NOT_SENT };
 	struct hf_arrival_history a = { .unanswered = 0 };
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
-	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 5000)));
-	v = (struct hf_service_verdict){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
-					 a.unanswered_since };
-	assert_false(hf_service_verdict_is_due(&v, &a, HF_MS(START + 7000)));
-	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 11000)));
+	assert_true(hf_service_probe_is_due(&v, &a, HF_MS(START + 5000)));
+	v = (struct hf_service_probe_result){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
+					      a.unanswered_since };
+	assert_false(hf_service_probe_is_due(&v, &a, HF_MS(START + 7000)));
+	assert_true(hf_service_probe_is_due(&v, &a, HF_MS(START + 11000)));
 	v.result = HF_CONNECT_ANSWERED;
-	assert_false(hf_service_verdict_is_due(&v, &a, HF_MS(START + 11000)));
-	assert_true(hf_service_verdict_is_due(&v, &a, HF_MS(START + 60000)));
+	assert_false(hf_service_probe_is_due(&v, &a, HF_MS(START + 11000)));
+	assert_true(hf_service_probe_is_due(&v, &a, HF_MS(START + 60000)));
 }
 
 static void a_verdict_ends_with_its_clients(void **state)
 {
 	struct hf_arrival_history a = { .unanswered = 0 };
-	struct hf_service_verdict v;
+	struct hf_service_probe_result v;
 
 	(void)state;
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
-	v = (struct hf_service_verdict){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
-					 a.unanswered_since };
+	v = (struct hf_service_probe_result){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
+					      a.unanswered_since };
 	update_arrival(&a, 9, 0, 10000);
-	assert_true(hf_service_verdict_is_valid(&v, &a));
+	assert_true(hf_service_probe_is_current(&v, &a));
 	update_arrival(&a, 9, 0, 400000);
-	assert_false(hf_service_verdict_is_valid(&v, &a));
+	assert_false(hf_service_probe_is_current(&v, &a));
 	update_arrival(&a, 20, 0, 405000);
-	assert_false(hf_service_verdict_is_valid(&v, &a));
+	assert_false(hf_service_probe_is_current(&v, &a));
 }
 
 int main(void)

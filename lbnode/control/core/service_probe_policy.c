@@ -7,7 +7,7 @@
  * connections since one was last answered, and `unanswered_since` is when that run began. A verdict
  * is valid only for the run in which it was made.
  */
-#include "lbnode/control/core/service_verdict.h"
+#include "lbnode/control/core/service_probe_policy.h"
 
 #include <netinet/in.h>
 
@@ -36,19 +36,19 @@ bool hf_service_is_suspect(const struct hf_config_service *service,
 	       service->port == service->last_port && hf_prefix_is_host(&service->vips);
 }
 
-bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
+bool hf_service_probe_is_current(const struct hf_service_probe_result *last,
 				 const struct hf_arrival_history *activity)
 {
-	return activity->unanswered && verdict->probed_at.ms &&
-	       verdict->unanswered_since.ms == activity->unanswered_since.ms;
+	return activity->unanswered && last->probed_at.ms &&
+	       last->unanswered_since.ms == activity->unanswered_since.ms;
 }
 
-bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival_history *activity, struct hf_ms now)
+bool hf_service_probe_is_due(const struct hf_service_probe_result *last,
+			     const struct hf_arrival_history *activity, struct hf_ms now)
 {
-	const int64_t interval = verdict->result == HF_CONNECT_ANSWERED ? RETRY_AFTER_ANSWER_MS
-									: RETRY_AFTER_FAILURE_MS;
+	const int64_t interval = last->result == HF_CONNECT_ANSWERED ? RETRY_AFTER_ANSWER_MS
+								     : RETRY_AFTER_FAILURE_MS;
 
-	return !hf_service_verdict_is_valid(verdict, activity) ||
-	       now.ms - verdict->probed_at.ms >= interval;
+	return !hf_service_probe_is_current(last, activity) ||
+	       now.ms - last->probed_at.ms >= interval;
 }

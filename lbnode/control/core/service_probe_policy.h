@@ -7,8 +7,8 @@
  * flood. If the node's own connections fail too, the service is down. struct hf_arrival_history has
  * the activity of a service's clients.
  */
-#ifndef HF_LBNODE_SERVICE_VERDICT_H
-#define HF_LBNODE_SERVICE_VERDICT_H
+#ifndef HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
+#define HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
 
 #include "lbnode/flows/core/arrivals.h"
 #include "lib/config/config.h"
@@ -25,7 +25,7 @@ enum hf_connect_result {
 const char *hf_connect_result_name(enum hf_connect_result result);
 
 /* The result of a service's last probe. Zero-initialize before use. */
-struct hf_service_verdict {
+struct hf_service_probe_result {
 	enum hf_connect_result result;
 	struct hf_ms probed_at;
 	/* When the run of unanswered client connections began during which the probe was made. The
@@ -38,10 +38,10 @@ struct hf_service_verdict {
 bool hf_service_is_suspect(const struct hf_config_service *service,
 			   const struct hf_arrival_history *activity);
 /* Whether a suspect service needs a probe now. */
-bool hf_service_verdict_is_due(const struct hf_service_verdict *verdict,
-			       const struct hf_arrival_history *activity, struct hf_ms now);
+bool hf_service_probe_is_due(const struct hf_service_probe_result *last,
+			     const struct hf_arrival_history *activity, struct hf_ms now);
 /* Whether the verdict belongs to the current run of unanswered client connections. */
-bool hf_service_verdict_is_valid(const struct hf_service_verdict *verdict,
+bool hf_service_probe_is_current(const struct hf_service_probe_result *last,
 				 const struct hf_arrival_history *activity);
 
 #endif
