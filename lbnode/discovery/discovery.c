@@ -62,7 +62,7 @@ static struct hf_discovery *allocate_discovery(const struct hf_config *config, c
 			&d->lists[i],
 			/* The source has not answered yet. `has_gap`: so it is unknown when the
 			 * changes in its first answer happened. */
-			.history.state = { .is_unconfirmed = has_source, .has_gap = true },
+			.info.state = { .is_unconfirmed = has_source, .has_gap = true },
 		};
 	}
 	return d;
@@ -82,9 +82,9 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 /* Copies the state and the list of a source that a reload has not changed. */
 static int copy_source_state(struct hf_source *source, const struct hf_source *old)
 {
-	source->history = old->history;
+	source->info = old->info;
 	/* The list is stored under the pool's name, so a renamed pool must save it again. */
-	source->history.is_saved &= strcmp(source->pool->name, old->pool->name) == 0;
+	source->info.is_saved &= strcmp(source->pool->name, old->pool->name) == 0;
 	return hf_endpoint_list_set(source->list, old->list->member, old->list->count);
 }
 
@@ -116,7 +116,7 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 	}
 	err = hf_endpoint_list_set(source->list, merged, count);
 	/* An empty list counts as not inherited. */
-	source->history.is_inherited = source->list->count;
+	source->info.is_inherited = source->list->count;
 	free(merged);
 	return err;
 }
@@ -146,7 +146,7 @@ static int inherit_source(struct hf_source *source, const struct hf_discovery *o
 		hf_stored_list_load(source, old->instance, false);
 	/* A member file needs no confirmation if lbnode is already running, since the file's writer
 	 * has had time to update it. A new DNS name is unconfirmed until it answers. */
-	source->history.state.is_unconfirmed = !old->started || source->pool->discover.dns;
+	source->info.state.is_unconfirmed = !old->started || source->pool->discover.dns;
 	return err == -ENOMEM ? err : 0;
 }
 
@@ -208,7 +208,7 @@ void hf_discovery_delete(struct hf_discovery *d)
 			hf_file_source_delete(d->sources[i].file);
 		if (d->sources[i].dns)
 			hf_dns_source_delete(d->sources[i].dns);
-		hf_endpoint_list_clear(&d->sources[i].in_force);
+		hf_endpoint_list_clear(&d->sources[i].rollback_list);
 		if (d->lists)
 			hf_endpoint_list_clear(&d->lists[i]);
 	}
@@ -224,7 +224,7 @@ struct hf_all_members *hf_discovery_build_members(const struct hf_discovery *d, 
 	for (uint32_t i = 0; members && i < d->config->pool_count; i++) {
 		struct hf_pool_members *pool = &members->pools[i];
 
-		pool->source = d->sources[i].history.state;
+		pool->source = d->sources[i].info.state;
 		/* Backends were skipped because the pool's Maglev table is full. */
 		pool->source.is_truncated =
 			skipped && skipped[i] && pool->count >= pool->config->table_size;
@@ -238,15 +238,14 @@ void hf_discovery_commit(struct hf_discovery *d)
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
 		if (!hf_config_has_discovery(&s->pool->discover))
 			continue;
-		hf_endpoint_list_clear(&s->in_force);
-		s->is_changed = false;
+		hf_endpoint_list_clear(&s->rollback_list);
+		s->is_uncommitted = false;
 		/* If this list is no real answer of the source, the time of the next changes is
 		 * unknown. */
-		s->history.state.has_gap =
-			s->history.state.is_unconfirmed || s->history.is_inherited;
-		if (!s->history.is_saved)
+		s->info.state.has_gap = s->info.state.is_unconfirmed || s->info.is_inherited;
+		if (!s->info.is_saved)
 			hf_stored_list_save(s, d->instance);
-		s->history.is_saved = true;
+		s->info.is_saved = true;
 	}
 }
 
@@ -257,7 +256,7 @@ bool hf_discovery_reject_longest_list(struct hf_discovery *d, const char *reason
 	struct hf_source *longest = NULL;
 
 	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++)
-		if (s->is_changed && (!longest || s->list->count > longest->list->count))
+		if (s->is_uncommitted && (!longest || s->list->count > longest->list->count))
 			longest = s;
 	if (longest)
 		hf_source_rollback(longest, reason);
@@ -267,12 +266,12 @@ bool hf_discovery_reject_longest_list(struct hf_discovery *d, const char *reason
 /* Returns why the pool's members may be stale, or NULL. */
 const char *hf_discovery_error(const struct hf_discovery *d, uint32_t pool)
 {
-	if (d && d->sources[pool].history.last_error[0])
-		return d->sources[pool].history.last_error;
+	if (d && d->sources[pool].info.last_error[0])
+		return d->sources[pool].info.last_error;
 	return hf_discovery_is_switching_source(d, pool) ? "no answer yet" : NULL;
 }
 
 bool hf_discovery_is_switching_source(const struct hf_discovery *d, uint32_t pool)
 {
-	return d && d->sources[pool].history.is_inherited;
+	return d && d->sources[pool].info.is_inherited;
 }

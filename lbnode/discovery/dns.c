@@ -276,7 +276,7 @@ struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *l
 
 	if (!dns)
 		return NULL;
-	if (hf_endpoint_list_set(&dns->targets.inherited, name->last_known.member,
+	if (hf_endpoint_list_set(&dns->targets.last_known, name->last_known.member,
 				 name->last_known.count) == -ENOMEM ||
 	    !(dns->client = hf_dns_client_new(loop, on_client_answer, dns))) {
 		hf_dns_targets_clear(&dns->targets);

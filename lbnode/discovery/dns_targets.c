@@ -37,7 +37,7 @@ static void free_targets(struct hf_dns_target *list, uint32_t count)
 void hf_dns_targets_clear(struct hf_dns_targets *t)
 {
 	free_targets(t->target, t->count);
-	hf_endpoint_list_clear(&t->inherited);
+	hf_endpoint_list_clear(&t->last_known);
 	*t = (struct hf_dns_targets){ .count = 0 };
 }
 
@@ -255,8 +255,8 @@ static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, b
 
 /* Drops the inherited members that are no longer needed. One stays only if a query of its address
  * family is still unanswered, and it is not among the `count` sorted members in `known`. */
-static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *known,
-			    uint32_t count)
+static void prune_last_known(struct hf_dns_targets *t, const struct hf_endpoint *answered,
+			     uint32_t count)
 {
 	bool is_ipv4_pending = false, is_ipv6_pending = false;
 	uint32_t kept = 0;
@@ -265,14 +265,14 @@ static void prune_inherited(struct hf_dns_targets *t, const struct hf_endpoint *
 		is_ipv4_pending |= t->target[i].addresses[HF_DNS_IPV4].is_query_pending;
 		is_ipv6_pending |= t->target[i].addresses[HF_DNS_IPV6].is_query_pending;
 	}
-	for (uint32_t i = 0; i < t->inherited.count; i++) {
-		const struct hf_endpoint *m = &t->inherited.member[i];
+	for (uint32_t i = 0; i < t->last_known.count; i++) {
+		const struct hf_endpoint *m = &t->last_known.member[i];
 
 		if ((m->address.family == 4 ? is_ipv4_pending : is_ipv6_pending) &&
-		    !bsearch(m, known, count, sizeof(*m), compare_dns_members))
-			t->inherited.member[kept++] = *m;
+		    !bsearch(m, answered, count, sizeof(*m), compare_dns_members))
+			t->last_known.member[kept++] = *m;
 	}
-	t->inherited.count = kept;
+	t->last_known.count = kept;
 }
 
 /* Replaces `members` with the targets' addresses and the remaining inherited members. Returns 0,
@@ -288,7 +288,7 @@ int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list 
 	t->is_truncated = count > HF_DNS_MEMBERS_MAX;
 	if (!count)
 		return -ENODATA;
-	end = all = calloc(count + t->inherited.count, sizeof(*all));
+	end = all = calloc(count + t->last_known.count, sizeof(*all));
 	if (!all)
 		return -ENOMEM;
 	factor = find_weight_factor(t);
@@ -296,9 +296,9 @@ int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list 
 		end = append_target_members(&t->target[i], factor, end);
 	/* Only SRV targets have weights to add up. */
 	count = merge_duplicate_members(all, count, t->target[0].weight);
-	prune_inherited(t, all, count);
-	for (uint32_t i = 0; i < t->inherited.count; i++)
-		all[count++] = t->inherited.member[i];
+	prune_last_known(t, all, count);
+	for (uint32_t i = 0; i < t->last_known.count; i++)
+		all[count++] = t->last_known.member[i];
 	err = hf_endpoint_list_set(members, all, MIN(count, HF_DNS_MEMBERS_MAX));
 	free(all);
 	return err;

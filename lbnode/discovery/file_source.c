@@ -28,7 +28,7 @@ struct hf_file_source {
 /* Records that the source's list is known to be current. */
 static void mark_confirmed(struct hf_source *source)
 {
-	struct hf_source_state state = source->history.state;
+	struct hf_source_state state = source->info.state;
 
 	state.is_unconfirmed = false;
 	hf_source_set_state(source, state);
@@ -42,7 +42,7 @@ static void handle_empty_file(struct hf_source *source, const char *reason)
 {
 	const struct hf_config_pool *pool = source->pool;
 
-	if (pool->backend_count && (!source->list->count || source->history.is_inherited))
+	if (pool->backend_count && (!source->list->count || source->info.is_inherited))
 		hf_source_set_members(source, NULL, 0, "");
 	else
 		hf_source_set_empty(source, reason);
@@ -53,15 +53,15 @@ static void handle_empty_file(struct hf_source *source, const char *reason)
  * no status file, or it reports another error. */
 static bool read_feed_status(struct hf_source *source)
 {
-	struct hf_source_history *history = &source->history;
+	struct hf_source_info *info = &source->info;
 	struct hf_feed_status status;
 
 	if (!hf_feed_file_read(source->pool->discover.file, &status) ||
 	    (status.error[0] && !hf_feed_status_is_empty(&status)))
 		return false;
 	/* The flag is stored on disk with the list, so a change of it must be saved. */
-	history->is_saved &= history->is_feed_empty == hf_feed_status_is_empty(&status);
-	history->is_feed_empty = hf_feed_status_is_empty(&status);
+	info->is_saved &= info->is_feed_empty == hf_feed_status_is_empty(&status);
+	info->is_feed_empty = hf_feed_status_is_empty(&status);
 	return true;
 }
 
@@ -74,7 +74,7 @@ void hf_file_source_read(struct hf_source *source)
 	const int err = hf_member_file_read(path, &list, reason, sizeof(reason));
 
 	read_feed_status(source);
-	if (source->history.is_feed_empty && source->pool->discover.allows_empty)
+	if (source->info.is_feed_empty && source->pool->discover.allows_empty)
 		hf_source_set_members(source, NULL, 0, "");
 	else if (err == -ENODATA)
 		handle_empty_file(source, reason);
@@ -98,11 +98,11 @@ static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *b
 	(void)now;
 	/* `status` is 0 if the file exists. A newly written file supersedes an earlier status of
 	 * "no members". */
-	if (!status && source->history.is_feed_empty)
-		source->history.is_feed_empty = source->history.is_saved = false;
+	if (!status && source->info.is_feed_empty)
+		source->info.is_feed_empty = source->info.is_saved = false;
 	hf_file_source_read(source);
 	/* A file that was just written is current. */
-	if (!status && !source->history.last_error[0])
+	if (!status && !source->info.last_error[0])
 		mark_confirmed(source);
 }
 
@@ -111,13 +111,13 @@ static void on_status_change(uv_fs_poll_t *poll, int status, const uv_stat_t *be
 			     const uv_stat_t *now)
 {
 	struct hf_source *source = ((struct hf_file_source *)poll->data)->source;
-	const bool was_empty = source->history.is_feed_empty;
+	const bool was_empty = source->info.is_feed_empty;
 
 	(void)before;
 	(void)now;
 	if (status || !read_feed_status(source))
 		return;
-	if (source->history.is_feed_empty != was_empty || source->history.state.is_unconfirmed)
+	if (source->info.is_feed_empty != was_empty || source->info.state.is_unconfirmed)
 		hf_file_source_read(source);
 	mark_confirmed(source);
 }

@@ -31,19 +31,19 @@ static const char *source_name(const struct hf_source *source)
 /* Stores why the source fails. Returns whether the reason differs from the last one. */
 static bool store_error(struct hf_source *source, const char *reason)
 {
-	char *last_error = source->history.last_error;
+	char *last_error = source->info.last_error;
 
-	if (!strncmp(last_error, reason, sizeof(source->history.last_error) - 1))
+	if (!strncmp(last_error, reason, sizeof(source->info.last_error) - 1))
 		return false;
-	snprintf(last_error, sizeof(source->history.last_error), "%s", reason);
+	snprintf(last_error, sizeof(source->info.last_error), "%s", reason);
 	return true;
 }
 
 void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
 {
-	const struct hf_source_state old = source->history.state;
+	const struct hf_source_state old = source->info.state;
 
-	source->history.state = state;
+	source->info.state = state;
 	if (state.is_empty != old.is_empty || state.is_unconfirmed != old.is_unconfirmed)
 		hf_discovery_notify_change(source->discovery);
 }
@@ -52,29 +52,29 @@ void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
  * member file may be stale although it can be read, so file_source.c confirms files. */
 static void record_answer(struct hf_source *source, bool is_empty)
 {
-	struct hf_source_state state = source->history.state;
+	struct hf_source_state state = source->info.state;
 
-	source->history.failing_since.ms = 0;
+	source->info.failing_since.ms = 0;
 	state.is_empty = is_empty;
 	state.is_unconfirmed &= source->pool->discover.file != NULL;
 	hf_source_set_state(source, state);
 }
 
 /* Makes `next` the source's list, and takes ownership of it. The first change since the last commit
- * saves the old list in `in_force`, for a rollback. */
+ * saves the old list in `rollback_list`, for a rollback. */
 static void replace_list(struct hf_source *source, struct hf_endpoint_list *next)
 {
-	struct hf_source_history *history = &source->history;
+	struct hf_source_info *info = &source->info;
 
 	hf_notice("pool %s: %u members from %s, %u before", source->pool->name, next->count,
 		  source_name(source), source->list->count);
-	if (history->failing_since.ms && hf_now().ms - history->failing_since.ms > GAP_MS)
-		history->state.has_gap = true;
-	if (source->is_changed)
+	if (info->failing_since.ms && hf_now().ms - info->failing_since.ms > GAP_MS)
+		info->state.has_gap = true;
+	if (source->is_uncommitted)
 		hf_endpoint_list_clear(source->list);
 	else
-		source->in_force = *source->list;
-	source->is_changed = true;
+		source->rollback_list = *source->list;
+	source->is_uncommitted = true;
 	*source->list = *next;
 }
 
@@ -84,7 +84,7 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 			   uint32_t count, const char *reason)
 {
 	struct hf_endpoint_list next = { NULL, 0 };
-	const bool was_failing = source->history.last_error[0];
+	const bool was_failing = source->info.last_error[0];
 	bool differs;
 
 	if (hf_endpoint_list_set(&next, endpoints, count) == -ENOMEM) {
@@ -103,12 +103,12 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 		replace_list(source, &next);
 	else
 		hf_endpoint_list_clear(&next);
-	if (differs || source->history.is_inherited) {
-		source->history.is_inherited = source->history.is_saved = false;
+	if (differs || source->info.is_inherited) {
+		source->info.is_inherited = source->info.is_saved = false;
 		hf_discovery_notify_change(source->discovery);
 	}
 	/* If the feed has found no members, any in this list come from the stale file. */
-	record_answer(source, source->history.is_feed_empty && count);
+	record_answer(source, source->info.is_feed_empty && count);
 }
 
 /* Handles the answer that there are no members. Unless the pool allows that, it is logged as a
@@ -121,14 +121,14 @@ void hf_source_set_empty(struct hf_source *source, const char *reason)
 		return;
 	}
 	hf_source_fail(source, reason);
-	if (!source->history.is_inherited)
+	if (!source->info.is_inherited)
 		record_answer(source, true);
 }
 
 void hf_source_fail(struct hf_source *source, const char *reason)
 {
-	if (!source->history.failing_since.ms)
-		source->history.failing_since = hf_now();
+	if (!source->info.failing_since.ms)
+		source->info.failing_since = hf_now();
 	if (!store_error(source, reason))
 		return;
 	hf_warning("pool %s: %s does not report its members: %s; the last %u stay in use",
@@ -139,8 +139,8 @@ void hf_source_fail(struct hf_source *source, const char *reason)
 void hf_source_rollback(struct hf_source *source, const char *reason)
 {
 	hf_endpoint_list_clear(source->list);
-	*source->list = source->in_force;
-	source->in_force = (struct hf_endpoint_list){ NULL, 0 };
-	source->is_changed = false;
+	*source->list = source->rollback_list;
+	source->rollback_list = (struct hf_endpoint_list){ NULL, 0 };
+	source->is_uncommitted = false;
 	hf_source_fail(source, reason);
 }

@@ -9,7 +9,7 @@
 #include "lbnode/discovery/discovery.h"
 
 /* The part of a source's state that survives reloads. */
-struct hf_source_history {
+struct hf_source_info {
 	struct hf_source_state state;
 	/* The pool's source was changed, and the new one has not answered yet. So the list holds
 	 * the pool's old backends. */
@@ -27,11 +27,11 @@ struct hf_source {
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
 	struct hf_endpoint_list *list; /* the source's last good list */
-	/* `is_changed` means that `list` is not committed yet. `in_force` then holds the previous
-	 * list, for a rollback. */
-	struct hf_endpoint_list in_force;
-	bool is_changed;
-	struct hf_source_history history;
+	/* `is_uncommitted` means that `list` is not committed yet. `rollback_list` then holds the
+	 * previous list, for a rollback. */
+	struct hf_endpoint_list rollback_list;
+	bool is_uncommitted;
+	struct hf_source_info info;
 	struct hf_file_source *file; /* watcher of the file, or NULL */
 	struct hf_dns_source *dns;   /* watcher of the DNS name, or NULL */
 };

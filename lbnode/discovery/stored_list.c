@@ -38,8 +38,8 @@ void hf_stored_list_save(const struct hf_source *source, const char *instance)
 
 	if (members &&
 	    asprintf(&text, "%s\n%s%s%s", format_source_line(&source->pool->discover, header),
-		     source->history.is_inherited ? INHERITED_LINE : "",
-		     source->history.is_feed_empty ? EMPTY_LINE : "", members) >= 0) {
+		     source->info.is_inherited ? INHERITED_LINE : "",
+		     source->info.is_feed_empty ? EMPTY_LINE : "", members) >= 0) {
 		hf_state_save(instance, STATE_NAME(source), text, strlen(text));
 		free(text);
 	}
@@ -58,18 +58,18 @@ static bool is_from_source(const char *text, const struct hf_config_discover *di
  * line; their lists are loaded only with `accept_unlabelled`. */
 void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled)
 {
-	struct hf_source_history *history = &source->history;
+	struct hf_source_info *info = &source->info;
 	size_t length;
 	char *text = hf_state_load(instance, STATE_NAME(source), &length), reason[128];
 
 	if (!text)
 		return;
-	history->is_saved = is_from_source(text, &source->pool->discover);
-	if (history->is_saved ||
+	info->is_saved = is_from_source(text, &source->pool->discover);
+	if (info->is_saved ||
 	    (accept_unlabelled && strncmp(text, SOURCE_PREFIX, strlen(SOURCE_PREFIX)) != 0)) {
 		hf_endpoint_list_parse(text, source->list, reason, sizeof(reason));
-		history->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
-		history->is_feed_empty = strstr(text, "\n" EMPTY_LINE);
+		info->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
+		info->is_feed_empty = strstr(text, "\n" EMPTY_LINE);
 	}
 	free(text);
 }

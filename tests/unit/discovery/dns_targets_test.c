@@ -93,7 +93,7 @@ static void addresses_share_the_weight_of_their_target(void **state)
 static void members_stay_until_an_answer_removes_them(void **state)
 {
 	(void)state;
-	hf_endpoint_list_parse("10.0.0.0\n10.9.0.0\n", &targets.inherited, NULL, 0);
+	hf_endpoint_list_parse("10.0.0.0\n10.9.0.0\n", &targets.last_known, NULL, 0);
 	read_two_targets(1, 2);
 	read_addresses(0, HF_DNS_IPV4, 1);
 	assert_string_equal(list_weights(), "1 100");
