@@ -27,34 +27,34 @@
 #define SESSION_TIMEOUT_MS 10000
 #define PROBES_PER_ROUTER  16
 
-static void close_sockets(struct hf_manual_probe *manual)
+static void close_connections(struct hf_manual_probe *manual)
 {
 	while (manual->backend_count)
-		hf_tunnel_probe_close(&manual->backend[--manual->backend_count].probe);
+		hf_test_connection_close(&manual->backend[--manual->backend_count].connection);
 }
 
 static void on_session_timeout(uv_timer_t *timer)
 {
 	struct hf_manual_probe *manual = timer->data;
 
-	close_sockets(manual);
-	manual->session = 0;
+	close_connections(manual);
+	manual->session_id = 0;
 	hf_health_setup_release_tunnel(manual->deps.health_setup);
 }
 
 /* Starts a connection to each of the pool's backends from index `from` on, at most
- * HF_MANUAL_PROBES. */
+ * HF_MANUAL_CONNECTIONS_MAX. */
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 			     uint32_t from, const struct hf_probe_destination *target)
 {
-	for (uint32_t i = from; i < pool->backend_count && manual->backend_count < HF_MANUAL_PROBES;
-	     i++) {
+	for (uint32_t i = from;
+	     i < pool->backend_count && manual->backend_count < HF_MANUAL_CONNECTIONS_MAX; i++) {
 		const struct hf_pool_member *member = &pool->backends[i].member;
 
 		manual->backend[manual->backend_count] = (struct hf_manual_probe_backend){
 			member->identity,
-			hf_tunnel_probe_open(manual->deps.health_setup, manual->backend_count,
-					     member, target),
+			hf_test_connection_open(manual->deps.health_setup, manual->backend_count,
+						member, target),
 		};
 		manual->backend_count++;
 	}
@@ -71,19 +71,20 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 					.session = request->session,
 					.kind = HF_VIP_PROBE_MANUAL };
 
-	close_sockets(manual);
-	if (!manual->session)
+	close_connections(manual);
+	if (!manual->session_id)
 		hf_health_setup_acquire_tunnel(manual->deps.health_setup);
-	manual->session = request->session;
-	manual->routers_sent = 0;
+	manual->session_id = request->session;
+	manual->probed_router_mask = 0;
 	/* Routers are probed with the first page only. A control probe is addressed to this node
 	 * itself, and shows whether the router delivers test packets at all. */
 	if (!request->from)
 		hf_vip_probes_send_controls(vip_probes, target->address.family, target->protocol);
 	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * router_count; i++) {
 		payload.router = i % router_count;
-		manual->routers_sent |= (uint32_t)hf_vip_probes_send(vip_probes, target, &payload)
-					<< payload.router;
+		manual->probed_router_mask |=
+			(uint32_t)hf_vip_probes_send(vip_probes, target, &payload)
+			<< payload.router;
 	}
 	connect_backends(manual, pool, request->from, target);
 	uv_timer_start(&manual->session_timer, on_session_timeout, SESSION_TIMEOUT_MS, 0);
@@ -101,7 +102,7 @@ static void fill_routers(const struct hf_manual_probe *manual,
 		out->address = HF_TEXT_BY(hf_address_format, &probed->route[i].via);
 		out->interface =
 			if_indextoname(probed->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
-		out->sent = manual->routers_sent >> i & 1 ? PROBES_PER_ROUTER : 0;
+		out->sent = manual->probed_router_mask >> i & 1 ? PROBES_PER_ROUTER : 0;
 		out->control = hf_vip_probes_router_delivers(probed, i, target->protocol);
 	}
 }
@@ -115,7 +116,7 @@ static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__
 	     probe++) {
 		Holdfast__ProbeArrival *out;
 
-		if (probe->session != manual->session)
+		if (probe->session != manual->session_id)
 			continue;
 		out = HF_APPEND(to, arrivals, HF_NEW(probe_arrival));
 		out->sender = probe->sender;
@@ -125,11 +126,11 @@ static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__
 
 static void fill_result(struct hf_manual_probe_backend *backend, Holdfast__ProbedBackend *to)
 {
-	const enum hf_connect_result result = hf_tunnel_probe_poll(&backend->probe);
+	const enum hf_connect_result result = hf_test_connection_poll(&backend->connection);
 
 	to->result = (char *)hf_connect_result_name(result);
 	if (result == HF_CONNECT_NOT_SENT)
-		to->error = strerror(backend->probe.error);
+		to->error = strerror(backend->connection.error);
 }
 
 /* Fills in the backends' results. Returns false if the pool has changed since the session began. */
@@ -202,7 +203,7 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 	pool = &hf_planner_plan(manual->deps.planner)->pools[service->pool];
 	if (request->begin)
 		begin_session(manual, request, pool, &target);
-	if (request->session != manual->session)
+	if (request->session != manual->session_id)
 		return "another `lbctl probe` has begun meanwhile";
 	/* The periodic probes may have shown that a filter drops test packets, while clients'
 	 * packets arrive. */
@@ -236,6 +237,6 @@ void hf_manual_probe_init(struct hf_manual_probe *manual, uv_loop_t *loop,
 
 void hf_manual_probe_stop(struct hf_manual_probe *manual)
 {
-	close_sockets(manual);
+	close_connections(manual);
 	uv_close((uv_handle_t *)&manual->session_timer, NULL);
 }

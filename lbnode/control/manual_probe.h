@@ -9,7 +9,7 @@
 
 #include <uv.h>
 
-#include "lbnode/control/tunnel_probe.h"
+#include "lbnode/control/test_connection.h"
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
@@ -27,12 +27,12 @@ struct hf_manual_probe {
 	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
 	/* `session` is an id that lbctl has chosen; 0: there is no session. */
-	uint32_t session, backend_count;
-	uint32_t routers_sent; /* bitmap of the routers to which probes were sent */
+	uint32_t session_id, backend_count;
+	uint32_t probed_router_mask; /* bitmap of the routers to which probes were sent */
 	struct hf_manual_probe_backend {
 		uint64_t identity;
-		struct hf_tunnel_probe probe;
-	} backend[HF_MANUAL_PROBES];
+		struct hf_test_connection connection;
+	} backend[HF_MANUAL_CONNECTIONS_MAX];
 };
 
 void hf_manual_probe_init(struct hf_manual_probe *manual, uv_loop_t *loop,

@@ -41,13 +41,13 @@ static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 
 /* Connects to the pool's backends that have a weight: to the backend on this machine if
  * `on_this_machine` is set, and otherwise to all others. */
-static void open_probes(struct hf_service_probes *probes, const struct hf_plan_pool *pool,
-			const struct hf_probe_destination *target, bool on_this_machine)
+static void open_connections(struct hf_service_probes *probes, const struct hf_plan_pool *pool,
+			     const struct hf_probe_destination *target, bool on_this_machine)
 {
 	const struct hf_forwarding *forwarding = probes->deps.forwarding;
 
-	for (uint32_t i = 0; i < pool->backend_count && probes->open_count < HF_AUTOMATIC_PROBES;
-	     i++) {
+	for (uint32_t i = 0;
+	     i < pool->backend_count && probes->open_count < HF_AUTOMATIC_CONNECTIONS_MAX; i++) {
 		const struct hf_backend_status *backend = &pool->backends[i];
 
 		if (!backend->weight ||
@@ -56,10 +56,10 @@ static void open_probes(struct hf_service_probes *probes, const struct hf_plan_p
 			    hf_backends_id(forwarding->backends, backend->member.identity)) !=
 			    on_this_machine)
 			continue;
-		/* Each open probe needs its own index in the tunnel. The first HF_MANUAL_PROBES
-		 * indexes belong to `lbctl probe`. */
-		probes->probe[probes->open_count] = hf_tunnel_probe_open(
-			probes->deps.health_setup, HF_MANUAL_PROBES + probes->open_count,
+		/* Each open probe needs its own index in the tunnel. The first
+		 * HF_MANUAL_CONNECTIONS_MAX indexes belong to `lbctl probe`. */
+		probes->connection[probes->open_count] = hf_test_connection_open(
+			probes->deps.health_setup, HF_MANUAL_CONNECTIONS_MAX + probes->open_count,
 			&backend->member, target);
 		probes->open_count++;
 	}
@@ -76,11 +76,11 @@ static void probe_service(struct hf_service_probes *probes, const struct hf_plan
 	probes->service_id = id;
 	probes->unanswered_since = probes->deps.flows->arrivals[id].unanswered_since;
 	probes->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
-	open_probes(probes, &plan->pools[service->pool], &target, false);
+	open_connections(probes, &plan->pools[service->pool], &target, false);
 	/* Probe the backend on this machine only if there is no other one: a local connection
 	 * passes other firewall rules than clients' connections do. */
 	if (!probes->open_count)
-		open_probes(probes, &plan->pools[service->pool], &target, true);
+		open_connections(probes, &plan->pools[service->pool], &target, true);
 }
 
 /* Starts the probes of the next suspect service that is due, in round-robin order. Keeps the probe
@@ -108,21 +108,22 @@ static void probe_next_service(struct hf_service_probes *probes)
 	set_tunnel_needed(probes, has_suspect);
 }
 
-static void close_probes(struct hf_service_probes *probes)
+static void close_connections(struct hf_service_probes *probes)
 {
 	while (probes->open_count)
-		hf_tunnel_probe_close(&probes->probe[--probes->open_count]);
+		hf_test_connection_close(&probes->connection[--probes->open_count]);
 }
 
 /* Polls the open probes. Stores the best result as the service's verdict once a backend has
  * answered, all probes have failed, or the time is up. */
-static void poll_probes(struct hf_service_probes *probes)
+static void poll_connections(struct hf_service_probes *probes)
 {
 	enum hf_connect_result best = HF_CONNECT_NOT_SENT;
 	bool is_pending = false;
 
 	for (uint32_t i = 0; i < probes->open_count; i++) {
-		const enum hf_connect_result result = hf_tunnel_probe_poll(&probes->probe[i]);
+		const enum hf_connect_result result =
+			hf_test_connection_poll(&probes->connection[i]);
 
 		/* The results are ordered from worst to best. */
 		best = MAX(best, result);
@@ -132,7 +133,7 @@ static void poll_probes(struct hf_service_probes *probes)
 		return;
 	probes->last_result[probes->service_id] =
 		(struct hf_service_probe_result){ best, hf_now(), probes->unanswered_since };
-	close_probes(probes);
+	close_connections(probes);
 }
 
 static void on_probe_timer(uv_timer_t *timer)
@@ -141,7 +142,7 @@ static void on_probe_timer(uv_timer_t *timer)
 	struct hf_service_probes *probes = timer->data;
 
 	if (probes->open_count)
-		poll_probes(probes);
+		poll_connections(probes);
 	if (!probes->open_count)
 		probe_next_service(probes);
 	uv_timer_start(timer, on_probe_timer, probes->open_count ? POLL_MS : IDLE_MS, 0);
@@ -167,6 +168,6 @@ void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,
 
 void hf_service_probes_stop(struct hf_service_probes *probes)
 {
-	close_probes(probes);
+	close_connections(probes);
 	uv_close((uv_handle_t *)&probes->timer, NULL);
 }

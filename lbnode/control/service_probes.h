@@ -8,7 +8,7 @@
 
 #include <uv.h>
 
-#include "lbnode/control/tunnel_probe.h"
+#include "lbnode/control/test_connection.h"
 
 struct hf_service_probes_deps {
 	const struct hf_planner *planner;
@@ -32,7 +32,7 @@ struct hf_service_probes {
 	uint32_t service_id, open_count;
 	/* Since when that service's clients have got no answer, and when its probes time out. */
 	struct hf_ms unanswered_since, deadline;
-	struct hf_tunnel_probe probe[HF_AUTOMATIC_PROBES];
+	struct hf_test_connection connection[HF_AUTOMATIC_CONNECTIONS_MAX];
 };
 
 void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,

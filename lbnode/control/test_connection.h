@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* A probe: a test TCP connection to a VIP, which is sent through the tunnel to one particular
  * backend. Nothing blocks: the caller polls for the result. */
-#ifndef HF_LBNODE_TUNNEL_PROBE_H
-#define HF_LBNODE_TUNNEL_PROBE_H
+#ifndef HF_LBNODE_CONTROL_TEST_CONNECTION_H
+#define HF_LBNODE_CONTROL_TEST_CONNECTION_H
 
-#include "lbnode/control/core/service_verdict.h"
+#include "lbnode/control/core/service_probe_policy.h"
 
 struct hf_health_setup;
 struct hf_pool_member;
@@ -12,11 +12,11 @@ struct hf_probe_destination;
 
 /* How many probes can be open at once: for `lbctl probe`, and for the automatic ones of
  * service_probes.h. Each open probe needs its own index. `lbctl probe` uses the first
- * HF_MANUAL_PROBES indexes, and the automatic probes use those after them. */
-#define HF_MANUAL_PROBES    64
-#define HF_AUTOMATIC_PROBES 8
+ * HF_MANUAL_CONNECTIONS_MAX indexes, and the automatic probes use those after them. */
+#define HF_MANUAL_CONNECTIONS_MAX    64
+#define HF_AUTOMATIC_CONNECTIONS_MAX 8
 
-struct hf_tunnel_probe {
+struct hf_test_connection {
 	int socket; /* -1: the result is final */
 	/* 0: the backend has answered; EINPROGRESS: no answer yet; otherwise the error. */
 	int error;
@@ -25,11 +25,12 @@ struct hf_tunnel_probe {
 /* Starts a connection to `target` (a VIP and port) on the backend `member`. The caller must have
  * called hf_health_setup_acquire_tunnel(), which attaches the BPF programs that encapsulate the
  * packets. */
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *health_setup,
-					    uint32_t index, const struct hf_pool_member *member,
-					    const struct hf_probe_destination *target);
+struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *health_setup,
+						  uint32_t index,
+						  const struct hf_pool_member *member,
+						  const struct hf_probe_destination *target);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */
-enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe);
-void hf_tunnel_probe_close(struct hf_tunnel_probe *probe);
+enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn);
+void hf_test_connection_close(struct hf_test_connection *conn);
 
 #endif

@@ -3,7 +3,7 @@
  * result. The probe tunnel, a pair of BPF programs that health checks use too, steers the
  * connection: the socket's mark (SO_MARK) tells it the VIP and the backend for which to encapsulate
  * the packets. */
-#include "lbnode/control/tunnel_probe.h"
+#include "lbnode/control/test_connection.h"
 
 #include <errno.h>
 #include <unistd.h>
@@ -58,44 +58,45 @@ static int connect_through_tunnel(const struct hf_health_setup *health_setup, ui
 	return 0;
 }
 
-void hf_tunnel_probe_close(struct hf_tunnel_probe *probe)
+void hf_test_connection_close(struct hf_test_connection *conn)
 {
-	if (probe->socket >= 0)
-		close(probe->socket);
-	probe->socket = -1;
+	if (conn->socket >= 0)
+		close(conn->socket);
+	conn->socket = -1;
 }
 
-struct hf_tunnel_probe hf_tunnel_probe_open(const struct hf_health_setup *health_setup,
-					    uint32_t index, const struct hf_pool_member *member,
-					    const struct hf_probe_destination *target)
+struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *health_setup,
+						  uint32_t index,
+						  const struct hf_pool_member *member,
+						  const struct hf_probe_destination *target)
 {
-	struct hf_tunnel_probe probe = { .socket = -1 };
+	struct hf_test_connection conn = { .socket = -1 };
 
-	probe.error = connect_through_tunnel(health_setup, index, member, target, &probe.socket);
-	if (probe.error != EINPROGRESS)
-		hf_tunnel_probe_close(&probe);
-	return probe;
+	conn.error = connect_through_tunnel(health_setup, index, member, target, &conn.socket);
+	if (conn.error != EINPROGRESS)
+		hf_test_connection_close(&conn);
+	return conn;
 }
 
-enum hf_connect_result hf_tunnel_probe_poll(struct hf_tunnel_probe *probe)
+enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn)
 {
 	struct sockaddr_storage peer;
-	socklen_t length = sizeof(probe->error), peer_length = sizeof(peer);
+	socklen_t length = sizeof(conn->error), peer_length = sizeof(peer);
 	int error = 0;
 
 	/* The handshake has ended if the socket has an error or a peer. Until then, probe->error
 	 * stays EINPROGRESS. */
-	if (probe->socket >= 0 &&
-	    getsockopt(probe->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&
-	    (error || getpeername(probe->socket, (struct sockaddr *)&peer, &peer_length) == 0)) {
-		probe->error = error;
-		hf_tunnel_probe_close(probe);
+	if (conn->socket >= 0 &&
+	    getsockopt(conn->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&
+	    (error || getpeername(conn->socket, (struct sockaddr *)&peer, &peer_length) == 0)) {
+		conn->error = error;
+		hf_test_connection_close(conn);
 	}
 	/* A reset also counts as an answer: a server may reset a connection that it has
 	 * accepted. */
-	if (!probe->error || probe->error == ECONNRESET || probe->error == EPIPE)
+	if (!conn->error || conn->error == ECONNRESET || conn->error == EPIPE)
 		return HF_CONNECT_ANSWERED;
-	if (probe->error == ECONNREFUSED)
+	if (conn->error == ECONNREFUSED)
 		return HF_CONNECT_REFUSED;
-	return probe->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
+	return conn->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
 }
