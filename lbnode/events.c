@@ -283,13 +283,13 @@ static void on_flow_unknown(void *context, const struct hf_flow_query *query, bo
 
 int hf_events_start_syncd(struct hf_parts *p)
 {
-	const struct hf_sync_client_calls calls = { on_syncd_connected,
-						    on_node_list,
-						    on_kv_entries,
-						    hf_health_kv_store(p->health),
-						    on_cluster_update,
-						    on_flow_unknown,
-						    p };
+	const struct hf_sync_client_callbacks calls = { on_syncd_connected,
+							on_node_list,
+							on_kv_entries,
+							hf_health_kv_store(p->health),
+							on_cluster_update,
+							on_flow_unknown,
+							p };
 
 	hf_sync_client_start(&p->sync, &p->loop, p->lbnode.instance, &p->flows.sharing, &calls);
 	return 0;

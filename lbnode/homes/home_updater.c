@@ -70,7 +70,7 @@ struct hf_home_updater {
 	struct hf_ms gossiped_at;
 	/* The cursors are the backend ids that were last visited, round robin. */
 	uint32_t probe_cursor, fetch_cursor, startup_ticks;
-	/* At the last tick, all nodes supported homes (sync->all_settle). */
+	/* At the last tick, all nodes supported homes (sync->all_support_homes). */
 	bool did_all_support_homes;
 	/* As of this tick, some backend's first probe may still come back. */
 	bool awaits_first_probe;
@@ -104,11 +104,11 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_agent_cl
  * copies the idle timeout from the configuration. */
 static void check_plan_changes(struct hf_home_updater *u)
 {
-	if (u->sync->connected && !u->sync->all_settle &&
+	if (u->sync->connected && !u->sync->all_support_homes &&
 	    (u->did_all_support_homes ||
 	     u->plan_generation != hf_planner_generation(u->deps.planner)))
 		hf_agents_fetch_all_now(u->agents);
-	u->did_all_support_homes = u->sync->all_settle;
+	u->did_all_support_homes = u->sync->all_support_homes;
 	u->plan_generation = hf_planner_generation(u->deps.planner);
 	u->agents->idle_timeout =
 		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
@@ -126,7 +126,7 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 					 .homes_digest = tables_digest ^ sync->common_homes };
 
 	if (sync->common_tables == tables_digest)
-		others.agreement = sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
+		others.agreement = sync->all_support_homes ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
 	return others;
 }
 

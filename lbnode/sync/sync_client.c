@@ -147,7 +147,7 @@ static void publish_all(struct hf_sync_client *c)
 	uint32_t count = 0;
 	bool sent = true;
 
-	while (sent && (entry = hf_kv_next(c->calls.kv_store, &cursor))) {
+	while (sent && (entry = hf_kv_next(c->callbacks.kv_store, &cursor))) {
 		hf_kv_entry_to_message(&messages[count], entry);
 		list[count] = &messages[count];
 		if (++count < HF_CLIENT_KV_BATCH)
@@ -229,12 +229,12 @@ static void handle_kv_entries(struct hf_sync_client *c, const Holdfast__Board *m
 		if (!hf_kv_entry_from_message(message->notices[i], &entries[count]))
 			continue;
 		if (++count == HF_CLIENT_KV_BATCH) {
-			c->calls.kv_entries(c->calls.context, HF_STAMP(message->clock), entries,
-					    count);
+			c->callbacks.on_kv_entries(c->callbacks.context, HF_STAMP(message->clock),
+						   entries, count);
 			count = 0;
 		}
 	}
-	c->calls.kv_entries(c->calls.context, HF_STAMP(message->clock), entries, count);
+	c->callbacks.on_kv_entries(c->callbacks.context, HF_STAMP(message->clock), entries, count);
 }
 
 static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
@@ -275,7 +275,7 @@ static void handle_query_reply(struct hf_sync_client *c, const Holdfast__Told *r
 		if (record)
 			hf_sharing_on_reply(c->sharing, record, hf_is_retry_after_guess(q));
 		else
-			c->calls.unknown(c->calls.context, q, reply->all);
+			c->callbacks.on_unknown_flow(c->callbacks.context, q, reply->all);
 	}
 	hf_query_batch_release(batch);
 }
@@ -361,7 +361,7 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 
 	if (!parse_owners(owners, &update))
 		return;
-	c->calls.cluster(c->calls.context, &update);
+	c->callbacks.on_cluster(c->callbacks.context, &update);
 	update_live_peers(&c->status, &update);
 	c->status.is_owner = hf_cluster_owns_any_shard(&update);
 	c->status.has_other_owners = hf_cluster_has_other_owners(&update);
@@ -369,13 +369,14 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
-	c->status.all_settle = owners->settles;
+	c->status.all_support_homes = owners->settles;
 	c->status.all_compare_pools = owners->ready && owners->compare_pools;
 	c->sharing->all_nodes_upgraded = owners->share_ends;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
 			nodes[count++] = owners->members[i]->id;
-	c->calls.nodes(c->calls.context, HF_STAMP(owners->clock), owners->self, nodes, count);
+	c->callbacks.on_checking_nodes(c->callbacks.context, HF_STAMP(owners->clock), owners->self,
+				       nodes, count);
 }
 
 static void on_syncd_gone(void *context, int err)
@@ -394,7 +395,7 @@ static void on_syncd_gone(void *context, int err)
 	c->sharing->can_export = false;
 	hf_flow_queries_clear(&c->queries);
 	c->credit = c->record_count = 0;
-	c->calls.connected(c->calls.context, false);
+	c->callbacks.on_connection(c->callbacks.context, false);
 }
 
 static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
@@ -413,7 +414,7 @@ static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 	hf_notice("connected to syncd: flows are shared with other nodes");
 	c->status.connected = c->kv_due = true;
 	c->sharing->can_export = true;
-	c->calls.connected(c->calls.context, true);
+	c->callbacks.on_connection(c->callbacks.context, true);
 }
 
 static void handle_message(void *context, const ProtobufCMessage *any)
@@ -451,7 +452,8 @@ static void flush_after_messages(void *context)
 }
 
 void hf_sync_client_start(struct hf_sync_client *c, uv_loop_t *loop, const char *instance,
-			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls)
+			  struct hf_sharing *sharing,
+			  const struct hf_sync_client_callbacks *callbacks)
 {
 	static const struct hf_client_callbacks from_syncd = {
 		.on_connect = on_syncd_hello,
@@ -461,7 +463,7 @@ void hf_sync_client_start(struct hf_sync_client *c, uv_loop_t *loop, const char 
 	};
 
 	c->sharing = sharing;
-	c->calls = *calls;
+	c->callbacks = *callbacks;
 	c->client = hf_client_new(loop, HOLDFAST__PROGRAM__PROGRAM_SYNCD, instance, &from_syncd, c);
 	if (!c->client)
 		hf_error("out of memory: flows are not shared with other nodes");

@@ -28,20 +28,20 @@
 /* Callbacks for what syncd reports, besides records. The first three report the state of the
  * connection, the nodes that run health checks, and other nodes' KV entries. `clock` is the
  * cluster's time. */
-struct hf_sync_client_calls {
-	void (*connected)(void *context, bool connected);
-	void (*nodes)(void *context, struct hf_stamp clock, uint64_t self, const uint64_t *nodes,
-		      uint32_t count);
-	void (*kv_entries)(void *context, struct hf_stamp clock, const struct hf_kv_entry *entries,
-			   uint32_t count);
+struct hf_sync_client_callbacks {
+	void (*on_connection)(void *context, bool connected);
+	void (*on_checking_nodes)(void *context, struct hf_stamp clock, uint64_t self,
+				  const uint64_t *nodes, uint32_t count);
+	void (*on_kv_entries)(void *context, struct hf_stamp clock,
+			      const struct hf_kv_entry *entries, uint32_t count);
 	/* The local key-value store. All its entries are published again when syncd reconnects, or
 	 * was too slow for some. */
 	const struct hf_kv_store *kv_store;
 	/* Reports the other nodes, and which flows each node owns. */
-	void (*cluster)(void *context, const struct hf_cluster_report *update);
+	void (*on_cluster)(void *context, const struct hf_cluster_report *update);
 	/* Reports that no owner has replied with a record of the flow. If `all` is false, an owner
 	 * that has not replied may still have one. */
-	void (*unknown)(void *context, const struct hf_flow_query *query, bool all);
+	void (*on_unknown_flow)(void *context, const struct hf_flow_query *query, bool all);
 	void *context;
 };
 
@@ -61,7 +61,7 @@ struct hf_sync_status {
 	bool has_lost_node; /* a node is dead, or has left */
 	/* All nodes run a release with homes, in which most connections need no flow table
 	 * entry. */
-	bool all_settle;
+	bool all_support_homes;
 	/* All nodes can compare their tables pool by pool, and not only as a whole. */
 	bool all_compare_pools;
 };
@@ -72,7 +72,7 @@ struct hf_sync_client {
 	struct hf_client *client;
 	/* Writes the records that arrive into the flow table. */
 	struct hf_sharing *sharing;
-	struct hf_sync_client_calls calls;
+	struct hf_sync_client_callbacks callbacks;
 	struct hf_sync_status status;
 	uint64_t config_digest, tables_digest; /* digests of this node's configuration and tables */
 	bool draining, can_announce;
@@ -91,7 +91,8 @@ struct hf_sync_client {
 /* Connects to the syncd of that instance, now or as soon as it runs. `sharing` gets the records
  * that arrive, and must outlive the client. */
 void hf_sync_client_start(struct hf_sync_client *client, uv_loop_t *loop, const char *instance,
-			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls);
+			  struct hf_sharing *sharing,
+			  const struct hf_sync_client_callbacks *callbacks);
 void hf_sync_client_stop(struct hf_sync_client *client);
 
 /* The next three functions set what other nodes learn about this one. This one sets the digests of

@@ -67,14 +67,14 @@ static void deliver_record(struct node *n, const struct hf_record *r)
 bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,
 			   struct hf_age age)
 {
-	add_message(client->calls.context)->record =
+	add_message(client->callbacks.context)->record =
 		(struct hf_record){ record->key, record->backend, hf_stamp_before(STAMP_NOW, age) };
 	return true;
 }
 
 void hf_sync_client_query(struct hf_sync_client *client, const struct hf_flow_query *query)
 {
-	add_message(client->calls.context)->question = *query;
+	add_message(client->callbacks.context)->question = *query;
 }
 
 bool hf_sync_client_flush(struct hf_sync_client *client)
@@ -210,7 +210,7 @@ void start_gossip(void)
 
 void connect_to_syncd(struct node *n)
 {
-	n->sync.calls.context = n;
+	n->sync.callbacks.context = n;
 	n->sync.status.has_other_owners = w.node_count > 1;
 	n->sync.status.connected = n->flows->sharing.can_export = true;
 	n->flows->sharing.all_nodes_upgraded = true;
