@@ -375,9 +375,9 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
-		hf_pools_count_udp_pin(f->forwarding->pools,
-				       hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
-				       hf_pin_backend(pin));
+		hf_pools_collect_udp_slot(f->forwarding->pools,
+					  hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
+					  hf_pin_backend(pin));
 	hf_pin_marks_renew_and_export(&f->forwarding->pools->homes, &f->sharing, bucket, position,
 				      f->tick_began);
 }

@@ -27,7 +27,7 @@ int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 	HF_AUTO_CLOSE int table_fd = -1;
 	int err;
 
-	if (lists_hash == p->filters_key)
+	if (lists_hash == p->filters_hash)
 		return 0;
 	/* A hash of 0 means that no service has a list. table_fd then stays -1, which removes the
 	 * installed table. */
@@ -37,6 +37,6 @@ int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config,
 	if (err)
 		return err;
 	hf_filters_set_flags(p->dataplane->has_filter, config, service_ids);
-	p->filters_key = lists_hash;
+	p->filters_hash = lists_hash;
 	return 0;
 }

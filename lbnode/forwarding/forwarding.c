@@ -253,16 +253,16 @@ bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[
 
 /* Tells the data plane to which bond each member NIC belongs. The entry of a NIC that has left its
  * bond can stay, since that NIC also loses the XDP program. */
-static int write_bond_members(struct hf_forwarding *f)
+static int write_bond_ports(struct hf_forwarding *f)
 {
-	uint32_t member[HF_MAX_BOND_MEMBERS], count;
+	uint32_t ports[HF_MAX_BOND_MEMBERS], count;
 	int err = 0;
 
 	for (uint32_t i = 0; i < f->interface_count; i++) {
-		count = hf_network_bond_members(&f->network, f->ifindex[i], member,
+		count = hf_network_bond_members(&f->network, f->ifindex[i], ports,
 						HF_MAX_BOND_MEMBERS);
 		for (uint32_t j = 0; j < count && !err; j++)
-			err = hf_dataplane_add_bond_member(f->dataplane, member[j], f->ifindex[i]);
+			err = hf_dataplane_add_bond_member(f->dataplane, ports[j], f->ifindex[i]);
 	}
 	return err;
 }
@@ -283,7 +283,7 @@ int hf_forwarding_write(struct hf_forwarding *f)
 				     hf_netlink_get_ifindex(HF_HOST_LINK));
 	hf_peers_claim_nexthops(f);
 	if (!err)
-		err = write_bond_members(f);
+		err = write_bond_ports(f);
 	if (!err)
 		err = hf_nexthops_write(&f->nexthops, f->kernel_sends_all);
 	if (!err)

@@ -24,8 +24,8 @@
 
 /* A backend is published only while the KV store has fewer entries than this. Real drains may use
  * the full limit. So they have priority, followed by new backends. */
-#define STORE_LIMIT_FOR_NEW    (HF_POOL_KV_ENTRIES_MAX / 2)
-#define STORE_LIMIT_FOR_OTHERS (HF_POOL_KV_ENTRIES_MAX / 4)
+#define STORE_LIMIT_FOR_NEW	    (HF_POOL_KV_ENTRIES_MAX / 2)
+#define STORE_LIMIT_FOR_ESTABLISHED (HF_POOL_KV_ENTRIES_MAX / 4)
 
 /* Sets HF_SLOT_NEW_BACKEND in the slots (Maglev buckets) whose backend other nodes may not know
  * yet, and clears it in the rest. */
@@ -134,7 +134,8 @@ void hf_pools_publish_all_backends(const struct hf_pools *p, const struct hf_kv_
 		const struct hf_membership *member = &p->memberships.all[i];
 
 		if (hf_disagreement_is_lasting(&p->pool[member->pool].disagreement, kv->now))
-			publish_backend(p, member, STORE_LIMIT_FOR_OTHERS, kv, &published_count);
+			publish_backend(p, member, STORE_LIMIT_FOR_ESTABLISHED, kv,
+					&published_count);
 	}
 }
 

@@ -219,8 +219,8 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uin
 /* Returns the slot of a pin's flow in the first pool where the backend is that slot's choice, or
  * NULL. Pools in which the client's address selects the slot are skipped, since a pin does not
  * store that address. */
-static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow_hash,
-					 uint16_t backend)
+static const struct hf_slot *find_slot_matching_pin(const struct hf_pools *p, uint64_t flow_hash,
+						    uint16_t backend)
 {
 	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 
@@ -238,14 +238,14 @@ static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t flow
 /* Returns whether a pin's backend is not known to be the choice of the flow's slot. */
 bool hf_pools_is_exception(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	return !slot_of_pin(p, flow_hash, backend);
+	return !find_slot_matching_pin(p, flow_hash, backend);
 }
 
 /* Returns whether the flow may belong to another backend than its pin's: the pin is an exception,
  * or its slot once had another choice. */
 bool hf_pools_is_pin_doubtful(const struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
-	const struct hf_slot *slot = slot_of_pin(p, flow_hash, backend);
+	const struct hf_slot *slot = find_slot_matching_pin(p, flow_hash, backend);
 
 	return !slot || slot->previous != HF_NO_BACKEND;
 }
@@ -264,18 +264,19 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
 
 	if (slot && query->state == HF_PIN_TENTATIVE) {
-		const struct hf_agent_state *host =
+		const struct hf_agent_state *agent =
 			&p->homes.agents.by_backend[slot->home ? slot->home : slot->backend];
 		/* The backend's agent sends back (returns) packets of connections that it does not
 		 * have, unless the service's sockets are hidden from it. Such a backend has already
 		 * been tried: it has either denied having the connection, or got a pin. No guess is
 		 * made either while services are being moved to other pools (`old_services`). */
-		const bool can_deny = host->return_support &&
-				      !(host->hidden_services & hf_service_bit(query->service));
+		const bool returns_unknown_packets =
+			agent->return_support &&
+			!(agent->hidden_services & hf_service_bit(query->service));
 
 		if (p->homes.old_services ||
-		    (slot->home ? can_deny
-				: host->visible_services & hf_service_bit(query->service)))
+		    (slot->home ? returns_unknown_packets
+				: agent->visible_services & hf_service_bit(query->service)))
 			return HF_NO_BACKEND;
 		if (slot->home)
 			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND

@@ -50,12 +50,13 @@ struct hf_slot_set {
 /* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
 struct hf_udp_slots {
 	bool has_udp_service; /* the pool has a stateful service that is not TCP */
-	/* has_pins_by_client: a UDP pin was found whose slot is unknown, because clients' addresses
-	 * select the slots. is_marked_valid: `marked` has been written to the table. */
-	bool has_pins_by_client, is_marked_valid;
-	struct hf_slot_set local; /* slots found in the current scan of this node's flow table */
+	/* has_pins_of_unknown_slot: a UDP pin was found whose slot is unknown, because clients'
+	 * addresses select the slots. is_flagged_valid: `marked` has been written to the table. */
+	bool has_pins_of_unknown_slot, is_flagged_valid;
+	/* Slots found in the current scan of this node's flow table. */
+	struct hf_slot_set found_here;
 	/* published: the slots that any node has published. marked: those flagged in the table. */
-	struct hf_slot_set published, marked;
+	struct hf_slot_set found_anywhere, flagged;
 };
 
 /* A pool whose table is in the data plane. Its index in hf_pools.pool is its id. */
@@ -63,9 +64,9 @@ struct installed_pool {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": this id is free */
 	uint32_t size;
 	uint32_t service_file; /* the configuration file that defines it, as in hf_config_pool */
-	uint64_t choices_key;  /* hash of the inputs of the installed choices (choices.h) */
+	uint64_t inputs_hash;  /* hash of the inputs of the installed choices (choices.h) */
 	/* False while `slots` is still a table that the previous lbnode created. */
-	bool is_in_own_dataplane;
+	bool is_own_table;
 	bool has_quic_lb; /* QUIC connection IDs may carry the server IDs of the pool's backends */
 	struct hf_slot *slots;	 /* the memory-mapped table; NULL: none is installed yet */
 	struct hf_ms changed_at; /* when slots last changed; 0: never, or long ago */
@@ -87,8 +88,9 @@ struct hf_pools {
 	/* Tables were adopted from the previous lbnode, so the slots know their earlier
 	 * backends. */
 	bool has_adopted_tables;
-	bool has_peers;	   /* there are other nodes that get this node's KV entries */
-	bool lacks_memory; /* creating a pool's summary (summary.h) failed; the next plan retries */
+	bool has_peers; /* there are other nodes that get this node's KV entries */
+	/* Creating a pool's summary (summary.h) failed; the next plan retries. */
+	bool has_summary_failed;
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	/* Choices computed in advance for the next plan; NULL: none. */
@@ -106,7 +108,7 @@ struct hf_pools {
 	/* The previous lbnode's service table; NULL once the first plan is installed. */
 	struct hf_service_table *adopted_services;
 	struct hf_all_homes homes;
-	uint64_t filters_key; /* hash of the installed client allow and deny lists */
+	uint64_t filters_hash; /* hash of the installed client allow and deny lists */
 	/* Digest of the KV store when its UDP slots were last read, ORed with 1. So 0 forces the
 	 * next read. */
 	uint64_t udp_store_digest;

@@ -25,9 +25,9 @@ struct staged_pool {
 	int table_fd;	       /* -1: the installed table stays */
 	struct hf_slot *slots; /* the memory-mapped new table; NULL: none */
 	const struct hf_config_pool *config;
-	/* choices_key is a hash of the inputs of the choices; digest is the pool's, from the
+	/* inputs_hash is a hash of the inputs of the choices; digest is the pool's, from the
 	 * plan. */
-	uint64_t choices_key, digest;
+	uint64_t inputs_hash, digest;
 };
 
 /* All tables of a plan. They are all built before the first one is installed. */
@@ -62,7 +62,7 @@ static bool has_same_choices(const struct installed_pool *installed, const uint1
 {
 	uint32_t same = 0;
 
-	if (!installed->slots || !installed->is_in_own_dataplane)
+	if (!installed->slots || !installed->is_own_table)
 		return false;
 	while (same < installed->size && installed->slots[same].backend == choices[same])
 		same++;
@@ -79,12 +79,12 @@ static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_qui
 
 /* Returns whether the installed choices were computed from the same inputs, whose hash is `key`.
  * Then they need not be computed again. */
-static bool has_same_inputs(const struct installed_pool *installed, uint64_t key)
+static bool has_same_inputs(const struct installed_pool *installed, uint64_t inputs_hash)
 {
-	return installed->slots && installed->is_in_own_dataplane && installed->choices_key == key;
+	return installed->slots && installed->is_own_table && installed->inputs_hash == inputs_hash;
 }
 
-/* Computes the pool's choices, and creates a new table if they have changed. `staged->choices_key`
+/* Computes the pool's choices, and creates a new table if they have changed. `staged->inputs_hash`
  * is set already. Returns 0 or a negative errno. */
 static int stage_table(const struct hf_pools *p, const struct installed_pool *installed,
 		       const struct hf_plan_pool *pool, struct staged_pool *staged)
@@ -93,7 +93,7 @@ static int stage_table(const struct hf_pools *p, const struct installed_pool *in
 	uint16_t *choices = calloc(size, sizeof(*choices));
 	int err = choices ? hf_pool_table_build(choices, pool, p->backends,
 						hf_choice_cache_find(p->precomputed_choices,
-								     staged->choices_key))
+								     staged->inputs_hash))
 			  : -ENOMEM;
 
 	if (err)
@@ -119,7 +119,7 @@ static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool,
 
 	*staged_pool =
 		(struct staged_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
-	if (!has_same_inputs(installed, staged_pool->choices_key))
+	if (!has_same_inputs(installed, staged_pool->inputs_hash))
 		err = stage_table(p, installed, pool, staged_pool);
 	if (err)
 		return err;
@@ -215,7 +215,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 	struct staged_pool *pool = &staged->pool[i];
 	const bool has_quic_lb = pool->config->quic_count;
 
-	installed->choices_key = pool->choices_key;
+	installed->inputs_hash = pool->inputs_hash;
 	installed->service_file = pool->config->file;
 	if (pool->table_fd < 0 && installed->has_quic_lb != has_quic_lb)
 		set_quic_lb_flags(installed->slots, installed->size, has_quic_lb);
@@ -228,7 +228,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 	installed->changed_at = installed->slots ? now : HF_MS(0);
 	hf_kernel_table_unmap(installed->slots, installed->size * sizeof(struct hf_slot));
 	installed->slots = pool->slots;
-	installed->is_in_own_dataplane = true;
+	installed->is_own_table = true;
 	homes->slots = installed->slots;
 	homes->size = installed->size;
 	hf_summary_set_members(homes->summary, homes->slots, homes->size);

@@ -68,13 +68,13 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 		if (hf_is_stateful_tcp(s))
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
-	p->lacks_memory = false;
+	p->has_summary_failed = false;
 	hf_all_homes_configure(&p->homes, p->services, config_allows_homes);
 }
 
 /* Creates and installs the missing summaries of pools that have homes. Summaries come in two sizes,
- * and `are_small` selects one. After a failure, `lacks_memory` stops further attempts until the
- * pools are configured again. */
+ * and `are_small` selects one. After a failure, `has_summary_failed` stops further attempts until
+ * the pools are configured again. */
 static void add_summaries(struct hf_pools *p, bool are_small)
 {
 	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];
@@ -84,11 +84,11 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 		struct hf_pool_homes *pool = &p->homes.pool[id];
 		int table_fd;
 
-		if (!pool->has_any_home || pool->summary || p->lacks_memory ||
+		if (!pool->has_any_home || pool->summary || p->has_summary_failed ||
 		    hf_has_small_summary(pool->size) != are_small)
 			continue;
 		table_fd = hf_kernel_table_create_summary(pool->size, &pool->summary);
-		p->lacks_memory = table_fd < 0;
+		p->has_summary_failed = table_fd < 0;
 		if (table_fd < 0)
 			break;
 		hf_summary_set_members(pool->summary, pool->slots, pool->size);
@@ -96,7 +96,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = table_fd };
 	}
 	if (count && hf_dataplane_set_summaries(p->dataplane, are_small, entries, count))
-		p->lacks_memory = true;
+		p->has_summary_failed = true;
 	for (uint32_t i = 0; i < count; i++) {
 		struct hf_pool_homes *pool = &p->homes.pool[entries[i].key];
 

@@ -51,7 +51,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	hf_pools_init_pool(p, a->new_id, pool);
 	p->has_adopted_tables = true;
 	installed->slots = slots;
-	installed->is_in_own_dataplane = false;
+	installed->is_own_table = false;
 	*homes = (struct hf_pool_homes){ .slots = slots, .size = installed->size };
 	for (uint32_t i = 0; i < installed->size && !homes->has_any_home; i++)
 		homes->has_any_home = slots[i].home != HF_NO_BACKEND;

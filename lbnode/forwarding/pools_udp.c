@@ -69,7 +69,7 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
  * their slot has ever changed. A slot that has just changed is added for any pin, because other
  * nodes may still have the old table.
  */
-void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
+void hf_pools_collect_udp_slot(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
 	const bool matches_some_pool = may_match_choice(p, flow_hash, backend);
 
@@ -81,11 +81,11 @@ void hf_pools_count_udp_pin(struct hf_pools *p, uint64_t flow_hash, uint16_t bac
 		if (!pool->udp.has_udp_service || !pool->slots)
 			continue;
 		if (p->homes.pool[member->pool].has_client_affinity)
-			pool->udp.has_pins_by_client = true;
+			pool->udp.has_pins_of_unknown_slot = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
 			  (!matches_some_pool || has_ever_changed(&pool->slots[slot]))))
-			add_slot(&pool->udp.local, slot);
+			add_slot(&pool->udp.found_here, slot);
 	}
 }
 
@@ -106,18 +106,18 @@ static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv
 static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_access *kv)
 {
 	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
-	const struct hf_kv_entry entry = {
-		(const uint8_t *)&key, pool->udp.local.byte, sizeof(key), sizeof(pool->udp.local),
-		.expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS)
-	};
+	const struct hf_kv_entry entry = { (const uint8_t *)&key, pool->udp.found_here.byte,
+					   sizeof(key), sizeof(pool->udp.found_here),
+					   .expires = HF_STAMP(kv->stamp.tenths +
+							       ENTRY_LIFETIME_STAMPS) };
 	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
 
 	/* If clients' addresses select the slots, a pin does not reveal its slot. So add all slots
 	 * that have ever changed. */
-	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
+	for (uint32_t i = 0; pool->udp.has_pins_of_unknown_slot && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
-			add_slot(&pool->udp.local, i);
-	if (needs_publishing(&pool->udp.local, published, kv->stamp) &&
+			add_slot(&pool->udp.found_here, i);
+	if (needs_publishing(&pool->udp.found_here, published, kv->stamp) &&
 	    (published || hf_kv_count(kv->store) < 2 * HF_POOL_KV_ENTRIES_MAX))
 		kv->publish(kv->context, entry);
 }
@@ -133,19 +133,19 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *
 	memcpy(&key, entry->key, sizeof(key));
 	id = hf_pools_find_by_hash(p, key.pool);
 	for (size_t i = 0; id >= 0 && i < entry->body_length; i++)
-		p->pool[id].udp.published.byte[i] |= entry->body[i];
+		p->pool[id].udp.found_anywhere.byte[i] |= entry->body[i];
 }
 
 /* Makes the slots' flags match `udp.published`. `udp.marked` is the set that was last written. */
-static void mark_udp_slots(struct installed_pool *pool)
+static void flag_udp_slots(struct installed_pool *pool)
 {
-	if (pool->udp.is_marked_valid &&
-	    !memcmp(&pool->udp.published, &pool->udp.marked, sizeof(pool->udp.published)))
+	if (pool->udp.is_flagged_valid && !memcmp(&pool->udp.found_anywhere, &pool->udp.flagged,
+						  sizeof(pool->udp.found_anywhere)))
 		return;
-	pool->udp.is_marked_valid = true;
-	pool->udp.marked = pool->udp.published;
+	pool->udp.is_flagged_valid = true;
+	pool->udp.flagged = pool->udp.found_anywhere;
 	for (uint32_t i = 0; i < pool->size; i++)
-		if (has_slot(&pool->udp.marked, i) !=
+		if (has_slot(&pool->udp.flagged, i) !=
 		    !!(pool->slots[i].flags & HF_SLOT_UDP_EXCEPTIONS))
 			pool->slots[i].flags ^= HF_SLOT_UDP_EXCEPTIONS;
 }
@@ -167,12 +167,12 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 		return;
 	p->udp_store_digest = hf_kv_digest(kv->store) | 1;
 	for (struct installed_pool *pool = p->pool; pool < end; pool++)
-		memset(&pool->udp.published, 0, sizeof(pool->udp.published));
+		memset(&pool->udp.found_anywhere, 0, sizeof(pool->udp.found_anywhere));
 	while ((entry = hf_kv_next(kv->store, &cursor)))
 		merge_published_slots(p, entry);
 	for (struct installed_pool *pool = p->pool; pool < end; pool++)
 		if (serves_udp(pool))
-			mark_udp_slots(pool);
+			flag_udp_slots(pool);
 }
 
 void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
@@ -180,8 +180,8 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++)
 		if (serves_udp(pool)) {
 			publish_udp_slots(pool, kv);
-			memset(&pool->udp.local, 0, sizeof(pool->udp.local));
-			pool->udp.has_pins_by_client = false;
+			memset(&pool->udp.found_here, 0, sizeof(pool->udp.found_here));
+			pool->udp.has_pins_of_unknown_slot = false;
 		}
 }
 

@@ -166,8 +166,8 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 
 /* Sets each pool's `do_pending_moves_agree`: the same slots wait to move their home on all nodes.
  * `do_all_agree`: syncd has reported that for all pools together. */
-static void compare_homes(struct hf_pools *p, const struct hf_other_nodes *others,
-			  bool do_all_agree, const struct hf_kv_access *kv)
+static void compare_pending_moves(struct hf_pools *p, const struct hf_other_nodes *others,
+				  bool do_all_agree, const struct hf_kv_access *kv)
 {
 	struct digests digests;
 
@@ -216,7 +216,7 @@ uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *
 	compare_tables(p, others, kv);
 	update_disagreements(p, kv->now);
 	pending_digest = hf_pools_move_homes(p, kv->now);
-	compare_homes(p, others, pending_digest == others->homes_digest, kv);
+	compare_pending_moves(p, others, pending_digest == others->homes_digest, kv);
 	hf_all_homes_write_modes(&p->homes);
 	if (others->all_compare_pools && others->count)
 		publish_digests(p, others->count, kv);
