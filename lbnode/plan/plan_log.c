@@ -19,11 +19,11 @@ static void log_removed_backend(const struct hf_config_pool *pool,
 				const struct hf_backend_status *old,
 				const struct hf_backend_status *next)
 {
-	if (next->is_reset && !old->is_reset && next->is_replaced_primary)
+	if (next->resets_connections && !old->resets_connections && next->is_replaced_primary)
 		hf_warning("removed backend %s of pool %s is no longer the primary; its "
 			   "connections are reset",
 			   next->member.name, pool->name);
-	else if (next->is_reset && !old->is_reset)
+	else if (next->resets_connections && !old->resets_connections)
 		hf_warning("removed backend %s of pool %s is down: %s; its connections are reset",
 			   next->member.name, pool->name, next->verdict.cause);
 	else if (next->has_stopped && !old->has_stopped)
@@ -46,9 +46,9 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 		log_removed_backend(pool, old, next);
 	/* The same state is logged again only if a backend is down for a new cause, or starts or
 	 * stops having its connections reset. */
-	if (old->state == next->state &&
-	    (next->state != HF_USABLE_DOWN ||
-	     (old->is_reset == next->is_reset && !strcmp(old->verdict.cause, next->verdict.cause))))
+	if (old->state == next->state && (next->state != HF_USABLE_DOWN ||
+					  (old->resets_connections == next->resets_connections &&
+					   !strcmp(old->verdict.cause, next->verdict.cause))))
 		return;
 	switch (next->state) {
 	case HF_USABLE_DOWN:
@@ -56,7 +56,7 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 		 * don't warn. */
 		hf_log(next->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
 		       "backend %s of pool %s is down: %s%s", name, pool->name, next->verdict.cause,
-		       next->is_reset ? "; its connections are reset" : "");
+		       next->resets_connections ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:
 		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",

@@ -29,7 +29,7 @@ struct hf_state_and_reason hf_backend_derive_state(const struct hf_backend_state
 	if (!hf_verdict_is_up(in->verdict))
 		return STATE(DOWN, CHECK);
 	/* The backend's drain has ended, and no check has passed since. */
-	if (in->is_undrained && in->is_another_up)
+	if (in->has_returned_from_drain && in->is_another_up)
 		return STATE(PENDING, RETURNED);
 	return STATE(UP, NONE);
 }

@@ -50,7 +50,8 @@ struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
-	bool is_undrained;  /* the backend's drain has ended, and no check has passed since */
+	/* The backend's drain has ended, and no check has passed since. */
+	bool has_returned_from_drain;
 	bool is_another_up; /* another backend of its pool is up */
 	/* Removed from the pool's list, but serving again since the list is unusable. */
 	bool is_fallback;

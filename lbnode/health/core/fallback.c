@@ -64,12 +64,12 @@ static bool needs_fallback(const struct hf_backend_status *statuses,
 }
 
 /* Whether a removed member qualifies: it was removed only recently (is_fallback_candidate), is not
- * drained, is up, and is not waiting for a check after a drain (is_undrained). */
+ * drained, is up, and is not waiting for a check after a drain (has_returned_from_drain). */
 bool hf_fallback_can_serve(const struct hf_backend_status *s)
 {
 	return s->is_fallback_candidate &&
 	       !hf_backend_is_drained_or_disabled(&s->member, &s->override) &&
-	       hf_verdict_is_up(&s->verdict) && !s->is_undrained;
+	       hf_verdict_is_up(&s->verdict) && !s->has_returned_from_drain;
 }
 
 /* Sorts members in use before unused removed ones, and then by address. So all nodes get the same

@@ -41,7 +41,7 @@ struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, voi
 	h->self = h->nodes[0] = HF_KV_UNKNOWN_AUTHOR;
 	h->node_count = 1;
 	h->isolation = hf_self_isolation_init(now);
-	h->withheld_deadline.ms = HF_NEVER;
+	h->withheld_review_at.ms = HF_NEVER;
 	h->alone_at.ms = HF_NEVER;
 	h->last_housekeeping = h->deadline = now;
 	return h;
@@ -327,7 +327,7 @@ static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_m
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
 	*s = (struct hf_backend_status){
-		.is_undrained = t && t->pending.reason == HF_REASON_RETURNED,
+		.has_returned_from_drain = t && t->pending.reason == HF_REASON_RETURNED,
 		.is_fallback_candidate =
 			t && pool->member[i].is_removed && hf_removed_is_fallback_candidate(t, now),
 		.is_replaced_primary = t && pool->member[i].is_removed && t->is_replaced_primary,

@@ -53,7 +53,7 @@ struct hf_failover_delay {
 	struct hf_ms last_unanswered_probe; /* when the last unanswered probe started */
 	/* The silence is not an outage of the whole pool, such as a failed switch
 	 * (pool_silence.c). */
-	bool is_pool_outage_excluded;
+	bool is_pool_outage_ruled_out;
 };
 
 /* State that the targets of one pool share, to detect that all of them are silent at once
@@ -134,7 +134,7 @@ struct hf_health_target {
 	struct hf_failover_delay failover;
 	/* Not 0 if the target was found down while this node may have been cut off from the
 	 * network. This node then withholds its vote, until a probe fails at this time or later. */
-	struct hf_ms recheck_until;
+	struct hf_ms recheck_at;
 	/* This node withholds its "down" vote until clients arrive here, since the backend may
 	 * still be serving them on the other side of a partition (split_brain.c). */
 	bool awaits_clients;
@@ -163,7 +163,7 @@ struct hf_health_target {
 	struct hf_ms last_unlisted_use;
 	/* For a removed backend of a pool with `role: primary`: since when a listed backend has
 	 * been the primary instead; 0: none is. */
-	struct hf_ms replaced_since;
+	struct hf_ms new_primary_since;
 	/* Another backend has been the primary for so long that this one must never serve again. */
 	bool is_replaced_primary;
 };

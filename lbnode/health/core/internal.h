@@ -63,10 +63,11 @@ struct hf_health {
 	struct hf_self_isolation isolation;
 	/* When to evaluate votes again that are withheld until this node's connectivity is
 	 * confirmed; HF_NEVER: none is due. */
-	struct hf_ms withheld_deadline;
+	struct hf_ms withheld_review_at;
 	/* Some target gives no answer, and its `failover_delay` has not passed. */
 	bool is_failover_delay_running;
-	bool awaits_clients; /* some target may have its own awaits_clients set (split_brain.c) */
+	/* Some target may have its own any_target_awaits_clients set (split_brain.c). */
+	bool any_target_awaits_clients;
 	struct hf_ms last_client_traffic; /* when clients' packets last arrived */
 	bool has_checker_requests;	  /* the store had requests for checkers at the last tick */
 	bool is_syncd_connected;

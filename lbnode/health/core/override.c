@@ -159,7 +159,7 @@ const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store
 static const struct hf_override *find_effective_part(const struct hf_override_parts *p,
 						     struct hf_stamp now)
 {
-	const struct hf_override *decision = &p->decision, *drain = &p->drain;
+	const struct hf_override *decision = &p->decision, *drain = &p->auto_drain;
 	const bool is_decision_current =
 		decision->action == HF_OVERRIDE_NONE || hf_override_is_in_force(decision, now);
 
@@ -178,7 +178,7 @@ static const struct hf_override *find_effective_part(const struct hf_override_pa
 static struct hf_stamp entry_expiry(const struct hf_override_parts *p,
 				    const struct hf_override *effective)
 {
-	const uint64_t drain_began = (p->drain.set_at - HF_STAMP_EPOCH_MS) / 1000;
+	const uint64_t drain_began = (p->auto_drain.set_at - HF_STAMP_EPOCH_MS) / 1000;
 
 	if (effective && effective->action != HF_OVERRIDE_NONE)
 		return effective->expires;
@@ -261,7 +261,7 @@ static void add_displaced(Holdfast__Override *body, struct part_message *part,
 bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override_parts *parts,
 			struct hf_stamp now)
 {
-	const struct hf_override *candidates[] = { &parts->decision, &parts->drain };
+	const struct hf_override *candidates[] = { &parts->decision, &parts->auto_drain };
 	const struct hf_override *effective = find_effective_part(parts, now),
 				 *any = hf_override_any_part(parts);
 	struct part_message outer = { .message = HOLDFAST__OVERRIDE__INIT }, hidden[2], displaced;
@@ -381,12 +381,13 @@ bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_overrid
 
 		if (part->version)
 			is_valid = decode_part(entry, part,
-					       part->automatic ? &parts->drain : &parts->decision);
+					       part->automatic ? &parts->auto_drain
+							       : &parts->decision);
 	}
 	if (body->former && is_valid)
 		is_valid = decode_part(entry, body->former, &parts->displaced);
 	holdfast__override__free_unpacked(body, NULL);
-	return is_valid && (parts->decision.version || parts->drain.version);
+	return is_valid && (parts->decision.version || parts->auto_drain.version);
 }
 
 /* Returns `displaced` if only that part is about the machine `server`, and `effective`

@@ -68,7 +68,7 @@ struct hf_override {
 
 /* Everything that one KV entry says about its target. A part whose version is 0 is absent. */
 struct hf_override_parts {
-	struct hf_override decision, drain;
+	struct hf_override decision, auto_drain;
 	/* The decision about the server that had this target's name before a configuration edit
 	 * (override_renames.c). The protobuf message calls it `former`. */
 	struct hf_override displaced;
@@ -77,7 +77,7 @@ struct hf_override_parts {
 /* Returns a part that is present, from which the target and the hold's name can be read. */
 static inline const struct hf_override *hf_override_any_part(const struct hf_override_parts *parts)
 {
-	return parts->decision.version ? &parts->decision : &parts->drain;
+	return parts->decision.version ? &parts->decision : &parts->auto_drain;
 }
 
 /* A KV entry, with storage for the key and body that it points to. */

@@ -55,13 +55,13 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	const struct hf_stamp changed =
 		HF_STAMP(MAX(last_change_time(&parts->decision, stamp).tenths,
-			     last_change_time(&parts->drain, stamp).tenths));
+			     last_change_time(&parts->auto_drain, stamp).tenths));
 	const struct hf_override *any = hf_override_any_part(parts);
 	const int err =
 		any->hold[0] ? hf_holds_update(&h->holds, h->store, any->target, any->hold) : 0;
 
 	h->latest_version =
-		MAX(h->latest_version, MAX(parts->decision.version, parts->drain.version));
+		MAX(h->latest_version, MAX(parts->decision.version, parts->auto_drain.version));
 	if (!hf_hold_node_of(any->target))
 		hf_pending_handle_override(h, any, changed, now);
 	return err;
@@ -94,8 +94,8 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	if (!hf_override_encode(&buf, parts, hf_health_stamp(h, now)))
 		return -EINVAL;
 	buf.entry.author = author;
-	buf.entry.version =
-		MAX(MAX(parts->decision.version, parts->drain.version), old ? old->version + 1 : 0);
+	buf.entry.version = MAX(MAX(parts->decision.version, parts->auto_drain.version),
+				old ? old->version + 1 : 0);
 	if (hf_health_put_and_send(h, &buf.entry) == HF_KV_PUT_FULL)
 		return -ENOSPC;
 	h->last_override_time = now;
@@ -176,7 +176,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	dated.replaces = MAX(parts.decision.version, 1);
 	/* An operator's weight leaves an automatic drain in place; any other decision ends it. */
 	if (dated.is_automatic)
-		parts.drain = dated;
+		parts.auto_drain = dated;
 	else if (dated.action == HF_OVERRIDE_WEIGHT)
 		parts.decision = dated;
 	else
@@ -356,7 +356,7 @@ static void review_overrides(struct hf_health *h, const struct clock_change *clo
 		if (!hf_override_decode_parts(entry, &parts))
 			continue;
 		has_changed = adjust(&parts.decision, clock_change);
-		has_changed |= adjust(&parts.drain, clock_change);
+		has_changed |= adjust(&parts.auto_drain, clock_change);
 		has_changed |= adjust(&parts.displaced, clock_change);
 		if (h->ended_holds > ENDED_HOLDS_MAX)
 			has_changed |= schedule_tombstone_removal(&parts.decision, clock_change);

@@ -37,7 +37,7 @@ struct override_update {
 	uint64_t replaced_version;
 	/* True: a copy under the server's new target. False: a change under the old target. */
 	bool is_copy;
-	bool is_reassigned; /* the target may have stood for another server before the edit */
+	bool may_change_server; /* the target may have stood for another server before the edit */
 };
 
 struct rename_context {
@@ -47,7 +47,7 @@ struct rename_context {
 	uint32_t count;
 	int err;
 	/* The override that is being processed. */
-	const struct hf_override *source;
+	const struct hf_override *original;
 	/* Whether the source's server keeps its target, and whether it gets any other target. */
 	bool server_keeps_target, is_copied;
 };
@@ -62,7 +62,7 @@ static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 
 	if (!entry || !hf_override_decode_parts(entry, parts))
 		memset(parts, 0, sizeof(*parts));
-	return pattern->is_automatic ? &parts->drain : &parts->decision;
+	return pattern->is_automatic ? &parts->auto_drain : &parts->decision;
 }
 
 static void add_update(struct rename_context *r, const struct override_update *update)
@@ -94,7 +94,7 @@ static bool is_superseded(const struct rename_context *r, const struct hf_overri
 	/* Marking `current` as moved has raised its version by 1, which does not make it a later
 	 * decision. */
 	return (!server || server == copy->server ||
-		have_same_backend_name(copy->target, r->source->target)) &&
+		have_same_backend_name(copy->target, r->original->target)) &&
 	       current->version >= copy->version + current->is_moved;
 }
 
@@ -103,12 +103,13 @@ static bool is_superseded(const struct rename_context *r, const struct hf_overri
 static void copy_to_target(void *context, const char *target)
 {
 	struct rename_context *r = context;
-	struct override_update update = { *r->source, .is_copy = true, .is_reassigned = true };
+	struct override_update update = { *r->original, .is_copy = true,
+					  .may_change_server = true };
 	struct hf_override *copy = &update.override;
 	const struct hf_override *current;
 	struct hf_override_parts parts;
 
-	if (strcmp(target, r->source->target) == 0) {
+	if (strcmp(target, r->original->target) == 0) {
 		r->server_keeps_target = true;
 		return;
 	}
@@ -164,13 +165,13 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	/* Another node has already written this override for the new configuration. */
 	if (old_server && new_server && old_server != new_server && o->server == new_server)
 		return;
-	r->source = o;
+	r->original = o;
 	r->is_copied = false;
 	r->server_keeps_target = !old_server && is_meant_for_new_server(r, o, new_server);
 	hf_config_edit_map_target(r->edit, o->target, copy_to_target, r);
 	if (new_server && !r->server_keeps_target)
 		update.override = override_for_new_server(r, o, displaced, new_server);
-	update.is_reassigned = !r->server_keeps_target;
+	update.may_change_server = !r->server_keeps_target;
 	update.override.server = new_server ?: o->server;
 	update.override.is_moved = !new_server && (o->is_moved || r->is_copied);
 	/* Update the old target only if something has changed. Merely filling in an unknown
@@ -191,8 +192,8 @@ static void collect_updates(struct rename_context *r)
 			continue;
 		if (parts.decision.version)
 			plan_updates(r, &parts.decision, &parts.displaced);
-		if (parts.drain.version)
-			plan_updates(r, &parts.drain, &parts.displaced);
+		if (parts.auto_drain.version)
+			plan_updates(r, &parts.auto_drain, &parts.displaced);
 	}
 }
 
@@ -206,7 +207,7 @@ static void save_displaced(const struct rename_context *r, const struct override
 
 	if (o->is_automatic || parts->decision.server == o->server)
 		return;
-	if (!update->is_reassigned || !old_server || old_server == o->server) {
+	if (!update->may_change_server || !old_server || old_server == o->server) {
 		/* No server loses this target, so there is no displaced part. */
 		parts->displaced.version = 0;
 		return;

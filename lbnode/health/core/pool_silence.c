@@ -35,7 +35,7 @@
 bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
 {
 	return hf_config_pool_fails_over(t->pool) && t->failover.is_silent &&
-	       !t->failover.is_pool_outage_excluded;
+	       !t->failover.is_pool_outage_ruled_out;
 }
 
 static struct hf_health_target *find_member_target(const struct hf_health *h,
@@ -133,7 +133,7 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	t->failover.last_unanswered_probe = t->check.probe_started;
 	/* The failover may proceed if another backend has answered since this probe started, if the
 	 * wait has timed out, or if no other backend can be expected to answer. */
-	t->failover.is_pool_outage_excluded =
+	t->failover.is_pool_outage_ruled_out =
 		t->failover.is_confirmed &&
 		(pool->last_answer.ms >= t->failover.last_unanswered_probe.ms ||
 		 has_timed_out(h, t, now) || !find_references(h, t, references));
@@ -172,7 +172,7 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 		 * and `t` gets time to follow. Otherwise `t` has failed alone. */
 		if (was_silent)
 			restart_failover_delay(h, t, now);
-		t->failover.is_pool_outage_excluded = t->failover.is_confirmed;
+		t->failover.is_pool_outage_ruled_out = t->failover.is_confirmed;
 		hf_voting_update(h, t, now);
 		h->callbacks.on_change(h->context);
 	}

@@ -77,9 +77,9 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 		if (!has_new_primary || !s->member.removal.is_dropped_by_source ||
 		    !hf_verdict_is_up(&s->verdict) ||
 		    hf_backend_is_drained_or_disabled(&s->member, &s->override))
-			t->replaced_since.ms = 0;
-		else if (!t->replaced_since.ms)
-			t->replaced_since = now;
+			t->new_primary_since.ms = 0;
+		else if (!t->new_primary_since.ms)
+			t->new_primary_since = now;
 	}
 }
 
@@ -91,8 +91,8 @@ static void update_replaced_primary(struct hf_health *h, struct hf_health_target
 {
 	const int64_t checks_ms = (t->rules.fall + 1LL) * hf_rise_fall_max_period(&t->rules);
 
-	if (t->is_replaced_primary || !t->replaced_since.ms ||
-	    now.ms - t->replaced_since.ms < checks_ms + t->pool->failover_delay_ms)
+	if (t->is_replaced_primary || !t->new_primary_since.ms ||
+	    now.ms - t->new_primary_since.ms < checks_ms + t->pool->failover_delay_ms)
 		return;
 	t->is_replaced_primary = true;
 	h->callbacks.on_change(h->context);

@@ -97,7 +97,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 		h->callbacks.on_change(h->context);
 	t->has_passed = true;
 	t->failover = (struct hf_failover_delay){ 0 };
-	t->recheck_until.ms = 0;
+	t->recheck_at.ms = 0;
 	t->awaits_clients = false;
 	if (!hf_rise_fall_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_rise_fall_arm_rise(&t->check, &t->rules);
@@ -120,7 +120,7 @@ static bool needs_full_intervals(const struct hf_health_target *t)
 static bool count_failure(struct hf_health *h, struct hf_health_target *t, const char *cause,
 			  struct hf_ms now)
 {
-	const bool was_withheld = t->recheck_until.ms || hf_failover_delay_is_running(t);
+	const bool was_withheld = t->recheck_at.ms || hf_failover_delay_is_running(t);
 	const bool was_pool_silent = hf_pool_silence_is_suspected(t);
 	struct hf_rise_fall_rules rules;
 	bool has_flipped, has_reached_fall;
@@ -145,12 +145,12 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 		hf_failover_delay_schedule_probe(t, &h->isolation, now);
 
 	hf_split_brain_on_failure(h, t, now);
-	/* After this node was cut off, it withholds its vote until a probe fails at recheck_until
+	/* After this node was cut off, it withholds its vote until a probe fails at recheck_at
 	 * or later. */
-	if (now.ms >= t->recheck_until.ms)
-		t->recheck_until.ms = 0;
+	if (now.ms >= t->recheck_at.ms)
+		t->recheck_at.ms = 0;
 	else if (has_reached_fall)
-		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->recheck_until.ms);
+		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->recheck_at.ms);
 	return has_flipped || (was_withheld && !hf_failover_delay_is_running(t)) ||
 	       (was_pool_silent && !hf_pool_silence_is_suspected(t));
 }
@@ -341,9 +341,9 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 	struct hf_stamp stamp = hf_health_stamp(h, now);
 
 	if (now.ms - h->last_housekeeping.ms >= HOUSEKEEPING_MS ||
-	    now.ms >= h->withheld_deadline.ms) {
+	    now.ms >= h->withheld_review_at.ms) {
 		h->last_housekeeping = now;
-		h->withheld_deadline.ms = HF_NEVER;
+		h->withheld_review_at.ms = HF_NEVER;
 		hf_restore_expire_verdicts(h, now);
 		hf_overrides_tick(h, now);
 		if (hf_kv_expire(h->store, stamp))
@@ -352,7 +352,7 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		hf_voting_update_all(h, now);
 	}
 	hf_schedule_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
-	hf_schedule_wake_at(h, h->withheld_deadline);
+	hf_schedule_wake_at(h, h->withheld_review_at);
 	if (stamp.tenths >= h->next_weight_change.tenths) {
 		h->next_weight_change.tenths = UINT32_MAX;
 		h->callbacks.on_change(h->context);

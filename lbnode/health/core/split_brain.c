@@ -8,9 +8,10 @@
  * active backend is down. But the active machine may still have the VIP and all clients, and the
  * votes would reset its connections when the partition heals.
  *
- * So a standby withholds its "down" vote while `awaits_clients` is set for that target (a backend
- * with a health check). It only stops using the backend itself. If clients arrive at the standby,
- * they are served at once, and their arrival shows that the active machine has lost the VIP.
+ * So a standby withholds its "down" vote while `any_target_awaits_clients` is set for that target
+ * (a backend with a health check). It only stops using the backend itself. If clients arrive at the
+ * standby, they are served at once, and their arrival shows that the active machine has lost the
+ * VIP.
  *
  * The guard applies only if every node checks the backend itself, which needs a cluster of at most
  * HF_CHECKERS_MAX nodes. In a larger one, clients may arrive at a node that does not check. That
@@ -42,11 +43,12 @@ static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_targe
 	hf_voting_require_recheck(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
 }
 
-/* Call it for each failed health check. `h->awaits_clients` summarises the flags of all targets. */
+/* Call it for each failed health check. `h->any_target_awaits_clients` summarises the flags of all
+ * targets. */
 void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (may_serve_beyond_partition(h, t))
-		t->awaits_clients = h->awaits_clients = true;
+		t->awaits_clients = h->any_target_awaits_clients = true;
 	else if (t->awaits_clients)
 		stop_waiting_for_clients(h, t, now);
 }
@@ -54,8 +56,8 @@ void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, 
 void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now)
 {
 	h->last_client_traffic = now;
-	for (uint32_t i = 0; h->awaits_clients && i < h->target_count; i++)
+	for (uint32_t i = 0; h->any_target_awaits_clients && i < h->target_count; i++)
 		if (h->targets[i].awaits_clients)
 			stop_waiting_for_clients(h, &h->targets[i], now);
-	h->awaits_clients = false;
+	h->any_target_awaits_clients = false;
 }

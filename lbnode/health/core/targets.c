@@ -94,7 +94,7 @@ static void inherit_server_state(struct hf_health_target *t, const struct hf_hea
 	if (!t->member->is_removed)
 		return;
 	t->fallback_until.ms = MAX(t->fallback_until.ms, old->fallback_until.ms);
-	t->replaced_since = old->replaced_since;
+	t->new_primary_since = old->new_primary_since;
 	t->is_replaced_primary = old->is_replaced_primary;
 }
 
@@ -111,7 +111,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 	t->has_node_died = old->has_node_died;
 	t->failover = old->failover;
 	t->awaits_clients = old->awaits_clients;
-	t->recheck_until = old->recheck_until;
+	t->recheck_at = old->recheck_at;
 	t->reference_until = old->reference_until;
 	t->incarnation = old->incarnation;
 	hf_rise_fall_init(&t->check, &t->rules, hf_rise_fall_is_up(&old->check), now,

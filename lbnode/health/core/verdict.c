@@ -216,7 +216,8 @@ struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key
 
 /* Returns when the verdict was reached; for an initial verdict, when it was published. Returns 0
  * for a time in the future, which comes from a wrong clock. */
-static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
+static struct hf_stamp earliest_valid_vote_time(const struct hf_verdict *verdict,
+						struct hf_stamp stamp)
 {
 	const struct hf_stamp start = hf_verdict_awaits_first_pass(verdict)
 					      ? HF_STAMP(verdict->expires.tenths - HF_VERDICT_TTL)
@@ -235,7 +236,7 @@ static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_
 
 	/* A vote was published HF_VOTE_TTL before it expires. */
 	if (vote.up != hf_verdict_is_up(verdict) &&
-	    vote.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_VOTE_TTL)
+	    vote.expires.tenths < earliest_valid_vote_time(verdict, stamp).tenths + HF_VOTE_TTL)
 		vote.exists = false;
 	return vote;
 }

@@ -66,7 +66,7 @@ static void start_checking(struct hf_health *h, struct hf_health_target *t, stru
 		t->check.next_probe = now;
 	t->has_passed = false;
 	t->failover = (struct hf_failover_delay){ 0 };
-	t->recheck_until.ms = 0;
+	t->recheck_at.ms = 0;
 	t->awaits_clients = false;
 	hf_schedule_wake_at(h, t->check.next_probe);
 }
@@ -122,9 +122,9 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 {
 	int64_t deadline = failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
 
-	if (deadline > now.ms && deadline < h->withheld_deadline.ms)
-		h->withheld_deadline.ms = deadline;
-	hf_schedule_wake_at(h, h->withheld_deadline);
+	if (deadline > now.ms && deadline < h->withheld_review_at.ms)
+		h->withheld_review_at.ms = deadline;
+	hf_schedule_wake_at(h, h->withheld_review_at);
 }
 
 /*
@@ -202,7 +202,7 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 		return HF_NOT_WITHHELD;
 	/* The failures so far may be due to this node's network; see
 	 * hf_voting_require_recheck(). */
-	if (t->recheck_until.ms)
+	if (t->recheck_at.ms)
 		return HF_WITHHELD_FOR_RECHECK;
 	if (t->pool->has_one_active && hf_failover_delay_is_running(t))
 		return HF_WITHHELD_FOR_FAILOVER_DELAY;
@@ -525,7 +525,7 @@ void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, 
 			       struct hf_ms now)
 {
 	hf_targets_cancel_probe(h, t);
-	t->recheck_until.ms = MAX(t->recheck_until.ms, now.ms + wait_ms);
+	t->recheck_at.ms = MAX(t->recheck_at.ms, now.ms + wait_ms);
 	t->check.next_probe = now;
 	hf_schedule_wake_at(h, now);
 }
@@ -602,7 +602,7 @@ void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf
 		recheck_failures(h, now);
 		h->callbacks.on_change(h->context);
 	}
-	if (was_cut_off || h->withheld_deadline.ms != HF_NEVER)
+	if (was_cut_off || h->withheld_review_at.ms != HF_NEVER)
 		hf_voting_update_all(h, now);
 }
 

@@ -90,8 +90,8 @@ bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t 
 	uint32_t failed = 0, remaining = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		failed += statuses[i].is_reset && !statuses[i].is_spare;
-		remaining += !statuses[i].is_reset;
+		failed += statuses[i].resets_connections && !statuses[i].is_spare;
+		remaining += !statuses[i].resets_connections;
 	}
 	return failed && remaining <= 1;
 }
@@ -115,7 +115,7 @@ bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_
 {
 	return a->state == b->state && a->reason == b->reason && a->full_weight == b->full_weight &&
 	       a->weight == b->weight && a->fails_only_locally == b->fails_only_locally &&
-	       a->is_reset == b->is_reset && a->has_stopped == b->has_stopped &&
+	       a->resets_connections == b->resets_connections && a->has_stopped == b->has_stopped &&
 	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
 	       a->is_half_open == b->is_half_open && a->index == b->index &&
 	       a->is_fallback_candidate == b->is_fallback_candidate &&
@@ -173,9 +173,10 @@ static bool set_states(struct hf_backend_status *statuses, uint32_t count, bool 
 	bool is_any_up = false;
 
 	for (struct hf_backend_status *s = statuses; s < statuses + count; s++) {
-		const struct hf_backend_state_inputs inputs = { &s->member,    &s->override,
-								&s->verdict,   s->is_undrained,
-								is_another_up, s->is_fallback };
+		const struct hf_backend_state_inputs inputs = {
+			&s->member,    &s->override,  &s->verdict, s->has_returned_from_drain,
+			is_another_up, s->is_fallback
+		};
 		const struct hf_state_and_reason derived = hf_backend_derive_state(&inputs);
 
 		s->state = derived.state;
@@ -514,7 +515,7 @@ static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuse
 		if (s->member.is_backup && are_backups_spare)
 			s->weight = 0;
 		s->is_spare = !s->weight && hf_backend_is_up(s);
-		s->is_reset = must_reset(s, pool->config);
+		s->resets_connections = must_reset(s, pool->config);
 	}
 	mark_other_roles(statuses, pool);
 	return state;
@@ -539,7 +540,7 @@ enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
 	}
 	state = compute_pool_weights(statuses, &in_use, drain_ms, stamp, next_change);
 	for (uint32_t i = in_use.count; i < total; i++)
-		statuses[i].is_reset = must_reset(&statuses[i], pool->config);
+		statuses[i].resets_connections = must_reset(&statuses[i], pool->config);
 	mark_stopped(statuses, total, pool->config);
 	return state;
 }

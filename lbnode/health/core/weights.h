@@ -53,7 +53,8 @@ struct hf_backend_status {
 	/* Down, but given a small share of connections to test whether it has recovered. */
 	bool is_half_open;
 	bool is_preferred; /* preferred as the pool's one active backend */
-	bool is_undrained; /* the backend's drain has ended, and no check has passed since */
+	/* The backend's drain has ended, and no check has passed since. */
+	bool has_returned_from_drain;
 	bool is_fallback_candidate; /* removed so recently that it may still serve as a fallback */
 	bool is_fallback;	    /* removed, but serving as a fallback */
 	bool was_fallback;	    /* served as a fallback when weights were last computed */
@@ -67,7 +68,8 @@ struct hf_backend_status {
 	bool fails_only_locally; /* the cluster's verdict is up, but this node's own check fails */
 	/* Up but without a weight: a backup, a standby, or a backend that reports 0. */
 	bool is_spare;
-	bool is_reset; /* the backend's connections are reset, because it is down or a standby */
+	/* The backend's connections are reset, because it is down or a standby. */
+	bool resets_connections;
 	/* The backend is drained or removed, and its check shows that it has shut down. Its UDP
 	 * flows then move to other backends. */
 	bool has_stopped;
@@ -83,8 +85,8 @@ struct hf_backend_status {
  * clock, and `drain_ms` is the duration of a drain.
  *
  * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
- * override, reported, is_preferred, is_undrained, joined_at, is_fallback_candidate, was_fallback
- * and is_replaced_primary.
+ * override, reported, is_preferred, has_returned_from_drain, joined_at, is_fallback_candidate,
+ * was_fallback and is_replaced_primary.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *

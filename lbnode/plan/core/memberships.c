@@ -110,13 +110,13 @@ uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *m, struct h
 	return count;
 }
 
-/* Derives a membership's state from the backend's state in the plan. `is_reset` means that the
- * backend's connections are being reset, so it gets no drain. */
+/* Derives a membership's state from the backend's state in the plan. `resets_connections` means
+ * that the backend's connections are being reset, so it gets no drain. */
 static struct hf_membership membership_of(const struct hf_backend_status *usable, struct hf_ms now)
 {
 	struct hf_membership m = { .state = HF_IN_POOL_ACTIVE, .is_in_plan = true };
 
-	if (usable->is_reset) {
+	if (usable->resets_connections) {
 		m.state = HF_IN_POOL_REMOVED;
 		m.drain_end = now;
 	} else if (hf_backend_is_out_of_service(usable)) {
@@ -201,7 +201,7 @@ static uint32_t list_terminated_machines(struct pool_machine *machines, const st
 		for (uint32_t i = 0; i < hf_plan_total_backends(&plan->pools[p]); i++) {
 			const struct hf_backend_status *u = &plan->pools[p].backends[i];
 
-			if (u->is_reset || u->state == HF_USABLE_DISABLED)
+			if (u->resets_connections || u->state == HF_USABLE_DISABLED)
 				machines[count++] =
 					(struct pool_machine){ pool_ids[p], u->member.address };
 		}

@@ -32,7 +32,8 @@ void judge_moment(void)
 		if (world.pool.has_one_active && i != world.active) {
 			if (n->plan[i].weight && !world.is_healing)
 				sim_break(world.sim, "%s makes db%u active", n->gossip->name, i);
-		} else if (n->plan[i].is_reset && &world.server[i] != world.may_be_reset) {
+		} else if (n->plan[i].resets_connections &&
+			   &world.server[i] != world.may_be_reset) {
 			sim_break(world.sim, "%s resets the healthy db%u", n->gossip->name, i);
 		}
 	}
@@ -172,7 +173,8 @@ static void lose_active_server(void)
 	set_host(&world.server[lost], draw(MUTE));
 	run_for(checks_ms + world.pool.failover_delay_ms + NOTICED_MS);
 	world.active = !lost;
-	if (!is_connected(world.gets_clients->host) || !world.gets_clients->plan[lost].is_reset ||
+	if (!is_connected(world.gets_clients->host) ||
+	    !world.gets_clients->plan[lost].resets_connections ||
 	    !world.gets_clients->plan[!lost].weight)
 		sim_break(world.sim, "db%u has not been replaced in time", lost);
 	run_for(draw(20000));

@@ -219,7 +219,7 @@ static void make_plan(struct node *n)
 			sim_note(world.sim, "%s: db%u is %s%s%s, weight %u", n->gossip->name, i,
 				 hf_usable_state_name(u->state),
 				 u->is_local_verdict ? ", doubted" : "",
-				 u->is_reset ? ", reset" : "", u->weight);
+				 u->resets_connections ? ", reset" : "", u->weight);
 	}
 }
 

@@ -47,7 +47,8 @@ void check_always(void)
 			    now_ms().ms - MAX(s->since, u->member.removal.removed_at.ms) <
 				    RECOVERED_MS)
 				continue;
-			require(!u->is_reset, n, at, "is removed and answers, but is reset");
+			require(!u->resets_connections, n, at,
+				"is removed and answers, but is reset");
 			require(!u->has_stopped || s->condition == REFUSING, n, at,
 				"is removed and answers, but loses its UDP flows");
 		}
@@ -71,7 +72,7 @@ static void check_removed(const struct node *n, uint32_t at, const struct hf_bac
 	if (s->condition == REFUSING || s->condition == SILENT)
 		require(u->has_stopped, n, at, "has stopped, but keeps its UDP flows");
 	if (s->condition == SILENT && world.pool.on_down == HF_CONFIG_ON_DOWN_RESET)
-		require(u->is_reset, n, at, "is silent, but is not reset");
+		require(u->resets_connections, n, at, "is silent, but is not reset");
 }
 
 static void check_fallback(const struct node *n, uint32_t at, bool serves)

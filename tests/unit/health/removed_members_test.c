@@ -38,7 +38,7 @@ static void assert_flows(const char *name, bool do_udp_flows_move, bool is_reset
 	for (int i = 0; i < NODES; i++) {
 		assert_int_equal(node_backend(i, name)->state, HF_USABLE_REMOVED);
 		assert_int_equal(node_backend(i, name)->has_stopped, do_udp_flows_move);
-		assert_int_equal(node_backend(i, name)->is_reset, is_reset);
+		assert_int_equal(node_backend(i, name)->resets_connections, is_reset);
 	}
 }
 
@@ -71,7 +71,7 @@ static void one_checker_cannot_call_a_removed_server_silent(void **state)
 
 		lost_server[i] = 2;
 		cluster_run(KNOWN_MS);
-		assert_false(node_backend((i + 1) % NODES, "b")->is_reset);
+		assert_false(node_backend((i + 1) % NODES, "b")->resets_connections);
 		assert_int_equal(hf_health_counters(node_health(i))->verdicts, posted);
 		lost_server[i] = 0;
 		cluster_run(KNOWN_MS);
@@ -231,7 +231,7 @@ static void a_primary_that_its_registry_has_lost_serves_on(void **state)
 	start_with(FOUND(CHECK "role: primary, "), A_LINE B_LINE);
 	cluster_list(B_LINE);
 	assert_int_equal(count_serving_nodes("a"), NODES);
-	assert_false(node_backend(0, "a")->is_reset);
+	assert_false(node_backend(0, "a")->resets_connections);
 }
 
 static void assert_slow_start(const char *pool)
@@ -281,7 +281,7 @@ static void a_replaced_primary_is_reset_and_never_comes_back(void **state)
 	assert_int_equal(count_serving_nodes("a"), NODES);
 	cluster_list(B_LINE);
 	cluster_run(KNOWN_MS);
-	assert_true(node_backend(0, "a")->is_reset);
+	assert_true(node_backend(0, "a")->resets_connections);
 	change_server(2, REFUSING);
 	assert_int_equal(count_serving_nodes("a"), 0);
 }

@@ -228,7 +228,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	for (int i = 0; i < 5; i++)
 		down(i, 1000 + 500 * i);
 	weigh(9000);
-	assert_false(usable[0].is_reset);
+	assert_false(usable[0].resets_connections);
 	pool.on_down = HF_CONFIG_ON_DOWN_RESET;
 	usable[1].override.action = usable[5].override.action = HF_OVERRIDE_DRAIN;
 	usable[2].is_local_verdict = true;
@@ -236,7 +236,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	strcpy(usable[4].verdict.cause, HF_CAUSE_UNABLE " /missing");
 	weigh(9000);
 	for (int i = 0; i < 10; i++)
-		assert_int_equal(usable[i].is_reset, i < 2);
+		assert_int_equal(usable[i].resets_connections, i < 2);
 	assert_true(hf_pool_has_failed_over(usable, 3));
 	assert_false(hf_pool_has_failed_over(usable, 4));
 	assert_false(hf_pool_has_failed_over(usable + 2, 1));
@@ -245,7 +245,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	for (int i = 0; i < 10; i++)
 		down(i, 1000);
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
-	assert_false(usable[0].is_reset);
+	assert_false(usable[0].resets_connections);
 }
 
 static void backups_serve_while_too_few_others_do(void **state)

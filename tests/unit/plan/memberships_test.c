@@ -185,7 +185,7 @@ static void flows_stay_on_a_spare_backup_but_not_after_a_reset(void **state)
 		plan->pools[pool].backends[0].state = HF_USABLE_DOWN;
 		plan->pools[pool].backends[0].weight = 0;
 	}
-	plan->pools[WEB].backends[0].is_reset = true;
+	plan->pools[WEB].backends[0].resets_connections = true;
 	apply_plan(plan, selves, 2, 0);
 	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_REMOVED);
 	assert_int_equal(member_state(DNS, 0), HF_IN_POOL_DOWN);
@@ -206,7 +206,7 @@ static void a_reset_also_ends_the_drain_of_a_former_tunnel(void **state)
 	apply(selves, 2, 0);
 	pools[WEB].encapsulation = HF_CONFIG_GUE;
 	plan = hf_plan_of_config(&config, NULL, HF_MS(1000));
-	plan->pools[WEB].backends[0].is_reset = true;
+	plan->pools[WEB].backends[0].resets_connections = true;
 	plan->pools[WEB].backends[1].state = HF_USABLE_DISABLED;
 	apply_plan(plan, selves, 2, 1000);
 	assert_int_equal(member_state(WEB, 0), HF_IN_POOL_REMOVED);
