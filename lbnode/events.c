@@ -149,7 +149,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_tick(p->passive);
-	if (hf_readiness_has_forwarded(&p->readiness))
+	if (hf_readiness_poll_traffic(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
 	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_node_missing(p->changes));
 	/* In active/standby pools, a backend that has taken over stays active (no preemption).

@@ -25,7 +25,7 @@ static const char *get_service_state(const struct hf_feed_inputs *inputs,
 
 	if (addr && hf_l2_addr_has_conflict(addr))
 		return HF_REPORTED_CONFLICT;
-	if (hf_obstacle_is_down(&inputs->plan->pools[s->pool]))
+	if (hf_obstacle_is_pool_down(&inputs->plan->pools[s->pool]))
 		return HF_REPORTED_DOWN;
 	return is_unannounced ? HF_REPORTED_UNANNOUNCED : HF_REPORTED_SERVED;
 }

@@ -67,7 +67,7 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 /* Returns whether all service files (files that define further services) have been read. A missing
  * file is tolerated on a node that was already serving, so that a newly configured file does not
  * take it out of service. */
-static bool has_read_service_files(const struct hf_readiness_deps *deps)
+static bool can_end_file_wait(const struct hf_readiness_deps *deps)
 {
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
 		if (!deps->lbnode->config->learned.texts[i])
@@ -101,20 +101,21 @@ static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwar
 /* Returns a text that names the discovery source that the node waits for, or NULL. The node waits
  * only while there are speakers (nodes that announce VIPs) to serve in its place, and only until it
  * is ready for the first time. */
-static const char *find_awaited_source(struct hf_readiness *r)
+static const char *wait_for_sources(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
 
-	if (!r->has_pool_sources && !r->deps.dataplane->took_over &&
+	if (!r->is_source_wait_over && !r->deps.dataplane->took_over &&
 	    r->deps.lease_client->speakers.count &&
 	    hf_now().ms - r->started.ms < POOL_SOURCES_TIMEOUT_MS)
 		pool = find_unconfirmed_pool(r->deps.forwarding);
-	r->has_pool_sources = !pool;
+	r->is_source_wait_over = !pool;
 	if (!pool)
 		return NULL;
-	snprintf(r->awaited_source, sizeof(r->awaited_source), "pool %s waits for %s", pool->name,
+	snprintf(r->source_wait_reason, sizeof(r->source_wait_reason), "pool %s waits for %s",
+		 pool->name,
 		 pool->discover.dns ? "an answer from DNS" : "its member file, or for its feed");
-	return r->awaited_source;
+	return r->source_wait_reason;
 }
 
 /* Returns why this node is not ready, or NULL if it is. Waits that have ended once are not
@@ -123,19 +124,19 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 {
 	const char *interface_problem = hf_interfaces_problem(r->deps.interfaces);
 
-	r->has_service_files |= has_read_service_files(&r->deps);
+	r->is_file_wait_over |= can_end_file_wait(&r->deps);
 	if (interface_problem)
 		return interface_problem;
 	if (hf_readiness_is_shadow_mode(r))
 		return "it stands aside until `lbctl replace` takes over from keepalived";
 	if (is_catching_up(r))
 		return "it catches up with a configuration that was applied while it was away";
-	if (!r->has_service_files)
+	if (!r->is_file_wait_over)
 		return "a service file has not been read yet";
 	r->is_synced |= r->deps.dataplane->took_over ||
 			hf_now().ms - r->started.ms >= r->deps.lbnode->config->bgp.sync_timeout_ms;
 	if (r->is_synced)
-		return find_awaited_source(r);
+		return wait_for_sources(r);
 	/* Open connections are learnt from two sources: the other nodes' records (replicated flow
 	 * entries), which syncd fetches, and lists from the backends. */
 	return r->deps.sync->status.ready ? "backends have not listed their connections yet"
@@ -217,7 +218,7 @@ void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char
 }
 
 /* Returns whether a packet has been forwarded since the last call, and updates `idle_since`. */
-bool hf_readiness_has_forwarded(struct hf_readiness *r)
+bool hf_readiness_poll_traffic(struct hf_readiness *r)
 {
 	const uint64_t old_count = r->forwarded_packets;
 
@@ -237,6 +238,6 @@ bool hf_readiness_has_had_clients(struct hf_readiness *r)
 
 struct hf_ms hf_readiness_idle_time(struct hf_readiness *r)
 {
-	hf_readiness_has_forwarded(r);
+	hf_readiness_poll_traffic(r);
 	return HF_MS(hf_now().ms - r->idle_since.ms);
 }

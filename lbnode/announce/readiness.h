@@ -44,11 +44,11 @@ struct hf_readiness {
 	/* The data plane has forwarded at least one packet. */
 	bool has_had_clients;
 	/* All files that define further services have been read; never reset. */
-	bool has_service_files;
+	bool is_file_wait_over;
 	/* The node no longer waits for its pools' discovery sources, such as DNS. */
-	bool has_pool_sources;
+	bool is_source_wait_over;
 	/* not-ready reason that names the source that the node waits for. */
-	char awaited_source[128];
+	char source_wait_reason[128];
 	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
 	bool draining;
@@ -84,11 +84,11 @@ bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
 /* Returns whether a packet has been forwarded since the last call of this function or of
  * hf_readiness_idle_time(). */
-bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
+bool hf_readiness_poll_traffic(struct hf_readiness *readiness);
 /* Returns whether any packet has been forwarded since the start. */
 bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
 /* Returns the time since a packet was last forwarded. The packet counter is read only by this
- * function and hf_readiness_has_forwarded(), so the result is only as precise as their calls are
+ * function and hf_readiness_poll_traffic(), so the result is only as precise as their calls are
  * frequent. */
 struct hf_ms hf_readiness_idle_time(struct hf_readiness *readiness);
 

@@ -33,7 +33,7 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 	       ((family_bits & ~other_family_bits) || (other_family_bits & announced_bits));
 }
 
-bool hf_obstacle_is_down(const struct hf_plan_pool *pool)
+bool hf_obstacle_is_pool_down(const struct hf_plan_pool *pool)
 {
 	bool has_down = false;
 

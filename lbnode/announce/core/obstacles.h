@@ -14,6 +14,6 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 				uint32_t family);
 
 /* Returns whether some backend of the pool is down, and no backend that is up gets new flows. */
-bool hf_obstacle_is_down(const struct hf_plan_pool *pool);
+bool hf_obstacle_is_pool_down(const struct hf_plan_pool *pool);
 
 #endif

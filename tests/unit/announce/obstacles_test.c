@@ -49,9 +49,9 @@ static void a_pool_is_down_if_only_dead_backends_get_flows(void **state)
 	const struct hf_plan_pool pool = { .backends = backends, .backend_count = 2 };
 
 	(void)state;
-	assert_true(hf_obstacle_is_down(&pool));
+	assert_true(hf_obstacle_is_pool_down(&pool));
 	backends[1] = (struct hf_backend_status){ .state = HF_USABLE_UP, .weight = 100 };
-	assert_false(hf_obstacle_is_down(&pool));
+	assert_false(hf_obstacle_is_pool_down(&pool));
 }
 
 int main(void)
