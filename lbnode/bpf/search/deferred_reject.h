@@ -19,9 +19,9 @@
 
 HF_INLINE __u64 *hf_deferred_reject_cell(const struct hf_packet_meta *meta)
 {
-	const __u32 cell = meta->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
+	const __u32 index = meta->flow_hash >> 8 & (HF_REFUSAL_CELLS - 1);
 
-	return bpf_map_lookup_elem(&refusals, &cell);
+	return bpf_map_lookup_elem(&refusals, &index);
 }
 
 /* Whether this packet is to be rejected in place of an earlier one of its flow. If so, clears the

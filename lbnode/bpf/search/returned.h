@@ -81,16 +81,16 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 {
 	const __u16 inner_protocol = hf_inner_protocol(ctx, p);
 	const __u32 destination_hash = hf_address_hash(p->destination);
-	__u32 cell = destination_hash % HF_SOURCE_CELLS;
+	__u32 index = destination_hash % HF_SOURCE_CELLS;
 
 	if ((inner_protocol != IPPROTO_IPIP && inner_protocol != IPPROTO_IPV6) ||
 	    hf_is_for_own_backend(ctx, p))
 		return false;
 	/* Without this barrier, the compiler drops the bounds check that the verifier needs. */
-	HF_OPAQUE(cell);
+	HF_OPAQUE(index);
 	return hf_is_to_tunnel_source(
 		       p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6, p) ||
-	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == destination_hash &&
+	       (index < HF_SOURCE_CELLS && tunnel_sources[index] == destination_hash &&
 		hf_is_inner_packet_ours(ctx, inner_protocol));
 }
 

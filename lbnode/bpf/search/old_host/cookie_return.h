@@ -29,9 +29,9 @@
  * lower half is the time in ms at which the cookie was first used. */
 HF_INLINE __u64 *hf_cookie_try_cell(const struct hf_packet_meta *meta)
 {
-	__u32 cell = hf_tried_cell(meta->flow_hash);
+	__u32 index = hf_tried_cell(meta->flow_hash);
 
-	return bpf_map_lookup_elem(&tried, &cell);
+	return bpf_map_lookup_elem(&tried, &index);
 }
 
 /* Whether the flow's cookie may be used: for the first time, or shortly after that. Records the
