@@ -151,7 +151,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_passive_tick(p->passive);
 	if (hf_readiness_poll_traffic(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
-	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_node_missing(p->changes));
+	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_peer_unreachable(p->changes));
 	/* In active/standby pools, a backend that has taken over stays active (no preemption).
 	 * Update that choice only when this node is in sync with the cluster: right after its start
 	 * it may not know yet which backends the other nodes consider healthy. */

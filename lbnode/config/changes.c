@@ -614,7 +614,7 @@ const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *c, uint64_t 
 	return hf_node_membership_forget(&c->rollout.peers, node);
 }
 
-bool hf_changes_is_node_missing(const struct hf_changes *c)
+bool hf_changes_is_peer_unreachable(const struct hf_changes *c)
 {
 	const struct hf_sync_status *sync = c->deps.sync;
 

@@ -72,7 +72,7 @@ void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *
 const struct hf_kv_entry *hf_changes_forget_node(struct hf_changes *changes, uint64_t node);
 /* Whether another node of the cluster is unreachable; updated every second. Also true while syncd,
  * the gossip daemon, has not reported the nodes. */
-bool hf_changes_is_node_missing(const struct hf_changes *changes);
+bool hf_changes_is_peer_unreachable(const struct hf_changes *changes);
 
 struct hf_staging *hf_changes_staging(struct hf_changes *changes);
 /* Returns the state of configuration changes: the cluster's history, and what this node runs. */

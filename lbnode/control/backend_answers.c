@@ -229,7 +229,7 @@ static void fill_gets_clients(const struct hf_backend_answers_deps *deps,
 					[HF_ARRIVALS_SEEN] = "yes",
 					[HF_ARRIVALS_NONE] = "no" };
 
-	if (hf_backend_is_out_of_service(backend) && hf_changes_is_node_missing(deps->changes))
+	if (hf_backend_is_out_of_service(backend) && hf_changes_is_peer_unreachable(deps->changes))
 		to->gets_clients = labels[hf_passive_query_arrivals(deps->passive, backend)];
 }
 
