@@ -37,7 +37,7 @@
  * `removed` are indexed by row. `listed` points to the states of the pools' current backends, and
  * `removed` to those of backends that have left their pools. */
 static struct {
-	Holdfast__BackendState states[PAGE_ENTRIES], *listed[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
+	Holdfast__BackendState states[PAGE_ENTRIES], *current[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
 	Holdfast__OverrideState overrides[PAGE_ENTRIES];
 	Holdfast__CheckVerification verifications[PAGE_ENTRIES];
 	char addresses[PAGE_ENTRIES][HF_ADDRESS_TEXT];
@@ -78,9 +78,9 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 
 /* Fills in the backend's verdict and this node's own health check, in entry `row` of the page. Only
  * some nodes check each backend (`is_checked_here`). */
-static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
-		       const struct hf_backend_status *backend, const struct hf_evidence *evidence,
-		       uint32_t row)
+static void fill_health_check(const struct hf_health *health, const struct hf_config_pool *pool,
+			      const struct hf_backend_status *backend,
+			      const struct hf_evidence *evidence, uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
 	const struct hf_health_target *target =
@@ -221,8 +221,9 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 /* Fills in whether a drained or disabled backend still gets new connections, according to its
  * lbhost. That can happen while a node is missing from the cluster: that node may only be
  * partitioned, and still use the backend. */
-static void fill_gets_clients(const struct hf_backend_answers_deps *deps,
-			      const struct hf_backend_status *backend, Holdfast__BackendState *to)
+static void fill_clients_after_drain(const struct hf_backend_answers_deps *deps,
+				     const struct hf_backend_status *backend,
+				     Holdfast__BackendState *to)
 {
 	static char *const labels[] = { [HF_ARRIVALS_UNKNOWN] = "",
 					[HF_ARRIVALS_REQUESTED] = "asking",
@@ -285,11 +286,11 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 		to->list_error = (char *)hf_home_updater_list_error(deps->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
-	fill_check(deps->health, pool->config, backend, &evidence, row);
+	fill_health_check(deps->health, pool->config, backend, &evidence, row);
 	/* A fallback is a removed backend that serves again, since no current one can. */
 	if (!backend->member.is_removed || backend->is_fallback)
 		fill_penalty(deps, pool, backend, &evidence, row);
-	fill_gets_clients(deps, backend, to);
+	fill_clients_after_drain(deps, backend, to);
 	if (backend->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[row]);
@@ -316,7 +317,7 @@ static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf
 		/* Removed backends follow the current ones. They are shown while they have flows or
 		 * serve as fallbacks. */
 		if (i < pool->backend_count)
-			page.listed[body->n_backends++] = &page.states[row];
+			page.current[body->n_backends++] = &page.states[row];
 		else if (hf_health_needs_removed(deps->health, pool->config->name, &backend->member,
 						 hf_now()))
 			page.removed[body->n_removed++] = &page.states[row];
@@ -337,7 +338,7 @@ bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t sta
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		add_pool(deps, &plan->pools[i], start, &index, &body);
-	body.backends = page.listed;
+	body.backends = page.current;
 	body.removed = page.removed;
 	/* `next` is the index at which the next page starts, or 0 after the last page. */
 	if (body.n_backends + body.n_removed < PAGE_ENTRIES || body.next == index)

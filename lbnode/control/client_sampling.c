@@ -124,7 +124,7 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 }
 
 /* Converts a client's counts to protobuf, in the reply's scratch memory. */
-static Holdfast__ClientLoad *make_load(struct hf_top_client *client)
+static Holdfast__ClientLoad *encode_client_load(struct hf_top_client *client)
 {
 	Holdfast__ClientLoad *load = HF_NEW(client_load);
 
@@ -148,10 +148,10 @@ static void fill_clients(const struct hf_sampling_session *session, Holdfast__Cl
 
 	hf_top_clients_report(&session->top, report);
 	body->duration_ms = session->last_request_at.ms - session->started_at.ms;
-	body->total = make_load(&report->total);
-	body->unlisted = make_load(&report->unlisted);
+	body->total = encode_client_load(&report->total);
+	body->unlisted = encode_client_load(&report->unlisted);
 	for (uint32_t i = 0; i < report->count; i++)
-		HF_APPEND(body, clients, make_load(&report->clients[i]));
+		HF_APPEND(body, clients, encode_client_load(&report->clients[i]));
 }
 
 /* Keeps a session alive, or ends it and fills in its result. Returns an error message, or "" on

@@ -175,7 +175,7 @@ static void explain_destination(struct explain_job *job)
 
 /* Fills in the result of the test run: the XDP action, the counters that the packet has
  * incremented, and the frame that would be sent. */
-static void explain_run(struct explain_job *job)
+static void explain_test_run(struct explain_job *job)
 {
 	if (job->run.err) {
 		snprintf(job->error, sizeof(job->error), "the XDP program can't be run: %s",
@@ -228,8 +228,8 @@ static void explain_service(struct explain_job *job, const struct hf_service *se
 
 /* Says which entry of the service's `deny` or `allow` list matches the client. `deny` has
  * priority. */
-static void explain_rules(struct explain_job *job, const struct hf_config_service *service,
-			  const struct hf_address *client)
+static void explain_client_rules(struct explain_job *job, const struct hf_config_service *service,
+				 const struct hf_address *client)
 {
 	const struct hf_client_list *list;
 	const struct hf_client_entry *denied = hf_client_rule_find(&service->deny, client, &list);
@@ -266,7 +266,7 @@ static void explain_filter(struct explain_job *job, const struct hf_service *ser
 			hf_pools_service_of(job->deps->forwarding->pools, &config->services[i]);
 
 		if (other && other->id == service->id)
-			explain_rules(job, &config->services[i], &client);
+			explain_client_rules(job, &config->services[i], &client);
 	}
 }
 
@@ -320,7 +320,7 @@ static void on_test_run_done(void *context, const struct hf_test_run *run)
 	struct explain_job *job = context;
 
 	job->run = *run;
-	explain_run(job);
+	explain_test_run(job);
 	send_reply(job);
 }
 

@@ -75,9 +75,9 @@ size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame
 	static const uint8_t other_header[OTHER_HEADER_LENGTH];
 	bool is_tcp = request->protocol == IPPROTO_TCP, is_udp = request->protocol == IPPROTO_UDP;
 	size_t at = sizeof(ethernet),
-	       extra_length = request->connection_id.len ? QUIC_PAYLOAD_LENGTH
-			      : request->echo		 ? TIMESTAMPS_LENGTH
-							 : 0,
+	       suffix_length = request->connection_id.len ? QUIC_PAYLOAD_LENGTH
+			       : request->echo		  ? TIMESTAMPS_LENGTH
+							  : 0,
 	       l4_length = is_tcp   ? sizeof(tcp)
 			   : is_udp ? sizeof(udp)
 				    : sizeof(other_header);
@@ -89,8 +89,8 @@ size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame
 	    (request->echo && !is_tcp))
 		return 0;
 	memcpy(frame, &ethernet, sizeof(ethernet));
-	at += put_ip(request, frame + at, l4_length + extra_length);
-	udp.len = htons(l4_length + extra_length);
+	at += put_ip(request, frame + at, l4_length + suffix_length);
+	udp.len = htons(l4_length + suffix_length);
 	memcpy(frame + at,
 	       is_tcp	? (const void *)&tcp
 	       : is_udp ? (const void *)&udp
@@ -98,13 +98,13 @@ size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame
 	       l4_length);
 	if (request->echo) {
 		put_timestamps(frame + at + l4_length, request->echo);
-	} else if (extra_length) {
-		memset(frame + at + l4_length, 0, extra_length);
+	} else if (suffix_length) {
+		memset(frame + at + l4_length, 0, suffix_length);
 		frame[at + l4_length] = QUIC_SHORT_HEADER;
 		memcpy(frame + at + l4_length + 1, request->connection_id.data,
 		       request->connection_id.len);
 	}
-	return at + l4_length + extra_length;
+	return at + l4_length + suffix_length;
 }
 
 /* Copies the frame's outer IP destination, which may follow up to two VLAN tags. Returns its

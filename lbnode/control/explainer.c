@@ -118,7 +118,7 @@ static int fork_twice(const struct hf_explainer *explainer, const int sockets[2]
 }
 
 /* Starts a process. Returns lbnode's end of the socket to it, or a negative errno. */
-static int start_process(const struct hf_explainer *explainer)
+static int spawn_process(const struct hf_explainer *explainer)
 {
 	int sockets[2], err;
 
@@ -132,10 +132,10 @@ static int start_process(const struct hf_explainer *explainer)
 	return err;
 }
 
-static int open_process(struct hf_explainer *explainer)
+static int start_explainer(struct hf_explainer *explainer)
 {
 	struct hf_explainer_process *process = calloc(1, sizeof(*process));
-	int socket = process ? start_process(explainer) : -ENOMEM;
+	int socket = process ? spawn_process(explainer) : -ENOMEM;
 
 	if (socket < 0) {
 		free(process);
@@ -155,7 +155,7 @@ static int open_process(struct hf_explainer *explainer)
 int hf_explainer_run(struct hf_explainer *explainer, const struct hf_test_run *run,
 		     void (*done)(void *context, const struct hf_test_run *run), void *context)
 {
-	int err = explainer->process ? 0 : open_process(explainer);
+	int err = explainer->process ? 0 : start_explainer(explainer);
 	struct hf_explainer_process *process = explainer->process;
 
 	if (err)

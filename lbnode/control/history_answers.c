@@ -31,8 +31,8 @@ struct packed_entry {
 
 /* Whether this node has the text of a change: of one of the revisions from `first_id` to
  * `revision`, or any text with the same shared digest. */
-static bool is_stored(const struct hf_journal *journal, uint64_t first_id,
-		      const struct hf_revision *revision)
+static bool has_text_of_change(const struct hf_journal *journal, uint64_t first_id,
+			       const struct hf_revision *revision)
 {
 	for (uint32_t i = 0; i < journal->count; i++)
 		if (journal->list[i].revision >= first_id &&
@@ -83,7 +83,8 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	for (; revision && count < HF_REVISIONS_KEPT;
 	     revision = hf_revisions_next_change(revisions, first + 1, &first)) {
 		entries[count] = pack_entry(revision, &packed[count]);
-		entries[count]->is_stored = is_stored(&rollout->journal, first->id, revision);
+		entries[count]->is_stored =
+			has_text_of_change(&rollout->journal, first->id, revision);
 		entries[count]->has_failed |= is_abandoned(rollout, revision);
 		packed[count++].revision.number = first->number;
 		/* The initial configuration is the one before the oldest change in the list. */
@@ -92,7 +93,7 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 		initial.number = first->number - 1;
 	}
 	entries[count] = pack_entry(&initial, &packed[count]);
-	entries[count]->is_stored = is_stored(&rollout->journal, 0, &initial);
+	entries[count]->is_stored = has_text_of_change(&rollout->journal, 0, &initial);
 	body.entries = entries;
 	body.n_entries = count + 1;
 	body.head = hf_revisions_head(revisions);

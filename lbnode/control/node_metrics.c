@@ -126,11 +126,11 @@ enum quantity {
 	WEIGHT,
 	PENALTIES,
 	DISSENT,
-	FLOWS,
-	LISTED,
-	UNANSWERED,
-	BEGUN,
-	ANSWERED,
+	OPEN_FLOWS,
+	LISTED_CONNECTIONS,
+	UNANSWERED_CONNECTIONS,
+	NEW_CONNECTIONS,
+	ANSWERED_CONNECTIONS,
 	PACKETS,
 	BYTES,
 	CHECK_MS
@@ -169,18 +169,18 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 		return check ? hf_health_is_locally_up(check) !=
 				       hf_verdict_is_up(&ref->backend->verdict)
 			     : -1;
-	case FLOWS:
+	case OPEN_FLOWS:
 		return hf_home_updater_count_flows(deps->home_updater, ref->id);
-	case LISTED:
+	case LISTED_CONNECTIONS:
 		return host->sends_lists ? (int64_t)host->connections : -1;
-	case UNANSWERED:
+	case UNANSWERED_CONNECTIONS:
 		return deps->flows->sweeper.last.unanswered[ref->id];
-	case BEGUN:
+	case NEW_CONNECTIONS:
 		/* The data plane tracks the answers only of connections with a pin. `stats` adds
 		 * the other connections, and an estimate of their answers. */
 		return hf_dataplane_backend_connections(deps->dataplane, ref->id).begun +
 		       stats->unpinned;
-	case ANSWERED:
+	case ANSWERED_CONNECTIONS:
 		return hf_dataplane_backend_connections(deps->dataplane, ref->id).answered +
 		       stats->unpinned_answered;
 	case PACKETS:
@@ -217,15 +217,16 @@ static const struct backend_metric {
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
 	  "this node's share of the backend's open flows; a backend in several pools has them in "
 	  "each",
-	  FLOWS },
+	  OPEN_FLOWS },
 	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
-	  "open TCP connections through all nodes, by the backend's own list", LISTED },
+	  "open TCP connections through all nodes, by the backend's own list", LISTED_CONNECTIONS },
 	{ "holdfast_backend_unanswered", HF_METRIC_GAUGE,
 	  "connections of the last minute whose client got no answer from the backend",
-	  UNANSWERED },
-	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER, "new TCP connections", BEGUN },
+	  UNANSWERED_CONNECTIONS },
+	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER, "new TCP connections",
+	  NEW_CONNECTIONS },
 	{ "holdfast_backend_answered_connections_total", HF_METRIC_COUNTER,
-	  "of those, connections whose client got an answer and went on", ANSWERED },
+	  "of those, connections whose client got an answer and went on", ANSWERED_CONNECTIONS },
 	{ "holdfast_backend_packets_total", HF_METRIC_COUNTER,
 	  "packets sent to the backend; one in several pools has them in each", PACKETS },
 	{ "holdfast_backend_bytes_total", HF_METRIC_COUNTER,

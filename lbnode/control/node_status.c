@@ -124,7 +124,7 @@ static bool is_recent(struct hf_ms time)
  * nodes'. There are two cases. A node with a VIP range that it does not announce by ARP leaves
  * those VIPs to other nodes on purpose. A file that uses neither node.set_up nor the section
  * `announce` may have been written for an older release, and its status must stay "fine". */
-static bool may_settings_differ(const struct hf_config *config)
+static bool may_shared_sections_differ(const struct hf_config *config)
 {
 	for (uint32_t i = 0; i < config->vip_range_count; i++)
 		if (!config->vip_ranges[i].by_arp)
@@ -188,7 +188,7 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(deps->lbnode->config);
 	/* lbctl does not compare a digest of 0. */
-	to->shared = may_settings_differ(deps->lbnode->config)
+	to->shared = may_shared_sections_differ(deps->lbnode->config)
 			     ? 0
 			     : deps->reload->active_digest.shared.unordered;
 	to->tables = plan->digest;
@@ -250,7 +250,7 @@ static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf
 }
 
 /* Fills in the virtual next hops and VIPs that nodes announce by ARP or ND. */
-static void fill_next_hops(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
+static void fill_l2_addrs(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_l2_election *election = deps->l2_election;
 	char *segment = hf_scratch(IF_NAMESIZE);
@@ -479,7 +479,7 @@ bool hf_answer_node_status(const struct hf_node_status_deps *deps, struct hf_con
 	fill_state(deps, &body);
 	fill_interfaces(deps->interfaces, &body);
 	fill_counters(deps->dataplane, &deps->flows->sweeper.last, &body);
-	fill_next_hops(deps, &body);
+	fill_l2_addrs(deps, &body);
 	fill_flood(&deps->flows->flood, &body);
 	body.longest_too_big = hf_oversize_persistent_length(&deps->interfaces->oversize, hf_now());
 	fill_missing_addresses(deps->forwarding, &body);

@@ -64,7 +64,7 @@ static const struct hf_backend_status *find_in_pool(const struct hf_plan_pool *p
 /* Whether the target exists. A backend that has been removed from its pool counts only with
  * `include_removed`, or if it serves again as a fallback. A node always counts, since lbctl checks
  * the names of nodes. */
-static bool has_target(const struct hf_plan *plan, const char *target, bool include_removed)
+static bool target_exists(const struct hf_plan *plan, const char *target, bool include_removed)
 {
 	if (hf_hold_node_of(target))
 		return true;
@@ -78,9 +78,9 @@ static bool has_target(const struct hf_plan *plan, const char *target, bool incl
 	return false;
 }
 
-static bool is_target_known(const struct hf_plan *plan, const char *target)
+static bool is_target_current(const struct hf_plan *plan, const char *target)
 {
-	return has_target(plan, target, false);
+	return target_exists(plan, target, false);
 }
 
 static bool parse_action(const char *name, enum hf_override_action *action)
@@ -223,7 +223,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	/* `is_known_elsewhere`: lbctl has found the backend on another node, so this node need not
 	 * have it. */
 	if (!error && !request->is_known_elsewhere &&
-	    !has_target(plan, override.target, override.action != HF_OVERRIDE_NONE))
+	    !target_exists(plan, override.target, override.action != HF_OVERRIDE_NONE))
 		error = check_unknown_target(health, &override);
 	if (error)
 		return error;
@@ -270,7 +270,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 			? (override->expires.tenths - stamp.tenths + HF_STAMPS_PER_SECOND - 1) /
 				  HF_STAMPS_PER_SECOND
 			: 0;
-	to->unknown = !is_target_known(plan, override->target);
+	to->unknown = !is_target_current(plan, override->target);
 }
 
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner *check_runner,
@@ -295,10 +295,10 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 /* Whether lbctl lists the override. When a configuration change renames a backend, its override is
  * copied to the new name, and the original (`is_moved`) is hidden on nodes that no longer know the
  * old name. */
-static bool is_listed(const struct hf_plan *plan, const struct hf_override *override)
+static bool should_list(const struct hf_plan *plan, const struct hf_override *override)
 {
 	return override->action != HF_OVERRIDE_NONE &&
-	       (!override->is_moved || is_target_known(plan, override->target));
+	       (!override->is_moved || is_target_current(plan, override->target));
 }
 
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
@@ -312,7 +312,7 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 
 	while (body.n_overrides < PAGE_ENTRIES &&
 	       (entry = hf_kv_next(hf_health_kv_store(health), &cursor)))
-		if (hf_override_decode(entry, next_free) && is_listed(plan, next_free) &&
+		if (hf_override_decode(entry, next_free) && should_list(plan, next_free) &&
 		    index++ >= start)
 			hf_overrides_fill(plan, health, next_free++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));

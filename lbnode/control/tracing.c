@@ -30,9 +30,9 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "proto/state.h"
 
-#define IDLE_TIMEOUT_MS 3000
-#define PAGE_PACKETS	100 /* packets in a reply; half of what fits in a message */
-#define KIND_TEXT	48
+#define IDLE_TIMEOUT_MS	 3000
+#define PAGE_PACKETS	 100 /* packets in a reply; half of what fits in a message */
+#define PACKET_TYPE_SIZE 48
 
 struct traced_page {
 	struct hf_trace_event *events;
@@ -49,7 +49,7 @@ static bool add_to_page(void *context, const struct hf_trace_event *event)
 }
 
 /* Formats TCP flags as tcpdump does. 8 is PSH, and 32 is URG. */
-static void write_flags(uint8_t flags, char text[8])
+static void format_tcp_flags(uint8_t flags, char text[8])
 {
 	static const struct {
 		uint8_t flag;
@@ -65,26 +65,26 @@ static void write_flags(uint8_t flags, char text[8])
 }
 
 /* Describes the packet's type, such as "tcp S" or "udp fragment". */
-static void write_kind(const struct hf_trace_event *event, char text[KIND_TEXT])
+static void format_packet_type(const struct hf_trace_event *event, char text[PACKET_TYPE_SIZE])
 {
 	const struct hf_packet *packet = &event->packet;
 	const char *name = packet->protocol == IPPROTO_TCP ? "tcp" : "udp";
 	char flags[8];
 
 	if (packet->protocol == IPPROTO_ICMP || packet->protocol == IPPROTO_ICMPV6)
-		snprintf(text, KIND_TEXT, "icmp");
+		snprintf(text, PACKET_TYPE_SIZE, "icmp");
 	else if (packet->protocol != IPPROTO_TCP && packet->protocol != IPPROTO_UDP)
-		snprintf(text, KIND_TEXT, "protocol %u", packet->protocol);
+		snprintf(text, PACKET_TYPE_SIZE, "protocol %u", packet->protocol);
 	else if (event->summary.bits & HF_SUMMARY_ICMP)
-		snprintf(text, KIND_TEXT, "icmp error %u/%u about %s", event->summary.icmp_type,
-			 event->summary.icmp_code, name);
+		snprintf(text, PACKET_TYPE_SIZE, "icmp error %u/%u about %s",
+			 event->summary.icmp_type, event->summary.icmp_code, name);
 	else if (!packet->source_port && !packet->destination_port)
-		snprintf(text, KIND_TEXT, "%s fragment", name);
+		snprintf(text, PACKET_TYPE_SIZE, "%s fragment", name);
 	else if (packet->protocol == IPPROTO_UDP)
-		snprintf(text, KIND_TEXT, "udp");
+		snprintf(text, PACKET_TYPE_SIZE, "udp");
 	else {
-		write_flags(event->summary.tcp_flags, flags);
-		snprintf(text, KIND_TEXT, "tcp %s", flags);
+		format_tcp_flags(event->summary.tcp_flags, flags);
+		snprintf(text, PACKET_TYPE_SIZE, "tcp %s", flags);
 	}
 }
 
@@ -194,8 +194,8 @@ static void fill_packet(const struct hf_forwarding *forwarding, struct hf_trace_
 	to->source_port = ntohs(event->packet.source_port);
 	to->destination_port = ntohs(event->packet.destination_port);
 	to->protocol = event->packet.protocol;
-	to->kind = hf_scratch(KIND_TEXT);
-	write_kind(event, to->kind);
+	to->kind = hf_scratch(PACKET_TYPE_SIZE);
+	format_packet_type(event, to->kind);
 	to->length = event->summary.length;
 	to->frame.data = event->head;
 	to->frame.len = event->head_length;

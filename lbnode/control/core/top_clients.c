@@ -19,16 +19,16 @@
 #define INDEX_SIZE (2 * HF_TOP_CAPACITY)
 
 /* Returns the client's cell in the hash index, or the empty cell where it belongs. */
-static uint16_t *find_index_cell(struct hf_top_clients *top, const struct hf_address *address)
+static uint16_t *find_index_entry(struct hf_top_clients *top, const struct hf_address *address)
 {
 	const uint32_t *word = address->word;
 	uint64_t hash = hf_hash_mix64(top->seed ^ ((uint64_t)word[0] << 32 | word[1]));
 
 	for (hash = hf_hash_mix64(hash ^ ((uint64_t)word[2] << 32 | word[3]));; hash++) {
-		uint16_t *cell = &top->index[hash % INDEX_SIZE];
+		uint16_t *entry = &top->index[hash % INDEX_SIZE];
 
-		if (!*cell || hf_address_equal(&top->clients[*cell - 1].address, address))
-			return cell;
+		if (!*entry || hf_address_equal(&top->clients[*entry - 1].address, address))
+			return entry;
 	}
 }
 
@@ -48,7 +48,7 @@ static uint32_t count_above(const struct hf_top_clients *top, enum hf_measure m,
 
 /* Returns the lowest limit, not below the floor, that the upper bounds of at most `max` clients
  * exceed in this measure. Finds it by binary search. */
-static uint64_t find_limit(const struct hf_top_clients *top, enum hf_measure m, uint32_t max)
+static uint64_t find_threshold(const struct hf_top_clients *top, enum hf_measure m, uint32_t max)
 {
 	uint64_t low = top->floor[m], high = low + top->total.tally[m].count / max;
 
@@ -78,13 +78,13 @@ static void evict_light_clients(struct hf_top_clients *top)
 	uint32_t kept = 0;
 
 	for (int m = 0; m < HF_MEASURES; m++)
-		top->floor[m] = find_limit(top, m, HF_TOP_KEPT);
+		top->floor[m] = find_threshold(top, m, HF_TOP_KEPT);
 	memset(top->index, 0, sizeof(top->index));
 	for (uint32_t i = 0; i < top->count; i++) {
 		if (!exceeds_any(&top->clients[i], top->floor))
 			continue;
 		top->clients[kept] = top->clients[i];
-		*find_index_cell(top, &top->clients[kept].address) = kept + 1;
+		*find_index_entry(top, &top->clients[kept].address) = kept + 1;
 		kept++;
 	}
 	top->count = kept;
@@ -94,15 +94,15 @@ static struct hf_top_client *find_or_add_client(struct hf_top_clients *top,
 						const struct hf_address *address)
 {
 	struct hf_top_client *client;
-	uint16_t *cell;
+	uint16_t *entry;
 
 	if (top->count == HF_TOP_CAPACITY)
 		evict_light_clients(top);
-	cell = find_index_cell(top, address);
-	if (*cell)
-		return &top->clients[*cell - 1];
+	entry = find_index_entry(top, address);
+	if (*entry)
+		return &top->clients[*entry - 1];
 	client = &top->clients[top->count++];
-	*cell = top->count;
+	*entry = top->count;
 	client->address = *address;
 	for (int m = 0; m < HF_MEASURES; m++)
 		client->tally[m] = (struct hf_tally){ .missed = top->floor[m] };
@@ -159,7 +159,7 @@ void hf_top_clients_report(const struct hf_top_clients *top, struct hf_top_repor
 	uint64_t limits[HF_MEASURES];
 
 	for (int m = 0; m < HF_MEASURES; m++)
-		unlisted.tally[m].missed = limits[m] = find_limit(top, m, HF_CLIENTS_MAX);
+		unlisted.tally[m].missed = limits[m] = find_threshold(top, m, HF_CLIENTS_MAX);
 	report->count = 0;
 	for (uint32_t i = 0; i < top->count; i++)
 		if (exceeds_any(&top->clients[i], limits))
