@@ -43,7 +43,8 @@ void hf_penalty_map_write(struct lb_bpf *bpf, struct hf_penalty_entry *entries, 
 	qsort(entries, count, sizeof(*entries), compare_penalty_entries);
 	remove_other_penalties(map, entries, count);
 	for (uint32_t i = 0; i < count && !err; i++)
-		err = bpf_map_update_elem(map, &entries[i].key, &entries[i].share, BPF_ANY);
+		err = bpf_map_update_elem(map, &entries[i].key, &entries[i].new_flow_share,
+					  BPF_ANY);
 	if (err)
 		hf_error("can't write to the map of penalties: %s", strerror(-err));
 	bpf->bss->has_penalties = count;

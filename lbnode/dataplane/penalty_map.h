@@ -12,7 +12,7 @@ struct hf_penalty_entry {
 	/* Identifies the backend, and the service's port or the pool. */
 	uint64_t key;
 	/* The share of its new flows that it still gets, out of HF_PENALTY_PARTS. */
-	uint32_t share;
+	uint32_t new_flow_share;
 };
 
 /* Replaces the map's contents with `entries`, and sorts that array. Logs errors. */
