@@ -60,9 +60,10 @@ static struct hf_discovery *allocate_discovery(const struct hf_config *config, c
 			&config->pools[i],
 			&config->node,
 			&d->lists[i],
-			/* The source has not answered yet. `has_gap`: so it is unknown when the
-			 * changes in its first answer happened. */
-			.info.state = { .is_unconfirmed = has_source, .has_gap = true },
+			/* The source has not answered yet. `is_change_time_unknown`: so it is
+			 * unknown when the changes in its first answer happened. */
+			.info.state = { .is_unconfirmed = has_source,
+					.is_change_time_unknown = true },
 		};
 	}
 	return d;
@@ -124,8 +125,8 @@ static int inherit_backends(struct hf_source *source, const struct hf_source *ol
 /* Initialises a source from the old configuration. `predecessors` are the `count` old pools that
  * had this pool's name or one of its services. Returns 0 or -ENOMEM; an empty list (-ENODATA) is no
  * error. */
-static int inherit_source(struct hf_source *source, const struct hf_discovery *old,
-			  const struct hf_predecessor *predecessors, uint32_t count)
+static int init_source_from_old(struct hf_source *source, const struct hf_discovery *old,
+				const struct hf_predecessor *predecessors, uint32_t count)
 {
 	int err = 0;
 
@@ -150,7 +151,7 @@ static int inherit_source(struct hf_source *source, const struct hf_discovery *o
 	return err == -ENOMEM ? err : 0;
 }
 
-static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *old)
+static int init_sources_from_old(struct hf_discovery *d, const struct hf_discovery *old)
 {
 	uint32_t count = 0, next = 0;
 	struct hf_predecessor *predecessors = hf_predecessors_find(old->config, d->config, &count);
@@ -163,8 +164,8 @@ static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *ol
 		while (next < count && predecessors[next].pool == i)
 			next++;
 		if (hf_config_has_discovery(&d->config->pools[i].discover))
-			err = inherit_source(&d->sources[i], old, predecessors + first,
-					     next - first);
+			err = init_source_from_old(&d->sources[i], old, predecessors + first,
+						   next - first);
 	}
 	free(predecessors);
 	return err;
@@ -176,7 +177,7 @@ struct hf_discovery *hf_discovery_new(const struct hf_config *config,
 {
 	struct hf_discovery *d = allocate_discovery(config, old->instance);
 
-	if (!d || inherit_sources(d, old) < 0) {
+	if (!d || init_sources_from_old(d, old) < 0) {
 		hf_discovery_delete(d);
 		return NULL;
 	}
@@ -242,7 +243,8 @@ void hf_discovery_commit(struct hf_discovery *d)
 		s->is_uncommitted = false;
 		/* If this list is no real answer of the source, the time of the next changes is
 		 * unknown. */
-		s->info.state.has_gap = s->info.state.is_unconfirmed || s->info.is_inherited;
+		s->info.state.is_change_time_unknown =
+			s->info.state.is_unconfirmed || s->info.is_inherited;
 		if (!s->info.is_saved)
 			hf_stored_list_save(s, d->instance);
 		s->info.is_saved = true;

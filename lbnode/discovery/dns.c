@@ -38,7 +38,7 @@ struct hf_dns_watcher {
 	uv_loop_t *loop;
 	struct hf_dns_client *client;
 	struct hf_dns_targets targets;
-	uv_timer_t timer;		/* starts the next round or pass, or sends more queries */
+	uv_timer_t step_timer;		/* starts the next round or pass, or sends more queries */
 	uv_getaddrinfo_t server_lookup; /* resolves the DNS server's own name */
 	int open_handles; /* how many of `timer` and `server_lookup` are still in use */
 	/* Set by hf_dns_unwatch(); the struct is freed when `open_handles` is 0. */
@@ -52,7 +52,7 @@ struct hf_dns_watcher {
 	/* State of the current pass: the ID of the next query to consider, and the number of
 	 * queries that await an answer. */
 	uint32_t next_query, outstanding;
-	uint32_t credit; /* number of queries that may still be sent now */
+	uint32_t send_credit; /* number of queries that may still be sent now */
 	/* Why the last failed query of this pass has failed; empty if none has. */
 	char last_error[128];
 };
@@ -69,7 +69,7 @@ static void start_pass(uv_timer_t *timer);
 static void fail_and_retry(struct hf_dns_watcher *dns, const char *reason)
 {
 	dns->name->on_result(dns->name->context, NULL, 0, reason);
-	uv_timer_start(&dns->timer, on_round_timer, RETRY_MS, 0);
+	uv_timer_start(&dns->step_timer, on_round_timer, RETRY_MS, 0);
 }
 
 static const char *describe_error(const struct hf_dns_watcher *dns, int err)
@@ -88,7 +88,7 @@ static void end_round_without_members(struct hf_dns_watcher *dns, const char *fa
 		fail_and_retry(dns, failure);
 	} else if (err == -ENODATA && dns->name->on_empty) {
 		dns->name->on_empty(dns->name->context, describe_error(dns, err));
-		uv_timer_start(&dns->timer, on_round_timer, RETRY_MS, 0);
+		uv_timer_start(&dns->step_timer, on_round_timer, RETRY_MS, 0);
 	} else {
 		fail_and_retry(dns, describe_error(dns, err));
 	}
@@ -115,9 +115,9 @@ static void end_pass(struct hf_dns_watcher *dns)
 	dns->first_pass_end = dns->first_pass_end ?: now;
 	expires = dns->first_pass_end + MAX(dns->targets.ttl, TTL_MIN) * 1000ULL;
 	if (dns->last_error[0] && now + RETRY_MS < expires)
-		uv_timer_start(&dns->timer, start_pass, RETRY_MS, 0);
+		uv_timer_start(&dns->step_timer, start_pass, RETRY_MS, 0);
 	else
-		uv_timer_start(&dns->timer, on_round_timer, expires - MIN(expires, now), 0);
+		uv_timer_start(&dns->step_timer, on_round_timer, expires - MIN(expires, now), 0);
 }
 
 /* Sends as many of the pass's queries as `credit` allows. Ends the pass when all have been sent and
@@ -127,16 +127,16 @@ static void send_queries(uv_timer_t *timer)
 	struct hf_dns_watcher *dns = timer->data;
 	const uint32_t count = dns->targets.count * HF_DNS_FAMILIES;
 
-	if (!dns->credit) /* the window is used up, and no answer has come for STALLED_MS */
-		dns->credit = QUERY_WINDOW;
-	for (; dns->credit && dns->next_query < count; dns->next_query++) {
+	if (!dns->send_credit) /* the window is used up, and no answer has come for STALLED_MS */
+		dns->send_credit = QUERY_WINDOW;
+	for (; dns->send_credit && dns->next_query < count; dns->next_query++) {
 		const struct hf_dns_target *t =
 			&dns->targets.target[dns->next_query / HF_DNS_FAMILIES];
 		const enum hf_dns_family family = dns->next_query % HF_DNS_FAMILIES;
 
 		if (!t->addresses[family].is_query_pending)
 			continue;
-		dns->credit--;
+		dns->send_credit--;
 		dns->outstanding++;
 		hf_dns_client_query(dns->client, t->name, hf_dns_record_type(family),
 				    dns->next_query);
@@ -152,7 +152,7 @@ static void start_pass(uv_timer_t *timer)
 	struct hf_dns_watcher *dns = timer->data;
 
 	dns->next_query = 0;
-	dns->credit = QUERY_WINDOW;
+	dns->send_credit = QUERY_WINDOW;
 	dns->last_error[0] = '\0';
 	send_queries(timer);
 }
@@ -169,7 +169,7 @@ static void query_targets(struct hf_dns_watcher *dns, int err)
 		dns->targets.target[i].addresses[HF_DNS_IPV4].is_query_pending = dns->name->ipv4;
 		dns->targets.target[i].addresses[HF_DNS_IPV6].is_query_pending = dns->name->ipv6;
 	}
-	uv_timer_start(&dns->timer, start_pass, 0, 0);
+	uv_timer_start(&dns->step_timer, start_pass, 0, 0);
 }
 
 static void handle_address_answer(struct hf_dns_watcher *dns, const struct hf_dns_answer *a)
@@ -188,8 +188,8 @@ static void handle_address_answer(struct hf_dns_watcher *dns, const struct hf_dn
 			 failure);
 	dns->has_answer |= !failure;
 	dns->outstanding--;
-	dns->credit = MIN(dns->credit + 1, QUERY_WINDOW);
-	uv_timer_start(&dns->timer, send_queries, 0, 0);
+	dns->send_credit = MIN(dns->send_credit + 1, QUERY_WINDOW);
+	uv_timer_start(&dns->step_timer, send_queries, 0, 0);
 }
 
 static void on_client_answer(void *context, const struct hf_dns_answer *a)
@@ -285,10 +285,10 @@ struct hf_dns_watcher *hf_dns_watch(const struct hf_dns_name *name, uv_loop_t *l
 	}
 	dns->name = name;
 	dns->loop = loop;
-	dns->timer.data = dns;
+	dns->step_timer.data = dns;
 	dns->open_handles = 1;
-	uv_timer_init(loop, &dns->timer);
-	uv_timer_start(&dns->timer, on_round_timer, 0, 0);
+	uv_timer_init(loop, &dns->step_timer);
+	uv_timer_start(&dns->step_timer, on_round_timer, 0, 0);
 	return dns;
 }
 
@@ -304,7 +304,7 @@ void hf_dns_unwatch(struct hf_dns_watcher *dns)
 {
 	dns->closing = true;
 	uv_cancel((uv_req_t *)&dns->server_lookup);
-	uv_close((uv_handle_t *)&dns->timer, on_dns_closed);
+	uv_close((uv_handle_t *)&dns->step_timer, on_dns_closed);
 	hf_dns_client_delete(dns->client);
 	hf_dns_targets_clear(&dns->targets);
 }

@@ -20,7 +20,7 @@
 #include "lib/base/log.h"
 
 /* If a source has failed for longer than this, the changes in its next answer may have happened
- * long ago. `has_gap` records that. */
+ * long ago. `is_change_time_unknown` records that. */
 #define GAP_MS 60000
 
 static const char *source_name(const struct hf_source *source)
@@ -69,7 +69,7 @@ static void replace_list(struct hf_source *source, struct hf_endpoint_list *next
 	hf_notice("pool %s: %u members from %s, %u before", source->pool->name, next->count,
 		  source_name(source), source->list->count);
 	if (info->failing_since.ms && hf_now().ms - info->failing_since.ms > GAP_MS)
-		info->state.has_gap = true;
+		info->state.is_change_time_unknown = true;
 	if (source->is_uncommitted)
 		hf_endpoint_list_clear(source->list);
 	else

@@ -16,7 +16,7 @@
 /* The list holds the backends from before the pool got this source, which has not answered yet. */
 #define INHERITED_LINE "# carried\n"
 /* holdfast-feed, which writes the member file, has last found no members, so the list is stale. */
-#define EMPTY_LINE "# empty\n"
+#define FEED_EMPTY_LINE "# empty\n"
 
 #define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
 
@@ -39,7 +39,7 @@ void hf_stored_list_save(const struct hf_source *source, const char *instance)
 	if (members &&
 	    asprintf(&text, "%s\n%s%s%s", format_source_line(&source->pool->discover, header),
 		     source->info.is_inherited ? INHERITED_LINE : "",
-		     source->info.is_feed_empty ? EMPTY_LINE : "", members) >= 0) {
+		     source->info.is_feed_empty ? FEED_EMPTY_LINE : "", members) >= 0) {
 		hf_state_save(instance, STATE_NAME(source), text, strlen(text));
 		free(text);
 	}
@@ -69,7 +69,7 @@ void hf_stored_list_load(struct hf_source *source, const char *instance, bool ac
 	    (accept_unlabelled && strncmp(text, SOURCE_PREFIX, strlen(SOURCE_PREFIX)) != 0)) {
 		hf_endpoint_list_parse(text, source->list, reason, sizeof(reason));
 		info->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
-		info->is_feed_empty = strstr(text, "\n" EMPTY_LINE);
+		info->is_feed_empty = strstr(text, "\n" FEED_EMPTY_LINE);
 	}
 	free(text);
 }

@@ -76,7 +76,7 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
 			    !is_node(&nodes, pool->config, m))
 				continue;
 			m->encapsulation = hf_config_pool_tunnel(pool->config);
-			m->is_tunnelled_as_node = true;
+			m->is_tunnel_forced = true;
 		}
 	}
 	freeifaddrs(nodes.own_addresses);
@@ -109,13 +109,13 @@ bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health
 
 		for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count;
 		     m++) {
-			if (m->encapsulation == HF_CONFIG_DIRECT || m->is_tunnelled_as_node)
+			if (m->encapsulation == HF_CONFIG_DIRECT || m->is_tunnel_forced)
 				has_changed |=
-					is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
+					is_node(&nodes, pool->config, m) != m->is_tunnel_forced;
 			/* Other nodes need to know this to use a tunnel, and to move a VIP to the
 			 * node that is its pool's only active backend. */
 			if (is_in_cluster &&
-			    (m->is_tunnelled_as_node || pool->config->has_one_active) &&
+			    (m->is_tunnel_forced || pool->config->has_one_active) &&
 			    is_this_host(&nodes, m))
 				publish_own_member(health, pool->config, m);
 		}

@@ -49,14 +49,15 @@ struct hf_pool_member {
 	bool is_backup, is_unchecked;
 	/* The backend's machine is also a load balancer node. It gets a tunnel although it is
 	 * configured for direct routing. */
-	bool is_tunnelled_as_node;
+	bool is_tunnel_forced;
 	enum hf_config_encapsulation encapsulation;
 	uint64_t identity; /* hash of its tunnel endpoint (lbnode/discovery/core/identity.h) */
 	/* Identifies the backend in QUIC connection IDs. */
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
 	uint32_t cookie_id; /* identifies the backend in cookies */
 	bool is_removed;
-	bool has_just_changed; /* the member was just added by its source, or just removed */
+	/* The member was just added by its source, or just removed. */
+	bool is_just_added_or_removed;
 	/* Valid only if `is_removed`. */
 	struct hf_removal removal;
 };
@@ -68,7 +69,7 @@ struct hf_source_state {
 	bool is_truncated;   /* the pool's Maglev table has too few slots for all members */
 	/* The source was not watched without a break, so its latest changes may have happened long
 	 * ago. */
-	bool has_gap;
+	bool is_change_time_unknown;
 };
 
 struct hf_pool_members {

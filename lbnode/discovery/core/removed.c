@@ -130,20 +130,22 @@ static bool has_same_list(const struct hf_pool_members *a, const struct hf_pool_
 }
 
 /* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. The member came
- * from the source if `i` is past the configured backends. With `has_gap`, the source was not
- * watched for a while, so the real time of the removal is unknown. */
+ * from the source if `i` is past the configured backends. With `is_change_time_unknown`, the source
+ * was not watched for a while, so the real time of the removal is unknown. */
 static struct hf_pool_member make_removed_member(const struct hf_pool_members *pool,
 						 const struct hf_pool_members *old, uint32_t i,
 						 uint32_t drain_ms, struct hf_ms now)
 {
 	struct hf_pool_member m = old->member[i];
 
-	m.is_removed = m.has_just_changed = true;
+	m.is_removed = m.is_just_added_or_removed = true;
 	m.removal = (struct hf_removal){
 		.removed_at = now,
 		.retain_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
-		.initial_fallback_until = HF_MS(pool->source.has_gap ? 0 : now.ms + HF_FALLBACK_MS),
-		.is_dropped_by_source = i >= old->config->backend_count && !pool->source.has_gap,
+		.initial_fallback_until =
+			HF_MS(pool->source.is_change_time_unknown ? 0 : now.ms + HF_FALLBACK_MS),
+		.is_dropped_by_source =
+			i >= old->config->backend_count && !pool->source.is_change_time_unknown,
 		.is_fallback_allowed = i >= old->config->backend_count,
 		.has_flows = true,
 	};
@@ -165,7 +167,7 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 	for (uint32_t i = first; !err && i < hf_members_total(old); i++) {
 		struct hf_pool_member m = old->member[i];
 
-		m.has_just_changed = false;
+		m.is_just_added_or_removed = false;
 		if (!m.is_removed) {
 			m = make_removed_member(pool, old, i, drain_ms, now);
 			m.removal.check_digest = old_check_digest;
@@ -179,15 +181,16 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 }
 
 /* Marks the discovered members that `old` lacks as just added, unless the time of the change is
- * unknown (`has_gap`). Discovered members are sorted by address, which allows a binary search. */
+ * unknown (`is_change_time_unknown`). Discovered members are sorted by address, which allows a
+ * binary search. */
 static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *old)
 {
 	const uint32_t first = old->config->backend_count;
 
-	if (pool->source.has_gap)
+	if (pool->source.is_change_time_unknown)
 		return;
 	for (uint32_t i = pool->config->backend_count; i < pool->count; i++)
-		pool->member[i].has_just_changed =
+		pool->member[i].is_just_added_or_removed =
 			!bsearch(&pool->member[i], old->member + first, old->count - first,
 				 sizeof(*old->member), compare_addresses);
 }

@@ -83,7 +83,7 @@ void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_memb
 				  struct hf_ms now)
 {
 	for (uint32_t i = 0; has_slow_starts(pool->config) && i < hf_members_total(pool); i++)
-		if (pool->member[i].has_just_changed)
+		if (pool->member[i].is_just_added_or_removed)
 			on_member_added_or_removed(h, pool->config, &pool->member[i], now);
 }
 

@@ -98,8 +98,8 @@ static void make_members(struct node *n, bool has_gap)
 	members = hf_all_members_new(&world.config, &list, NULL);
 	if (!members)
 		abort();
-	members->pools->source =
-		(struct hf_source_state){ .is_empty = n->is_empty, .has_gap = has_gap };
+	members->pools->source = (struct hf_source_state){ .is_empty = n->is_empty,
+							   .is_change_time_unknown = has_gap };
 	if ((n->members && hf_removed_inherit(members, n->members, now_ms()) < 0) ||
 	    hf_health_add_removed(n->health, members, now_ms()) < 0 ||
 	    hf_health_configure(n->health, members, now_ms()) < 0)
