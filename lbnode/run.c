@@ -65,7 +65,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_config_free(config);
 	err = hf_attachment_remove(instance);
 	if (!err) {
-		hf_reconcile_set_addresses(instance, NULL);
+		hf_reconcile_set_local_routes(instance, NULL);
 		hf_own_backend_tear_down(instance, had_node_link);
 		hf_probe_tunnel_detach_all(instance);
 		hf_clsact_remove_added();

@@ -46,7 +46,7 @@ static void stop_steps(const struct hf_start_step *steps, struct hf_parts *p, si
 static void run_loop(struct hf_parts *p)
 {
 	hf_hook_choice_save(&p->interfaces);
-	hf_reconcile_set_addresses(p->lbnode.instance, p->lbnode.config);
+	hf_reconcile_set_local_routes(p->lbnode.instance, p->lbnode.config);
 	hf_changes_start(p->changes);
 	hf_own_backend_tick(&p->own_backend);
 	hf_preflight_unblock_signals();

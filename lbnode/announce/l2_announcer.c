@@ -66,8 +66,8 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	const struct hf_l2_announcer *l2 = context;
 
 	if (is_answered_by_lbnode(l2, addr))
-		return hf_l2_socket_subscribe(&l2->socket, addr->ifindex, &addr->address,
-					      lifetime.ms);
+		return hf_l2_socket_set_subscription(&l2->socket, addr->ifindex, &addr->address,
+						     lifetime.ms);
 	return hf_netlink_set_address_lifetime(l2->deps.forwarding->netlink, addr->ifindex,
 					       &addr->address,
 					       (uint32_t)((lifetime.ms + 999) / 1000));

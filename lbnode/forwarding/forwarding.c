@@ -259,8 +259,8 @@ static int write_bond_ports(struct hf_forwarding *f)
 	int err = 0;
 
 	for (uint32_t i = 0; i < f->interface_count; i++) {
-		count = hf_network_bond_members(&f->network, f->ifindex[i], ports,
-						HF_MAX_BOND_MEMBERS);
+		count = hf_network_bond_ports(&f->network, f->ifindex[i], ports,
+					      HF_MAX_BOND_MEMBERS);
 		for (uint32_t j = 0; j < count && !err; j++)
 			err = hf_dataplane_add_bond_member(f->dataplane, ports[j], f->ifindex[i]);
 	}

@@ -105,7 +105,7 @@ void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_ch
 
 /* Replaces the local routes of the previous lbnode's saved configuration by those of `next`, which
  * may be NULL. */
-void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next)
+void hf_reconcile_set_local_routes(const char *instance, const struct hf_config *next)
 {
 	const struct hf_config *old_config = hf_saved_config_load(instance);
 

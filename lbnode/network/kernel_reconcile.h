@@ -36,7 +36,7 @@ void hf_reconcile_run(struct hf_reconcile *reconcile, const struct hf_netlink_ch
 /* With node.set_up, lbnode makes VIPs and tunnel sources local, by local routes. This function adds
  * the routes that `next` needs, and removes those that only the previous lbnode's saved
  * configuration needed. If `next` is NULL, it removes them all. */
-void hf_reconcile_set_addresses(const char *instance, const struct hf_config *next);
+void hf_reconcile_set_local_routes(const char *instance, const struct hf_config *next);
 
 /* Writes a description of what a strict rp_filter breaks, and the command that loosens it. */
 void hf_explain_strict_rp_filter(const char *interface, char text[HF_SETUP_TEXT],

@@ -188,8 +188,8 @@ static int set_membership(int fd, uint32_t ifindex, const struct hf_address *add
 
 /* Two addresses may share a multicast group. Unsubscribing one of them then leaves the group for
  * both, until the caller renews the other's subscription. */
-int hf_l2_socket_subscribe(const struct hf_l2_socket *l2, uint32_t ifindex,
-			   const struct hf_address *address, bool is_wanted)
+int hf_l2_socket_set_subscription(const struct hf_l2_socket *l2, uint32_t ifindex,
+				  const struct hf_address *address, bool is_wanted)
 {
 	return set_membership(l2->groups_fd, ifindex, address, is_wanted);
 }

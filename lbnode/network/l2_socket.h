@@ -11,7 +11,8 @@
 
 struct hf_l2_socket {
 	int fd[2]; /* packet sockets for ARP and for IPv6; -1: not open */
-	/* Socket that holds the multicast groups of hf_l2_socket_subscribe(); -1: not open. */
+	/* Socket that holds the multicast groups of hf_l2_socket_set_subscription(); -1: not
+	 * open. */
 	int groups_fd;
 	/* Socket that holds the groups of hf_l2_socket_join_dad_group(); -1: not open. */
 	int dad_groups_fd;
@@ -50,8 +51,8 @@ void hf_l2_socket_read(struct hf_l2_socket *l2);
 
 /* Starts or stops receiving neighbour solicitations for an address that the kernel does not have.
  * Returns 0 or a negative errno. */
-int hf_l2_socket_subscribe(const struct hf_l2_socket *l2, uint32_t ifindex,
-			   const struct hf_address *address, bool is_wanted);
+int hf_l2_socket_set_subscription(const struct hf_l2_socket *l2, uint32_t ifindex,
+				  const struct hf_address *address, bool is_wanted);
 
 /* Joins an address's multicast group for duplicate address detection (DAD), until
  * hf_l2_socket_leave_dad_groups(). NICs filter multicast, so without the group a node that tests an

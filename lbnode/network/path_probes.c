@@ -37,23 +37,23 @@
 #define PACKET_MAX	9216
 #define IPV4_HEADER	20
 #define IPV6_HEADER	40
-/* At most REPORTS_PER_WINDOW ICMP reports are processed in REPORT_WINDOW_MS, since each costs a
+/* At most ERRORS_PER_WINDOW ICMP reports are processed in ERROR_WINDOW_MS, since each costs a
  * scan of all backends. The rest are dropped. */
-#define REPORT_WINDOW_MS   50
-#define REPORTS_PER_WINDOW 64
+#define ERROR_WINDOW_MS	  50
+#define ERRORS_PER_WINDOW 64
 
 struct hf_path_probes {
 	struct hf_path_probes_deps deps;
 	/* One listener receives ICMP errors about tunnel packets. The other sends the pings, and
 	 * receives their replies and errors. */
-	struct hf_icmp_listener report_listener, ping_listener;
+	struct hf_icmp_listener tunnel_error_listener, ping_listener;
 	struct hf_ms window_start; /* start of the current rate limit window */
-	uint32_t window_reports;   /* reports received in that window */
+	uint32_t window_errors;	   /* reports received in that window */
 	uv_timer_t timer;
 	/* Random key for the secrets in the pings. */
 	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
 	uint32_t tick_in_round;
-	uint32_t backend_count; /* backends visited in this round */
+	uint32_t visited_count; /* backends visited in this round */
 	/* The current time between two searches of a path. */
 	uint32_t interval_ms;
 	struct hf_pmtu_search search[HF_MAX_BACKENDS];
@@ -69,7 +69,7 @@ struct hf_path_probes *hf_path_probes_new(void)
 	if (!probes)
 		return NULL;
 	/* The second argument says whether the listener also receives echo replies. */
-	if (!hf_icmp_listener_open(&probes->report_listener, false))
+	if (!hf_icmp_listener_open(&probes->tunnel_error_listener, false))
 		hf_warning("can't open raw ICMP sockets: %s; without them routers can't ask for "
 			   "smaller tunnel packets, so set the MTU of the routes, or grant "
 			   "CAP_NET_RAW",
@@ -84,7 +84,7 @@ void hf_path_probes_delete(struct hf_path_probes *probes)
 {
 	if (!probes)
 		return;
-	hf_icmp_listener_close(&probes->report_listener);
+	hf_icmp_listener_close(&probes->tunnel_error_listener);
 	hf_icmp_listener_close(&probes->ping_listener);
 	free(probes);
 }
@@ -116,7 +116,7 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 	if (!probes->deps.forwarding->path[id].mtu)
 		probes->full_mtu[id] =
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
-	probes->backend_count++;
+	probes->visited_count++;
 	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
 	/* Ping a backend that is down continuously, which shows whether its machine is alive. */
 	if (backend_info->is_down)
@@ -139,8 +139,8 @@ static void on_tick(uv_timer_t *timer)
 	probes->tick_in_round = (probes->tick_in_round + 1) % TICKS_PER_ROUND;
 	if (probes->tick_in_round)
 		return;
-	probes->interval_ms = MAX(probes->backend_count * 1000 / SEARCHES_PER_S, MIN_INTERVAL_MS);
-	probes->backend_count = 0;
+	probes->interval_ms = MAX(probes->visited_count * 1000 / SEARCHES_PER_S, MIN_INTERVAL_MS);
+	probes->visited_count = 0;
 }
 
 static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_path_echo *echo)
@@ -167,7 +167,7 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 	struct hf_path_probes *probes = context;
 	struct hf_path_echo echo;
 	enum hf_path_echo_kind kind =
-		hf_path_echo_read(receiver->family, probes->key, message, length, &echo);
+		hf_path_echo_parse(receiver->family, probes->key, message, length, &echo);
 
 	if (kind == HF_PATH_ECHO_ANSWERED)
 		handle_ping_reply(probes, &echo);
@@ -192,7 +192,7 @@ static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 }
 
 /* Handles a router's report that a tunnel packet was too big, by measuring that path soon. */
-static void on_too_big_report(void *context, const struct hf_address *receiver, const void *message,
+static void on_tunnel_too_big(void *context, const struct hf_address *receiver, const void *message,
 			      size_t length)
 {
 	struct hf_path_probes *probes = context;
@@ -200,13 +200,13 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 	struct hf_path_mtu_report report;
 	uint16_t backend;
 
-	if (!hf_path_mtu_read(receiver->family, message, length, receiver, &report))
+	if (!hf_path_mtu_parse_report(receiver->family, message, length, receiver, &report))
 		return;
-	if (now.ms - probes->window_start.ms >= REPORT_WINDOW_MS) {
+	if (now.ms - probes->window_start.ms >= ERROR_WINDOW_MS) {
 		probes->window_start = now;
-		probes->window_reports = 0;
+		probes->window_errors = 0;
 	}
-	if (probes->window_reports++ >= REPORTS_PER_WINDOW)
+	if (probes->window_errors++ >= ERRORS_PER_WINDOW)
 		return;
 	backend = find_backend_of_flow(&probes->deps, &report.flow);
 	if (hf_forwarding_should_probe_mtu(probes->deps.forwarding, &report, backend))
@@ -217,7 +217,8 @@ static void on_too_big_report(void *context, const struct hf_address *receiver, 
 int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_probes_deps *deps)
 {
 	probes->deps = *deps;
-	hf_icmp_listener_start(&probes->report_listener, deps->loop, on_too_big_report, probes);
+	hf_icmp_listener_start(&probes->tunnel_error_listener, deps->loop, on_tunnel_too_big,
+			       probes);
 	hf_icmp_listener_start(&probes->ping_listener, deps->loop, on_ping_message, probes);
 	uv_timer_init(deps->loop, &probes->timer);
 	probes->timer.data = probes;
@@ -226,7 +227,7 @@ int hf_path_probes_start(struct hf_path_probes *probes, const struct hf_path_pro
 
 void hf_path_probes_stop(struct hf_path_probes *probes)
 {
-	hf_icmp_listener_stop(&probes->report_listener);
+	hf_icmp_listener_stop(&probes->tunnel_error_listener);
 	hf_icmp_listener_stop(&probes->ping_listener);
 	uv_close((uv_handle_t *)&probes->timer, NULL);
 }

@@ -95,7 +95,7 @@ static void on_ping_reply(void *context, const struct hf_address *receiver, cons
 	struct hf_uplink_probes *probes = context;
 	struct hf_path_echo echo;
 
-	if (hf_path_echo_read(receiver->family, probes->key, message, length, &echo) ==
+	if (hf_path_echo_parse(receiver->family, probes->key, message, length, &echo) ==
 	    HF_PATH_ECHO_ANSWERED)
 		record_reply(probes->uplinks, echo.backend, echo.size, HF_UPLINK_BY_PING);
 }
@@ -134,7 +134,7 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 		return;
 	hf_path_echo_write(to->family, probes->key, id, path_index, ping);
 	hf_resender_send(&forwarding->dataplane->resender, &hop, frame,
-			 hf_path_echo_frame(frame, &hop, &path->source, to, ping));
+			 hf_path_echo_write_frame(frame, &hop, &path->source, to, ping));
 	if (probes->has_had_lbhost[id])
 		hf_return_probe_send(&forwarding->dataplane->resender, &probe,
 				     &probes->has_probe_returned[round->uplink[path_index]]);
@@ -242,7 +242,7 @@ static void on_round_timer(uv_timer_t *timer)
 	/* Choose the backends for the new rounds: first those that have just answered on all paths,
 	 * then others that are up, and last those that are down. */
 	for (uint32_t i = 0; i < before.round_count; i++)
-		if (hf_probe_round_is_clean(&before.rounds[i]))
+		if (hf_probe_round_is_fully_answered(&before.rounds[i]))
 			probe_backend(probes, before.rounds[i].backend);
 	probe_backends(probes, false);
 	probe_backends(probes, true);

@@ -30,7 +30,7 @@ static enum hf_path_echo_kind read_copy(uint32_t family, const uint8_t *bytes, s
 
 	must(message);
 	memcpy(message, bytes, length);
-	says = hf_path_echo_read(family, key, message, length, echo);
+	says = hf_path_echo_parse(family, key, message, length, echo);
 	free(message);
 	return says;
 }

@@ -25,7 +25,7 @@ static void read_as(uint32_t family, const uint8_t *bytes, size_t length)
 		memcpy(message, bytes, length);
 	if (length >= 24) /* an IPv6 quote's source, where it would be */
 		memcpy(receiver.word, bytes + length - 16, 16);
-	if (hf_path_mtu_read(family, message, length, &receiver, &news)) {
+	if (hf_path_mtu_parse_report(family, message, length, &receiver, &news)) {
 		must(news.mtu % 4 == 0);
 		must(news.mtu >= (family == 4 ? HF_PATH_MTU_MIN_IPV4 : HF_PATH_MTU_MIN_IPV6));
 		must(news.source.family == family && news.destination.family == family);

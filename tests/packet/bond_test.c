@@ -51,7 +51,7 @@ static void learn_members(uint32_t bond)
 
 	assert_int_equal(hf_netlink_open(&netlink), 0);
 	assert_int_equal(hf_netlink_dump(netlink, links), 0);
-	assert_int_equal(hf_network_bond_members(links, bond, member, 4), 2);
+	assert_int_equal(hf_network_bond_ports(links, bond, member, 4), 2);
 	for (int i = 0; i < 2; i++)
 		assert_int_equal(bpf_map_update_elem(bpf_map__fd(h.bpf->maps.bond_members),
 						     &member[i], &bond, 0),

@@ -109,8 +109,8 @@ uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifind
 	return ifindex;
 }
 
-uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
-				 uint32_t capacity)
+uint32_t hf_network_bond_ports(const struct hf_network *network, uint32_t bond, uint32_t *ports,
+			       uint32_t capacity)
 {
 	const struct hf_link *master = hf_network_link(network, bond);
 	uint32_t count = 0;
@@ -119,7 +119,7 @@ uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond
 		return 0;
 	for (uint32_t i = 0; i < network->link_count && count < capacity; i++)
 		if (network->links[i].master == bond)
-			members[count++] = network->links[i].ifindex;
+			ports[count++] = network->links[i].ifindex;
 	return count;
 }
 

@@ -70,8 +70,8 @@ uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifind
 
 /* Writes the ifindexes of a bond's members, at most `capacity`. Returns their number, or 0 if the
  * device is not a bond. */
-uint32_t hf_network_bond_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
-				 uint32_t capacity);
+uint32_t hf_network_bond_ports(const struct hf_network *network, uint32_t bond, uint32_t *ports,
+			       uint32_t capacity);
 
 /* These lookups return NULL if there is no such entry. The result is valid until the cache
  * changes. */

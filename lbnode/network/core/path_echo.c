@@ -49,9 +49,9 @@ void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE
 
 /* Wraps a ping in Ethernet and IP headers, and returns the frame's length. This frame bypasses the
  * kernel, so the ICMPv6 checksum is computed here. */
-size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
-			  const struct hf_address *from, const struct hf_address *to,
-			  const uint8_t bytes[HF_PATH_ECHO_BYTES])
+size_t hf_path_echo_write_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
+				const struct hf_address *from, const struct hf_address *to,
+				const uint8_t bytes[HF_PATH_ECHO_BYTES])
 {
 	const bool is_ipv4 = to->family == 4;
 	const size_t ip_length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
@@ -82,9 +82,9 @@ size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf
 	return l2_length + ip_length + sizeof(ping);
 }
 
-enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
-					 const void *message, size_t length,
-					 struct hf_path_echo *echo)
+enum hf_path_echo_kind hf_path_echo_parse(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
+					  const void *message, size_t length,
+					  struct hf_path_echo *echo)
 {
 	size_t header_length = family == 4 ? IPV4_HEADER : 0;
 	uint8_t secret[crypto_shorthash_BYTES];
@@ -92,7 +92,7 @@ enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_P
 
 	/* Either the message is a "too big" error that quotes the ping, or else it is an echo
 	 * reply. */
-	echo->mtu = hf_path_mtu_of_ping(family, message, length, &ping, sizeof(ping));
+	echo->mtu = hf_path_mtu_parse_ping_report(family, message, length, &ping, sizeof(ping));
 	if (!echo->mtu) {
 		if (length < header_length + sizeof(ping))
 			return HF_PATH_ECHO_NOTHING;

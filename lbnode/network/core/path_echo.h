@@ -36,14 +36,14 @@ void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE
 
 /* Wraps a ping from hf_path_echo_write() in an Ethernet frame to a next hop. Returns the frame's
  * length. */
-size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
-			  const struct hf_address *from, const struct hf_address *to,
-			  const uint8_t ping[HF_PATH_ECHO_BYTES]);
+size_t hf_path_echo_write_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
+				const struct hf_address *from, const struct hf_address *to,
+				const uint8_t ping[HF_PATH_ECHO_BYTES]);
 
 /* Parses a message from a raw socket, which must be aligned to 4 bytes, into *echo. An ICMP message
  * begins with its IPv4 header, and an ICMPv6 message with its ICMPv6 header. */
-enum hf_path_echo_kind hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
-					 const void *message, size_t length,
-					 struct hf_path_echo *echo);
+enum hf_path_echo_kind hf_path_echo_parse(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY_SIZE],
+					  const void *message, size_t length,
+					  struct hf_path_echo *echo);
 
 #endif

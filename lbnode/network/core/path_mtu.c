@@ -50,7 +50,8 @@ static uint32_t reported_mtu(uint32_t family, const struct hf_icmp *icmp)
 
 /* Parses the message's outer packet into *outer. Returns the MTU that it reports, or 0 if it
  * reports none. */
-static uint32_t read_report(uint32_t family, void *start, void *end, struct hf_packet *outer)
+static uint32_t parse_report_header(uint32_t family, void *start, void *end,
+				    struct hf_packet *outer)
 {
 	const struct hf_icmp *icmp;
 
@@ -82,7 +83,7 @@ static uint32_t quoted_packet_length(const struct hf_packet *quoted, void *start
 }
 
 /* Parses the client's packet, which is inside the quoted tunnel packet. */
-static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void *end,
+static bool parse_inner_flow(const struct hf_packet *quoted, void *message, void *end,
 			     struct hf_packet *flow)
 {
 	struct hf_packet wrapper = { .family = quoted->protocol == IPPROTO_IPV6 ? 6 : 4 };
@@ -108,12 +109,12 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 /* Parses a report about a tunnel packet. Returns false unless it quotes a tunnel packet that the
  * report's receiver has sent, that is larger than the reported MTU, and whose inner flow can be
  * read. */
-bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
-		      const struct hf_address *receiver, struct hf_path_mtu_report *report)
+bool hf_path_mtu_parse_report(uint32_t family, const void *message, size_t length,
+			      const struct hf_address *receiver, struct hf_path_mtu_report *report)
 {
 	void *start = (void *)message, *end = (char *)start + length;
 	struct hf_packet outer = { 0 }, quoted = { 0 }, flow = { 0 };
-	uint32_t mtu = read_report(family, start, end, &outer);
+	uint32_t mtu = parse_report_header(family, start, end, &outer);
 
 	if (!mtu || !is_tunnel(hf_parse_quoted(&outer, start, end, &quoted), &quoted) ||
 	    memcmp(quoted.source, family == 4 ? outer.destination : receiver->word,
@@ -121,7 +122,7 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		return false;
 	quoted.family = family;
 	if (quoted_packet_length(&quoted, start, end) <= mtu ||
-	    !read_quoted_flow(&quoted, start, end, &flow))
+	    !parse_inner_flow(&quoted, start, end, &flow))
 		return false;
 	*report = (struct hf_path_mtu_report){
 		.source.family = family,
@@ -137,12 +138,12 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 
 /* Parses a report about a ping, and copies the first `ping_length` bytes of the quoted ping.
  * Returns the reported MTU, or 0 if the message is no such report. */
-uint16_t hf_path_mtu_of_ping(uint32_t family, const void *message, size_t length, void *ping,
-			     size_t ping_length)
+uint16_t hf_path_mtu_parse_ping_report(uint32_t family, const void *message, size_t length,
+				       void *ping, size_t ping_length)
 {
 	void *start = (void *)message, *end = (char *)start + length;
 	struct hf_packet outer = { 0 }, quoted = { 0 };
-	uint32_t mtu = read_report(family, start, end, &outer);
+	uint32_t mtu = parse_report_header(family, start, end, &outer);
 	const void *found;
 
 	if (!mtu || hf_parse_quoted(&outer, start, end, &quoted) != HF_PARSED_OTHER ||

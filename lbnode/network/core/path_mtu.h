@@ -42,13 +42,13 @@ struct hf_path_mtu_report {
  * read. Routers quote as much as fits 576 bytes (RFC 1812 section 4.3.2.3) or 1,280 bytes (RFC
  * 4443).
  */
-bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
-		      const struct hf_address *receiver, struct hf_path_mtu_report *report);
+bool hf_path_mtu_parse_report(uint32_t family, const void *message, size_t length,
+			      const struct hf_address *receiver, struct hf_path_mtu_report *report);
 
 /* Parses a "too big" report about one of this node's pings, and copies `ping_length` bytes of the
  * ping, from its ICMP header on. Returns the reported MTU in bytes, or 0 if the message is no such
  * report. */
-uint16_t hf_path_mtu_of_ping(uint32_t family, const void *message, size_t length, void *ping,
-			     size_t ping_length);
+uint16_t hf_path_mtu_parse_ping_report(uint32_t family, const void *message, size_t length,
+				       void *ping, size_t ping_length);
 
 #endif

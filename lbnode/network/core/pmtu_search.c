@@ -18,7 +18,7 @@
 #include <stddef.h>
 
 #define REPLY_TIMEOUT_MS 500
-#define TRIES		 3
+#define PINGS_PER_SIZE	 3
 #define SMALL_SIZE	 100  /* bytes; every path carries this size */
 #define MIN_PATH_MTU	 1332 /* bytes; every path must carry this size (path_mtu.h) */
 
@@ -45,7 +45,7 @@ static void try_size(struct hf_pmtu_search *search, int phase, uint16_t size)
 {
 	search->phase = phase;
 	search->size = size;
-	search->tries = 0;
+	search->pings_sent = 0;
 }
 
 /*
@@ -65,10 +65,10 @@ uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct
 		search->route_mtu = search->upper_bound = mtu;
 		search->has_small_reply = false;
 		try_size(search, HF_PMTU_FULL, mtu);
-	} else if (search->tries == (search->has_small_reply ? 1 : TRIES - 1) &&
+	} else if (search->pings_sent == (search->has_small_reply ? 1 : PINGS_PER_SIZE - 1) &&
 		   (search->phase == HF_PMTU_FULL || search->phase == HF_PMTU_REPORTED)) {
 		try_size(search, HF_PMTU_SMALL, SMALL_SIZE);
-	} else if (search->tries == TRIES) {
+	} else if (search->pings_sent == PINGS_PER_SIZE) {
 		/* Step further down. If not even small pings are answered, give up: a size of 0
 		 * ends the search. */
 		try_size(search, search->phase,
@@ -78,7 +78,7 @@ uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct
 		finish_search(search, now);
 		return 0;
 	}
-	search->tries++;
+	search->pings_sent++;
 	search->due_at.ms = now.ms + REPLY_TIMEOUT_MS;
 	return search->size;
 }

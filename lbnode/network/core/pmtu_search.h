@@ -31,7 +31,7 @@ struct hf_pmtu_search {
 	uint16_t size;	      /* size of the pings that are being sent; 0: no search runs */
 	uint16_t route_mtu;   /* the route's MTU when the search began */
 	uint16_t upper_bound; /* the route's MTU, or the smaller one that a router has reported */
-	uint8_t tries;	      /* number of pings sent of that size */
+	uint8_t pings_sent;   /* number of pings sent of that size */
 	bool has_small_reply; /* a small ping has been answered */
 	struct hf_ms due_at;  /* when the next ping or search is due; 0: at once */
 };

@@ -70,7 +70,7 @@ static uint32_t answered_paths(const struct hf_probe_round *round)
 }
 
 /* Whether the backend has answered on all paths. */
-bool hf_probe_round_is_clean(const struct hf_probe_round *round)
+bool hf_probe_round_is_fully_answered(const struct hf_probe_round *round)
 {
 	return round->path_count && answered_paths(round) == (1U << round->path_count) - 1;
 }

@@ -18,13 +18,13 @@
 #define HF_UPLINKS_MAX	      32
 #define HF_UPLINK_INTERVAL_MS 500
 
-#define HF_UPLINK_FALL	 4  /* rounds lost in a row, for an uplink to fail */
-#define HF_UPLINK_RISE	 14 /* rounds answered out of the last 16, for it to recover */
-#define HF_UPLINK_SILENT 10 /* rounds in a row without any reply, for it to be silent */
+#define HF_UPLINK_FALL		4  /* rounds lost in a row, for an uplink to fail */
+#define HF_UPLINK_RISE		14 /* rounds answered out of the last 16, for it to recover */
+#define HF_UPLINK_SILENT_ROUNDS 10 /* rounds in a row without any reply, for it to be silent */
 
 /* The kinds of probe. A probe through the backend's tunnel proves more than a ping, but only
  * backends with lbhost answer it. */
-enum hf_uplink_probe { HF_UPLINK_BY_TUNNEL, HF_UPLINK_BY_PING, HF_UPLINK_PROBES };
+enum hf_uplink_probe { HF_UPLINK_BY_TUNNEL, HF_UPLINK_BY_PING, HF_UPLINK_PROBE_KINDS };
 
 struct hf_uplink {
 	uint32_t ifindex; /* 0: this entry is free */
@@ -45,7 +45,7 @@ struct hf_probe_round {
 	uint32_t path_count;
 	uint8_t uplink[HF_ROUTE_PATHS_MAX]; /* index of each path's uplink */
 	/* For each kind of probe, a bitmap of the answered paths. */
-	uint32_t answered[HF_UPLINK_PROBES];
+	uint32_t answered[HF_UPLINK_PROBE_KINDS];
 };
 
 /* Zero-initialize before use. */
@@ -65,7 +65,7 @@ struct hf_probe_round *hf_uplinks_add_round(struct hf_uplinks *uplinks,
 					    const struct hf_fib_match *match, uint32_t family);
 
 /* Whether the backend has answered on all paths, and so is a good one for the next round. */
-bool hf_probe_round_is_clean(const struct hf_probe_round *round);
+bool hf_probe_round_is_fully_answered(const struct hf_probe_round *round);
 
 /* Evaluates the interval's probe rounds, and removes them. Returns whether any uplink has failed or
  * recovered. */
@@ -79,7 +79,7 @@ const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 
 static inline bool hf_uplink_is_silent(const struct hf_uplink *uplink)
 {
-	return uplink && uplink->silent_rounds >= HF_UPLINK_SILENT;
+	return uplink && uplink->silent_rounds >= HF_UPLINK_SILENT_ROUNDS;
 }
 
 #endif

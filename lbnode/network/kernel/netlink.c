@@ -19,9 +19,9 @@
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
 
-#define BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
-#define RECEIVE_BUFFER (4 << 20)
-#define EXPIRING_MAX   512
+#define READ_BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
+#define EVENT_SOCKET_RCVBUF (4 << 20)
+#define EXPIRING_MAX	    512
 /* The IFA_PROTO value that marks held addresses ("h" in ASCII). No other program uses it. */
 #define EXPIRING_PROTO 104
 
@@ -29,7 +29,7 @@ struct hf_netlink {
 	struct mnl_socket *events;
 	struct mnl_socket *queries;
 	struct nlmsghdr request[16]; /* space for the header and the payload */
-	char buffer[BUFFER_SIZE];
+	char buffer[READ_BUFFER_SIZE];
 };
 
 static int open_socket(struct mnl_socket **socket, unsigned int groups)
@@ -51,7 +51,7 @@ static int open_socket(struct mnl_socket **socket, unsigned int groups)
 int hf_netlink_open(struct hf_netlink **netlink)
 {
 	struct hf_netlink *nl = calloc(1, sizeof(*nl));
-	const int size = RECEIVE_BUFFER;
+	const int size = EVENT_SOCKET_RCVBUF;
 	int err;
 
 	if (!nl)
@@ -227,7 +227,7 @@ static int handle_event(const struct nlmsghdr *message, void *data)
 /* Discards all messages that are queued on the socket. */
 static void discard_queued(struct mnl_socket *socket, char *buffer)
 {
-	while (recv(mnl_socket_get_fd(socket), buffer, BUFFER_SIZE, MSG_DONTWAIT) > 0)
+	while (recv(mnl_socket_get_fd(socket), buffer, READ_BUFFER_SIZE, MSG_DONTWAIT) > 0)
 		;
 }
 
@@ -315,9 +315,10 @@ int hf_netlink_route_paths(struct hf_netlink *nl, const struct hf_address *desti
 /* Has the kernel keep the neighbour resolved. An existing entry is replaced only if the caller has
  * seen it (`known`), since it could be a permanent one, which would lose its MAC address. */
 int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
-				const struct hf_address *address, bool known)
+				const struct hf_address *address, bool may_replace)
 {
-	const uint16_t flags = NLM_F_ACK | NLM_F_CREATE | (known ? NLM_F_REPLACE : NLM_F_EXCL);
+	const uint16_t flags =
+		NLM_F_ACK | NLM_F_CREATE | (may_replace ? NLM_F_REPLACE : NLM_F_EXCL);
 	struct ndmsg *nd = begin_request(nl, RTM_NEWNEIGH, flags, sizeof(*nd));
 	int err;
 
@@ -429,8 +430,9 @@ static int collect_default_route(const struct nlmsghdr *message, void *data)
 
 /* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
  * `extra`. Returns the number of names, or a negative errno. */
-int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra, uint32_t count,
-				  char (*names)[IF_NAMESIZE], uint32_t capacity)
+int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra,
+				  uint32_t extra_count, char (*names)[IF_NAMESIZE],
+				  uint32_t capacity)
 {
 	struct interface_list ctx = { .names = names, .capacity = capacity };
 	int err = hf_netlink_dump(nl, &ctx.network);
@@ -441,7 +443,7 @@ int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra, 
 	if (!err)
 		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET6, collect_default_route,
 			   &ctx);
-	for (uint32_t i = 0; i < count && !err; i++)
+	for (uint32_t i = 0; i < extra_count && !err; i++)
 		add_interface(&ctx, extra[i]);
 	hf_network_clear(&ctx.network);
 	return err ? err : (int)ctx.count;

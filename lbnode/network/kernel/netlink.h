@@ -66,7 +66,7 @@ int hf_netlink_route_paths(struct hf_netlink *netlink, const struct hf_address *
  * unchanged, and a notification about it will follow.
  */
 int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
-				const struct hf_address *address, bool known);
+				const struct hf_address *address, bool may_replace);
 
 /* Adds an address to an interface for `seconds` from now, or renews it for that long; 0 removes it.
  * The kernel answers ARP and ND for the address, never sends from it, and removes it when the time
@@ -82,8 +82,9 @@ int hf_netlink_set_all_lifetimes(struct hf_netlink *netlink, uint32_t seconds);
 /* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
  * `extra`, at most `capacity` in all. For a VLAN device it writes the device below, since only that
  * one runs XDP programs. Returns the number of names, or a negative errno. */
-int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *extra, uint32_t count,
-				  char (*names)[IF_NAMESIZE], uint32_t capacity);
+int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *extra,
+				  uint32_t extra_count, char (*names)[IF_NAMESIZE],
+				  uint32_t capacity);
 
 /* Creates the veth pair that the node needs if it is also a backend, or runs in tc
  * (lib/packet/own_backend.h), and brings it up. Does nothing if it is up already. */

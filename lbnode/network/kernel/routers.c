@@ -7,17 +7,17 @@
  * there. */
 #define LOOKUPS 32
 /* Limit on the members of a bond. */
-#define MEMBERS_MAX 16
+#define BOND_PORTS_MAX 16
 
 /* Whether one of `interfaces` carries the route's packets. That can be the route's own device, the
  * device below it if it is a VLAN device, or a member if that device is a bond. */
 static bool is_via_interfaces(const struct hf_network *network, const struct hf_route *route,
 			      char *const *interfaces, uint32_t interface_count)
 {
-	uint32_t devices[2 + MEMBERS_MAX] = { route->ifindex,
-					      hf_network_base_device(network, route->ifindex) };
+	uint32_t devices[2 + BOND_PORTS_MAX] = { route->ifindex,
+						 hf_network_base_device(network, route->ifindex) };
 	const uint32_t count =
-		2 + hf_network_bond_members(network, devices[1], devices + 2, MEMBERS_MAX);
+		2 + hf_network_bond_ports(network, devices[1], devices + 2, BOND_PORTS_MAX);
 
 	for (uint32_t i = 0; i < interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(interfaces[i]);

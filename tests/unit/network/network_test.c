@@ -167,18 +167,18 @@ static void members_of_a_bond(void **state)
 	bond.ifindex = 20;
 	bond.is_bond = true;
 	hf_network_set_link(network, &bond);
-	assert_int_equal(hf_network_bond_members(network, 20, found, 4), 0);
+	assert_int_equal(hf_network_bond_ports(network, 20, found, 4), 0);
 	for (member.ifindex = 21, member.master = 20; member.ifindex < 27; member.ifindex++)
 		hf_network_set_link(network, &member);
-	assert_int_equal(hf_network_bond_members(network, 20, found, 4), 4);
+	assert_int_equal(hf_network_bond_ports(network, 20, found, 4), 4);
 	assert_int_equal(found[0], 21);
-	assert_int_equal(hf_network_bond_members(network, 21, found, 4), 0);
+	assert_int_equal(hf_network_bond_ports(network, 21, found, 4), 0);
 	route_over(20);
 	assert_int_equal(nexthop().ifindex, 20);
 	assert_true(nexthop().is_bond);
 	bond.is_bond = false; /* a bridge, whose ports lead to different places */
 	hf_network_set_link(network, &bond);
-	assert_int_equal(hf_network_bond_members(network, 20, found, 4), 0);
+	assert_int_equal(hf_network_bond_ports(network, 20, found, 4), 0);
 	assert_false(nexthop().is_bond);
 }
 

@@ -26,7 +26,7 @@ static bool read_frame(const struct frame *f)
 	uint32_t aligned[512];
 
 	memcpy(aligned, f->bytes + at, f->length - at);
-	return hf_path_mtu_read(is_6 ? 6 : 4, aligned, f->length - at, &receiver, &news);
+	return hf_path_mtu_parse_report(is_6 ? 6 : 4, aligned, f->length - at, &receiver, &news);
 }
 
 /* By a tunnel of that protocol, with `inner` bytes of a client's packet in the quote. */
@@ -186,7 +186,7 @@ static uint16_t read_ping(const struct frame *f, bool is_6, void *ping, size_t l
 	uint32_t aligned[512];
 
 	memcpy(aligned, f->bytes + at, f->length - at);
-	return hf_path_mtu_of_ping(is_6 ? 6 : 4, aligned, f->length - at, ping, length);
+	return hf_path_mtu_parse_ping_report(is_6 ? 6 : 4, aligned, f->length - at, ping, length);
 }
 
 static void reports_about_pings(void **state)
@@ -238,8 +238,8 @@ static void cut_short_anywhere(void **state)
 			void *copy = malloc(length ? length : 1);
 
 			memcpy(copy, f.bytes + at, length);
-			assert_false(
-				hf_path_mtu_read(is_6 ? 6 : 4, copy, length, &receiver, &news));
+			assert_false(hf_path_mtu_parse_report(is_6 ? 6 : 4, copy, length, &receiver,
+							      &news));
 			free(copy);
 		}
 	}

@@ -160,16 +160,16 @@ static void only_the_ping_itself_is_an_answer(void **state)
 
 	(void)state;
 	hf_path_echo_write(6, key, 7, 1500, ping);
-	assert_int_equal(hf_path_echo_read(6, key, ping, sizeof(ping), &echo),
+	assert_int_equal(hf_path_echo_parse(6, key, ping, sizeof(ping), &echo),
 			 HF_PATH_ECHO_ANSWERED);
 	assert_int_equal(echo.backend, 7);
 	assert_int_equal(echo.size, 1500);
-	assert_int_equal(hf_path_echo_read(6, other, ping, sizeof(ping), &echo),
+	assert_int_equal(hf_path_echo_parse(6, other, ping, sizeof(ping), &echo),
 			 HF_PATH_ECHO_NOTHING);
-	assert_int_equal(hf_path_echo_read(6, key, ping, sizeof(ping) - 1, &echo),
+	assert_int_equal(hf_path_echo_parse(6, key, ping, sizeof(ping) - 1, &echo),
 			 HF_PATH_ECHO_NOTHING);
 	ping[16]++; /* another backend's */
-	assert_int_equal(hf_path_echo_read(6, key, ping, sizeof(ping), &echo),
+	assert_int_equal(hf_path_echo_parse(6, key, ping, sizeof(ping), &echo),
 			 HF_PATH_ECHO_NOTHING);
 }
 

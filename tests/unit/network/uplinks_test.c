@@ -88,7 +88,7 @@ static void a_fault_that_moves_is_followed(void **state)
 static void silence_blames_no_single_uplink(void **state)
 {
 	(void)state;
-	assert_int_equal(run_trials(HF_UPLINK_SILENT, NONE, NONE), 0);
+	assert_int_equal(run_trials(HF_UPLINK_SILENT_ROUNDS, NONE, NONE), 0);
 	assert_true(is_silent());
 	run_trials(1, NONE, RIGHT);
 	assert_false(is_silent());
