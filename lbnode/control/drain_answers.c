@@ -55,7 +55,7 @@ bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connect
 	/* The VIPs (true) and virtual next hops (false) for which this node answers ARP or ND. */
 	body.held = hf_l2_election_count_held(deps->l2_election, true) +
 		    hf_l2_election_count_held(deps->l2_election, false);
-	body.serves = body.draining && hf_own_backend_is_busy(deps->own_backend);
+	body.serves = body.draining && hf_own_backend_is_in_use(deps->own_backend);
 	body.at_risk = (char *)find_backend_at_risk(deps, name);
 	body.quiet_ms = hf_readiness_idle_time(deps->readiness).ms;
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;

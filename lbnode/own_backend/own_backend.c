@@ -197,7 +197,7 @@ static void save_options(struct hf_own_backend *o, char *options)
 /* Saves `options` as the active ones, and takes ownership of the string. If they have no VIP, only
  * records that all VIPs have drained: lbhost can't run without a VIP, so the last one stays in
  * `active_options` until lbhost is detached. */
-static void save_remaining_vips(struct hf_own_backend *o, char *options)
+static void save_options_unless_empty(struct hf_own_backend *o, char *options)
 {
 	if (options && !options[0]) {
 		o->has_drained_all_vips = true;
@@ -247,7 +247,7 @@ static bool has_external_lbhost(const struct hf_own_backend *o)
 
 /* Returns whether a removed VIP may still have connections. It has none if a foreign host now
  * answers ARP requests for it. */
-static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
+static bool may_have_connections(void *l2_announcer, const struct hf_prefix *vips)
 {
 	return !hf_prefix_is_host(vips) ||
 	       !hf_l2_announcer_is_removed_and_foreign(l2_announcer, &vips->address);
@@ -256,7 +256,7 @@ static bool may_drain(void *l2_announcer, const struct hf_prefix *vips)
 /* Returns whether VIPs that are no longer wanted may still have connections. After a reboot they
  * have none. A reboot is recognized by lbhost's programs not being attached at the first tick, when
  * `command` is still NULL. */
-static bool is_draining_vips(const struct hf_own_backend *o)
+static bool are_removed_vips_draining(const struct hf_own_backend *o)
 {
 	return !o->has_drained_all_vips &&
 	       hf_now().ms < o->options_changed_at.ms + o->deps.lbnode->config->timeouts.drain_ms &&
@@ -274,14 +274,16 @@ static void terminate_child(const struct hf_own_backend *o)
 static void supervise_lbhost(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
-	const bool is_external = has_external_lbhost(o), is_draining = is_draining_vips(o);
-	const bool is_unneeded =
-		!o->wanted_options[0] && (!is_draining || !deps->forwarding->own_backend_ifindex);
+	const bool is_external = has_external_lbhost(o),
+		   has_draining_vips = are_removed_vips_draining(o);
+	const bool is_unneeded = !o->wanted_options[0] &&
+				 (!has_draining_vips || !deps->forwarding->own_backend_ifindex);
 
 	if (!is_external && !is_unneeded)
-		save_remaining_vips(o, hf_host_options_merge(o->wanted_options,
-							     is_draining ? o->active_options : "",
-							     may_drain, deps->l2_announcer));
+		save_options_unless_empty(
+			o, hf_host_options_merge(o->wanted_options,
+						 has_draining_vips ? o->active_options : "",
+						 may_have_connections, deps->l2_announcer));
 	if (replace_text(&o->command, build_command(o)) || is_external || is_unneeded)
 		terminate_child(o);
 	/* A problem is over if no child is needed, or if the restarted child has kept running for a
@@ -323,7 +325,7 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 /* Returns whether the backend's address has recently disappeared from this machine, as it does
  * while the network is restarted. The backend's connections survive that, so lbhost is left alone
  * for up to the drain timeout. Also remembers the address while it is present. */
-static bool lacks_own_address(struct hf_own_backend *o)
+static bool wait_for_own_address(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 	bool is_still_listed = false;
@@ -386,7 +388,7 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	 * while its address is missing. */
 	if (!o->active_options ||
 	    (!deps->forwarding->own_backend_ifindex && !o->active_options[0]) ||
-	    lacks_own_address(o))
+	    wait_for_own_address(o))
 		return;
 	if (replace_text(&o->wanted_options, hf_host_options_build(plan, find_own_member, o))) {
 		o->options_changed_at = hf_now();
@@ -420,8 +422,8 @@ static bool is_other_vip(void *released, const struct hf_prefix *vips)
 void hf_own_backend_release_vips(struct hf_own_backend *o, const struct hf_prefix *vips)
 {
 	if (o->active_options && o->active_options[0])
-		save_remaining_vips(o, hf_host_options_merge("", o->active_options, is_other_vip,
-							     (void *)vips));
+		save_options_unless_empty(o, hf_host_options_merge("", o->active_options,
+								   is_other_vip, (void *)vips));
 }
 
 void hf_own_backend_restore_vips(const struct hf_own_backend *o)
@@ -457,7 +459,7 @@ static bool gets_new_flows(const struct hf_own_backend *o)
 
 /* Returns whether the backend of a drained node may still have connections. Uses lbhost's count of
  * them if there is one, and otherwise the node's flow table. */
-bool hf_own_backend_is_busy(const struct hf_own_backend *o)
+bool hf_own_backend_is_in_use(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 
@@ -475,14 +477,14 @@ bool hf_own_backend_is_busy(const struct hf_own_backend *o)
 }
 
 /* Detaches lbhost, and removes the veth pair if `has_link`. Runs while no lbnode daemon does. */
-void hf_own_backend_tear_down(const char *instance, bool has_link)
+void hf_own_backend_tear_down(const char *instance, bool has_veth)
 {
 	size_t length = 0;
 	char *active_options = hf_state_load(instance, STATE_FILE, &length);
 	const pid_t child = active_options && length ? detach_lbhost(instance) : 0;
 
 	free(active_options);
-	if (has_link)
+	if (has_veth)
 		hf_node_link_remove();
 	if (!child)
 		return;

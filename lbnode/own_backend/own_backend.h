@@ -68,10 +68,10 @@ void hf_own_backend_restore_vips(const struct hf_own_backend *own);
 void hf_own_backend_stop(struct hf_own_backend *own);
 
 /* Returns whether the backend of a drained node may still have connections. */
-bool hf_own_backend_is_busy(const struct hf_own_backend *own);
+bool hf_own_backend_is_in_use(const struct hf_own_backend *own);
 
 /* Removes lbhost's BPF programs, and the veth pair if `has_link`. Call it when the data plane is
  * removed, while no lbnode daemon runs. */
-void hf_own_backend_tear_down(const char *instance, bool has_link);
+void hf_own_backend_tear_down(const char *instance, bool has_veth);
 
 #endif
