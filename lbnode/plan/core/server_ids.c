@@ -84,14 +84,14 @@ static void retain_draining_ids(struct hf_server_ids *ids, const struct hf_plan 
 				const uint16_t *pool_ids, const struct hf_backends *backends,
 				const struct hf_server_ids *current)
 {
-	const struct hf_server_ids listed = *ids;
+	const struct hf_server_ids new_ids = *ids;
 
 	for (uint32_t i = 0; i < current->count && ids->count < HF_MAX_SERVER_IDS; i++) {
 		const struct hf_server_id_entry *e = &current->entry[i];
 
 		if (!e->id.length &&
 		    hf_backends_get(backends, e->backend)->state == HF_BACKEND_DRAINING &&
-		    is_in_plan(plan, pool_ids, e->id.pool) && !hf_server_ids_find(&listed, &e->id))
+		    is_in_plan(plan, pool_ids, e->id.pool) && !hf_server_ids_find(&new_ids, &e->id))
 			ids->entry[ids->count++] = *e;
 	}
 }

@@ -14,11 +14,11 @@
  * of `s`. Then `s` needs no drain. `vip_bits` is the prefix length of a service's VIPs. */
 bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *s)
 {
-	const struct hf_service *next =
+	const struct hf_service *match =
 		hf_service_find_by_destination(table, s->address, s->family, s->port, s->protocol);
 
-	return next && !next->is_draining && next->vip_bits <= s->vip_bits &&
-	       hf_service_has_port(next, s->port) && hf_service_has_port(next, s->last_port);
+	return match && !match->is_draining && match->vip_bits <= s->vip_bits &&
+	       hf_service_has_port(match, s->port) && hf_service_has_port(match, s->last_port);
 }
 
 int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_service *service,
