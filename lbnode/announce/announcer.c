@@ -26,12 +26,12 @@
 #include "lib/kernel/netlink.h"
 
 /* Returns whether no reply comes back from the backend `id`, and the fault seems to be on this
- * node's side. `check` is this node's health check of the backend; NULL: it has none. The uplink is
- * the router through which the backend is reached; NULL: the backend is on-link, or the router is
- * not known. */
+ * node's side. `check` is this node's health check of the backend, or NULL. */
 static bool is_path_silent_here(const struct hf_announcer_deps *deps, uint16_t id,
 				const struct hf_health_target *check)
 {
+	/* The router that leads to the backend; NULL if the backend is on-link, or the router is
+	 * not known. */
 	const struct hf_uplink *uplink = hf_forwarding_uplink(deps->forwarding, id);
 
 	if (!check)
@@ -41,8 +41,7 @@ static bool is_path_silent_here(const struct hf_announcer_deps *deps, uint16_t i
 	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
 	    !hf_health_has_lost_cluster(deps->health))
 		return false;
-	/* A failed check alone is not enough for that: the probes of the path must be unanswered,
-	 * too. */
+	/* Even then, the node blames itself only if its probes of the path are unanswered, too. */
 	return uplink ? !uplink->was_round_answered
 		      : !hf_path_probes_has_replied(deps->path_probes, id);
 }
@@ -57,7 +56,7 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 	const uint16_t id = hf_backends_id(deps->backends, member->identity);
 	const bool is_checked = target && target->is_checked_here;
 
-	/* A backend can be a load balancer node itself, which that node publishes in the gossiped
+	/* A backend can itself be a load balancer node, which then publishes its id in the gossiped
 	 * KV store. If the pool has only one active backend, the VIP should go to that node. */
 	return (struct hf_lease_path){
 		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
@@ -86,7 +85,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		free(vips);
 		return false;
 	}
-	/* The latest gossip may have brought a hold, which is a named drain of this node. */
+	/* The latest gossip may have brought an operator's drain of this node. */
 	hf_readiness_update_drain(deps->readiness);
 	hf_l2_announcer_set_lacks_backends(deps->l2_announcer,
 					   hf_lease_lacks_backends(vips, (uint32_t)count));
@@ -121,7 +120,8 @@ static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 	for (size_t i = 0; i < reply.unattached_link_count; i++)
 		hf_auto_interfaces_add_uplink(deps->interfaces,
 					      hf_netlink_get_ifindex(reply.unattached_links[i]));
-	/* A node that yields its addresses to other nodes must not be elected to hold them. */
+	/* Report to the other nodes whether this one is a candidate for holding addresses. A node
+	 * that yields its addresses is not, or it would be elected again. */
 	hf_sync_client_set_can_announce(
 		deps->sync, reply.can_announce && !hf_l2_announcer_should_yield(deps->l2_announcer),
 		reply.missing_vips);

@@ -12,7 +12,7 @@ struct hf_feed_inputs {
 	const char *instance;
 	/* The services, and the states of their backends. */
 	const struct hf_plan *plan;
-	/* Knows whether another host answers ARP requests for a VIP. */
+	/* The ARP state of the VIPs, which shows whether a foreign host uses one. */
 	struct hf_l2_election *election;
 	/* The nodes that can announce VIPs by BGP. */
 	const struct hf_speakers *speakers;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Does the I/O for the election (core/l2_election.h) that decides which node holds each virtual
- * next hop and VIP on an L2 segment. To hold an address is to answer ARP and neighbour discovery
- * for it, as a VRRP master does. A virtual next hop is a gateway address that routers' static
- * routes point to; `bgp.steady` configures them. VIPs take part if the configuration has `by_arp`.
+ * Does the I/O for the election (core/l2_election.h) that decides which node holds each VIP and
+ * virtual next hop on an L2 segment. To hold an address is to answer ARP and neighbour discovery
+ * for it, as a VRRP master does. A virtual next hop is a gateway address in routers' static routes.
  *
- * This file finds each address's interface, adds the address to it with a limited lifetime, and
- * sends and receives the frames. A **probe** asks who has an address. A **claim** is a reply or a
- * gratuitous announcement by which a host, the claimant, says that it has the address. A node's
- * **presence** says whether it is alive, according to the gossip between the nodes.
+ * This file finds each address's interface, and adds held addresses to it with a limited lifetime,
+ * so that they expire if lbnode hangs. It passes frames between the packet socket and the election,
+ * and adds what gossip knows about their senders. run_election() runs after each event.
  */
 #include "lbnode/announce/l2_announcer.h"
 
@@ -80,7 +78,8 @@ static void release_address(void *context, const struct hf_l2_addr *addr)
 	hold_address(context, addr, HF_MS(0));
 }
 
-/* Sends a probe or a claim for the address on its segment. */
+/* Sends a frame about the address on its segment: a probe, which asks who has the address, or a
+ * claim, which says that this host has it. */
 static void send_frame(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr)
 {
 	const struct hf_l2_announcer *l2 = context;
@@ -148,8 +147,9 @@ bool hf_l2_announcer_is_removed_and_foreign(struct hf_l2_announcer *l2,
 	return addr && hf_l2_addr_is_removed_and_foreign(addr);
 }
 
-/* Records whether the claimant with this MAC address is a node of this cluster, or a foreign host.
- * A claimant that was once found to be a node stays one, even if gossip loses contact with it. */
+/* Records whether the host with this MAC address, which has claimed to have the address, is a node
+ * of this cluster or a foreign host. A host that was once found to be a node stays one, even if
+ * gossip loses contact with it. */
 static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_addr *addr,
 			      const uint8_t mac[6])
 {
@@ -161,8 +161,9 @@ static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_add
 		addr->claimant_kind = kind;
 }
 
-/* Returns the presence of the node with this MAC address. The kernel's neighbour table maps the MAC
- * address to the IP address from which that node gossips. */
+/* Returns whether the node with this MAC address is alive, suspect, dead or has left, according to
+ * gossip. The kernel's neighbour table maps the MAC address to the IP address from which that node
+ * gossips. */
 static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
 					     const uint8_t mac[6])
 {
@@ -178,8 +179,8 @@ static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, u
 	return presence;
 }
 
-/* Updates the presence of the last claimant of each VIP that this node does not hold, and elects
- * the holders again. */
+/* For each VIP that another host holds, updates whether that host is alive. Then elects the holders
+ * again. */
 void hf_l2_announcer_on_nodes_change(struct hf_l2_announcer *l2)
 {
 	for (struct hf_l2_addr *addr = l2->election.addrs;
@@ -234,8 +235,8 @@ static uint32_t ifindex_if_usable(const struct hf_l2_announcer *l2, const struct
 		       : 0;
 }
 
-/* Returns whether none of the interfaces that the configuration names for this range of VIPs exists
- * on this host. All nodes have the same configuration, but their NICs may have different names. */
+/* Returns whether this host has none of the interfaces that the configuration names for this range
+ * of VIPs. */
 static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
 {
 	for (uint32_t i = 0; i < range->interface_count; i++)
@@ -265,8 +266,8 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 	if (err == -ENOENT && !range->interface_count && get_config(l2)->is_for_kubernetes &&
 	    hf_config_has_only_arp(get_config(l2)))
 		return ifindex_if_usable(l2, addr, l2->deps.interfaces->names[0]);
-	/* -EADDRINUSE: the VIP is this host's own address, which must not take part in the
-	 * election. */
+	/* Without configured interfaces, use the one on the VIP's subnet. -EADDRINUSE means that
+	 * the VIP is this host's own address, which stays out of the election. */
 	if (!range->interface_count || err == -EADDRINUSE)
 		return err ? 0 : ifindex_if_usable(l2, addr, interface);
 	/* Of the range's interfaces, prefer the one on the VIP's subnet, and otherwise use the
@@ -276,6 +277,8 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 			return ifindex_if_usable(l2, addr, interface);
 	for (uint32_t i = 0; i < range->interface_count && !found; i++)
 		found = ifindex_if_usable(l2, addr, range->interfaces[i]);
+	/* The configured names may be those of other nodes' NICs. Then use the data plane's first
+	 * interface. */
 	if (!found && !get_config(l2)->is_for_kubernetes && lacks_all_interfaces(range))
 		return ifindex_if_usable(l2, addr, l2->deps.interfaces->names[0]);
 	return found;
@@ -286,6 +289,7 @@ static uint32_t find_vip_interface(const struct hf_l2_announcer *l2, const struc
 static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs *ifaddrs,
 			       const struct hf_l2_addr *addr)
 {
+	/* `steady` is the configuration of the virtual next hops. */
 	const struct hf_config_steady *config = &get_config(l2)->bgp.steady;
 	const struct hf_prefix *prefix =
 		config->prefix_ipv4.address.family ? &config->prefix_ipv4 : &config->prefix_ipv6;
@@ -366,6 +370,8 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		/* Adopt an address that the previous lbnode process held. Held addresses are
 		 * recognized by their prefix length of /32 or /128. */
 		addr->is_held |= !old_ifindex && entry && hf_ifaddr_has_no_subnet(entry);
+		/* A held address that is not on its interface needs repair, unless lbnode answers
+		 * for it and so has never added it. */
 		l2->was_address_removed |=
 			was_removed && addr->is_held && !entry && !is_answered_by_lbnode(l2, addr);
 		/* Adding the address again puts it after the host's own. */
@@ -408,8 +414,9 @@ static void announce_own_addresses(struct hf_l2_announcer *l2)
 	}
 }
 
-/* By default, Linux answers ARP requests for any of its addresses on any NIC. Turns that off on the
- * "other" NICs, which lack the data plane. `node.sets_up` allows lbnode to change such settings. */
+/* By default, Linux answers ARP requests for any of its addresses on any NIC. That would attract a
+ * VIP's packets to NICs without the data plane, so turn it off there, if `node.sets_up` allows
+ * lbnode to change such settings. */
 static void suppress_arp_on_unattached_nics(struct hf_l2_announcer *l2)
 {
 	const struct hf_interfaces *interfaces = l2->deps.interfaces;
@@ -428,7 +435,6 @@ static void suppress_arp_on_unattached_nics(struct hf_l2_announcer *l2)
 		announce_own_addresses(l2);
 }
 
-/* Restores held addresses that another program has removed. Called about once a second. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *l2)
 {
 	suppress_arp_on_unattached_nics(l2);
@@ -447,9 +453,8 @@ void hf_l2_announcer_set_lacks_backends(struct hf_l2_announcer *l2, bool lacks_b
 	l2->lacks_backends = lacks_backends;
 }
 
-/* Returns whether this node should leave its addresses to other nodes: it is draining, it is cut
- * off from backends that other nodes reach, or lbbgp (the BGP daemon) reports that its VIP routes
- * are withdrawn. */
+/* Returns whether this node should leave its addresses to other nodes: it is draining, it reaches
+ * too few backends, or lbbgp (the BGP daemon) reports that its VIP routes are withdrawn. */
 bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 {
 	const bool has_next_hops = get_config(l2)->bgp.steady.next_hops;
@@ -462,10 +467,6 @@ bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *l2)
 
 /*
  * Elects the holders again. The candidates are the speakers: the nodes that can announce VIPs.
- *
- * A node that could serve is not a speaker while its lbnode, syncd, lbbgp or BIRD restarts. It then
- * runs the election as if it knew no other node, and so keeps the addresses that it holds. That is
- * safe, because the other nodes' BGP routes have the same next hops.
  */
 void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 {
@@ -474,6 +475,10 @@ void hf_l2_announcer_reassign(struct hf_l2_announcer *l2)
 
 	if (!l2->election.count)
 		return;
+	/* This node is no speaker while its lbnode, syncd, lbbgp or BIRD restarts, but its data
+	 * plane still works. So elect as if no other node were known, which keeps the held
+	 * addresses here. The other nodes' BGP routes have the same next hops, so packets keep
+	 * arriving. */
 	if (!hf_speakers_self(speakers) && !should_yield)
 		speakers = &unknown;
 	hf_l2_election_assign_roles(
@@ -584,8 +589,8 @@ void hf_l2_announcer_release_all(const struct hf_config *config)
 	struct hf_netlink *netlink = NULL;
 	int held = hf_netlink_open(&netlink);
 
-	/* `held` is a negative errno, or else the number of addresses that are released by setting
-	 * their lifetime to 0. */
+	/* A lifetime of 0 releases the addresses. `held` becomes their number, or a negative
+	 * errno. */
 	if (!held)
 		held = hf_netlink_set_all_lifetimes(netlink, 0);
 	if (held < 0)

@@ -22,12 +22,13 @@ struct hf_l2_announcer_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_forwarding *forwarding;
 	const struct hf_interfaces *interfaces;
-	/* Whether each other node is alive. */
+	/* What gossip knows of each other node: alive, suspect, dead or left. */
 	const struct hf_presences *peer_presences;
 	const struct hf_lease_client *lease_client;
 	struct hf_readiness *readiness;
 	struct hf_check_runner *check_runner;
-	/* Also gets the ARP and neighbour discovery frames that the announcer receives. */
+	/* Monitors directly routed backends, and so also gets the ARP and neighbour discovery
+	 * replies. */
 	struct hf_direct_monitor *direct_monitor;
 };
 
@@ -39,22 +40,20 @@ struct hf_l2_announcer {
 	/* The VIPs that take part in the election. */
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
-	bool lacks_backends;	  /* this node can't reach backends that other nodes reach */
-	bool is_subnet_missing;	  /* no interface is on the next hops' subnet; logged once */
-	bool was_address_removed; /* another program has removed an address that this node holds */
-	/* No route has changed since `unattached_nic_count` was updated. */
-	bool is_nic_count_current;
-	bool are_routers_current; /* no route has changed since the routers were looked up */
-	/* Number of NICs without the data plane (lib/nic/other_nics.h). */
-	uint32_t unattached_nic_count;
+	bool lacks_backends;	   /* this node reaches too few of some VIP's backends */
+	bool is_subnet_missing;	   /* no interface is on the next hops' subnet; logged once */
+	bool was_address_removed;  /* another program has removed an address that this node holds */
+	bool is_nic_count_current; /* no route has changed since the NICs were counted */
+	bool are_routers_current;  /* no route has changed since the routers were looked up */
+	uint32_t unattached_nic_count; /* NICs to which the data plane is not attached */
 	struct hf_l2_election election;
 };
 
-/* Returns whether this node should leave its addresses to other nodes: it is draining, it is cut
- * off from backends, or its BGP routes are withdrawn. */
+/* Returns whether this node should leave its addresses to other nodes: it is draining, it reaches
+ * too few backends, or its BGP routes are withdrawn. */
 bool hf_l2_announcer_should_yield(const struct hf_l2_announcer *announcer);
 
-/* Sets whether this node is cut off from backends that other nodes reach. */
+/* Sets whether this node reaches too few of the backends that the cluster finds up. */
 void hf_l2_announcer_set_lacks_backends(struct hf_l2_announcer *announcer, bool lacks_backends);
 
 /* Updates the election from the gossiped state of the nodes. Call it for each report of syncd, and
@@ -81,8 +80,8 @@ void hf_l2_announcer_set_vips(struct hf_l2_announcer *announcer, const struct hf
 /* Reacts to the kernel's reports of changed routes and addresses. */
 void hf_l2_announcer_on_network_change(struct hf_l2_announcer *announcer,
 				       const struct hf_netlink_changes *changes);
-/* Restores held addresses that another program has removed, and keeps NICs without the data plane
- * from answering ARP requests. Call it about once a second. */
+/* Restores held addresses that another program has removed, and keeps NICs to which the data plane
+ * is not attached from answering ARP requests. Call it about once a second. */
 void hf_l2_announcer_repair(struct hf_l2_announcer *announcer);
 /* Recomputes which node should hold each address. Call it when a node may have become able or
  * unable to hold addresses. */

@@ -4,7 +4,7 @@
  * this node can serve, valid for a limited time. Renews the lease on a timer, and passes lbbgp's
  * replies to a callback. The messages are in proto/bgp.proto.
  *
- * A node that announces only by ARP has no lbbgp, and `client` is NULL. It still builds leases,
+ * A node that announces only by ARP has no lbbgp, and `connection` is NULL. It still builds leases,
  * because the callback that builds them also updates the ARP announcements.
  */
 #include "lbnode/announce/lease_client.h"
@@ -64,6 +64,8 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->nodes = vip->node_count;
 	to->leaving = vip->is_removed;
 	to->is_cut_off = vip->is_cut_off;
+	/* The message has other names for some fields: `open` and `ways` count backends, and
+	 * `decision` is the version of an operator's drain. */
 	to->open = vip->enabled;
 	to->ways = vip->resolved;
 	to->decision = vip->operator_drain.version;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * lbnode's connection to lbbgp, the daemon that controls BIRD. lbnode sends it the lease: the VIPs
- * that this node can serve, valid for the lease time. The client renews the lease at once when
- * something has changed, and otherwise at least four times per lease time.
+ * that this node can serve, valid for the lease time. If lbnode dies or hangs, the lease expires,
+ * and lbbgp moves the traffic to other nodes. The client renews the lease at once when something
+ * has changed, and otherwise at least four times per lease time.
  */
 #ifndef HF_LBNODE_LEASE_CLIENT_H
 #define HF_LBNODE_LEASE_CLIENT_H
@@ -21,16 +22,18 @@ struct hf_lease {
 	const char *not_ready_reason; /* why the node is not ready, if it is not */
 	struct hf_lease_vip *vips;    /* array to be freed with free(); NULL: none */
 	uint32_t count;
-	char **interfaces; /* names of the interfaces that have the data plane */
+	char **interfaces; /* names of the interfaces to which the data plane is attached */
 	uint32_t interface_count;
 };
 
 /* lbbgp's reply to a lease. */
 struct hf_lease_reply {
 	bool can_announce; /* a router receives VIP routes from this node */
-	/* Bitmap of the VIPs that this node can't announce (lib/cluster/speakers.h). */
+	/* The VIPs that this node can't announce. A VIP's hash selects its bit (hf_vip_hash_bit()),
+	 * so several VIPs can share one. */
 	uint64_t missing_vips;
-	/* Names of the interfaces that have a BGP session, but lack the data plane. */
+	/* Names of the interfaces that have a BGP session, but to which the data plane is not
+	 * attached. */
 	char *const *unattached_links;
 	size_t unattached_link_count;
 };
@@ -45,7 +48,7 @@ typedef bool (*hf_lease_build_fn)(void *context, struct hf_lease *lease);
 
 struct hf_lease_client {
 	uv_timer_t timer;	      /* fires at the next renewal */
-	struct hf_client *connection; /* connection to lbbgp; NULL: the node runs without lbbgp */
+	struct hf_client *connection; /* NULL: the node runs without lbbgp */
 	const char *instance;
 	bool connected;
 	/* has_reply: lbbgp has replied on this connection, so the other two flags are valid.
@@ -56,22 +59,24 @@ struct hf_lease_client {
 	/* When the last lease that was sent expires, on the monotonic clock. A restart of lbbgp
 	 * does not end a lease. */
 	struct hf_ms lease_expires;
-	/* The nodes that can announce VIPs, as syncd (the gossip daemon) reports them. */
+	/* The nodes that can announce VIPs, this one included, as syncd (the gossip daemon) reports
+	 * them. They are sent with each lease, so that lbbgp knows whether other nodes can take
+	 * over. */
 	struct hf_speakers speakers;
 	hf_lease_build_fn build_lease;
 	hf_lease_reply_fn on_reply;
 	void *context;
 };
 
-/* Initializes the client; call it once. `instance` must outlive the client. Nothing is sent before
- * hf_lease_client_configure() is called. */
+/* Call it once. `instance` must outlive the client. Nothing is sent before
+ * hf_lease_client_configure(). */
 void hf_lease_client_init(struct hf_lease_client *client, uv_loop_t *loop, const char *instance,
 			  hf_lease_build_fn build_lease, hf_lease_reply_fn on_reply, void *context);
 void hf_lease_client_stop(struct hf_lease_client *client);
 
-/* Sets how long a lease lasts; 0 stops the renewals. `has_lbbgp` is false on a node that uses only
- * ARP. Leases are then built but not sent, and on_reply() gets can_announce = true while the node
- * is ready and not draining. */
+/* Starts to renew the lease, each time for `lease_time`; 0 stops the renewals. `has_lbbgp` is false
+ * on a node that uses only ARP. Leases are then built but not sent, and on_reply() gets
+ * can_announce = true while the node is ready and not draining. */
 void hf_lease_client_configure(struct hf_lease_client *client, struct hf_ms lease_time,
 			       bool has_lbbgp);
 

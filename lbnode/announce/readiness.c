@@ -2,10 +2,11 @@
 /*
  * Decides whether this node is ready to serve, and tracks whether an operator has drained it.
  *
- * After lbnode starts, the node waits for its interfaces, its configuration, the cluster's open
- * connections (it is then "synced"), and the discovery sources of its pools, such as DNS. An lbnode
- * that took over a running data plane (`took_over`) skips most of these waits. In shadow mode,
- * which a flag file turns on, the node runs beside keepalived and is never ready.
+ * A node that attracted traffic right after its start would misroute open connections, or use stale
+ * backends. So it first waits for its interfaces, its configuration, the cluster's open
+ * connections, and its pools' discovery sources, such as DNS. hf_readiness_not_ready_reason() goes
+ * through these waits. An lbnode that took over a running data plane (`took_over`) is serving
+ * already, and skips most of them.
  *
  * The node drains while it has a **hold**, which is a named drain that the cluster stores, or the
  * **unnamed drain**, which ends with this process.
@@ -46,8 +47,8 @@ bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 	return r->deps.forwarding->pools->is_shadow_mode;
 }
 
-/* Ends shadow mode once its flag file is gone. If the data plane can't be updated, the next call
- * tries again. */
+/* In shadow mode the node runs beside keepalived and forwards nothing. Ends that mode once its flag
+ * file is gone. If the data plane can't be updated, the next call tries again. */
 void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
@@ -64,9 +65,9 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 	hf_lease_client_renew_soon(r->deps.lease_client);
 }
 
-/* Returns whether all service files (files that define further services) have been read. A missing
- * file is tolerated on a node that was already serving, so that a newly configured file does not
- * take it out of service. */
+/* Returns whether all files that define further services have been read. A node that was already
+ * serving tolerates a missing file, so that a newly configured one does not take it out of
+ * service. */
 static bool can_end_file_wait(const struct hf_readiness_deps *deps)
 {
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
@@ -98,9 +99,9 @@ static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwar
 	return NULL;
 }
 
-/* Returns a text that names the discovery source that the node waits for, or NULL. The node waits
- * only while there are speakers (nodes that announce VIPs) to serve in its place, and only until it
- * is ready for the first time. */
+/* Returns a text that names the discovery source that the node waits for; or NULL, which ends the
+ * wait for good. The node waits only while there are speakers (nodes that announce VIPs) to serve
+ * in its place. */
 static const char *wait_for_sources(struct hf_readiness *r)
 {
 	const struct hf_config_pool *pool = NULL;
@@ -133,6 +134,8 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 		return "it catches up with a configuration that was applied while it was away";
 	if (!r->is_file_wait_over)
 		return "a service file has not been read yet";
+	/* Synced means that the node knows the cluster's open connections, or has waited long
+	 * enough for them. */
 	r->is_synced |= r->deps.dataplane->took_over ||
 			hf_now().ms - r->started.ms >= r->deps.lbnode->config->bgp.sync_timeout_ms;
 	if (r->is_synced)

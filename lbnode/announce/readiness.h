@@ -43,11 +43,11 @@ struct hf_readiness {
 	bool is_synced;
 	/* The data plane has forwarded at least one packet. */
 	bool has_had_clients;
-	/* All files that define further services have been read; never reset. */
+	/* The node no longer waits for the files that define further services. */
 	bool is_file_wait_over;
 	/* The node no longer waits for its pools' discovery sources, such as DNS. */
 	bool is_source_wait_over;
-	/* not-ready reason that names the source that the node waits for. */
+	/* While it waits: the not-ready reason, which names the source. */
 	char source_wait_reason[128];
 	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
@@ -62,10 +62,10 @@ struct hf_readiness {
 
 void hf_readiness_init(struct hf_readiness *readiness, const struct hf_readiness_deps *deps);
 
-/* In shadow mode (lib/system/shadow_mode.h), the node runs beside keepalived and forwards nothing.
- * The first function returns whether that mode is on. The second ends it once its flag file is
- * gone; call it 20 times a second. */
+/* Returns whether the node is in shadow mode (lib/system/shadow_mode.h), in which it runs beside
+ * keepalived and forwards nothing. */
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *readiness);
+/* Ends shadow mode once its flag file is gone. Call it 20 times a second. */
 void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
 
 /* Returns why this node is not ready, or NULL if it is. A restart of syncd, the gossip daemon, does
@@ -82,14 +82,13 @@ void hf_readiness_undrain(struct hf_readiness *readiness, const char *author, co
  * lbbgp, and returns true. Call it when the KV store has changed, or 20 times a second. */
 bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
-/* Returns whether a packet has been forwarded since the last call of this function or of
- * hf_readiness_idle_time(). */
+/* Reads the data plane's packet counter. Returns whether a packet has been forwarded since the last
+ * call of this function or of hf_readiness_idle_time(). */
 bool hf_readiness_poll_traffic(struct hf_readiness *readiness);
 /* Returns whether any packet has been forwarded since the start. */
 bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
-/* Returns the time since a packet was last forwarded. The packet counter is read only by this
- * function and hf_readiness_poll_traffic(), so the result is only as precise as their calls are
- * frequent. */
+/* Returns the time since a packet was last forwarded, or the drain last began or ended. It is only
+ * as precise as the calls of this function and of hf_readiness_poll_traffic() are frequent. */
 struct hf_ms hf_readiness_idle_time(struct hf_readiness *readiness);
 
 /* Sets whether this node has missed an `lbctl apply`, and is about to catch up. */

@@ -47,7 +47,8 @@ static void send_probe(void *context, uint32_t ifindex, const struct hf_address 
 
 	if (!link)
 		return;
-	/* Without an address in the neighbour's subnet, send a probe that has no source address. */
+	/* Prefer an ordinary request. Without an address in the neighbour's subnet, send the kind
+	 * that has no source address. */
 	if (find_source_address(ifindex, neighbour, &source))
 		length = hf_neighbour_write_request(frame, neighbour, &source, link->mac, NULL);
 	else
@@ -70,9 +71,9 @@ static void ping_all_hosts(void *context, uint32_t ifindex)
 				  hf_neighbour_write_ping(frame, &source, link->mac));
 }
 
-/* Returns whether a VIP or virtual next hop is announced by ARP on this interface. If the node has
- * no such addresses, every interface counts. The purpose is to ignore a management network, whose
- * frames prove nothing about the switch that carries client traffic. */
+/* Returns whether a VIP or virtual next hop is announced by ARP on this interface; true for all
+ * interfaces if there are no such addresses. This leaves out a management network, whose frames
+ * prove nothing about the switch that carries client traffic. */
 static bool may_carry_client_traffic(const struct hf_l2_election *election, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < election->count; i++)

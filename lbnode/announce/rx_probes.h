@@ -18,8 +18,8 @@ void hf_rx_probes_init(struct hf_l2_announcer *announcer);
 void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer);
 
 /* Probes neighbours while the health module needs to know whether this node is isolated. Call it
- * several times a second. `is_node_missing`: another node of the cluster is unreachable, or that is
- * not known yet. */
+ * several times a second. `is_peer_unreachable`: another node is unreachable, or that is not known
+ * yet. A node that has never received a frame then suspects its own reception. */
 void hf_rx_probes_tick(struct hf_l2_announcer *announcer, bool is_peer_unreachable);
 
 #endif

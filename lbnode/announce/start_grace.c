@@ -27,13 +27,14 @@ static int extend_held_addresses(const struct hf_config *config, struct hf_netli
 }
 
 /* Returns whether any address was extended. Only the first start after a completed one extends
- * them, so that an lbnode in a crash loop does not block a takeover. `bgp.steady` configures the
- * virtual next hops. */
+ * them, so that an lbnode in a crash loop does not block a takeover. */
 bool hf_start_grace_begin(const char *instance, const struct hf_config *config,
 			  struct hf_netlink *netlink)
 {
 	const bool had_started = unlink(STARTED_FILE(instance)) == 0;
 
+	/* Only a node with virtual next hops (`steady`) or VIPs announced by ARP holds
+	 * addresses. */
 	return had_started && (config->bgp.steady.next_hops || config->by_arp) &&
 	       extend_held_addresses(config, netlink, HF_L2_GRACE_LIFETIMES) > 0;
 }

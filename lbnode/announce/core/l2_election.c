@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The state machine that decides which addresses this node holds (answers ARP and neighbour
- * discovery for) on its L2 segments. The addresses are VIPs and virtual next hops, which are
- * gateway addresses in routers' static routes. No I/O.
+ * Decides which addresses this node holds (answers ARP and neighbour discovery for) on its L2
+ * segments: VIPs, and virtual next hops, which are gateway addresses in routers' static routes. No
+ * I/O.
  *
- * Hashing gives each address a **primary** node and a **backup**. On the remaining nodes its role
- * is OTHER, or UNKNOWN if the node knows no other nodes. A node queries an address, and acquires it
- * only after MAX_UNANSWERED queries in a row got no reply. `due` is the time of the address's next
- * frame. There are four kinds of frames:
+ * Unlike in VRRP, holders send no heartbeats. Hashing gives each address a **primary** node and a
+ * **backup**. Nodes query the address, and acquire it after MAX_UNANSWERED queries in a row got no
+ * reply. The primary queries quickly, and so normally wins. hf_l2_election_tick() sends the frames,
+ * and hf_l2_election_on_frame() receives them:
  *
  * PROBE: a query, "who has this address?"
  * PREEMPT: the primary's query, which also makes any other node release the address.
  * RELEASE: the old holder's response to PREEMPT; the primary then acquires the address at once.
- * CLAIM: a reply or gratuitous announcement, "I have this address". Its sender is the claimant.
+ * CLAIM: a reply or gratuitous announcement, "I have this address". Its sender, the claimant,
+ * counts as the holder.
  *
- * Nodes also monitor each other by gossip. `claimant_presence` is what gossip says about the last
- * claimant; a holder is **lost** if gossip considers it suspect, dead or left.
+ * Much of the rest saves frames, because switches limit the rate of ARP.
  */
 #include "lbnode/announce/core/l2_election.h"
 
@@ -26,12 +26,13 @@
 #include "lib/base/log.h"
 
 #define MAX_UNANSWERED 3 /* unanswered queries before a takeover, since a frame may get lost */
-/* The time between two unanswered queries; a reply would take less than a millisecond. The short
- * gap is for the primary, and for a VIP's backup that can serve. Other nodes use the long gap, so
- * that those two can acquire the address first, and the segment carries fewer frames. */
-#define FAST_QUERY_GAP	      HF_MS(100)
-#define SLOW_QUERY_GAP	      HF_MS(2000)
-#define LOST_HOLDER_QUERY_GAP HF_MS(60) /* replaces FAST_QUERY_GAP if the holder is lost */
+/* The time between two unanswered queries; a reply would take less than a millisecond. The primary
+ * queries fast, as does a VIP's backup that can serve. Other nodes query slowly, so that those two
+ * come first, and the segment carries fewer frames. */
+#define FAST_QUERY_GAP HF_MS(100)
+#define SLOW_QUERY_GAP HF_MS(2000)
+/* Replaces FAST_QUERY_GAP once gossip has lost the holder. */
+#define LOST_HOLDER_QUERY_GAP HF_MS(60)
 /* The time until the primary queries again after another host has replied. That host has kept the
  * address either because it does not know yet that it is no longer the primary, or because it is
  * not a node at all. */
@@ -41,11 +42,11 @@
 #define RETRY_GAP_PER_VIP HF_MS(10)
 #define MAX_FAST_RETRIES  10
 /*
- * To save frames, a node that is ready to take over several VIPs of one holder polls only one of
- * them, the **sentinel**. It queries the others as soon as the sentinel gets no reply.
+ * To save frames, a node that would take over several VIPs of one holder polls only one of them,
+ * the **sentinel**. It queries the others as soon as the sentinel gets no reply.
  *
- * POLL_GAP_PER_SENTINEL is the minimum average time between a node's queries for all its sentinels
- * together. SLOW_POLL_GAP_PER_VIP is the same for the VIPs that the node is not ready to take over.
+ * The time between two polls of a VIP grows with the number of VIPs, which bounds the total rate:
+ * by the first value for sentinels, and by the second for VIPs that other nodes would take over.
  */
 #define POLL_GAP_PER_SENTINEL HF_MS(150)
 #define SLOW_POLL_GAP_PER_VIP HF_MS(250)
@@ -141,8 +142,8 @@ void hf_l2_election_set_presence(struct hf_l2_addr *addr, enum hf_presence prese
 	const bool polls_slowly =
 		addr->is_sentinel || (addr->role == HF_L2_ROLE_OTHER && !addr->is_held);
 
-	/* A node polls slowly only as long as gossip finds the holder alive. When that ends, query
-	 * at once. */
+	/* The node has polled slowly because gossip found the holder alive. That has just ended, so
+	 * query at once. */
 	if (polls_slowly && !addr->unanswered && addr->claimant_presence == HF_PRESENCE_ALIVE &&
 	    presence != HF_PRESENCE_ALIVE)
 		addr->next_frame_at = now;
@@ -283,15 +284,16 @@ void hf_l2_election_assign_roles(struct hf_l2_election *e, const struct hf_speak
 	}
 }
 
-/* Returns whether this node, if it holds the address, keeps it when another host asks for it or
- * claims it. */
+/* Returns whether this node is the primary, or knows no other node that could be. It then keeps a
+ * held address when another host asks for it or claims it. */
 static bool may_be_primary(const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY || addr->role == HF_L2_ROLE_UNKNOWN;
 }
 
-/* Returns whether this node acquires the address within a moment if nobody replies for it.
- * Otherwise it sends its queries slowly, so that other nodes come first. */
+/* Returns whether this node queries fast, and so acquires the address within a moment if nobody
+ * replies. That is the primary; and for a VIP also the backup or a node that knows no others, if it
+ * can serve. */
 static bool acquires_quickly(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return addr->role == HF_L2_ROLE_PRIMARY ||
@@ -305,14 +307,15 @@ static bool has_same_holder(const struct hf_l2_addr *a, const struct hf_l2_addr 
 	       memcmp(a->claimant_mac, b->claimant_mac, sizeof(a->claimant_mac)) == 0;
 }
 
-/* Returns whether the VIP is rightly held by another node, and gossip monitors that node. Gossip
- * would then detect the node's death, so the VIP can be polled less often. */
+/* Returns whether the VIP's holder is a live node, and another node is the primary. Gossip would
+ * detect the holder's death, so the VIP can be polled less often. */
 static bool does_gossip_watch_holder(const struct hf_l2_addr *addr)
 {
 	return addr->claimant_presence == HF_PRESENCE_ALIVE && !may_be_primary(addr);
 }
 
-/* Returns whether gossip has lost contact with the node that holds the VIP. */
+/* Returns whether the VIP's holder is **lost**: a node that gossip considers suspect, dead or
+ * left. */
 static bool is_holder_lost(const struct hf_l2_addr *addr)
 {
 	return addr->is_vip && !addr->is_held && hf_presence_is_absent(addr->claimant_presence);
@@ -333,6 +336,7 @@ static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr
 	int64_t sentinels = 0;
 
 	addr->is_sentinel = !has_other_sentinel(e, addr);
+	/* The sentinel shows whether the holder lives, so this VIP needs only a rare query. */
 	if (!addr->is_sentinel)
 		return MAX(CONFLICT_CHECK_GAP.ms, e->vip_count * 2 * SLOW_POLL_GAP_PER_VIP.ms);
 	for (const struct hf_l2_addr *other = e->addrs; other < e->addrs + e->count; other++)
@@ -341,8 +345,8 @@ static int64_t update_sentinel(const struct hf_l2_election *e, struct hf_l2_addr
 		   sentinels * POLL_GAP_PER_SENTINEL.ms);
 }
 
-/* Returns the time in ms until the next query for a VIP, on a node that is not ready to take it
- * over. */
+/* Returns the time in ms until the next query for a VIP, on a node that leaves its takeover to
+ * others. */
 static int64_t slow_poll_gap(const struct hf_l2_election *e, const struct hf_l2_addr *addr)
 {
 	return MAX(does_gossip_watch_holder(addr) ? CONFLICT_CHECK_GAP.ms : SLOW_QUERY_GAP.ms,
@@ -356,15 +360,16 @@ static void handle_claim(const struct hf_l2_election *e, struct hf_l2_addr *addr
 	addr->unanswered = 0;
 	addr->claimed_at = now;
 	memcpy(addr->claimant_mac, mac, 6);
-	/* The primary soon tries again to preempt the claimant: always for a next hop, and for a
-	 * VIP if the reply seems stale or fast retries are left. After that it polls the VIP like a
-	 * backup. */
+	/* This node is the primary, so it soon tries again to preempt the claimant. For a next hop
+	 * it always does. For a VIP it does if the reply may come from a switch's cache, or if the
+	 * holder is not lost and fast retries are left. */
 	if (!addr->is_held && addr->role == HF_L2_ROLE_PRIMARY &&
 	    (!addr->is_vip || addr->stale_replies_since.ms ||
 	     (!is_holder_lost(addr) && addr->fast_retries++ < MAX_FAST_RETRIES))) {
 		addr->next_frame_at = HF_MS(
 			now.ms + MAX(GAP_AFTER_REPLY.ms, e->vip_count * RETRY_GAP_PER_VIP.ms));
 	} else if (!addr->is_held && addr->is_vip) {
+		/* Leave the VIP to the claimant, and poll it to detect the claimant's death. */
 		addr->next_frame_at.ms =
 			now.ms + (acquires_quickly(e, addr) ? update_sentinel(e, addr)
 							    : slow_poll_gap(e, addr));
@@ -434,6 +439,7 @@ void hf_l2_election_on_stale_reply(struct hf_l2_election *e, uint32_t ifindex,
 {
 	struct hf_l2_addr *addr = hf_l2_election_find(e, address);
 
+	/* In all other cases the reply counts as an ordinary claim. */
 	if (!addr || !addr->is_vip || addr->is_held || addr->role != HF_L2_ROLE_PRIMARY) {
 		hf_l2_election_on_frame(e, HF_NEIGHBOUR_CLAIM, ifindex, address, mac, now);
 		return;
@@ -451,8 +457,8 @@ static void acquire_address(struct hf_l2_election *e, struct hf_l2_addr *addr, s
 
 	addr->next_frame_at = HF_MS(now.ms + ANNOUNCE_GAP.ms);
 	addr->unanswered = 0;
-	/* Don't acquire a VIP that was removed from the configuration and that a foreign host has
-	 * claimed. */
+	/* A removed VIP that a foreign host has claimed has no connections to drain here, so leave
+	 * it alone. */
 	if (hf_l2_addr_is_removed_and_foreign(addr))
 		return;
 	addr->claimant_kind = HF_CLAIMANT_UNKNOWN;
@@ -487,12 +493,12 @@ static void propagate_unanswered(struct hf_l2_election *e, const struct hf_l2_ad
 		}
 }
 
-/* Returns whether this VIP's unanswered queries also count for its holder's other VIPs. If the
- * holder is lost, the queries for one VIP decide for all. A holder that is not lost may have
- * released just this VIP. Then only the sentinel's first unanswered query counts, which makes this
- * node query each of the other VIPs. */
+/* Returns whether this VIP's unanswered queries also count for its holder's other VIPs. */
 static bool counts_for_other_vips(const struct hf_l2_addr *addr)
 {
+	/* If the holder is lost, the queries for one VIP decide for all. Any other holder may have
+	 * released just this VIP. So only the sentinel's first unanswered query counts, which makes
+	 * this node query each of the other VIPs. */
 	return is_holder_lost(addr) ? addr->unanswered >= MAX_UNANSWERED
 				    : addr->is_sentinel && addr->unanswered == 1;
 }
@@ -554,9 +560,9 @@ static struct hf_ms schedule_frame(struct hf_l2_election *e, struct hf_l2_addr *
 					   HF_MS(MAX(addr->reserved_send_at.ms, now.ms)));
 }
 
-/* Returns whether the next query can be sent. If this node's own reception seems broken, missing
- * replies prove nothing. The node then probes its neighbours, and holds back the last query before
- * a takeover until some frame arrives. */
+/* Returns whether the next query may be sent. If this node's own reception seems broken, missing
+ * replies prove nothing. It then probes its neighbours to provoke a frame, and holds back the last
+ * query before a takeover until one arrives. */
 static bool check_reception(struct hf_l2_election *e, const struct hf_l2_addr *addr,
 			    struct hf_ms now)
 {
@@ -590,11 +596,6 @@ static void query_or_acquire(struct hf_l2_election *e, struct hf_l2_addr *addr, 
 /*
  * Announces a held address with exponential backoff, and after that checks periodically for other
  * hosts that have it.
- *
- * The check is normally a query. A holder that is not the primary sends an announcement instead,
- * for the case that a partition has healed and the primary holds the address, too. The primary
- * responds to an announcement by announcing itself to the routers again, whereas its reply to a
- * query would reach only this node.
  */
 static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, struct hf_ms now)
 {
@@ -603,6 +604,10 @@ static void defend_address(struct hf_l2_election *e, struct hf_l2_addr *addr, st
 		addr->next_frame_at =
 			HF_MS(now.ms + (ANNOUNCE_GAP.ms << addr->announcement_count++));
 	} else {
+		/* The primary checks by a query. Any other holder announces instead, since after a
+		 * partition the primary may hold the address, too. An announcement makes the
+		 * primary announce itself to the routers again, whereas its reply to a query would
+		 * reach only this node. */
 		send_frame(e, may_be_primary(addr) ? HF_NEIGHBOUR_PROBE : HF_NEIGHBOUR_CLAIM, addr,
 			   now);
 		addr->next_frame_at = HF_MS(now.ms + CONFLICT_CHECK_GAP.ms);
@@ -628,6 +633,7 @@ static void renew_held(struct hf_l2_election *e, struct hf_ms now)
 
 void hf_l2_election_renew_soon(struct hf_l2_election *e, struct hf_ms now)
 {
+	/* Backdate the last renewal, so that the next one is due now. */
 	if (now.ms - e->last_renewal.ms < e->lifetime.ms / RENEWALS_PER_LIFETIME)
 		e->last_renewal.ms = now.ms - e->lifetime.ms / RENEWALS_PER_LIFETIME;
 }
@@ -668,12 +674,13 @@ struct hf_ms hf_l2_election_tick(struct hf_l2_election *e, struct hf_ms now)
 	for (uint32_t i = 0; i < e->count; i++) {
 		struct hf_l2_addr *addr = &e->addrs[i];
 
-		/* Keep track of whether the router replies, which a later takeover from this holder
-		 * depends on. */
+		/* Keep track of whether the router replies. If the holder falls silent later, that
+		 * shows whether this node's own reception is at fault. */
 		if (!addr->is_held && addr->claimed_at.ms)
 			hf_rx_check_monitor_router(&e->rx_check, addr->ifindex, now);
-		/* With the role OTHER, a next hop is not queried. A VIP still is, because its
-		 * primary and backup may have no interface on its segment. */
+		/* Only the primary and the backup query a next hop, unless the role is unknown. All
+		 * nodes query a VIP, because its primary and backup may have no interface on its
+		 * segment. */
 		if (!addr->ifindex ||
 		    (!addr->is_held && addr->role == HF_L2_ROLE_OTHER && !addr->is_vip))
 			continue;

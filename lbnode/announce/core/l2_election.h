@@ -10,8 +10,7 @@
  * **backup**. The actual **holder** is whichever host replies to queries (ARP or neighbour
  * discovery) for it. So a node never takes an address from a live holder, however stale or wrong
  * its view of the other nodes is. A node also takes no address while its own reception may be
- * broken (rx_check.h). A **claim** is a reply or a gratuitous announcement by which a host says
- * that it has an address.
+ * broken (rx_check.h).
  *
  *                 nobody replies, and this node is the primary;
  *                 or nobody replies for long, and this node is the backup
@@ -56,7 +55,8 @@ enum hf_l2_role {
 	HF_L2_ROLE_PRIMARY, /* this node should hold the address */
 };
 
-/* A virtual next hop or VIP. Its claimant is the last other host that claimed it. */
+/* A virtual next hop or VIP. A **claim** is a reply or a gratuitous announcement by which a host
+ * says that it has the address. The **claimant** is the last other host that sent one. */
 struct hf_l2_addr {
 	struct hf_address address;
 	uint32_t ifindex; /* interface on the address's segment; 0: this node has none */
@@ -71,15 +71,16 @@ struct hf_l2_addr {
 	/* Send time that the rate limiter (arp_rate_limit.h) has reserved for the next frame; 0:
 	 * none. */
 	struct hf_ms reserved_send_at;
-	/* Claims by other hosts since `role` last changed; limits the primary's fast retries. */
+	/* Times that the primary has found another holder since `role` last changed; it retries
+	 * quickly only at first. */
 	uint32_t fast_retries;
-	/* This node polls this VIP to detect the death of its holder, in place of all that holder's
-	 * VIPs. */
+	/* This node polls this VIP in place of all VIPs of the same holder, to detect that holder's
+	 * death. */
 	bool is_sentinel;
 	/* Since when all replies have come from the MAC address of a dead node, as they do from a
 	 * switch's ARP cache; 0: they don't. */
 	struct hf_ms stale_replies_since;
-	uint8_t claimant_mac[6]; /* MAC address of the last other host that claimed the address */
+	uint8_t claimant_mac[6]; /* MAC address of the claimant */
 	struct hf_ms claimed_at; /* time of the last claim; 0: never */
 	/* Whether the claimant is alive according to gossip; unknown unless it is a node that
 	 * gossips on this segment. */
@@ -87,7 +88,7 @@ struct hf_l2_addr {
 	/* The remaining fields are set by the caller. */
 	/* This host's own address in the same subnet; family 0: none. */
 	struct hf_address own_address;
-	bool is_removed; /* a VIP whose services were removed and only drain */
+	bool is_removed; /* a VIP whose services were removed, and only drain */
 	/* Id of the node that is itself the VIP's only active backend, and so should hold the VIP;
 	 * 0: none. */
 	uint64_t active_node;

@@ -3,10 +3,9 @@
  * Counts the backends of each VIP for the lease: lbnode's periodic message from which lbbgp, the
  * daemon that controls BIRD, decides which VIPs this node announces. No I/O.
  *
- * A backend is **enabled** unless an operator has disabled it, **resolved** if its next hop is
- * known, **usable** if the cluster's health checks find it up, and **reachable** if it is usable
- * and this node can get to it. A path to a backend is **silent** if no reply comes back and this
- * node seems to be at fault.
+ * lbbgp must tell a service that is down everywhere from one that only this node can't serve. So
+ * hf_lease_fill() counts both the **usable** backends, which the cluster's health checks find up,
+ * and the **reachable** ones among them, which this node can get to.
  */
 #include "lbnode/announce/core/lease.h"
 
@@ -54,21 +53,21 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 		counts->reachable += path.is_resolved && path.passes_checks;
 		has_live_path |= path.is_resolved && path.passes_checks && !path.is_silent;
 	}
+	/* A path is silent if no reply comes back, and this node seems to be at fault. */
 	counts->is_cut_off = has_silent_path && !has_live_path;
 }
 
 /*
  * Returns how many backends a service has beyond those that it needs. Of the services that share a
  * VIP, the one with the lowest result represents the VIP in the lease.
- *
- * With `announce_all_down`, a service whose backends all seem dead is announced anyway. Such a
- * service gets the highest result, so that it does not hide another service that really lacks
- * backends.
  */
 static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announce_all_down)
 {
+	/* A service without any enabled backend is the worst case. */
 	if (!vip->enabled)
 		return INT64_MIN;
+	/* All backends seem dead, but the service is announced anyway. Rank it last, so that it
+	 * does not hide another service that really lacks backends. */
 	if (!vip->usable && vip->resolved && announce_all_down)
 		return INT64_MAX;
 	return (int64_t)MIN(vip->usable, vip->reachable) - vip->needed;
@@ -136,7 +135,6 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	return count;
 }
 
-/* Returns whether some VIP has enough usable backends, but this node reaches too few of them. */
 bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)

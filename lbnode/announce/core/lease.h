@@ -14,7 +14,7 @@
 #include "lib/cluster/speakers.h"
 
 /* A VIP in the lease. If several services share the VIP, the backend counts are those of the
- * service with the lowest `spare`. */
+ * service with the fewest spare backends. */
 struct hf_lease_vip {
 	struct hf_prefix prefix; /* a single address, or a prefix of VIPs */
 	/* Backends that the cluster's health checks find up, without unused backups. */
@@ -27,7 +27,8 @@ struct hf_lease_vip {
 	int64_t spare;	     /* reachable backends beyond `needed`; negative if there are too few */
 	uint32_t node_count; /* how many nodes should announce the VIP; 0: all */
 	bool is_removed;     /* the VIP has no service any more, and only drains */
-	/* No reply comes back from any backend, and the fault seems to be on this node's side. */
+	/* No backend can be used from here, and the path to some is silent (struct
+	 * hf_lease_path). */
 	bool is_cut_off;
 	/* Id of the node that is itself the VIP's only active backend; 0: none. */
 	uint64_t active_node;
@@ -59,8 +60,8 @@ typedef struct hf_lease_path (*hf_lease_path_fn)(void *context, const struct hf_
 int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *context,
 		  struct hf_lease_vip *vips);
 
-/* Returns whether this node is cut off from backends: some VIP has enough usable backends, but this
- * node reaches too few of them. */
+/* Returns whether some VIP has enough usable backends, but this node reaches too few of them. Other
+ * nodes can then probably serve it better. */
 bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count);
 
 /* Adds the VIPs that have no service any more, but whose flows still drain. `node_count`: how many

@@ -11,10 +11,14 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 {
 	uint64_t family_bits = 0, other_family_bits = 0, announced_bits = 0;
 
+	/* Without BGP, or with ARP as a second method, missing routes prove nothing. Nor does an
+	 * unknown list of speakers. */
 	if (!config->bgp.local_as || config->by_arp || !speakers->self)
 		return false;
 	if (!speakers->count)
 		return true;
+	/* Each speaker reports the VIPs that it can't announce as a 64-bit bitmap of VIP hashes, in
+	 * which many VIPs share a bit. */
 	for (uint32_t i = 0; i < speakers->count; i++)
 		announced_bits |= ~speakers->speaker[i].missing_vips;
 	for (uint32_t i = 0; i < config->service_count; i++) {
@@ -25,10 +29,9 @@ bool hf_obstacle_is_unannounced(const struct hf_config *config, const struct hf_
 		else
 			other_family_bits |= hf_vip_hash_bit(hf_vip_hash(vips));
 	}
-	/* Each speaker reports the VIPs that it can't announce as a 64-bit bitmap of VIP hashes, in
-	 * which many VIPs share a bit. So all of this family's bits must be missing, and the other
-	 * family must not be able to explain that: either this family has a bit of its own, or some
-	 * VIP of the other family is announced. */
+	/* All of this family's bits must be missing. Shared bits could be missing for the other
+	 * family's sake, so rule that out: either this family has a bit of its own, or the other
+	 * family is announced. */
 	return !(family_bits & announced_bits) &&
 	       ((family_bits & ~other_family_bits) || (other_family_bits & announced_bits));
 }

@@ -6,7 +6,6 @@
  * requests. But if the node's own reception is broken, every holder seems dead. Any received frame
  * rules that out. To provoke one on a quiet segment, the node **probes** a neighbour: it sends an
  * ARP or neighbour discovery request to the router, or to another host that it has seen there.
- * Times of 0 mean "never".
  */
 #include "lbnode/announce/core/rx_check.h"
 
@@ -15,7 +14,7 @@
 /* The minimum time between two probes. It is long enough that probes and the ARP frames for VIPs
  * (arp_rate_limit.h) together stay below a switch's ARP rate limit. */
 #define PROBE_INTERVAL_MS 300
-/* The time between two routine probes, which only track whether the router replies. */
+/* The time between two probes that only track whether the router replies. */
 #define MONITOR_INTERVAL_MS 10000
 /* A neighbour that has not replied for this long counts as gone. */
 #define HOST_TIMEOUT_MS 35000
@@ -104,11 +103,13 @@ static bool has_elapsed(struct hf_ms since, int64_t interval_ms, struct hf_ms no
 	return !since.ms || now.ms - since.ms >= interval_ms;
 }
 
-/* Probes the router as long as it replies, since each reply resets the counter. Otherwise probes
- * alternate between the router and the other hosts. */
+/* Probes the router as long as it replies. Otherwise alternates between the router and the other
+ * hosts. */
 static void probe_next_neighbour(struct hf_rx_check *check, struct hf_rx_segment *s,
 				 struct hf_ms now)
 {
+	/* Each reply of the router resets the counter to 0, so it gets odd only while the router is
+	 * silent. */
 	const bool skips_router = s->probes_since_router_reply++ % 2 || !s->router.address.family;
 
 	s->last_probe = now;
@@ -144,9 +145,9 @@ void hf_rx_check_monitor_router(struct hf_rx_check *check, uint32_t ifindex, str
 		probe_next_neighbour(check, s, now);
 }
 
-/* Returns whether this node's reception seems broken: no frame has arrived since `query_time`, when
- * the node began to query the silent holder with the MAC address `holder_mac`. Only the silence of
- * a router counts, since other hosts come and go. */
+/* Returns whether this node's reception seems broken: no frame has arrived since `silent_since`,
+ * when the holder with the MAC address `holder_mac` stopped answering. Only the silence of a router
+ * counts, since other hosts come and go. */
 bool hf_rx_check_seems_broken(struct hf_rx_check *check, uint32_t ifindex,
 			      const uint8_t holder_mac[6], struct hf_ms silent_since)
 {
@@ -154,8 +155,8 @@ bool hf_rx_check_seems_broken(struct hf_rx_check *check, uint32_t ifindex,
 
 	if (!s || s->last_rx.ms >= silent_since.ms)
 		return false;
-	/* Nothing was ever received, so reception may have been broken from the start. Assume that
-	 * if a router is known, and another node of the cluster is unreachable. */
+	/* Nothing was ever received, so reception may have been broken from the start. That is
+	 * likely if a router should have replied, and another node is unreachable, too. */
 	if (!s->last_rx.ms)
 		return s->router.address.family && check->is_peer_unreachable;
 	/* If the silent holder is the router itself, the router's silence proves nothing. */

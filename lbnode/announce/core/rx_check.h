@@ -2,16 +2,16 @@
 /*
  * Finds out whether this node still receives frames on its L2 segments. No I/O.
  *
- * A node takes over a VIP or virtual next hop when the address's holder stops answering ARP
- * requests. But if the node's own NIC or switch port has stopped receiving, every holder seems
- * dead, and the node must not take over. Any frame proves that it still receives, but a segment may
- * be quiet. So the node **probes** (sends ARP or neighbour discovery requests to) a neighbour: the
- * router, or other hosts that it has seen there. The router may have died together with the holder,
- * so if the router is silent, the node also pings all hosts now and then.
+ * A node takes over a VIP or gateway address when its holder, the node that has it, stops answering
+ * ARP requests. But if the node's own NIC or switch port has stopped receiving, every holder seems
+ * dead. So before a takeover it consults hf_rx_check_seems_broken().
  *
- * Only the silence of a router that used to reply counts as a failure, since other hosts come and
- * go. Without such a router the node assumes that it receives; otherwise the last host on a segment
- * could never take an address.
+ * Any frame proves that the node receives. To provoke one on a quiet segment, it **probes** a
+ * neighbour: it sends an ARP or neighbour discovery request to the router, or to another host that
+ * it has seen. If that gets no reply, it also **pings** the IPv6 group of all hosts.
+ *
+ * Only a router's silence counts as a failure, since other hosts come and go. Without a router the
+ * node assumes that it receives; otherwise the last host on a segment could never take an address.
  */
 #ifndef HF_LBNODE_ANNOUNCE_RX_CHECK_H
 #define HF_LBNODE_ANNOUNCE_RX_CHECK_H
@@ -33,25 +33,26 @@ struct hf_rx_segment {
 	struct hf_rx_host router;
 	struct hf_rx_host hosts[HF_RX_CHECK_HOSTS_MAX]; /* other hosts, most recently seen first */
 	uint32_t host_count;
-	/* When a frame last arrived, a request was last sent, and all hosts were last pinged; 0:
-	 * never. */
+	/* When a frame last arrived, a neighbour was last probed, and all hosts were last pinged;
+	 * 0: never. */
 	struct hf_ms last_rx, last_probe, last_ping_all;
-	/* Requests to any neighbour since the router last replied. */
+	/* Probes of any neighbour since the router last replied. */
 	uint32_t probes_since_router_reply;
 	/* Index of the next host to probe, modulo host_count. */
 	uint32_t next_host;
 };
 
-/* Zero-initialize it, and set the last four fields. */
+/* Zero-initialize it, and set the two callbacks and their context. */
 struct hf_rx_check {
 	struct hf_rx_segment segment[HF_RX_CHECK_SEGMENTS_MAX];
 	uint32_t segment_count;
-	/* Set by the caller. send_probe() sends an ARP or neighbour discovery request.
-	 * ping_all_hosts() sends a request that any host may answer. */
+	/* Callbacks that send a probe to one neighbour, and a ping to all hosts. */
 	void (*send_probe)(void *context, uint32_t ifindex, const struct hf_address *neighbour);
 	void (*ping_all_hosts)(void *context, uint32_t ifindex);
 	void *context;
-	/* Another node of the cluster is unreachable, or that is not known yet. */
+	/* Another node is unreachable, or that is not known yet; the caller keeps this current. It
+	 * matters only on a segment where no frame has ever arrived: the node then suspects its own
+	 * reception. */
 	bool is_peer_unreachable;
 };
 
@@ -71,12 +72,14 @@ void hf_rx_check_on_host_seen(struct hf_rx_check *check, uint32_t ifindex,
 /* Probes one neighbour, unless one was probed a moment ago. Call it while an address's holder is
  * silent. */
 void hf_rx_check_probe(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
-/* Like hf_rx_check_probe(), but only as often as is needed to know whether the router replies. */
+/* Probes a neighbour every ten seconds, so that it is known beforehand whether the router replies.
+ * Call it often while another node holds an address on the segment. */
 void hf_rx_check_monitor_router(struct hf_rx_check *check, uint32_t ifindex, struct hf_ms now);
 
-/* Returns whether this node's reception seems broken: no frame has arrived since `query_time`,
- * although the router should have replied. `holder_mac` is the MAC address of the silent holder; if
- * that host is the router itself, no reply is expected. */
+/* Returns whether this node's reception seems broken: no frame has arrived since `silent_since`,
+ * although the router should have replied. `silent_since` is the time of the first ARP request that
+ * the holder, with the MAC address `holder_mac`, left unanswered. If the holder is the router
+ * itself, its silence proves nothing. */
 bool hf_rx_check_seems_broken(struct hf_rx_check *check, uint32_t ifindex,
 			      const uint8_t holder_mac[6], struct hf_ms silent_since);
 
