@@ -18,7 +18,7 @@
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
-/* These two maps are shared with the data plane. */
+/* `backends` and `nexthops` are the data plane's own maps. */
 HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
@@ -188,6 +188,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	reply_key.own_port = p.source_port;
 	reply_key.family = p.family;
 	reply_key.protocol = p.protocol;
+	/* Rewrite the destination to the VIP, and store the placeholder for the reply. */
 	if (rewrite_address(skb, &p, p.destination_offset, placeholder.address, reply_key.vip) ||
 	    hf_growing_update(answers, &reply_key, &placeholder))
 		return TC_ACT_SHOT;

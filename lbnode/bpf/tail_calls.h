@@ -117,8 +117,8 @@ HF_INLINE int hf_apply_outcome(hf_context *ctx, struct hf_outcome o)
 	struct hf_packet_meta *meta;
 
 	if (hf_next_program_of(o) != HF_FINAL || hf_needs_wire_form(o)) {
-		/* Not 0 only in tc: the packet was redirected to be segmented, and will arrive
-		 * again. */
+		/* In tc, the packet may be redirected to be segmented. It then arrives again, and
+		 * this program is done. In XDP, `verdict` is always 0. */
 		const int verdict = hf_prepare_tail_call(ctx, hf_needs_wire_form(o));
 
 		if (verdict)

@@ -4,8 +4,7 @@
  *
  * Unlike XDP, tc may see GSO packets (merged segments) and packets with an unfinished checksum.
  * Where that matters, a packet is sent through a veth pair, in which the kernel segments it
- * (segmentation.h). `node_link_ifindex` is the receiving end of that pair, and skb->tc_index
- * records how far the packet has come.
+ * (segmentation.h). skb->tc_index records how far the packet has come.
  *
  * This machine may be a backend, too. The tc program of lbhost, the backends' agent, then runs
  * after the data plane on `backend_interface`, and decapsulates its packets.
@@ -33,6 +32,7 @@
  * *verdict. */
 HF_INLINE bool hf_is_in_transit(struct __sk_buff *skb, int *verdict)
 {
+	/* The packet has reached the far end of the veth pair, so it is segmented now. */
 	if (skb->tc_index == HF_TC_SEGMENTING && skb->ifindex == node_link_ifindex)
 		*verdict = hf_reinject_segment(skb);
 	/* Frames for this machine's backend have a special source MAC address. */
@@ -147,6 +147,7 @@ __attribute__((noinline)) int hf_add_outer_to_csum(struct __sk_buff *skb, __u32 
 {
 	__u32 word = 0;
 
+	/* bpf_csum_update() fails if the packet has no such sum, so adding 0 tests for one. */
 	if (outer_len <= sizeof(struct iphdr) || skb->tc_index == HF_TC_STALE_OFFSETS ||
 	    bpf_csum_update(skb, 0) < 0)
 		return 0;

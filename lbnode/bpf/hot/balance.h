@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The general path, for packets that the hot path (hot.h) does not handle: selects a packet's
- * backend, counts the packet, and forwards it. hf_decide() in decide.h makes the decision, and this
- * file applies it.
+ * The general path, for packets that the hot path (hot.h) does not handle. hf_select_backend() has
+ * hf_decide() choose where a packet goes, and applies that decision: it creates or updates the
+ * flow's pin (flow table entry). hf_forward_to_backend() then counts the packet and sends it.
  *
- * A pin is a flow's entry in the flow table, and a cell is the place that holds it. A pin is
- * embryonic while only SYNs were seen. A slot is an entry of a pool's Maglev table. Most TCP
- * connections have no pin, and go to their slot's home: the backend that has the slot's unpinned
- * connections. That is safe because a backend returns packets for which it has no connection, if
- * their outer TTL is HF_RETURN_TTL. The node then searches for the right backend.
- *
- * `cached` is the flow's entry in the per-CPU flow cache, where hf_decide() leaves the pin and the
- * backend. cached->slot_state is not 0 if the slot has a home and no pin overrides it.
+ * Most TCP connections have no pin. They go to the home of their slot in the Maglev table: the
+ * backend that has the slot's unpinned connections. That is safe because a backend sends back any
+ * packet for which it has no connection, if the outer TTL is HF_RETURN_TTL. The node then searches
+ * for the right backend.
  */
 #ifndef HF_LBNODE_BPF_BALANCE_H
 #define HF_LBNODE_BPF_BALANCE_H
@@ -87,11 +83,12 @@ HF_INLINE void hf_account_to_backend(__u32 id, const struct hf_flow *f)
 	hf_count_for_backend(id, f->packet->length, f->is_new);
 }
 
-/* Handles a SYN that goes to the backend of an existing pin. Unless the SYN is a retransmission,
- * the pin is left from an earlier connection, and the SYN counts as a new flow. */
+/* Handles a SYN that goes to the backend of an existing pin. */
 HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 {
 	hf_mark_flow_pinned(f);
+	/* The pin has seen only SYNs, so this one is a retransmission. Any other pin is left from
+	 * an earlier connection, and the SYN starts a new one. */
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
 		return;
 	f->is_new = true;
@@ -102,20 +99,21 @@ HF_INLINE void hf_on_syn_with_pin(struct hf_flow *f, __u64 pin)
 }
 
 /* Handles a SYN that goes to its slot's backend although its flow has a pin from an earlier
- * connection. Records the bypass in the flow history, so that the next packets follow the SYN. Also
- * marks the pin as silent (idle), which allows lbnode to replace it once a backend reports the new
- * connection. */
+ * connection. `cell` is the pin's place in the flow table. */
 HF_INLINE void hf_on_syn_bypassing_pin(const struct hf_cached_flow *cached, __u64 *cell)
 {
 	/* Forget that the pin's backend has returned a packet of this flow. */
 	hf_history_remove(cached->flow_hash, hf_pin_backend(cached->pin));
+	/* Record the bypass, so that the connection's next packets go where its SYN went. */
 	hf_history_add(cached->flow_hash, hf_event_pin_bypassed(hf_pin_backend(cached->pin)));
+	/* Mark the pin as idle, so that lbnode may replace it once a backend reports the new
+	 * connection. */
 	hf_pin_swap(cell, cached->pin, hf_pin_as_silent(cached->pin));
 }
 
-/* Applies the decision for an unfragmented packet of the flow in `cached`, and updates the flow's
- * pin. Stores the backend in f->backend_id. If the packet must be dropped or searched for instead,
- * stores that outcome in f->fallback. */
+/* Applies the decision for an unfragmented packet, and updates the flow's pin. `cached` is the
+ * flow's cache entry, in which hf_decide() has left the pin and the backend. Sets f->backend_id, or
+ * f->outcome if the packet must be dropped or its backend searched for. */
 HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow *cached,
 				 enum hf_decision decision)
 {
@@ -123,6 +121,7 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 	__u64 *cell = hf_cached_pin_cell(cached);
 
 	f->backend_id = cell || decision == HF_USE_SLOT ? cached->backend : HF_NO_BACKEND;
+	/* slot_state is 0 unless the slot has a home. */
 	f->goes_to_home = decision == HF_USE_SLOT && cached->slot_state;
 	if (decision == HF_START_SEARCH) {
 		/* Delete a pin whose backend has left the pool. HF_NO_BACKEND then shows the search
@@ -133,8 +132,8 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 		f->outcome = hf_tail_call_or_drop(HF_PROG_SEARCH);
 	} else if (decision == HF_SELECT_NEW) {
 		hf_select_and_pin(f, cell, cached->pin);
-		/* Where slots have homes, a few new connections get pins as samples for health
-		 * checks. Count this pin against their rate. */
+		/* Where slots have homes, a few new connections get pins only so that passive
+		 * health checks can watch them. Count this pin against the rate of such samples. */
 		if (cached->slot_state && f->is_new)
 			hf_count_sample_pin(f->backend_id, cached->service, f->flow_hash);
 	} else if (decision == HF_USE_PIN && cell) {
@@ -142,7 +141,9 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 			hf_on_syn_with_pin(f, cached->pin);
 		hf_refresh_pin(f, cell, cached->pin);
 	} else if (cached->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
-		/* The decision is HF_USE_SLOT. It leaves a cell only if a SYN bypasses a pin. */
+		/* HF_USE_SLOT: the packet opens or closes a connection that has no pin. If the flow
+		 * has a pin all the same, it is from an earlier connection, and this SYN bypasses
+		 * it. */
 		if (cell)
 			hf_on_syn_bypassing_pin(cached, cell);
 		hf_count_unpinned_conn(cached, tcp_flags);
@@ -157,7 +158,7 @@ HF_INLINE void hf_select_backend(struct hf_flow *f, struct hf_cached_flow *cache
 	hf_apply_decision(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
 }
 
-/* Counts the packet and sends it to f->backend_id. If there is no such backend, returns f->fallback
+/* Counts the packet and sends it to f->backend_id. If there is no such backend, returns f->outcome
  * or, if that is unset, rejects or drops the packet. */
 HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct hf_flow *f)
 {

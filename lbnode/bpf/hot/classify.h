@@ -3,8 +3,8 @@
  * Fills the metadata of the current packet (packet_meta.h): its parsed headers, and the service and
  * flow that it belongs to. Later programs read this metadata after a tail call.
  *
- * A pin is a flow table entry. A flow is unknown if neither a pin nor the Maglev table gives a
- * reliable backend for it. Other programs then find the backend.
+ * Most of them handle unknown flows, for which neither a pin (flow table entry) nor the Maglev
+ * table gives a reliable backend. hf_hand_over_unknown() passes such a packet on.
  */
 #ifndef HF_LBNODE_BPF_CLASSIFY_H
 #define HF_LBNODE_BPF_CLASSIFY_H
@@ -95,6 +95,8 @@ HF_INLINE enum hf_next_program hf_program_for_unknown(const struct hf_service *s
 	/* `has_server_ids` means QUIC for a UDP service, and MPTCP for a TCP service. */
 	if (service->has_server_ids && p->protocol == IPPROTO_UDP)
 		return HF_PROG_QUIC;
+	/* An MPTCP token is in a subflow's SYN, and a connection's keys are in the first packets of
+	 * a pinned flow. */
 	if (service->has_server_ids && (has_pin || hf_starts_flow(p)))
 		return HF_PROG_SUBFLOW;
 	if (p->protocol != IPPROTO_TCP)

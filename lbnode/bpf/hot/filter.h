@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Applies a service's `allow` and `deny` lists of client addresses. A client is served unless a
- * `deny` list contains it. If there are `allow` lists, one of them must contain it, too. The hot
- * path hands packets of such services to the general path, so other services pay only for one read
- * of has_filter[].
+ * Applies a service's `allow` and `deny` lists of client addresses (hf_is_filtered_out()). A client
+ * is served unless a `deny` list contains it. If there are `allow` lists, one of them must contain
+ * it, too. The hot path hands packets of such services to the general path, so other services pay
+ * only for one read of has_filter[].
  *
- * The map `filters` holds one array of cells (filter_types.h). The cell at a service's id locates
- * up to two `allow` and two `deny` lists. A list is a run of cells, each with the first and last
- * address of a range. Addresses are 128-bit numbers, in the halves `high` and `low`.
+ * The map `filters` holds one array, whose elements are called cells (filter_types.h). The cell at
+ * a service's id locates up to two `allow` and two `deny` lists. A list is a run of cells, each
+ * with the first and last address of a range. Addresses are 128-bit numbers, in the halves `high`
+ * and `low`.
  */
 #ifndef HF_LBNODE_BPF_FILTER_H
 #define HF_LBNODE_BPF_FILTER_H

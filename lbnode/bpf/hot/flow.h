@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Looks up backends and slots, selects the backend of a new flow, and creates and updates pins.
- * decide.h determines which of these steps apply to a packet.
+ * Selects the backend of a new flow (hf_select_and_pin()), and keeps its pin, its entry in the flow
+ * table, up to date (hf_refresh_pin()). decide.h determines which of these a packet needs, with the
+ * look-ups in the first part of this file.
  *
- * A pin is a flow table entry: one word in a cell of the table. It is embryonic while only SYNs
- * were seen, and tentative if its backend is only a guess. The daemon, lbnode, exports pins to
- * other nodes. A slot is an entry of a pool's Maglev table. Its choice (slot->backend) is the
- * backend for new flows, and its home is the backend that has its unpinned connections. A backend
- * has a penalty if it has failed its clients, and then gets only a share of its new flows, or none.
+ * The flow's hash selects a slot in the pool's Maglev table. A new flow normally goes to that
+ * slot's choice, slot->backend. It avoids a backend that this node can't reach, that other nodes
+ * don't know yet, or that has a penalty for failing its clients. lbnode, the daemon, exports pins
+ * to other nodes, so that they find such a flow, too.
  *
- * lbhost is the agent on a backend. If the backend has `return_support`, lbhost can return a packet
- * for which there is no socket, and the node then searches for the right backend. Sockets are
- * hidden if lbhost can't see them, as in a container.
+ * Some TCP connections need no pin, and go to the slot's second backend, its home. That relies on
+ * lbhost, the agent on a backend, which can return (send back) a packet for which it has no socket.
+ * The node then searches for the right backend.
  */
 #ifndef HF_LBNODE_BPF_FLOW_H
 #define HF_LBNODE_BPF_FLOW_H
@@ -31,7 +31,7 @@ struct hf_flow {
 	__u16 backend_id;
 	bool is_new;
 	bool goes_to_home; /* the packet goes to its slot's home, without a pin */
-	/* The outcome if the packet goes to no backend; HF_CONTINUE: none yet. */
+	/* What happens to the packet if it goes to no backend; HF_CONTINUE: not decided. */
 	struct hf_outcome outcome;
 };
 
@@ -55,7 +55,7 @@ HF_INLINE enum hf_pool_mode hf_pool_mode_of(const struct hf_service *service)
 }
 
 /* Whether the backend's lbhost can see the service's sockets, and so knows which connections it
- * has. */
+ * has. Sockets in a container, for example, may be hidden from it. */
 HF_INLINE bool hf_are_sockets_visible(const struct hf_backend *backend,
 				      const struct hf_service *service)
 {
@@ -79,7 +79,8 @@ HF_INLINE bool hf_no_longer_returns(const struct hf_service *service,
 	       hf_were_sockets_visible(service, id);
 }
 
-/* Whether the pin is too doubtful to follow: it is tentative, or its backend is unresponsive. */
+/* Whether the pin is too doubtful to follow: it is only a guess, or its backend has stopped
+ * responding. */
 HF_INLINE bool hf_is_pin_unreliable(const struct hf_service *service,
 				    const struct hf_backend *backend, __u64 pin)
 {
@@ -87,15 +88,15 @@ HF_INLINE bool hf_is_pin_unreliable(const struct hf_service *service,
 				   hf_no_longer_returns(service, backend, hf_pin_backend(pin)));
 }
 
-/* Returns the outer TTL for a packet that follows its pin: HF_RETURN_TTL, or 0 for the default.
- * HF_RETURN_TTL requests the backend to return the packet if it lacks the connection, since the pin
- * may be left from an earlier connection with the same ports. That is not requested if the
- * service's sockets may be hidden, because the backend would return every packet. */
+/* Returns HF_RETURN_TTL if the backend is to return a pinned flow's packet in case it lacks the
+ * connection, or else 0 for the default outer TTL. Even a pin can be wrong: it may be left from an
+ * earlier connection with the same ports. */
 HF_INLINE __u8 hf_return_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
 				 __u16 id)
 {
 	if (!backend->return_support || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
+	/* If the service's sockets are hidden from lbhost, it would return every packet. */
 	return !backend->has_hidden_sockets || hf_were_sockets_visible(service, id) ? HF_RETURN_TTL
 										    : 0;
 }
@@ -291,7 +292,8 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
-	/* A penalty leaves the backend some of HF_PENALTY_PARTS parts of its new flows. */
+	/* A penalty leaves the backend only a share of its new flows, in HF_PENALTY_PARTS parts.
+	 * The hash decides whether this flow is in that share. */
 	if (!hf_is_backend_reachable(service, choice) ||
 	    slot_hash % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
 		return hf_rehash_choice(service, slot_hash, port, choice);
@@ -300,10 +302,9 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 		       : choice;
 }
 
-/* Returns the slot's flags (enum hf_slot_flag), plus HF_SLOT_NODES_DIFFER if nodes may choose
- * different backends for it. If any flag is set, a datagram without a pin is first passed to other
- * nodes, which may know its flow. The extra flag is omitted beside nodes of an older release, which
- * would not send the datagram back. Not static, so that the verifier checks it only once. */
+/* Returns the slot's flags (enum hf_slot_flag). If any is set, a datagram without a pin is first
+ * passed to other nodes, which may know its flow. Not static, so that the verifier checks it only
+ * once. */
 __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service *service,
 							__u32 slot_hash, __be16 port)
 {
@@ -311,6 +312,9 @@ __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service 
 
 	if (!slot)
 		return 0;
+	/* Nodes may choose different backends if their tables differ, or if some avoid the slot's
+	 * choice. That flag is omitted beside nodes of an older release, which would not send the
+	 * datagram back. */
 	if (slot->backend && !has_older_peers &&
 	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
 	     !hf_is_backend_reachable(service, slot->backend) ||
@@ -452,9 +456,11 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 
 	f->backend_id = HF_NO_BACKEND;
 	f->outcome = hf_validate_new_flow(f->table, p);
+	/* A draining service refuses new flows. */
 	if (!hf_should_continue(f->outcome) || (f->service->is_draining && is_start))
 		return;
 	slot_hash = hf_slot_hash_of(f->service, p, f->flow_hash);
+	/* For a packet from the middle of a TCP connection, the slot's choice is the best guess. */
 	f->backend_id =
 		is_start ? hf_backend_for_new_flow(f->service, slot_hash, p->destination_port)
 			 : hf_slot_choice(f->service, slot_hash);
@@ -507,6 +513,7 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 	if (!hf_pin_swap(cell, pin, next) || !events)
 		return;
 	hf_count_connection(f, hf_pin_backend(pin), events);
+	/* The handshake is complete, so share the pin soon if other nodes need it. */
 	if (events == HF_CONN_ANSWERED && hf_conns_depend_on_pin(hf_pin_backend(pin)))
 		hf_request_early_export(f->flow_hash);
 }

@@ -9,22 +9,11 @@
  *	    hf_hot_fill_entry()        on a miss, finds the service and the backend
  *	      hf_hot_resolve_backend() calls hf_decide(), and writes the pin
  *
- * A pin is a flow table entry. A slot is a Maglev table entry. Most TCP connections have no pin,
- * and go to their slot's home, the backend that has the slot's unpinned connections. A slot is
- * settled if its new connections go there, too. If neither pin nor slot is reliable, the flow is
- * unknown, and another program searches for its backend among backends and other nodes.
- *
- * `cached` is the flow's cache entry. Three of its fields have special values:
- *
- * - `epoch` is the version of the tables for which the decision holds. 0 matches no version, so the
- *   flow's next packet gets a new decision.
- * - `bucket` locates the flow's pin. HF_NO_BUCKET: there is no pin.
- * - `slot_state` is 0 (HF_SLOT_HAS_NO_HOME) unless the packet goes to its slot's home.
+ * A packet goes by its flow's pin (flow table entry) or, like most TCP packets, by its slot in the
+ * Maglev table alone. If neither is reliable, the flow is unknown, and another program searches for
+ * its backend. The decision is stored in the flow's cache entry, `cached`, for the next packets.
  *
  * Most functions return an outcome. HF_CONTINUE means that the hot path goes on with the packet.
- *
- * This folder forwards the packets of new and known flows. Start with decide.h, which finds the
- * backend. classify.h runs before it, and transmit.h after it.
  */
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
@@ -109,7 +98,7 @@ __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cache
 	if (!backend)
 		return false;
 	cached->return_ttl = hf_return_ttl_for(service, backend, f.backend_id);
-	/* The packet follows its new pin, so the slot's home does not apply. */
+	/* The packet follows its new pin, and does not go by its slot. */
 	cached->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
 		hf_count_new_flow(cached->backend, cached->service);
@@ -148,7 +137,8 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 			return hf_continue();
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_to_general_path();
-		/* The pin is about to change, so don't cache this decision. */
+		/* The pin is about to change, so don't cache this decision: epoch 0 is never
+		 * valid. */
 		cached->epoch = 0;
 		hf_hot_refresh_pin(cached, f->service, tcp_flags);
 		return hf_continue();
@@ -159,16 +149,19 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 			       ? hf_continue()
 			       : hf_to_general_path();
 	case HF_USE_SLOT:
-		/* HF_USE_SLOT for a flow that has a pin means that a SYN bypasses the pin of an
-		 * earlier connection. Only the general path records that for the packets that
+		/* The flow has a pin, in cached->bucket, so this is a SYN that bypasses the pin of
+		 * an earlier connection. Only the general path can record that for the packets that
 		 * follow. */
 		if (cached->bucket != HF_NO_BUCKET)
 			return hf_to_general_path();
+		/* Count connections that open or close without a pin. slot_state is 0 for a
+		 * stateless service, which counts none. */
 		if (tcp_flags && cached->slot_state)
 			hf_count_unpinned_conn(cached, tcp_flags);
 		return hf_continue();
 	case HF_START_SEARCH:
-		/* A doubtful pin may have to be deleted first, which the general path does. */
+		/* If the flow has a pin, that may have to be deleted first, which the general path
+		 * does. */
 		return cached->bucket == HF_NO_BUCKET
 			       ? hf_hot_hand_over_unknown(cached, fields, f, family)
 			       : hf_to_general_path();
@@ -206,6 +199,7 @@ HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
 					      struct hf_packed_fields fields,
 					      const struct hf_packet *p)
 {
+	/* The epoch is the version of the tables. A cached decision holds only for that version. */
 	const __u32 epoch = hf_read_epoch();
 	struct hf_flow f = { .table = hf_active_services() };
 	struct hf_outcome o = hf_hot_find_service(cached, &f, p);
@@ -324,10 +318,6 @@ HF_INLINE void hf_hot_account(const struct hf_cached_flow *cached, struct hf_pac
  * Hands a packet that could not be encapsulated to the general path. If the hot path has just
  * created a pin, the general path finds it, as for a retransmitted packet, and does not count the
  * flow again.
- *
- * There is one exception. If the pin has just been written (cached->epoch is 0) and there is no
- * next hop, the packet is dropped here. The general path would select a backend again, and count
- * the flow twice.
  */
 HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *cached,
 						   struct hf_packed_fields fields)
@@ -336,6 +326,8 @@ HF_INLINE struct hf_outcome hf_hot_on_send_failure(const struct hf_cached_flow *
 
 	if (cached->epoch || (nexthop && nexthop->ifindex))
 		return hf_to_general_path();
+	/* The pin was just written (epoch 0), but there is no next hop. Drop the packet here, since
+	 * the general path would select a backend again, and count the flow twice. */
 	hf_hot_account(cached, fields);
 	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 }

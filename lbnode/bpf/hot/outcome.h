@@ -36,7 +36,8 @@ enum hf_next_program {
 	/* The headers have been pulled into the frame's first buffer, so the first program runs
 	 * again. */
 	HF_PROG_RESTART,
-	/* Not IP, but perhaps a packet that another node passed on without a tunnel header. */
+	/* A frame that is not IP. It may be a packet that another node passed on without a tunnel
+	 * header. */
 	HF_PROG_BARE,
 	HF_PROG_COUNT,
 };

@@ -140,6 +140,7 @@ enum hf_eviction_cost {
  * each. */
 HF_INLINE __u64 hf_pin_eviction_cost(__u64 pin)
 {
+	/* For any value but 0, the value or its negation has the top bit set. */
 	__u64 is_used = (pin | -pin) >> 63,
 	      can_be_assured = HF_ASSURED_STATES >> hf_pin_state(pin) & 1;
 
@@ -232,10 +233,12 @@ HF_INLINE enum hf_insert_result hf_flow_relocate(struct hf_flow_table table, __u
 	__u32 position, cost;
 
 	alternate = hf_flow_bucket(table, hf_alternate_bucket(index, hf_pin_tag(resident)));
+	/* resident == moved: the pin is in its alternate bucket already. */
 	if (!alternate || resident == moved)
 		return HF_INSERT_FAILED;
 	position = hf_bucket_cheapest(alternate, hf_pin_tag(resident), &cost);
 	old = hf_pin_read(&alternate->pin[position]);
+	/* Copy the pin first, and only then overwrite the original, so that it is never missing. */
 	if (cost >= HF_COST_ESTABLISHED || hf_pin_eviction_cost(old) > cost ||
 	    !hf_pin_swap(&alternate->pin[position], old, moved))
 		return HF_INSERT_FAILED;

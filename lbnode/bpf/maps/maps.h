@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * All maps and global variables of the data plane. The daemon, lbnode, loads and fills them. Only
- * `flows` and `marks` are shared with the program of the next lbnode. A new lbnode fills all others
- * before it switches to them and to its program in one step (lbnode/dataplane/dataplane.h). lbnode
- * also sets the sizes of these two maps and of the inner tables, which are written as 1 here.
+ * All maps and global variables of the data plane. The daemon, lbnode, loads and fills them. A new
+ * lbnode takes over only the flow table (`flows` and `marks`). It fills all other maps anew, and
+ * then switches to them and to its program in one step (lbnode/dataplane/dataplane.h). Sizes that
+ * lbnode sets when it loads the program are written as 1 here.
  *
- * - A pin is a flow table entry. lbnode exports pins to other nodes.
- * - A slot is an entry of a pool's Maglev table. Most TCP connections have no pin, and go by their
- *   slot alone.
- * - lbhost is the agent on a backend. It reports a list of its connections, and returns (sends
- *   back) a packet for which it has no connection. The node then tries other backends.
- * - A cookie is a backend's server ID, encoded in its TCP timestamps.
+ * A packet goes to the backend of its flow's pin (flow table entry) or, like most TCP packets, by
+ * its slot in the pool's Maglev table. If that was wrong, the backend's agent, lbhost, returns
+ * (sends back) the packet, and the node searches among backends and other nodes. Many of the
+ * smaller maps serve that search.
  *
  * This folder has the data plane's state, and the look-ups in it. lbnode includes most of its
  * headers, too. Read types.h and pin.h next.
@@ -37,7 +35,7 @@
 /* Constants that lbnode sets before it loads the program, so that the verifier knows their values.
  * `flow_key` is the key of the flow hash. */
 const volatile struct hf_sip_key flow_key = {};
-/* Key for hashing sources to their cells in `limits`. */
+/* Key for hashing sources to their rate limiters in `limits`. */
 const volatile struct hf_sip_key limit_key = {};
 /* The number of buckets in `flows`. */
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
@@ -66,7 +64,8 @@ __u32 epoch = 1;
 
 /* By pool id: whether the pool's TCP flows need pins. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
-/* By pool id: the backends whose connection list this node lacks. */
+/* By pool id: the backends whose lbhost has not given this node a list of its connections. The
+ * search tries these, too. */
 struct hf_unreconciled_backends unreconciled_backends[HF_MAX_POOLS] = {};
 /* Each pool's backends that return packets. */
 struct hf_returning_backends returning_backends = {};
@@ -77,8 +76,8 @@ bool has_failed_over[HF_MAX_POOLS] = {};
  * (flows/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
 
-/* By backend id: a mask of the services whose sockets its lbhost has seen (hf_service_bit()). Like
- * `visible_services` in struct hf_backend, but not reset when lbhost restarts. */
+/* By backend id: a mask of the services whose sockets its lbhost has ever seen (hf_service_bit()).
+ * Like `visible_services` in struct hf_backend, but not reset when lbhost restarts. */
 __u32 ever_visible_services[HF_MAX_BACKENDS] = {};
 
 /* A filter that shows which flows may have a pin (pin_ranges.h). */
@@ -105,7 +104,8 @@ __u32 longest_too_big = 0;
 /* The hf_address_hash() of the sender of the last packet that was too big for its tunnel; 0 if
  * lbnode fragmented that packet. */
 __u32 too_big_sender = 0;
-/* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. */
+/* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. Searches are unreliable
+ * for a while after that. */
 __u64 nodes_changed_ns = 0;
 /* Whether some node may run an older release. Such a node never sends a packet of an unknown flow
  * back to the node that passed it on. */
@@ -124,9 +124,9 @@ __u16 flow_history[HF_HISTORY_CELLS] = {};
  * of `epoch`. Each stray that is dropped moves it ahead. */
 __u32 stray_drop_end_epoch = 0;
 
-/* Rate limiters for the whole node (rate_limit.h): for tries of all backends of a pool, for packets
- * that lbnode fragments, and for those that it fragments without reporting them. Each holds the
- * time up to which its rate has been used. */
+/* Rate limiters for the whole node (rate_limit.h): for trying all backends of a pool, for packets
+ * that lbnode fragments, and for how many of those pass without a warning. Each holds the time up
+ * to which its rate has been used. */
 __u64 pool_tries_until = 0;
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
@@ -257,7 +257,7 @@ HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 /* By pool id: the format of QUIC connection IDs, for pools in which these identify the backend. */
 HF_SPARSE_MAP(__u32, struct hf_quic_formats, HF_MAX_POOLS) quic_formats SEC(".maps");
 
-/* By pool id: the format of its TCP timestamp cookies. */
+/* By pool id: the format of its cookies, which encode a backend's server ID in TCP timestamps. */
 HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
 
 /* By a part of the flow hash: the last flow that was routed by its cookie, and when. Only for
@@ -330,9 +330,8 @@ HF_MAP(ARRAY, __u64, HF_LIMIT_CELLS) limits SEC(".maps");
  * for the first of them, which limits second chances: packets that are passed to other nodes. */
 HF_MAP(PERCPU_ARRAY, __u64, HF_CPU_LIMITS) second_chances SEC(".maps");
 
-/* Rate limiters for sampled connections, which get a pin only so that passive health checks can
- * watch them. There is one per backend id, then one per service id, and then one for the whole
- * node. */
+/* Rate limiters for sample pins, which connections get only so that passive health checks can watch
+ * them. There is one per backend id, then one per service id, and then one for the whole node. */
 HF_MAP(ARRAY, __u64, HF_SAMPLE_CELL_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently

@@ -10,8 +10,8 @@
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* Shares range from 0 to HF_PENALTY_PARTS, where the full share means that a penalty has just
- * ended. This value means that there has been none lately. */
+/* A share is from 0 to HF_PENALTY_PARTS; the full share means that a penalty has just ended.
+ * HF_NO_PENALTY means that the backend has had none lately. */
 #define HF_NO_PENALTY (HF_PENALTY_PARTS + 1)
 
 /* Returns the share of its new flows that the backend gets, in units of 1 / HF_PENALTY_PARTS, or

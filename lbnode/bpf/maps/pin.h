@@ -149,6 +149,7 @@ HF_INLINE __u64 hf_pin_armed(__u64 pin)
 	if (idle > HF_PIN_IDLE_NEW)
 		return pin;
 	pin &= ~HF_PIN_IDLE_MASK;
+	/* In a state that can be assured, HF_PIN_IDLE_SILENT would make a new pin assured. */
 	return pin | (idle == HF_PIN_IDLE_NEW && HF_ASSURED_STATES >> hf_pin_state(pin) & 1
 			      ? HF_PIN_IDLE_UNASSURED
 			      : HF_PIN_IDLE_SILENT);
@@ -185,14 +186,15 @@ HF_INLINE bool hf_pin_is_obsolete(__u64 pin)
 	return hf_pin_is_closed(pin) && hf_pin_is_silent(pin);
 }
 
-/* Whether the pin is too doubtful to follow, so that the node searches for the flow's backend among
- * backends and other nodes. */
+/* Whether the pin is too doubtful to follow: it is only a guess, or its backend no longer responds.
+ * The node then searches for the flow's backend among backends and other nodes. */
 HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_unresponsive)
 {
 	return hf_pin_state(pin) == HF_PIN_TENTATIVE || is_backend_unresponsive;
 }
 
-/* Whether a newer connection from the same port may have begun at another node. */
+/* Whether the pin's connection is closed or idle, so that its client may have reused the ports for
+ * a newer one at another node. hf_pin_is_obsolete() is the test for when that is likely. */
 HF_INLINE bool hf_pin_may_be_stale(__u64 pin)
 {
 	return hf_pin_is_closed(pin) ||
@@ -235,9 +237,7 @@ HF_INLINE __u64 hf_pin_flow_hash(__u64 pin, __u32 index, __u32 buckets)
 }
 
 /* Returns the pin as it must be after a packet of its flow: with its new state, and its idle count
- * reset. A SYN changes no state, since it may be forged. A silent pin that changes its state gets
- * the idle count of a new pin, and so is unassured: whoever forges a SYN can also forge an ACK a
- * minute later. */
+ * reset. A SYN changes no state, since it may be forged. */
 HF_INLINE __u64 hf_pin_after_packet(__u64 pin, __u8 tcp_flags)
 {
 	enum hf_pin_state state = hf_pin_state(pin);
@@ -248,8 +248,12 @@ HF_INLINE __u64 hf_pin_after_packet(__u64 pin, __u8 tcp_flags)
 		pin = hf_pin_with_state(pin, HF_PIN_CLOSING);
 	else if ((state == HF_PIN_EMBRYONIC || state == HF_PIN_RESET) && !(tcp_flags & HF_TCP_SYN))
 		pin = hf_pin_with_state(pin, HF_PIN_ESTABLISHED);
+	/* No sweep has raised the idle count, so it stays. */
 	if (HF_LIKELY((pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW))
 		return pin;
+	/* A packet after a sweep proves the flow alive (count 0), unless it also changes the state.
+	 * The pin then starts again as new: whoever forges a SYN can also forge an ACK a minute
+	 * later. */
 	return (pin & ~HF_PIN_IDLE_MASK) | (hf_pin_state(pin) == state ? 0 : HF_PIN_IDLE_NEW);
 }
 

@@ -2,15 +2,14 @@
 /*
  * A filter that saves most packets the look-up in the flow table. For both BPF and user space.
  *
- * Most TCP flows have no pin (flow table entry), and go by the Maglev table alone. The filter shows
- * which flows may have one. It divides all flow hashes into 65,536 ranges, and ranges->pools has a
- * byte for each. Each pool is assigned one of the eight bits, so several pools may share a bit. A
- * range is marked for a pool if that bit is set, and only then do the pool's packets read the flow
- * table.
+ * Most TCP flows have no pin (flow table entry), and go by the Maglev table alone.
+ * hf_may_have_pin() shows which flows may have one. Flow hashes are divided into 65,536 ranges, and
+ * ranges->pools has a byte for each. Each pool is assigned one of the eight bits, so several pools
+ * may share a bit. Creating a pin marks its range, by setting the pool's bit.
  *
- * lbnode sweeps the flow table regularly, and marks the range of each pin that is still needed
- * again (homes/core/pin_marks.h). ranges->renewed collects these marks, and replaces ranges->pools
- * every HF_RANGE_SWEEPS sweeps. So a mark lasts for that many sweeps, or up to twice as long.
+ * Marks expire, or all ranges would end up marked. lbnode sweeps the flow table regularly, and
+ * marks the range of each pin that is still needed again (homes/core/pin_marks.h). ranges->renewed
+ * collects these marks, and replaces ranges->pools every HF_RANGE_SWEEPS sweeps.
  *
  * No lock is needed, since a lost mark does no harm: the packet goes to the Maglev table's backend,
  * which lacks the connection and sends the packet back to the node.

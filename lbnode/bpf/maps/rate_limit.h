@@ -1,20 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The data plane's rate limiters, and a small lossy history of recent flows. Most limits are per
- * source, for packets that could harm others: ICMP errors, each of which costs a backend a look-up;
- * replies, which hit the owner of a forged source address; and fragments that must be queued, for
- * which there is little space. Each *_US is the interval between events, in microseconds, and each
- * *_BURST is the number of events that may come at once.
+ * The data plane's rate limiters, and a small lossy history of flows that some of them need.
  *
- * Other limits bound the search for an unknown flow, whose backend this node does not know. Its
- * packets are sent to one backend after another, which send them back if they lack the connection,
- * or are passed to other nodes. The map `limits` has the limiters per source, `second_chances`
- * those per CPU, and `watched` those for samples. lbnode is the daemon.
+ * Most limits are per source, for packets that could harm others: ICMP errors, each of which costs
+ * a backend a look-up; replies, which hit the owner of a forged source address; and fragments that
+ * must be queued, for which there is little space. Other limits bound the search for the backend of
+ * an unknown flow, which sends one packet to several backends and nodes in succession.
  *
- * This is the generic cell rate algorithm (ITU-T I.371): a cell holds the time up to which a source
- * has used its rate. Sources that hash to the same cell share its rate. The hash is strongly
- * universal under its random key (pair-multiply-shift: Thorup, "High speed hashing for integers and
- * strings", 2015), so nobody can choose with whom to share a cell.
+ * This is the generic cell rate algorithm (ITU-T I.371): a limiter is one word, the time up to
+ * which its rate has been used. hf_exceeds_rate() is the basic step. Each *_US is the interval
+ * between events, in microseconds, and each *_BURST is the number of events that may come at once.
  */
 #ifndef HF_LBNODE_BPF_MAPS_RATE_LIMIT_H
 #define HF_LBNODE_BPF_MAPS_RATE_LIMIT_H
@@ -43,8 +38,9 @@
 #define HF_LIMIT_PEER_US    4
 #define HF_LIMIT_PEER_BURST 65536
 
-/* Oversized packets that lbnode fragments: 5,000 per second for all CPUs. A burst fills only half
- * of the ring to lbnode, which leaves space for later fragments of the same datagrams. */
+/* Oversized packets that the daemon, lbnode, fragments: 5,000 per second for all CPUs. A burst
+ * fills only half of the ring to lbnode, which leaves space for later fragments of the same
+ * datagrams. */
 #define HF_LIMIT_OVERSIZED_US	 200
 #define HF_LIMIT_OVERSIZED_BURST 320
 
@@ -66,15 +62,15 @@
 #define HF_LIMIT_EXPORTS_US    200
 #define HF_LIMIT_EXPORTS_BURST 4096
 
-/* Sampled connections, per backend and per service. Most TCP connections need no pin (flow table
- * entry), but a sample gets one, so that passive health checks and metrics can watch it. */
+/* Sample pins, per backend and per service. Most TCP connections need no pin (flow table entry),
+ * but a few get one, so that passive health checks and metrics can watch them. */
 #define HF_SAMPLE_PIN_US    100000
 #define HF_SAMPLE_PIN_BURST 20
 
-/* Samples slow other packets down: flow hashes are divided into ranges, and for some seconds all of
- * a pool's flows in a sample's range must read the flow table (pin_ranges.h). So only 200 samples
- * per second may come from any range. Beyond that, samples come from one range in 64, unless a
- * backend or service has had none for 10 s. */
+/* Sample pins slow other packets down. Flow hashes are divided into ranges, and one pin makes all
+ * of its pool's flows in that range read the flow table for some seconds (pin_ranges.h). So only
+ * 200 samples per second may come from just any range. Beyond that, they are confined to one range
+ * in 64, unless a backend or service has had none for 10 s. */
 #define HF_SAMPLE_ANY_RANGE_US	  5000
 #define HF_SAMPLE_ANY_RANGE_BURST 400
 #define HF_SAMPLE_MAX_GAP_US	  10000000
@@ -91,18 +87,21 @@ enum hf_limit_kind {
 	HF_LIMITED_MPTCP,
 };
 
-/* Returns the limiter's cell for a source. A source is an IPv4 address, or an IPv6 /64, in which
- * one host can choose its addresses. */
+/* Returns the source's limiter. A source is an IPv4 address, or an IPv6 /64, in which one host can
+ * choose its addresses. Sources with the same hash share a limiter. Nobody can choose with whom,
+ * since the hash is strongly universal under its random key (pair-multiply-shift: Thorup, "High
+ * speed hashing for integers and strings", 2015). */
 HF_INLINE __u64 *hf_source_limiter(const __u32 *source, __u8 family, enum hf_limit_kind kind)
 {
 	__u64 product = (limit_key.k0 + source[0]) * (limit_key.k1 + source[1]);
-	/* The offsets give each kind and family of one source its own cell. */
+	/* The offsets give each kind and family of one source its own limiter. */
 	__u32 key = ((product >> 48) + kind * 8191 + family) % HF_LIMIT_CELLS;
 
 	return bpf_map_lookup_elem(&limits, &key);
 }
 
-/* Returns the cell's value after one more event, or 0 if that would exceed the rate. The rate is
+/* Returns the value that the limiter would have after one more event, or 0 if that would exceed the
+ * rate. Changes nothing, so callers also use it to test whether an event is allowed. The rate is
  * one event per `interval` microseconds, in bursts of up to `burst`. */
 HF_INLINE __u64 hf_limiter_after_event(const __u64 *limiter, __u64 interval, __u64 burst)
 {
@@ -158,7 +157,7 @@ HF_INLINE bool hf_exceeds_flow_icmp_rate(__u64 flow_hash)
 }
 
 /* Counts a packet passed to another node, and returns true if this CPU has exceeded its rate of
- * those, whatever their sources. */
+ * those, whatever their sources. The map `second_chances` holds all per-CPU limiters. */
 HF_INLINE bool hf_exceeds_peer_rate(void)
 {
 	__u32 key = HF_CPU_PEER_PACKETS;
@@ -168,7 +167,7 @@ HF_INLINE bool hf_exceeds_peer_rate(void)
 }
 
 /* Counts an unknown flow, and returns true if the source has exceeded its rate. As long as all
- * sources together stay below the rate of a single one on this CPU, the source's own cell is not
+ * sources together stay below the rate of a single one on this CPU, the source's own limiter is not
  * read. */
 HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
 {
@@ -183,16 +182,16 @@ HF_INLINE bool hf_exceeds_unknown_rate(const __u32 *source, __u8 family)
  * each iteration of its event loop, so this is some minutes, or seconds if lbnode is busy. */
 #define HF_STRAY_EPOCHS 4096
 
-/* Returns the history's cell for a pair of a flow hash and a key, which says what has happened to
- * the flow. The cell stores 16 other bits of the hash. The history is lossy: a new pair may
- * overwrite another. */
+/* The history is a lossy set of pairs of a flow and an event. Returns the pair's cell, which stores
+ * 16 other bits of the flow hash. A new pair may overwrite another. */
 HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 event)
 {
 	return &flow_history[((flow_hash >> 8) + event) & (HF_HISTORY_CELLS - 1)];
 }
 
-/* Adds a pair to the history. The key HF_NO_BACKEND records that the flow has sent a packet. A
- * backend's id records that this backend has returned one. */
+/* Adds a pair to the history. The event HF_NO_BACKEND means that the flow has sent a packet. A
+ * backend's id means that this backend has returned one. Two functions below make further
+ * events. */
 HF_INLINE void hf_history_add(__u64 flow_hash, __u16 event)
 {
 	*hf_history_cell(flow_hash, event) = flow_hash >> 32;
@@ -209,14 +208,13 @@ HF_INLINE void hf_history_remove(__u64 flow_hash, __u16 event)
 		*hf_history_cell(flow_hash, event) = ~(flow_hash >> 32);
 }
 
-/* Returns the history key which records that a SYN went to another backend, although the flow had a
- * pin for this one. */
+/* The event that a SYN went to another backend, although the flow had a pin for this one. */
 HF_INLINE __u16 hf_event_pin_bypassed(__u16 backend)
 {
 	return ~backend;
 }
 
-/* Returns the history key which records that this backend was tried in a scan of its whole pool. */
+/* The event that this backend was tried in a scan of its whole pool. */
 HF_INLINE __u16 hf_event_scanned(__u16 backend)
 {
 	return backend ^ 0x8000;
@@ -245,22 +243,26 @@ HF_INLINE bool hf_is_dropping_strays(void)
 }
 
 /* Counts a stray packet (one that no backend has a connection for), and returns true if this CPU
- * has had too many for the service. Only a flow's first packet counts: a flood has a new flow in
- * each packet, while a real client retransmits. */
+ * has had too many for the service. */
 HF_INLINE bool hf_exceeds_stray_rate(__u64 flow_hash, __u16 service)
 {
 	const bool was_seen = hf_history_has(flow_hash, HF_NO_BACKEND);
 	__u32 key = HF_CPU_STRAYS + service;
 
 	hf_history_add(flow_hash, HF_NO_BACKEND);
+	/* Only a flow's first packet counts: a flood has a new flow in each packet, while a real
+	 * client retransmits. */
 	if (was_seen || !hf_exceeds_rate(bpf_map_lookup_elem(&second_chances, &key),
 					 HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
 		return false;
+	/* All CPUs share this variable, so write it only if it changes. */
 	if (stray_drop_end_epoch != epoch + HF_STRAY_EPOCHS)
 		stray_drop_end_epoch = epoch + HF_STRAY_EPOCHS;
 	return true;
 }
 
+/* Returns a limiter of sample pins. `key` is a backend id, HF_MAX_BACKENDS plus a service id, or
+ * that of the whole node. */
 HF_INLINE __u64 *hf_sample_pin_limiter(__u32 key)
 {
 	return bpf_map_lookup_elem(&watched, &key);
@@ -278,12 +280,12 @@ HF_INLINE bool hf_is_sample_pin_due(__u32 key, bool is_throttled)
 }
 
 /* Whether a new connection that needs no pin gets one anyway, as a sample. Pins show whether
- * clients get a reply, so each backend and each service gets up to ten samples per second. The
- * node's limit for samples from any range applies only to backends whose agent reports their
- * health, since these depend less on samples. */
+ * clients get a reply, so each backend and each service gets up to ten samples per second. */
 HF_INLINE bool hf_wants_sample_pin(__u32 backend, __u32 service, __u64 flow_hash,
 				   bool reports_health)
 {
+	/* Throttle a flow outside every 64th range once the node's limit is used up. That applies
+	 * only if the backend's agent reports its health, which makes samples less important. */
 	const bool is_throttled =
 		reports_health && hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE &&
 		!hf_limiter_after_event(hf_sample_pin_limiter(HF_SAMPLE_CELL_ALL),
@@ -293,7 +295,8 @@ HF_INLINE bool hf_wants_sample_pin(__u32 backend, __u32 service, __u64 flow_hash
 	       hf_is_sample_pin_due(HF_MAX_BACKENDS + service, is_throttled);
 }
 
-/* Counts a sample against the limits that hf_wants_sample_pin() tests. */
+/* Counts a sample against the limits that hf_wants_sample_pin() tests. hf_exceeds_rate() is called
+ * only to count. */
 HF_INLINE void hf_count_sample_pin(__u32 backend, __u32 service, __u64 flow_hash)
 {
 	if (hf_pin_range(flow_hash) % HF_SAMPLE_RANGE_STRIDE)

@@ -64,6 +64,7 @@ HF_INLINE bool hf_service_has_port(const struct hf_service *s, __be16 port)
 {
 	__u16 first = bpf_ntohs(s->port);
 
+	/* A port below `first` wraps around, so one comparison tests both ends. */
 	return (__u16)(bpf_ntohs(port) - first) <= (__u16)(bpf_ntohs(s->last_port) - first);
 }
 
@@ -184,7 +185,8 @@ HF_INLINE const struct hf_service *hf_service_from_result(const struct hf_servic
 	return found ? &table->cell[(found - 1) & (HF_SERVICE_CELLS - 1)] : NULL;
 }
 
-/* The complete look-up: the first pass, and then the extra ones. Returns the cell, or NULL. */
+/* Returns the most specific service for this address, port and protocol, or NULL. Runs the first
+ * pass, and then the extra ones. */
 HF_INLINE const struct hf_service *
 hf_service_find_by_destination(const struct hf_service_table *table, const __u32 address[4],
 			       __u8 family, __be16 port, __u8 protocol)

@@ -3,15 +3,13 @@
  * The keys and values of the BPF maps, shared by the data plane and its daemon, lbnode. Fields have
  * fixed widths and explicit padding.
  *
- * - A pin is a flow table entry. lbnode exports pins to other nodes through the daemon syncd.
- * - A slot is an entry of a pool's Maglev table. Its choice is the backend for new flows, and its
- *   home is the backend that has its unpinned TCP connections. A slot is settled if both are the
- *   same.
- * - lbhost is the agent on a backend. It sends nodes a list of its connections, and can return
- *   (send back) a packet for which it has no socket. Sockets that it can't see, as in a container,
- *   are hidden.
- * - A backend has a penalty if it has failed its clients. It then gets fewer new flows, or none.
- * - A cookie is a backend's server ID, encoded in its TCP timestamps.
+ * A packet's destination selects a service (struct hf_service), and the service a pool's Maglev
+ * table. The flow's hash selects a slot of that table (struct hf_slot), which names a backend
+ * (struct hf_backend). A pin, which is an entry of the flow table (pin.h), overrides the slot.
+ *
+ * Most TCP connections need no pin, thanks to lbhost, the agent on a backend. It sends nodes a list
+ * of its connections, which they pin when a slot changes. It also returns (sends back) a packet for
+ * which it has no socket, so that the node can search among other backends and nodes.
  */
 #ifndef HF_LBNODE_BPF_TYPES_H
 #define HF_LBNODE_BPF_TYPES_H
@@ -38,8 +36,8 @@
  * cookie). */
 #define HF_LIMIT_CELLS 65536
 #define HF_TRIED_CELLS 16384
-/* The index of the node-wide limiter in `watched`, the map that limits how many connections are
- * sampled. The limiters of all backends and services come before it. */
+/* The index of the node-wide limiter in `watched`, the map that limits how many connections get a
+ * pin as a sample. The limiters of all backends and services come before it. */
 #define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES)
 
 /* Indexes of the per-CPU rate limiters, which cover all sources together: packets passed to other
@@ -91,7 +89,8 @@ HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
 #define HF_MAX_PENALTIES 1024
 /* A penalty may need entries for TCP, UDP and other protocols. */
 #define HF_PENALTY_ENTRIES (3 * HF_MAX_PENALTIES)
-/* A backend that is recovering from a penalty gets one in this many of its new flows. */
+/* Passive health checks give a penalty to a backend that fails its clients. It then gets only a
+ * share of its new flows, which is counted in this many parts. */
 #define HF_PENALTY_PARTS 10
 
 /* The keys of the map `penalties`: for one TCP port of a service, and for all services of a pool.
@@ -145,8 +144,9 @@ struct hf_backend {
 	__u8 supports_claims;
 	/* Which packets the backend's lbhost can return (enum hf_returns, lib/packet/returns.h). */
 	__u8 return_support;
-	__u8 has_conn_list : 1;	     /* the backend's lbhost sends lists of its connections */
-	__u8 has_hidden_sockets : 1; /* the backend has had sockets that its lbhost can't see */
+	__u8 has_conn_list : 1; /* the backend's lbhost sends lists of its connections */
+	/* The backend has had sockets that its lbhost can't see, as in a container. */
+	__u8 has_hidden_sockets : 1;
 	__u8 reports_health : 1; /* the backend's lbhost monitors whether new connections succeed */
 	__u8 is_on_link : 1;	 /* no router is between this node and the backend */
 	__u8 has_stopped : 1;	 /* the backend's lbhost has exited */
@@ -203,8 +203,10 @@ struct hf_cached_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u8 return_ttl; /* outer TTL; 0: the default */
-	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
+	/* Outer TTL: HF_RETURN_TTL if the backend may send the packet back, or 0 for the
+	 * default. */
+	__u8 return_ttl;
+	__u8 slot_state; /* enum hf_slot_state; 0 if the packet follows a pin */
 	__u64 flow_hash;
 	__u64 pin;
 	__u32 bucket, position; /* location of the pin; HF_NO_BUCKET: the flow has no pin */
@@ -239,7 +241,9 @@ enum hf_slot_flag {
 	HF_SLOT_NEW_BACKEND = 16, /* the choice is so new that other nodes may lack it */
 };
 
-/* One slot of a pool's Maglev table. `backend` is its choice, which gets new flows. */
+/* One slot of a pool's Maglev table. It names two backends: its choice, `backend`, gets new flows,
+ * and its home has the existing TCP connections that lack a pin. If both are the same, the slot is
+ * settled. */
 struct hf_slot {
 	__u16 backend;
 	__u16 previous; /* the choice before this one; HF_NO_BACKEND: it has not changed */
@@ -330,9 +334,8 @@ struct hf_pin_ranges {
 	__u8 sweeps;		  /* lbnode's sweeps of the flow table since the last ageing */
 };
 
-/* The maximum number of a pool's unlisted backends. These may have connections that were in no
- * connection list which this node has received, so packets of unknown flows are tried there,
- * too. */
+/* The maximum number of a pool's unreconciled backends. These may have connections that they have
+ * not yet reported to this node, so packets of unknown flows are tried there, too. */
 #define HF_UNRECONCILED_MAX 8
 struct hf_unreconciled_backends {
 	__u16 backend[HF_UNRECONCILED_MAX];
@@ -366,6 +369,7 @@ HF_INLINE enum hf_slot_state hf_state_if_settled(bool may_have_pin)
 	return may_have_pin ? HF_SLOT_WITH_EXCEPTIONS : HF_SLOT_SETTLED;
 }
 
+/* `may_have_pin` is the result of hf_may_have_pin() for the packet's flow. */
 HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum hf_pool_mode mode,
 					      bool may_have_pin)
 {
@@ -386,7 +390,8 @@ struct hf_quic_formats {
 	struct hf_quic_format format[HF_QUIC_ROTATIONS + 1];
 };
 
-/* The format of a pool's TCP timestamp cookies (lib/packet/cookie.h). */
+/* The format of a pool's cookies, which encode a backend's server ID in its TCP timestamps
+ * (lib/packet/cookie.h). */
 struct hf_cookie_format {
 	struct hf_sip_key key;
 	__u32 bits; /* length of a server ID; 0: the pool has no cookies */
@@ -437,7 +442,8 @@ struct hf_service {
 	/* The id of the look-up pass that finds the cell (struct hf_lookup_pass); 0: the cell is
 	 * empty. */
 	__u8 pass_id;
-	/* How many bits of the client's address select the slot; 0: the flow hash selects it. */
+	/* For client affinity: how many leading bits of the client's address select the slot. 0:
+	 * the flow hash selects it. */
 	__u8 client_bits;
 	__u8 family : 3;       /* 4 or 6 */
 	__u8 is_stateless : 1; /* packets always go to their slot's choice, and create no pins */
@@ -521,8 +527,8 @@ struct hf_cluster {
 	struct hf_shard shard[HF_SHARDS];
 };
 
-/* A query from the data plane to lbnode: which backend has this flow? lbnode passes it to syncd,
- * and pins the flow to the backend in the reply. */
+/* A query from the data plane to lbnode: which backend has this flow? lbnode queries other nodes
+ * through the daemon syncd, and pins the flow to the backend in the reply. */
 struct hf_flow_query {
 	__u64 flow_hash;
 	__u32 slot_hash; /* selects the flow's slot */
@@ -571,7 +577,8 @@ struct hf_datagram_entry {
 	/* If not 0, the first fragment has not been sent yet, because lbnode is splitting it to
 	 * this length. */
 	__u16 split_length;
-	__u8 ttl; /* outer TTL of the tunnel to the backend; 0: the default */
+	/* Outer TTL: HF_RETURN_TTL if the backend may send fragments back, or 0 for the default. */
+	__u8 ttl;
 	__u8 reserved;
 };
 

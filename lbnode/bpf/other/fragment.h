@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Forwards IP fragments to a VIP. Only a datagram's first fragment has ports, and so a flow. It
- * goes where its flow goes, and its backend is stored in the map `fragments` for the other
- * fragments. A fragment that arrives before the first one is held: it is queued in the daemon,
- * lbnode. That runs the BPF program `holdfast_held` on it when the entry exists, or after a timeout
+ * Forwards IP fragments to a VIP (hf_handle_fragment()). Only a datagram's first fragment has
+ * ports, and so a flow. It goes where its flow goes, and an entry in the map `fragments` sends the
+ * other fragments there, too. A fragment that arrives before the first one is held: the daemon,
+ * lbnode, queues it, and runs the data plane on it again when the entry exists or after a timeout
  * (lbnode/flows/core/fragment_queue.h). The Maglev paper (NSDI 2016, section 4.3) and nfqlb do the
  * same.
  *
- * If this node does not know the flow's backend, the program HF_PROG_SEARCH searches for it. The
- * first fragment then visits other nodes (entry->peer), or backends that send it back if they lack
- * the connection (entry->ttl is set). The other fragments must not overtake it, since they would
- * find no entry there. Linux also discards a datagram if 64 other fragments from its source come in
- * between. So all fragments of a datagram take one network path, and queue behind the first one if
- * lbnode has to split that (entry->split_length, too_big.h).
+ * Fragments must stay in order. The first one may visit other nodes or backends while its flow's
+ * backend is searched for, and a fragment that overtook it would find no entry there. Linux also
+ * discards a datagram if 64 other fragments from its source come in between. So all fragments of a
+ * datagram take one network path.
  *
  * An attacker can't create more entries than the map holds, and an entry is valid for no longer
  * than hosts wait for the rest of a datagram.
@@ -117,8 +115,8 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 							      : HF_COUNT_DROP_MALFORMED);
 	if (hf_is_tunnel(&meta->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	/* All first fragments of a service go to HF_PROG_SEARCH, which also creates the datagram's
-	 * entry. */
+	/* The search also creates the datagram's entry, so even the first fragments of known flows
+	 * go there. */
 	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	if (drops_other_ports)
@@ -143,15 +141,17 @@ HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf
 	return hf_transmit(ctx, &inner, backend, backend->encapsulation, NULL);
 }
 
-/* Forwards a fragment if its datagram's entry has a backend, and leaves all other cases to
- * HF_PROG_SEARCH. A fragment that has been held is dropped if it would have to wait again. */
+/* Forwards a fragment other than the first, by its datagram's entry. */
 HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_packet_meta *meta,
 						     bool is_held)
 {
 	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
 
+	/* The first fragment is missing, or still waits for lbnode to split it (too_big.h). A
+	 * fragment may be held only once. */
 	if (is_held && (!entry || entry->split_length))
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
+	/* The search holds the fragment, or passes it to the node to which the first one went. */
 	if (!entry || entry->split_length || entry->peer) {
 		hf_meta_set_later_fragment(meta);
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);

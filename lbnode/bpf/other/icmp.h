@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Handles ICMP to a VIP. The node answers pings itself. An ICMP error is about a packet that a
- * backend sent to a client from the VIP. It is forwarded to that backend, which learns from it a
- * path's MTU, or that a client is gone. The error may arrive at any node, since ECMP does not hash
- * the flow that it quotes. Errors may be forged, so they neither create nor change pins (flow table
- * entries). If neither a pin nor the Maglev table gives a reliable backend, the flow is unknown,
- * and the program HF_PROG_SEARCH searches for its backend.
+ * Handles ICMP to a VIP (hf_handle_icmp()). The node answers pings itself.
+ *
+ * An ICMP error is about a packet that a backend sent to a client from the VIP. It is forwarded to
+ * that backend, which learns from it a path's MTU, or that a client is gone. The error may arrive
+ * at any node, since ECMP does not hash the flow that it quotes. So the node finds the backend as
+ * for a packet of that flow, by a search if the flow is unknown here. Errors may be forged, so they
+ * neither create nor change pins (flow table entries).
  *
  * This folder handles the packets that are not whole TCP or UDP packets of a flow, and the replies
- * that a node sends itself. Each file has one kind. Start here, or with fragment.h.
+ * that a node sends itself.
  */
 #ifndef HF_LBNODE_BPF_ICMP_H
 #define HF_LBNODE_BPF_ICMP_H
@@ -93,10 +94,11 @@ HF_INLINE struct hf_outcome hf_forward_icmp_error(hf_context *ctx, struct hf_pac
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
 	f->backend_id = cached->backend;
-	/* True if the flow has no pin, and goes to the backend that has the unpinned connections of
-	 * its Maglev table entry. That backend is to send the error back if it lacks the
-	 * connection. */
+	/* slot_state is set if the flow has no pin, and goes by the Maglev table alone. That
+	 * backend is then to send the error back if it lacks the connection. */
 	f->goes_to_home = cached->slot_state;
+	/* If the backend is gone, drop the packet: an ICMP error must not be rejected with
+	 * another. */
 	f->outcome = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
 	return hf_forward_to_backend(ctx, f);

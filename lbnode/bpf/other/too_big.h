@@ -136,6 +136,7 @@ __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
 	    hf_exceeds_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
+	/* This is a whole packet, which is about to become a datagram of fragments. */
 	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
 		hf_delete_datagram(meta, &ip);
 	/* This is a first fragment. `split_length` makes the datagram's other fragments queue

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Routes by TCP cookies (lib/packet/cookie.h). A cookie is a backend's server ID, which the backend
- * encodes in its TCP timestamps, and which the client echoes. So a node that has no reliable pin
- * (flow table entry) for a flow can find its backend without a query to another node.
+ * encodes in its TCP timestamps, and which the client echoes. From it, a node can find the backend
+ * of a flow for which it has no reliable pin (flow table entry). Start with hf_handle_cookie().
  *
- * The echoed timestamp can be too old to be decoded, or the connection may have begun without a
- * cookie. Then it identifies an arbitrary backend, or none. So the cookie's backend is only the
- * first that the search (HF_PROG_SEARCH) tries. A backend sends the packet back if it lacks the
- * connection, and the search then goes on (tries.h).
+ * A cookie can be wrong: the echoed timestamp may be too old to be decoded, or the connection may
+ * have begun without a cookie. So its backend is only the first guess of the search
+ * (HF_PROG_SEARCH). If that backend lacks the connection, it sends the packet back, and the search
+ * goes on (tries.h).
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
 #define HF_LBNODE_BPF_COOKIE_H

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Rejects a packet that no backend can serve, if the packet did not come straight from the router.
- * While a node searches for the backend of a flow that it does not know, the packet visits backends
- * and other nodes. meta->hops counts its hops between nodes, and `was_returned` means that a
- * backend has sent it back.
  *
- * A reset or ICMP error goes to the MAC address from which the frame came (reject.h). If that is
- * another node or a backend on this link, the reply would never reach the client. Only the packet's
- * origin, the node that first received it, gets frames from the client's side. So the packet goes
- * back to the origin, which marks the flow in the map `refusals`. The origin then rejects the
- * client's next packet of that flow without another search.
+ * A reset or ICMP error goes to the MAC address from which the frame came (reject.h). But while the
+ * backend of an unknown flow is searched for, the packet comes from backends and other nodes. If
+ * these are on this link, the reply would go to them, and never reach the client.
+ *
+ * Only the packet's origin, the node that first received it, gets frames from the client's side. So
+ * hf_defer_reject() sends the packet back there, and marks the flow in the map `refusals`. The
+ * origin then rejects the client's next packet of that flow (hf_consume_deferred_reject()).
  */
 #ifndef HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
 #define HF_LBNODE_BPF_SEARCH_DEFERRED_REJECT_H
@@ -59,6 +58,8 @@ __attribute__((noinline)) int hf_has_peer_on_link(void)
  * would not reach the client. */
 HF_INLINE bool hf_is_relayed_on_link(const struct hf_packet_meta *meta)
 {
+	/* `hops` is set if the packet comes from another node, and `was_returned` if a backend has
+	 * sent it back. */
 	return meta->hops ? hf_has_peer_on_link() : meta->was_returned && has_backends_on_link;
 }
 

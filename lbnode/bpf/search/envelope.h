@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Handles UDP packets to the GUE port that are for no service. They come from other nodes or from
- * backends, and may be forged. hf_handle_tunnel_port(), at the end, distinguishes these kinds:
+ * backends, and may be forged. hf_handle_tunnel_port(), at the end, passes most kinds on to other
+ * programs. This file itself handles envelopes.
  *
- * - An envelope is the GUE header in which another node passes on a packet of a flow that it does
- *   not know. That is called a second chance. The envelope has the number of hops so far, the id of
- *   the origin (the node that got the packet from the router), and an authentication tag. It is
- *   removed here, and the program HF_PROG_SEARCH (unknown.h) handles the inner packet.
- * - A returned packet is one that a backend sends back, because it lacks the connection. A cookie
- *   return is an older form of that.
- * - A claim is a backend's report that it has a connection.
+ * A node that does not know a flow passes its packet to another node, which may. That is called a
+ * second chance, and the envelope is its GUE header. It holds the number of hops so far, the id of
+ * the origin (the node that got the packet from the router), and an authentication tag. The
+ * envelope is checked and removed here, and HF_PROG_SEARCH (unknown.h) then searches for the
+ * backend of the inner packet.
  */
 #ifndef HF_LBNODE_BPF_ENVELOPE_H
 #define HF_LBNODE_BPF_ENVELOPE_H
@@ -117,7 +116,8 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 					       const struct hf_cluster *c)
 {
 	struct hf_envelope envelope;
-	/* The sender sets a special outer TTL if backends have already returned the packet. */
+	/* The sender sets a special outer TTL if backends have already been tried, and have sent
+	 * the packet back. */
 	const bool was_returned =
 		hf_has_return_ttl(hf_l3_header(&meta->packet, (void *)(long)ctx->data),
 				  meta->packet.family, (void *)(long)ctx->data_end);
@@ -125,8 +125,8 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 
 	if (!hf_should_continue(removed))
 		return removed;
-	/* The flags must describe the inner packet. After the maximum number of hops, only the
-	 * origin accepts the packet. */
+	/* The flags must describe the inner packet. The last hop that is allowed is the one back to
+	 * the origin. */
 	if (!hf_classify_packet(ctx, meta) || hf_envelope_flags(meta) != envelope.flags ||
 	    (envelope.hops == HF_HOPS_MAX && bpf_ntohl(envelope.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
@@ -141,8 +141,8 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
-/* Looks for a node with this MAC address among the candidates, which are the nodes that may know
- * the flow. Returns its id, or 0. Not static, so that the verifier checks it only once. */
+/* Returns the id of the node with this MAC address, or 0. Searches only the nodes that may know the
+ * flow, its shard's candidates. Not static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_candidate_with_mac(__u64 mac, __u64 flow_hash)
 {
 	const struct hf_cluster *c = hf_active_cluster();
@@ -191,6 +191,9 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
+/* Dispatches a packet to the GUE port. A claim is a backend's report that it has a connection. A
+ * cookie return is a packet that an old agent on a backend has sent back (both are in
+ * old_host/). */
 HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -201,6 +204,7 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 	if (!table || !meta)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &meta->packet;
+	/* A backend sends a packet back, because it lacks the connection. */
 	if (hf_is_returned(ctx, table, p))
 		return hf_tail_call_or_drop(HF_PROG_RETURNED);
 	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,

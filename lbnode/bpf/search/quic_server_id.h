@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Routes QUIC packets by the server ID in their connection ID. A connection outlives its addresses
- * and ports: its client moves to another network, or a NAT gives it another port (RFC 9000 section
- * 9). Then no node has a pin (flow table entry) for the new flow. But the server has chosen the
- * connection ID, which may identify that server (lib/packet/quic_lb.h). The flow is pinned to it,
- * and no other node needs to be queried or informed.
+ * Routes QUIC packets by the server ID in their connection ID (CID). Start with hf_handle_quic().
  *
- * Clients choose the first IDs themselves (section 7.2). Such an ID must be ignored, or any client
- * could pick its backend (section 21.13). Such packets go by the Maglev table, as if there were no
- * IDs.
+ * A connection outlives its addresses and ports: its client moves to another network, or a NAT
+ * gives it another port (RFC 9000 section 9). Then no node has a pin (flow table entry) for the new
+ * flow. But the server has chosen the CID, and may have encoded its own ID in it
+ * (lib/packet/quic_lb.h). The flow is then pinned to that server, without the help of other nodes.
+ *
+ * Clients choose the first CIDs themselves (section 7.2). These are ignored, or any client could
+ * pick its backend (section 21.13). Such packets go by the Maglev table.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
 #define HF_LBNODE_BPF_SEARCH_QUIC_SERVER_ID_H
@@ -56,8 +56,8 @@ HF_INLINE __u8 hf_copy_connection_id(hf_context *ctx, const struct hf_packet *p,
 	return quic[HF_QUIC_LONG_ID_OFFSET - 1];
 }
 
-/* Returns the backend that the connection ID identifies. Returns HF_NO_BACKEND if there is none, or
- * if it can no longer have the connection. */
+/* Returns the backend that the CID identifies. Returns HF_NO_BACKEND if there is none, or if it has
+ * left the pool or is down. */
 HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, struct hf_quic_id *id,
 					    __u8 length)
 {
@@ -85,7 +85,8 @@ HF_INLINE __u16 hf_backend_of_connection_id(const struct hf_service *service, st
 	return *found;
 }
 
-/* Forwards a packet of a flow with a pin. The pin decides, whatever the ID says. */
+/* Forwards a packet of a flow whose pin `pin` is stored at `pin_cell`. The pin wins against the
+ * CID's backend. */
 HF_INLINE struct hf_outcome hf_forward_pinned_quic(hf_context *ctx, struct hf_flow *f,
 						   __u64 *pin_cell, __u64 pin, __u16 cid_backend)
 {
@@ -128,6 +129,8 @@ HF_INLINE struct hf_outcome hf_handle_quic(hf_context *ctx)
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
 	f.backend_id = cid_backend;
+	/* The packet is about to create a pin, so it must pass the checks for a new flow. The
+	 * outcome is HF_CONTINUE or a drop. */
 	f.outcome = hf_validate_unknown(meta);
 	if (!hf_should_continue(f.outcome))
 		return f.outcome;

@@ -2,15 +2,12 @@
 /*
  * Handles returned packets. A node that is unsure of a flow's backend tries one. If that backend
  * has no such connection, it sends the packet back in the same tunnel, with the outer addresses
- * swapped (lib/packet/returns.h). The packet is decapsulated here, and the search (search.h) then
- * picks the next backend to try. A `host` is the hf_address_hash() of the backend that has returned
- * it.
+ * swapped (lib/packet/returns.h). hf_handle_returned() decapsulates it, and the search (search.h)
+ * then picks the next backend to try. The search accepts the packet only from a backend that it
+ * tries for that flow, so forging a backend's address gains nothing over forging the client's.
  *
- * The daemon, lbnode, also sends probes, to find out which backends return packets. A returned
- * probe goes to lbnode.
- *
- * The search accepts a returned packet only from a backend that it tries for that flow. So whoever
- * forges a backend's address gains nothing over forging the client's.
+ * The daemon, lbnode, sends probes to find out which backends return packets. Those come back here,
+ * too, and are given to lbnode.
  */
 #ifndef HF_LBNODE_BPF_RETURNED_H
 #define HF_LBNODE_BPF_RETURNED_H
@@ -95,7 +92,8 @@ HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *ta
 }
 
 /* Gives a returned probe to lbnode through the ring `claims`, if it comes from the backend to which
- * it was sent. Returns whether it did. lbnode checks the probe's secret. */
+ * it was sent. `host` is the hash of its sender's address. Returns whether it did. lbnode checks
+ * the probe's secret. */
 HF_INLINE bool hf_report_probe(const struct hf_return_probe *in_packet, __u32 host)
 {
 	struct hf_return_probe probe = *in_packet;
@@ -126,10 +124,9 @@ HF_INLINE bool hf_classify_returned(hf_context *ctx, struct hf_packet_meta *meta
 	}
 }
 
-/* Handles a returned non-first fragment. The datagram's first fragment has come back before it, and
- * has been sent on, so the datagram's entry says where this one must go. But if the first fragment
- * was lost or dropped, the entry still points to `host`, which would return this fragment for ever.
- * It is dropped in that case. */
+/* Handles a non-first fragment that the backend with the address hash `host` has returned. The
+ * datagram's first fragment has come back before it and has been sent on, so the datagram's entry
+ * says where this one must go. */
 HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_meta *meta,
 							__u32 host)
 {
@@ -139,7 +136,8 @@ HF_INLINE struct hf_outcome hf_handle_returned_fragment(const struct hf_packet_m
 	/* The history shows whether the datagram was ever sent to this host. */
 	if (!entry || !hf_history_has(meta->datagram_key, host))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	/* entry->ttl is set if the backend is only being tried, and may return the fragments. */
+	/* entry->ttl is set if the backend is only being tried. If that is still `host`, the first
+	 * fragment was lost on its way back. Drop this one, or `host` would return it for ever. */
 	tried = entry->ttl ? hf_find_backend(entry->backend) : NULL;
 	return tried && hf_address_hash(tried->address) == host
 		       ? hf_drop(HF_COUNT_DROP_FRAGMENT)

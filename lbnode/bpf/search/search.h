@@ -1,61 +1,32 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * This folder finds the backend of a flow that the node does not know. Start here. search_facts.h
- * gathers the facts, unknown.h calls the search and executes its result, and target.h sends the
- * packet.
+ * Decides the next step for a packet whose flow has no reliable pin (flow table entry). Facts go in
+ * (search_facts.h), and a step comes out, which unknown.h executes. There are no maps and no I/O,
+ * so XDP, `lbctl explain` and tests/sim/flows/ all run this source.
  *
- * This file is the search for a flow that has no reliable pin (flow table entry). Facts go in; the
- * packet's next step and a change of its pin come out. It uses no maps and no I/O. XDP, `lbctl
- * explain` and tests/sim/flows/ all run this source.
+ * Most TCP connections have no pin, and are found by their slot in the Maglev table. A slot names
+ * two backends: its choice (slot.backend) gets new connections, and its home has the existing ones
+ * (docs/internals/connections.md). Slots and pins can be out of date, and a wrong backend resets
+ * the connection. So a backend gets a doubtful packet for good only after everyone who could know
+ * better has been asked. If they can't be asked just now, the packet is dropped, and the client
+ * retransmits. hf_search(), at the end, goes through these steps:
  *
- * TERMS
+ *  1. Try backends (TCP only). A backend's agent, lbhost, returns the packet unless it finds the
+ *     connection. The likely backends come first (tries.h), then the rest of the pool.
+ *  2. Use the pin, unless there is reason to distrust it.
+ *  3. Pass the packet to the flow's owners, the nodes that store a copy (a record) of its pin.
+ *  4. Send it to the most likely backend, for good. If the origin, the node that got the packet
+ *     from the router, knows best which one that is, the packet first goes back there.
  *
- * - lbhost is the agent on a backend. It sends nodes a list of its connections. To try a backend is
- *   to send it a packet that lbhost is to return unless it has the connection. Sockets that lbhost
- *   can't see, as in a container, are hidden, and it returns their packets, too.
- * - A flow's owners are the two nodes that store copies of its pin. Its origin is the node that got
- *   the packet from the router. lbnode is the daemon on each node.
- * - A pin is tentative if its backend is only a guess, and silent if its flow is idle. It is
- *   obsolete if it is silent, and its connection has ended or never got past the SYN.
- * - A cookie is a backend's ID, encoded in its TCP timestamps.
- *
- * THE RULE
- *
- * A flow is at the home of its slot (Maglev table entry), or some node has a pin for it. The home
- * is the backend of the slot's unpinned connections, and the slot's choice (slot.backend) is the
- * backend for new ones. Backends' connection lists, and records (copies of pins on the flow's owner
- * nodes), only keep that true while pools and nodes change (docs/internals/connections.md). Both
- * homes and pins can be out of date, and a wrong backend resets the connection. So:
- *
- *	A backend gets a doubtful packet for good only after everyone who could know better has
- *	been asked. If they can't be asked just now, the packet is dropped, and its client sends
- *	it again.
- *
- * THE ORDER, which is hf_search() at the end of this file
- *
- *  1. Backends, for TCP. Each one's agent, lbhost, returns the packet unless it has the connection;
- *     the backend has then "denied" it. The pin's backend comes first, then the slot's home, its
- *     choice, and less likely ones (tries.h). A scan of the rest of the pool follows, since any of
- *     them may have had the slot on another node a moment ago.
- *  2. The pin, unless its backend has denied having the connection, or that connection has ended.
- *  3. Other nodes: one that owns the flow's record, and from there one more.
- *  4. The most likely backend, for good. If the first node, the packet's origin, knows better which
- *     one that is, the packet goes back there.
- *
- * A node remembers nothing between steps. The sender of the packet shows how far the search has
- * come. A first fragment takes the same steps, and the others follow it (other/fragment.h).
- *
- * THREE PACKETS
- *
- * web3 has been added, and has taken a slot from web1. The router now sends that slot's flows to
- * lb2, which has not seen them before. lb1 and lb3 own their records.
+ * A node remembers nothing between steps: the packet's sender shows how far the search has come.
+ * For example, web3 has taken a slot from web1, and the router now sends that slot's flows to lb2,
+ * which has not seen them before. lb1 and lb3 are their owners.
  *
  * - An ACK of a connection that has just begun at web3. The slot's home is still web1.
  *
  *	lb2 --TRY--> web1 --returns--> lb2 --TRY--> web3, which keeps it
  *
  * - An ACK of an old connection at web1, if the backends have no lbhost and so can't be tried.
- *   Meanwhile lb2 queries the record, and makes a pin of it for the next packets.
  *
  *	lb2 --TO_PEER--> lb1 --USE_PIN--> web1
  *
@@ -71,24 +42,29 @@
 
 /* What the search knows about a backend, with respect to the packet's service. */
 struct hf_backend_facts {
-	/* hf_address_hash() of its address if it can return the packet, or else 0. */
+	/* The hash of the backend's address, by which its returned packets are recognised. 0: it
+	 * can't return this packet, and so can't be tried. */
 	__u32 return_host;
 	__u16 id;
 	/* enum hf_pool_member_state; HF_IN_POOL_REMOVED also if there is no such backend. */
 	__u8 member_state;
 	bool has_next_hop;
-	/* The backend's lbhost can see whether it has a connection of the service. */
+	/* The backend's lbhost sees the service's sockets. Those that it can't see, as in a
+	 * container, are hidden, and it returns their packets, too. */
 	bool are_sockets_visible;
 	bool is_unresponsive; /* dead or unreachable, so it can't return a packet */
+	/* The backend's lbhost sends the nodes a list of its connections, from which they make
+	 * pins. */
 	bool has_conn_list;
-	bool has_lbhost_exited;	 /* the backend's lbhost has exited */
+	bool has_lbhost_exited;
 	bool has_hidden_sockets; /* the backend has had sockets that its lbhost can't see */
 };
 
-/* The state of a scan of the pool's remaining backends, which are not in struct hf_tries. They are
- * tried in ascending order of their host hashes. */
+/* The state of a scan of the pool's remaining backends, which are not in struct hf_tries. Any of
+ * them may have had the slot on another node a moment ago. They are tried in ascending order of
+ * their address hashes. */
 struct hf_pool_scan {
-	/* The host hash of the backend that was tried last, or 0; and that of the backend to try
+	/* The address hash of the backend that was tried last, or 0; and that of the backend to try
 	 * next. */
 	__u32 last_host, next_host;
 	__u16 last_backend, next_backend; /* the backends on those two hosts; HF_NO_BACKEND: none */
@@ -104,21 +80,22 @@ struct hf_search_facts {
 	bool continues_tcp;
 	/* The packet is known to be the first of its flow, so no other node can know that flow. */
 	bool begins_flow;
-	/* The packet fits the tunnel to the backend that most likely has a newer connection with
-	 * the same ports as the pin (hf_newer_conn_backend()). */
+	/* The packet fits the tunnel to hf_newer_conn_backend(), where a newer connection with the
+	 * pin's ports would be. */
 	bool fits_newer_conn_tunnel;
-	/* The origin (the node that the router chose) wants the packet back if no node knows its
-	 * flow. */
+	/* The origin wants the packet back if no node knows its flow. */
 	bool origin_wants_back;
 	/* This node is the origin, and other nodes have sent the packet back. */
 	bool is_back_at_origin;
-	__u16 cookie_backend; /* the backend that the packet's TCP cookie identifies */
+	__u16 cookie_backend; /* the backend whose ID is in the packet's TCP timestamps */
 	/* Some backend has returned the packet, to this node or to an earlier one. */
 	bool was_returned;
-	/* The host in `returned_by` is not one that this node tries for the flow, so the packet may
-	 * be forged. */
+	/* This node does not try the backend in `returned_by` for the flow, so the packet may be
+	 * forged. */
 	bool is_return_unexpected;
-	__u32 returned_by; /* the host that has just returned the packet to this node; 0: none */
+	/* The address hash of the backend that has just returned the packet to this node; 0:
+	 * none. */
+	__u32 returned_by;
 
 	/* Facts about the packet's service and flow. */
 	bool is_stateless;
@@ -127,20 +104,22 @@ struct hf_search_facts {
 	bool refuses_unknown; /* the service drains, and an unknown flow would be a new one */
 	/* On this node, all backends have just returned a packet of the flow. */
 	bool has_search_just_failed;
-	bool pinned_returned_earlier; /* the pin's backend has returned an earlier packet */
-	__u64 pin;		      /* the flow's pin; 0: none */
+	/* The pin's backend has returned an earlier packet of the flow. */
+	bool pinned_returned_earlier;
+	__u64 pin; /* the flow's pin; 0: none */
 	struct hf_slot slot;
 	__u16 new_flow_backend; /* the slot's choice, unless new flows must avoid it */
 
 	/* Facts about backends, set only if continues_tcp. `pinned` is the pin's backend.
-	 * `previous_home` is the flow's home before its service got another table. `next_try` is
-	 * the next backend in `tries`. */
+	 * `previous_home` was the flow's home before its service got another Maglev table.
+	 * `next_try` is the next backend in `tries`. */
 	struct hf_backend_facts pinned, home, choice, previous_home, next_try;
 	/* The likely backends, in the order in which they are tried. */
 	struct hf_tries tries;
 	struct hf_pool_scan scan;
 
-	/* Facts about this node. */
+	/* Facts about this node. lbnode, its daemon, is stalled if it has missed its heartbeat; the
+	 * tables may then be outdated. */
 	bool is_lbnode_stalled;
 	/* This machine is a backend, too. */
 	bool is_also_backend;
@@ -201,9 +180,9 @@ HF_INLINE bool hf_is_returned_by_pinned(const struct hf_search_facts *f)
 	return f->returned_by && f->returned_by == f->pinned.return_host;
 }
 
-/* Whether the backend really lacks the connection. A packet that has been returned has passed all
- * likely backends that are reachable, and this one has no hidden socket that could explain the
- * return. */
+/* Whether the backend has denied having the connection: it has returned the packet, and no hidden
+ * socket can explain that. The search leaves step 1 only after all likely backends that are
+ * reachable, so `was_returned` stands for each of them. */
 HF_INLINE bool hf_has_denied(const struct hf_search_facts *f,
 			     const struct hf_backend_facts *backend)
 {
@@ -228,17 +207,16 @@ HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
 	return hf_is_out_of_reach(&f->home) || hf_is_out_of_reach(&f->choice);
 }
 
-/* Whether the backend can be tried, and would return the packet only if it lacks the connection.
- * That is also assumed for a new backend, whose lbhost has seen neither a visible nor a hidden
- * socket yet. */
+/* Whether a return from the backend would prove that it lacks the connection. That is also assumed
+ * for a new backend, whose lbhost has seen neither a visible nor a hidden socket yet. */
 HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
 {
 	return backend->return_host &&
 	       (backend->are_sockets_visible || !backend->has_hidden_sockets);
 }
 
-/* Whether a backend that this node can't try just now may have the connection. That lasts some
- * seconds at most. */
+/* Whether the scan had to skip a backend that may have the connection, because it can't be tried
+ * just now. That lasts some seconds at most. */
 HF_INLINE bool hf_has_skipped_backend(const struct hf_search_facts *f)
 {
 	return hf_risks_reset(f) && f->scan.is_incomplete;
@@ -246,10 +224,8 @@ HF_INLINE bool hf_has_skipped_backend(const struct hf_search_facts *f)
 
 /* Step 1: backends. */
 
-/* Whether to try backends although the flow has a pin, because the client may have reused its ports
- * for a newer connection at the slot's home. Such a connection has no record that would replace the
- * old pin. That matters only if the pin's backend can't deny packets, since it would then reset the
- * new connection. */
+/* Whether the pin may be left from an earlier connection with the same ports. A newer connection at
+ * the slot's home has no record that would replace that pin, so backends must be tried. */
 HF_INLINE bool hf_suspects_port_reuse(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely =
@@ -259,19 +235,16 @@ HF_INLINE bool hf_suspects_port_reuse(const struct hf_search_facts *f)
 	 * home, too. The home would then reset the packet instead of returning it. */
 	if (!f->has_homes || (f->pinned.has_lbhost_exited && !f->pinned.return_host))
 		return false;
+	/* If the pin's backend sees its sockets, it returns a newer connection's packet, and the
+	 * pin does no harm. Otherwise try the likely backend first, if that is possible. */
 	return !(f->pinned.return_host && f->pinned.are_sockets_visible) &&
 	       hf_pin_may_be_stale(f->pin) && likely->return_host &&
 	       likely->member_state != HF_IN_POOL_DOWN && f->fits_newer_conn_tunnel;
 }
 
 /*
- * Whether this node tries backends for the packet.
- *
- * A packet from another node is tried here, too, even if this node has a pin for it. The pin may be
- * left from an earlier connection with the same ports, and the other node may have other tables, or
- * no route to the slot's home. After a backend returns the packet, this node continues as if it
- * were the origin. If it then passes the packet to other nodes, and they send it back, it does not
- * try again.
+ * Whether this node tries backends for the packet. The origin has had its tries by the time other
+ * nodes send the packet back.
  */
 HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 {
@@ -281,38 +254,41 @@ HF_INLINE bool hf_should_try_backends(const struct hf_search_facts *f)
 	 * fragments, so their first try is made here. */
 	if (!f->hops && f->kind == HF_KIND_FIRST_FRAGMENT && hf_can_deny(&f->pinned))
 		return true;
+	/* The packet comes from the router or a backend. Continue a search, or start one unless the
+	 * pin is reliable. */
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
 		       hf_pin_needs_search(f->pin, f->pinned.is_unresponsive) ||
 		       hf_suspects_port_reuse(f);
-	/* From here on, the packet comes from another node. */
+	/* From here on, the packet comes from another node. That node may have other tables, or no
+	 * route to the slot's home, so the backends are worth trying again. */
 	if (!hf_risks_reset(f) || f->has_search_just_failed)
 		return false;
+	/* The pin may be left from an earlier connection with the same ports. */
 	if (f->pin)
 		return hf_can_deny(&f->pinned) || f->pinned.is_unresponsive;
 	return !f->was_returned && hf_can_deny(&f->choice);
 }
 
 /*
- * Decides whether a flow without a pin gets a tentative pin for the tried backend, and whether its
- * owners are queried.
- *
- * - Neither is needed if the backend sends connection lists, from which lbnode makes pins.
- * - A fragment creates no pin, since the connection's end may pass another node.
- * - A tentative pin stays if the returned packet is lost or late. So it is created only for the
- *   cookie's backend, or for one that can deny the connection again.
- * - Except for the cookie's backend, the owners are queried as well, because the tried backend may
- *   be dead.
+ * Decides whether a flow without a pin gets a tentative (guessed) pin for the tried backend, and
+ * whether its owners are queried. The query matters if the tried backend is dead, and so never
+ * returns the packet.
  */
 HF_INLINE enum hf_try_effect hf_effect_of_try(const struct hf_search_facts *f,
 					      const struct hf_backend_facts *tried)
 {
+	/* The backend's connection list will yield a pin if one is needed. Resets and ICMP errors
+	 * need none. */
 	if ((tried->has_conn_list && f->has_homes) || !hf_risks_reset(f))
 		return HF_TRY_ONLY;
+	/* A fragment creates no pin, since the connection's end may pass another node. */
 	if (f->kind == HF_KIND_FIRST_FRAGMENT)
 		return HF_TRY_AND_QUERY;
 	if (tried->id == f->cookie_backend)
 		return HF_TRY_AND_PIN;
+	/* A wrong pin stays if the returned packet is lost or late. So create one only if the
+	 * backend can deny the next packet, too. */
 	return tried->are_sockets_visible ? HF_TRY_PIN_AND_QUERY : HF_TRY_AND_QUERY;
 }
 
@@ -350,12 +326,14 @@ HF_INLINE bool hf_should_scan_pool(const struct hf_search_facts *f)
  * search goes on with the pin and other nodes. */
 HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	/* The step's action is still HF_SEARCH_DROP. */
+	/* Leave the action at HF_SEARCH_DROP. */
 	if (f->is_return_unexpected)
 		return true;
 	if (!f->returned_by && hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 		return false;
 	step->is_returned_by_pinned = hf_is_returned_by_pinned(f);
+	/* The pin is doubtful now. In a pool without homes, no connection list will correct it, so
+	 * query the owners. */
 	if (step->is_returned_by_pinned && f->kind != HF_KIND_ICMP_ERROR) {
 		step->pin = hf_pin_after_return(f->pin);
 		step->queries_owners = step->pin && !f->has_homes;
@@ -366,7 +344,8 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 		step->try_effect = step->pin ? HF_TRY_ONLY : hf_effect_of_try(f, &f->next_try);
 		return true;
 	}
-	/* The pin's backend has not been tried if the pin was created after the packet had left. */
+	/* A pin that was created after the packet had left has missed its place in the order. Try
+	 * its backend now. */
 	if (f->returned_by && f->pinned.return_host && !step->is_returned_by_pinned &&
 	    !f->pinned_returned_earlier) {
 		step->backend = f->pinned.id;
@@ -389,17 +368,20 @@ HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
 	       !f->begins_flow && !f->is_stateless;
 }
 
-/* Whether to consult other nodes because the pin is obsolete. They may know a newer connection with
- * the same ports, which the pin's backend would reset. */
+/* Whether to consult other nodes because the pin is obsolete: its connection has ended or never got
+ * past the SYN, and has been idle since. They may know a newer connection with the same ports,
+ * which the pin's backend would reset. */
 HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 {
 	if (!hf_pin_is_obsolete(f->pin) || !f->continues_tcp || f->kind != HF_KIND_WHOLE ||
 	    f->is_reset)
 		return false;
-	/* An owner whose own pin is obsolete knows no better than an origin that wants the packet
-	 * back. */
+	/* This node is an owner. Its obsolete pin is no better than the origin's guess, so pass the
+	 * packet on if the origin wants it back. */
 	if (f->hops)
 		return f->origin_wants_back && (f->next_peer || f->origin_peer);
+	/* This node is the origin. A backend that returns packets can be tried instead, and older
+	 * nodes would never send the packet back. */
 	return !f->pinned.return_host && !f->has_older_peers &&
 	       (f->next_peer || hf_is_cut_off_from_owners(f));
 }
@@ -417,10 +399,10 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 		return false;
 	if (hf_has_denied(f, &f->pinned))
 		return true;
-	/* The pin's backend has returned a packet, but its socket may only be hidden. Normally a
-	 * connection list would correct a wrong pin, but not while lbnode is stalled, and the
-	 * tables may then be outdated, too. So ask the owners. If the pin is right, they find the
-	 * same backend by their record, or as the slot's home. */
+	/* The pin's backend has returned a packet, but its socket may only be hidden. Normally the
+	 * pin is used, and a connection list corrects it if it is wrong. A stalled lbnode reads no
+	 * lists, so ask the owners instead. That is safe if they can find a right pin's backend,
+	 * too: by its record (the pin is assured or closed), or as the slot's home. */
 	return f->is_lbnode_stalled &&
 	       (hf_is_returned_by_pinned(f) || f->pinned_returned_earlier) &&
 	       (hf_pin_is_assured(f->pin) || hf_pin_is_closed(f->pin) ||
@@ -429,7 +411,7 @@ HF_INLINE bool hf_distrusts_pin(const struct hf_search_facts *f)
 
 /* Whether the cluster is still adapting to a change of nodes that are also backends. If such a node
  * is cut off, its backend and its pins are both lost. Until health checks and gossip agree again,
- * no backend may reset a connection that another one has. */
+ * doubtful packets are dropped, so that they cause no reset. */
 HF_INLINE bool hf_is_cluster_converging(const struct hf_search_facts *f)
 {
 	return f->is_also_backend && f->have_nodes_changed && f->kind != HF_KIND_ICMP_ERROR &&
@@ -442,12 +424,14 @@ HF_INLINE bool hf_must_drop_despite_pin(const struct hf_search_facts *f)
 {
 	const bool was_returned = f->hops ? f->has_search_just_failed : f->was_returned;
 
-	/* The pin's backend has denied the packet, and the slot's backend can't be tried.
-	 * hf_can_deny() covers an lbnode that has just started, and does not know yet whose sockets
-	 * are visible. */
+	/* The pin's backend has denied the packet, and this node has no route to the slot's home or
+	 * choice. hf_can_deny() covers an lbnode that has just started, and does not know yet whose
+	 * sockets are visible. */
 	if (was_returned && hf_is_slot_out_of_reach(f) &&
 	    (f->pinned.are_sockets_visible || hf_can_deny(&f->pinned)))
 		return true;
+	/* The pin's backend has denied the packet or is dead, and the cluster may soon know a
+	 * better one. */
 	return hf_is_cluster_converging(f) &&
 	       ((was_returned && f->pinned.are_sockets_visible) || f->pinned.is_unresponsive);
 }
@@ -459,21 +443,23 @@ HF_INLINE bool hf_must_drop_despite_pin(const struct hf_search_facts *f)
 HF_INLINE __u16 hf_last_resort_backend(const struct hf_search_facts *f,
 				       const struct hf_backend_facts *home)
 {
-	/* Skip a home that is down. But a home that still returns packets is alive, whatever its
-	 * health checks say. */
+	/* Skip a home that is down. If the home or the choice returns packets, the returns count
+	 * more than health checks, and decide below. */
 	if (home->member_state == HF_IN_POOL_DOWN && !f->choice.return_host && !home->return_host)
 		return f->slot.backend;
 	/* If the choice has denied the packet, use the home, even if that has denied it, too: the
-	 * home's NAT may only have lost track of the connection. A new choice counts as having
-	 * denied it, although it has no socket yet that proves its sockets visible. */
+	 * home's NAT may only have lost track of the connection. The second test is for a new
+	 * choice, which has had no socket yet to prove its sockets visible. */
 	if (hf_has_denied(f, &f->choice) ||
 	    (f->choice.return_host && f->choice.has_conn_list && !f->choice.has_hidden_sockets))
 		return home->id;
+	/* The choice can't tell whether it has the connection, so it beats a home that has denied
+	 * it. */
 	return hf_has_denied(f, home) ? f->slot.backend : home->id;
 }
 
-/* Selects the next node, and the backend of last resort. Other nodes are tried even if the slot has
- * not changed for hours: the flow may be older than its last change. */
+/* Selects the next node to pass the packet to, and the backend of last resort. Other nodes are
+ * asked even if the slot has not changed for hours: the flow may be older than its last change. */
 HF_INLINE void hf_search_peers(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *home = f->previous_home.id ? &f->previous_home : &f->home;
@@ -483,13 +469,17 @@ HF_INLINE void hf_search_peers(const struct hf_search_facts *f, struct hf_search
 	step->action = f->origin_peer ? HF_SEARCH_SEND_BACK : HF_SEARCH_LAST_RESORT;
 	if (f->next_peer && !f->is_stateless && !f->begins_flow)
 		step->action = HF_SEARCH_TO_PEER;
+	/* The backend is set for HF_SEARCH_TO_PEER, too, since a rate limit may prevent that
+	 * hop. */
 	step->backend = has_home ? hf_last_resort_backend(f, home) : f->slot.backend;
 	if (step->pin && hf_distrusts_obsolete_pin(f))
 		step->backend = hf_pin_backend(step->pin);
 	if (f->refuses_unknown)
 		step->backend = HF_NO_BACKEND;
 	step->must_drop = hf_is_cluster_converging(f) || hf_is_cut_off_from_owners(f);
-	/* The rest decides whether the backend of last resort gets a pin. These cases need none. */
+	/* The rest decides whether the backend of last resort gets a pin. It gets none if the home
+	 * leads there anyway, if there is no flow to keep, or if the backend is known to be
+	 * wrong. */
 	if (has_home || !step->backend || f->is_stateless || f->is_reset ||
 	    hf_has_denied(f, &f->choice))
 		return;
@@ -498,8 +488,8 @@ HF_INLINE void hf_search_peers(const struct hf_search_facts *f, struct hf_search
 	step->creates_pin = f->begins_flow || (f->is_back_at_origin && !f->continues_tcp) ||
 			    (!f->next_peer && !f->has_unreachable_peer && !f->hops &&
 			     f->kind != HF_KIND_ICMP_ERROR);
-	/* Treat such a datagram as a new flow. That also covers one that can't be passed to other
-	 * nodes because of the rate limit, since most of those start a flow. */
+	/* A datagram that gets a pin starts a new flow, and goes where new flows go. So does one
+	 * that the rate limit keeps from other nodes, since most of those start a flow. */
 	if (!f->continues_tcp && (step->creates_pin || (!f->hops && f->kind == HF_KIND_WHOLE)))
 		step->backend = f->new_flow_backend;
 }
@@ -511,18 +501,22 @@ HF_INLINE void hf_search_peers(const struct hf_search_facts *f, struct hf_search
 HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 				    const struct hf_search_step *step)
 {
+	/* Only the origin decides, and only for whole packets. Other nodes pass its wish on. */
 	if (f->hops || f->kind != HF_KIND_WHOLE)
 		return f->origin_wants_back;
 	/* A new UDP flow must go where the origin will pin it, although other nodes may have other
 	 * tables. An obsolete pin is better than none. */
 	if (!f->continues_tcp || hf_distrusts_obsolete_pin(f))
 		return true;
+	/* This node's tables may be outdated, so other nodes know better. */
 	if (f->is_lbnode_stalled)
 		return false;
+	/* A skipped backend may have the connection. Back here, hf_prevent_wrong_reset() allows for
+	 * that. */
 	if (hf_has_skipped_backend(f) && f->was_returned)
 		return true;
-	/* Without a pin, the best guess is the home of a changing slot, which a new node does not
-	 * know. */
+	/* Without a pin, the last resort is the slot's home. If that differs from the choice, a
+	 * node that has joined since the slot changed does not know it. */
 	if (!step->pin)
 		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
 	/* A pin whose backend has denied the packet is still the best guess if it points to the
@@ -532,12 +526,14 @@ HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 		(hf_can_deny(&f->choice) && (!f->slot.home || hf_can_deny(&f->home))));
 }
 
-/* Whether this node may report to the next one that backends have returned the packet. The next
- * node treats that as a denial by all backends. Otherwise it tries them itself. */
+/* Whether this node may report to the next one that the backends have been tried. The next node
+ * then takes the packet as denied by all of them. Otherwise it tries them itself. */
 HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 {
 	if (!f->was_returned || f->hops)
 		return f->was_returned;
+	/* The tries count only if the tables were current, and covered all backends, above all the
+	 * slot's home. */
 	if (f->is_lbnode_stalled || hf_has_skipped_backend(f))
 		return false;
 	return !f->has_homes || (f->home.return_host && !hf_is_slot_out_of_reach(f));
@@ -554,17 +550,18 @@ HF_INLINE const struct hf_backend_facts *hf_facts_of_target(const struct hf_sear
 	return step->backend == f->home.id ? &f->home : &f->choice;
 }
 
-/* A backend that can't be tried just now may have the connection, so no other backend must reset
- * it. If the target would deny the packet, it is dropped here. If the target is not known to return
- * packets, it is requested to do so anyway, and the packet is dropped when it comes back. The
- * client retransmits in both cases. */
+/* Keeps the step's backend from resetting a connection that a skipped backend may have. The packet
+ * is dropped instead, and the client retransmits. */
 HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	const struct hf_backend_facts *to = hf_facts_of_target(f, step);
 
 	if (!step->backend || !hf_has_skipped_backend(f))
 		return;
+	/* This backend has been tried, and would only send a reset. */
 	step->must_drop |= hf_can_deny(to);
+	/* This backend is not known to return packets, but may. Request that, and drop the packet
+	 * if it comes back. */
 	step->requests_return = !to->return_host && !to->has_hidden_sockets;
 	/* With a pin, the next packet would go to that backend for good. */
 	step->creates_pin &= !step->requests_return;
@@ -574,7 +571,8 @@ HF_INLINE void hf_prevent_wrong_reset(const struct hf_search_facts *f, struct hf
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	*step = (struct hf_search_step){ HF_SEARCH_DROP, .pin = f->pin };
-	/* Step 1. A returned packet for which this node tries no backends is dropped. */
+	/* Step 1. If this node tries no backends for the flow, a returned packet is unexpected, and
+	 * is dropped. */
 	if (hf_should_try_backends(f) ? hf_search_backends(f, step) : f->returned_by)
 		return;
 	if (!step->pin || hf_distrusts_pin(f)) {

@@ -4,16 +4,12 @@
  * the current packet. Start with hf_read_search_facts(), at the end. Some functions are not static,
  * so that the verifier checks them only once.
  *
- * A pin is a flow table entry. A slot is a Maglev table entry; its choice (slot->backend) gets new
- * flows, and its home has its unpinned connections.
- *
- * To try a backend is to send it the packet, which its agent, lbhost, returns unless the connection
- * is there. The search first tries the likely backends (f->tries), and then scans the rest of the
- * pool (f->scan). It stores no state: f->returned_by, the host that has just returned the packet,
- * shows how far it has come. A host is the hash of a backend's address.
- *
- * After that, the packet goes to other nodes that may know the flow. Its origin is the node that
- * got it from the router, and meta->hops is 0 there. The daemon, lbnode, also queries those nodes.
+ * The main work is to find the packet's next stop. The search sends the packet to one backend after
+ * another, and each one's agent, lbhost, returns it unless the connection is there. The likely
+ * backends come first (f->tries), then a scan of the rest of the pool (f->scan), and then other
+ * nodes. No position is stored in between. Instead, the order is computed again for each packet,
+ * and continues after f->returned_by, the address hash ("host") of the backend that has just
+ * returned it.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_FACTS_H
 #define HF_LBNODE_BPF_SEARCH_FACTS_H
@@ -22,7 +18,7 @@
 #include "lbnode/bpf/search/old_host/last_chance.h"
 #include "lbnode/bpf/search/search.h"
 
-/* Other nodes are queried about a flow at most once per tick of 2^17 us, 131 ms. */
+/* The daemon, lbnode, queries other nodes about a flow at most once per tick of 2^17 us, 131 ms. */
 #define HF_QUERY_TICK_SHIFT 17
 /* After all backends have returned a flow's packet, this node does not try them again on behalf of
  * another node for this many ticks, about a second. */
@@ -48,8 +44,9 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 	return bpf_map_lookup_elem(&search_facts, &zero);
 }
 
-/* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin. Also
- * skips unreachable nodes, and sets *has_skipped if there was one. */
+/* Returns the index of the next node that may know the flow, or 0. Skips the packet's origin, the
+ * node that got it from the router. Also skips unreachable nodes, and sets *has_skipped if there
+ * was one. */
 HF_INLINE __u16 hf_next_peer(const struct hf_cluster *c, const struct hf_packet_meta *meta,
 			     bool *has_skipped)
 {
@@ -135,16 +132,17 @@ HF_INLINE bool hf_has_quic_long_header(hf_context *ctx, const struct hf_packet *
 	return first && (*first & 0xc0) == 0xc0;
 }
 
-/* Whether the packet starts its flow, so that no other node can know the flow. Such packets reach
- * the search if they are first fragments, or datagrams in a slot that has flags. Each flag is a
- * reason why the slot's flows may be on other backends. */
+/* Whether the packet starts its flow, so that no other node can know the flow. */
 HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta *meta,
 				   const struct hf_service *service)
 {
 	__u32 flags;
 
+	/* A SYN reaches the search only as a first fragment. */
 	if (meta->flow_protocol == IPPROTO_TCP || meta->kind == HF_KIND_ICMP_ERROR)
 		return meta->kind == HF_KIND_FIRST_FRAGMENT && hf_starts_flow(&meta->packet);
+	/* A datagram does not show whether it is the first. Each flag of its Maglev slot is a
+	 * reason why it may belong to an older flow on another backend. */
 	flags = hf_effective_slot_flags(service, meta->slot_hash, meta->packet.destination_port);
 	/* All slots of a pool with QUIC server IDs have HF_SLOT_USES_SERVER_IDS. The connection ID
 	 * has been checked already, so that flag alone leaves no doubt. */
@@ -155,8 +153,9 @@ HF_INLINE bool hf_is_first_of_flow(hf_context *ctx, const struct hf_packet_meta 
 	return !(flags & ~HF_SLOT_USES_SERVER_IDS); /* as in hf_decide_new_or_search() */
 }
 
-/* Returns the flow's home before its service got another Maglev table, or HF_NO_BACKEND if there
- * was no such change. */
+/* A slot's home is the backend of its connections that have no flow table entry. Returns the flow's
+ * home before its service got another Maglev table, or HF_NO_BACKEND if there was no such
+ * change. */
 __attribute__((noinline)) __u32 hf_previous_home(void)
 {
 	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_PREVIOUS);
@@ -241,9 +240,8 @@ __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 poo
 	return hf_tries_next(&f->tries, f->returned_by);
 }
 
-/* One step of the loop in hf_read_pool_scan(), for the backend at `index` in `returning_backends`.
- * The loop finds the backend on f->scan.last_host, and the one with the next higher host hash that
- * is not in f->tries. */
+/* Considers the backend at `index` in `returning_backends` as the next one to scan. The loop in
+ * hf_read_pool_scan() calls this for each backend of the pool. */
 __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 						    const struct hf_service *service, __u32 index)
 {
@@ -254,6 +252,7 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 	if (!f || !service || !backend || hf_is_direct(backend->encapsulation) ||
 	    hf_cannot_return_fragment(backend))
 		return 0;
+	/* The backend can't be tried just now. Unless it is down, it may have the connection. */
 	if (!backend->return_support || !backend->nexthop) {
 		f->scan.is_incomplete |=
 			hf_find_member_state(service, backend, id) < HF_IN_POOL_DOWN;
@@ -262,6 +261,8 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 	host = hf_address_hash(backend->address);
 	if (host == f->scan.last_host && !f->scan.last_backend)
 		f->scan.last_backend = id;
+	/* The next backend has the lowest hash above the last one's. Skip those in f->tries, which
+	 * have been tried. */
 	if (host > f->scan.last_host && (!f->scan.next_backend || host < f->scan.next_host) &&
 	    hf_tries_is_new_host(&f->tries, HF_TRIES, host) &&
 	    hf_find_member_state(service, backend, id) != HF_IN_POOL_REMOVED) {
@@ -306,8 +307,8 @@ HF_INLINE bool hf_fits_tunnel(__u16 id, __u32 length)
 }
 
 /* While a backend has a penalty for failing its clients, its new flows are diverted. Returns the
- * backend to which this flow would have been diverted from `choice`, or HF_NO_BACKEND if `choice`
- * has had no penalty lately. */
+ * backend to which this flow would have been diverted from `choice`, the Maglev table's backend, or
+ * HF_NO_BACKEND if that has had no penalty lately. */
 HF_INLINE __u16 hf_penalty_substitute(const struct hf_packet_meta *meta,
 				      const struct hf_service *service, __u16 choice)
 {
@@ -330,18 +331,21 @@ HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_packe
 		if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
 			return;
 	}
+	/* If the packet comes back from a backend outside f->tries, a scan is under way, and
+	 * continues from there. */
 	f->scan.last_host = next == HF_NEVER_TRIED ? f->returned_by : 0;
 	hf_read_pool_scan(f, service);
-	/* A host outside f->tries must have been tried in a scan, which the flow history shows. It
-	 * may instead have left f->tries meanwhile, and to continue from it would skip some likely
-	 * backends. */
+	/* The flow history must confirm that the scan has tried that backend. Otherwise the packet
+	 * is forged, or the backend has left f->tries meanwhile, and to continue from it would skip
+	 * some likely backends. */
 	f->is_return_unexpected =
 		f->scan.last_host &&
 		!(f->scan.last_backend &&
 		  hf_history_has(meta->flow_hash, hf_event_scanned(f->scan.last_backend)));
 }
 
-/* Reads the facts that matter only for packets from the middle of a TCP connection. */
+/* Reads the facts that matter only for packets from the middle of a TCP connection: mostly about
+ * the backends of the flow's pin and Maglev slot. */
 HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_packet_meta *meta,
 				 const struct hf_service *service)
 {
@@ -377,8 +381,8 @@ HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
 	       bpf_ktime_get_ns() - nodes_changed_ns < HF_CONVERGENCE_NS;
 }
 
-/* Fills hf_current_facts(). `pin` is the flow's pin, or 0. Returns false after an internal
- * error. */
+/* Fills hf_current_facts(). `pin` is the flow's entry in the flow table, or 0. Returns false after
+ * an internal error. */
 __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 {
 	struct hf_search_facts *f = hf_current_facts();

@@ -3,7 +3,7 @@
  * Routes the subflows of MPTCP connections (lib/packet/mptcp.h). Each has other addresses or ports,
  * but all must go to the same backend. So the connection's token has a pin (flow table entry) of
  * its own. As with any pin, the daemon, lbnode, exports it to its owners: two nodes that its hash
- * selects, and that other nodes can query. The steps are:
+ * selects, and that other nodes can query. Start with hf_handle_subflow(). The steps are:
  *
  *	first subflow	SYN -------------> by the Maglev table, as all flows
  *			ACK, with keys --> the token is pinned to the flow's backend, and the
@@ -11,14 +11,9 @@
  *	another one	SYN, with token -> by the token's pin; if it has none here the owners are
  *					   queried, and lbnode queues the packet
  *
- * A pin is embryonic while only SYNs were seen, and tentative if its backend is a guess. `cell` is
- * the place of the flow's pin in the table, or NULL if it has none. `connection` is the hash under
- * which a token is pinned.
- *
- * Only the one packet that ends a handshake creates a token's pin, and the rate per source is
- * limited (rate_limit.h). A token that nobody knows leaves no pin, since anyone can make one up. An
- * established flow is not moved by a token either, since its SYN may be forged. So a subflow is
- * refused if another flow from the same port still has a live pin.
+ * Anyone can make up a token or forge a SYN. So only the packet that ends a handshake pins a token,
+ * at a limited rate per source (rate_limit.h), and a token never moves an established flow. The
+ * price is that a subflow is refused while an earlier flow from the same port has a live pin.
  */
 #ifndef HF_LBNODE_BPF_SUBFLOW_H
 #define HF_LBNODE_BPF_SUBFLOW_H
@@ -42,8 +37,8 @@ __attribute__((noinline)) __u64 hf_read_mptcp_option(hf_context *ctx)
 	return (__u64)token << 32 | option;
 }
 
-/* Returns the flow hash that stands for a connection in the flow table and on other nodes. No real
- * flow has it, since it is computed with protocol 0. */
+/* Returns the flow hash under which a token is pinned, here and on other nodes. No real flow has
+ * it, since it is computed with protocol 0. */
 HF_INLINE __u64 hf_mptcp_token_hash(__u32 token)
 {
 	const struct hf_packet pseudo_flow = { .source = { token }, .family = 4 };
@@ -51,8 +46,8 @@ HF_INLINE __u64 hf_mptcp_token_hash(__u32 token)
 	return hf_packet_flow_hash(&pseudo_flow);
 }
 
-/* Returns the connection's backend and refreshes its pin. Returns HF_NO_BACKEND if this node does
- * not know the connection, or if its backend does not belong to the service. */
+/* Returns the token's backend and refreshes its pin. Returns HF_NO_BACKEND if the token has no pin
+ * on this node, or if its backend does not belong to the service. */
 HF_INLINE __u16 hf_mptcp_token_backend(const struct hf_service *service, __u64 token_hash)
 {
 	__u64 pin = 0, next, *cell = hf_flow_find(hf_get_flow_table(), token_hash, &pin);
@@ -91,7 +86,7 @@ HF_INLINE void hf_record_handshake(__u64 flow_hash)
 }
 
 /* Whether the packet ends its flow's handshake, which only one packet does. `pin` is the flow's pin
- * before this packet. */
+ * before this packet; it is embryonic while only SYNs were seen. */
 HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 {
 	__u64 now, *cell, began;
@@ -100,7 +95,8 @@ HF_INLINE bool hf_ends_handshake(__u64 flow_hash, __u64 pin)
 		return true;
 	cell = hf_handshake_cell(flow_hash, &now);
 	began = cell ? *(volatile __u64 *)cell : 0;
-	/* Otherwise hf_record_handshake() must have recorded a recent SYN of this same flow. */
+	/* Otherwise hf_record_handshake() must have recorded a SYN: the upper bits must be this
+	 * flow's, and the time in the lowest 8 must be recent. */
 	if (!cell || (began ^ now) >> 8 || ((now - began) & 0xff) > HF_HANDSHAKE_MAX_TICKS)
 		return false;
 	*(volatile __u64 *)cell = 0;
@@ -149,7 +145,8 @@ HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_packet
 	return hf_hold_packet(ctx, meta, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
-/* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */
+/* Whether the flow's pin stays valid when a SYN arrives (decide.h). `pin_cell` is its place in the
+ * flow table, or NULL if the flow has none. */
 HF_INLINE bool hf_pin_survives_syn(const struct hf_flow *f, const __u64 *pin_cell, __u64 pin)
 {
 	__u16 id = hf_pin_backend(pin);
@@ -171,16 +168,17 @@ HF_INLINE struct hf_outcome hf_join_subflow(struct hf_flow *f, __u64 *pin_cell, 
 	return hf_continue();
 }
 
-/* Handles a SYN. Returns HF_CONTINUE if it has stored the backend in f->backend_id. If `cell` is
- * not NULL, it holds the flow's pin `old`. A node without a cluster has nobody to query about an
- * unknown token, and uses the Maglev table. */
+/* Handles a SYN. Returns HF_CONTINUE if it has stored the backend in f->backend_id. If `pin_cell`
+ * is not NULL, it holds the flow's pin `old`. */
 HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_packet_meta *meta,
 						  struct hf_flow *f, __u64 *pin_cell, __u64 old)
 {
 	bool is_pin_valid = hf_pin_survives_syn(f, pin_cell, old);
 	__u64 result = hf_read_mptcp_option(ctx), token_hash;
 
-	/* The SYN has a token (MP_JOIN), which decides unless the flow is established already. */
+	/* The SYN has a token (MP_JOIN), which decides unless the flow is established already. If
+	 * the token is unknown, query its owners; a node without a cluster uses the Maglev table
+	 * instead. */
 	if ((__u32)result == HF_MPTCP_JOINS &&
 	    (!is_pin_valid || hf_pin_state(old) == HF_PIN_EMBRYONIC)) {
 		token_hash = hf_mptcp_token_hash(result >> 32);
@@ -193,8 +191,9 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 	}
 	if (is_pin_valid && !hf_drain_refuses_syn(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
-		/* Only packets that change their pin reach this file. Raise the pin's idle count,
-		 * so that the flow's next packet does, since it may have the keys. */
+		/* The flow's next packet may have the keys, but reaches this file only if it
+		 * changes the pin. So raise the pin's idle count, which that packet must then
+		 * reset. */
 		hf_pin_swap(pin_cell, old, hf_pin_armed(old));
 		hf_record_handshake(f->flow_hash);
 	} else {
@@ -204,8 +203,9 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 }
 
 /* Handles a packet that is not a SYN. If it ends a handshake and carries the keys, pins the
- * connection's token. Returns HF_CONTINUE if it has stored the backend in f->backend_id. Without a
- * reliable pin, the packet goes to the search for unknown flows. */
+ * connection's token. Returns HF_CONTINUE if it has stored the backend in f->backend_id. If the
+ * flow has no pin, or only a tentative (guessed) one, the packet goes to the search for unknown
+ * flows. */
 HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_packet_meta *meta,
 						struct hf_flow *f, __u64 *pin_cell, __u64 pin)
 {

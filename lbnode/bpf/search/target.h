@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Sends a packet of a flow that this node does not know to the target that the search (search.h)
- * has chosen: a backend, or another node (a peer) that may know the flow.
+ * has chosen: a backend, or another node (a peer) that may know the flow. Start with
+ * hf_send_to_target().
  *
- * A packet for a node travels in an envelope, which is a GUE header with authenticated private
- * data. meta->hops counts such hops, and the origin is the node that got the packet from the
- * router. A backend that is only being tried is requested, by a special outer TTL, to return the
- * packet if it lacks the connection. meta->was_returned shows that one has done so.
+ * A packet for a peer travels in an envelope, a GUE header with authenticated private data. That
+ * counts the hops between nodes, and names the origin, the node that got the packet from the
+ * router.
  */
 #ifndef HF_LBNODE_BPF_TARGET_H
 #define HF_LBNODE_BPF_TARGET_H
@@ -23,7 +23,8 @@ struct hf_target {
 	bool is_guess; /* no node knows whether this backend has the flow */
 	bool is_pool_scan; /* an unlikely backend, so the packet does not count as its traffic */
 	bool origin_wants_back; /* the origin wants the packet back if no node knows the flow */
-	/* Outer TTL; 0: the default. For a peer, HF_RETURN_TTL means that backends were tried. */
+	/* Outer TTL; 0: the default. HF_RETURN_TTL requests a backend to return the packet if it
+	 * lacks the connection. It shows a peer that backends have done so already. */
 	__u8 ttl;
 };
 

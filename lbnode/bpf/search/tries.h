@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * If a node does not know the backend of a TCP packet, it tries backends one by one. Each returns
- * the packet if it has no socket for it (lib/packet/returns.h). This file defines their order. The
- * node stores nothing in between: it builds the list again, and the sender of the returned packet
- * shows how far the search has come. So nothing that the data plane does to a pin may change the
- * order.
+ * the packet if it has no socket for it (lib/packet/returns.h). This file defines their order:
+ * hf_tries_fill() builds it, and hf_tries_next() steps through it.
  *
- * A pin is a flow table entry, and is tentative if its backend is only a guess. A slot is a Maglev
- * table entry; its choice (slot->backend) gets new flows, and its home has its unpinned
- * connections. A host is the hash of a backend's address, which several backends may share.
+ * First comes the backend of the flow's pin (flow table entry). Then come those of its slot in the
+ * Maglev table: the home, which has the slot's unpinned connections, and the choice
+ * (slot->backend), which gets new ones.
+ *
+ * The node stores nothing between tries. It builds the order again, and continues after the sender
+ * of the returned packet. So nothing that the data plane does to a pin may change the order.
  */
 #ifndef HF_LBNODE_BPF_TRIES_H
 #define HF_LBNODE_BPF_TRIES_H
@@ -18,7 +19,7 @@
 
 /* The positions in the order of tries. */
 enum hf_try {
-	HF_TRY_PINNED, /* the pin's backend, unless the pin is tentative */
+	HF_TRY_PINNED, /* the pin's backend, unless the pin is tentative (a guess) */
 	/* The backend whose ID is encoded in the packet's TCP timestamps. */
 	HF_TRY_COOKIE,
 	HF_TRY_SLOT_FIRST,  /* the slot's home, or its choice if the home is down */
@@ -37,7 +38,9 @@ enum hf_try {
 
 /* The backends to try, indexed by enum hf_try. */
 struct hf_tries {
-	__u32 host[HF_TRIES]; /* 0: no such backend, or it returns no packets */
+	/* The hash of the backend's address, which several backends may share. 0: there is no such
+	 * backend, or it returns no packets. */
+	__u32 host[HF_TRIES];
 	__u16 backend[HF_TRIES];
 };
 
@@ -48,6 +51,7 @@ struct hf_extra_candidates {
 	 * backend to which new flows were diverted while the slot's choice was failing its
 	 * clients. */
 	__u16 previous_home;
+	/* Backends that have not reported all their connections to this node. */
 	struct hf_unreconciled_backends unreconciled;
 };
 
@@ -70,15 +74,14 @@ HF_INLINE void hf_tries_fill(struct hf_tries *t, __u64 pin, const struct hf_slot
 }
 
 /*
- * Whether to try no backend at all. That is so if the flow is most likely at its slot's home, the
- * slot has not changed, and the home has stopped returning packets. Other backends may be about to
- * stop, too, and would then reset the connection.
- *
- * A flow without a pin is still tried if its slot has changed recently, since it may be so young
- * that no backend or node has reported it yet.
+ * Whether to try no backend at all, because the slot's home has stopped returning packets. Other
+ * backends may be about to stop, too, and would then reset the connection.
  */
 HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const struct hf_slot *slot)
 {
+	/* This applies only if everything points to the home: the pin, the slot's choice, and the
+	 * lack of a cookie or previous home to try. After a recent change of the slot, an unpinned
+	 * flow may be elsewhere, too young for anyone to have reported it. */
 	return (pin ? hf_pin_backend(pin) == slot->home
 		    : !(slot->flags & HF_SLOT_RECENTLY_CHANGED)) &&
 	       slot->home && slot->home == slot->backend && !t->host[HF_TRY_SLOT_FIRST] &&

@@ -7,13 +7,11 @@
  *
  * The search first tries backends. The outer TTL HF_RETURN_TTL requests a backend to return the
  * packet if it lacks the connection; the packet then comes here again. Next, the packet is passed
- * to the flow's owners, the nodes that store a copy (a record) of its pin. meta->hops counts these
- * hops. As a last resort, the most likely backend gets the packet. A pin is tentative if its
- * backend is such a guess. A stray is a packet that no backend has a connection for.
+ * to the flow's owners, the nodes that store a copy (a record) of its pin. As a last resort, the
+ * most likely backend gets the packet.
  *
- * A packet creates no pin on the other nodes that it passes. Instead, the node that got it from the
- * router has its daemon, lbnode, query the flow's record. lbnode pins the flow to the backend in
- * the reply, so that later packets go straight there.
+ * To spare later packets that detour, the node that got the packet from the router also has its
+ * daemon, lbnode, query the record. lbnode pins the flow to the backend in the reply.
  */
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
@@ -81,7 +79,8 @@ hf_target_later_fragment(hf_context *ctx, const struct hf_packet_meta *meta, str
 	return hf_continue();
 }
 
-/* Sets *to to the backend of the flow's pin, which may be tentative, and refreshes the pin. */
+/* Sets *to to the backend of the flow's pin, which may be tentative (a guess), and refreshes the
+ * pin. */
 HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *pin_cell, __u64 pin,
 				struct hf_target *to)
 {
@@ -98,20 +97,20 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *pin_ce
 /*
  * Queries the flow's record, and returns whether the packet may go to another node: false if it is
  * invalid or exceeds a rate limit.
- *
- * A flow is queried at most once per 131 ms (HF_QUERY_TICK_SHIFT). Only the packet that causes the
- * query is validated and counted against its source's limit. All packets count against this CPU's
- * limit. ICMP errors cause no query, and icmp.h has already limited their sources.
  */
 HF_INLINE bool hf_query_within_limits(const struct hf_packet_meta *meta,
 				      const struct hf_service *service)
 {
+	/* `query_cell` is NULL if no query is due. A flow is queried at most once per 131 ms. ICMP
+	 * errors cause no query, and icmp.h has already limited their sources. */
 	__u64 now, *query_cell = meta->kind == HF_KIND_ICMP_ERROR
 					 ? NULL
 					 : hf_query_cell_if_due(meta, &now);
 
 	if (query_cell && !hf_should_continue(hf_validate_unknown(meta)))
 		return false;
+	/* Only the packet that causes a query counts against its source's limit. All packets count
+	 * against this CPU's. */
 	if ((query_cell && hf_exceeds_unknown_rate(meta->packet.source, meta->packet.family)) ||
 	    hf_exceeds_peer_rate()) {
 		hf_count(HF_COUNT_SECOND_CHANCES_LIMITED);
@@ -221,7 +220,7 @@ HF_INLINE struct hf_outcome hf_target_peer(__u16 peer, const struct hf_search_st
 }
 
 /* Executes the step that the search has decided. Returns HF_CONTINUE if it has filled *to, or else
- * a drop. `cell` holds the flow's pin, or is NULL. */
+ * a drop. `pin_cell` holds the flow's pin, or is NULL. */
 HF_INLINE struct hf_outcome hf_execute_step(const struct hf_packet_meta *meta,
 					    const struct hf_service *service,
 					    const struct hf_search_facts *facts,
@@ -303,6 +302,7 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 		hf_pin_swap(pin_cell, facts->pin, step.pin);
 	if (step.queries_owners)
 		hf_query_within_limits(meta, service);
+	/* A packet that the likely backends have all returned may be part of a flood. */
 	if (step.is_stray && hf_exceeds_stray_rate(meta->flow_hash, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	return hf_execute_step(meta, service, facts, &step, pin_cell, to);

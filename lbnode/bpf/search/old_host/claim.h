@@ -3,17 +3,12 @@
  * Handles claims. If a node has only guessed a packet's backend, it adds a last chance
  * (last_chance.h): the address of a second backend, to which the first forwards the packet if it
  * lacks the connection. The node also adds a token. The backend that has the connection replies
- * with a claim, which echoes that token.
+ * with a claim, which echoes that token. hf_handle_claim() checks it, and gives it to the daemon,
+ * lbnode, which creates a flow table entry for that backend.
  *
  * The token is a keyed hash of this node's id, the flow and the time. So a valid token proves that
- * the claim comes from a host to which this node sent a packet of the flow within the last minute
- * or two. The daemon, lbnode, recognises the backend by its address, and creates a flow table entry
- * for it.
- *
- * A claim with a token of zeros is for no flow. The backend's agent, lbhost, sends it after a last
- * chance without a token, to announce that it supports claims. A forged claim of this kind does
- * little harm: at worst, the node sends tokens to an lbhost that is too old for them, and that then
- * ignores the last chance.
+ * the claim comes from a host that got a packet of the flow from this node within the last minute
+ * or two.
  */
 #ifndef HF_LBNODE_BPF_CLAIM_H
 #define HF_LBNODE_BPF_CLAIM_H
@@ -92,6 +87,9 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 
 	if (claim->version != HF_ENVELOPE_VERSION || !c)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
+	/* With a token of zeros, the backend's agent only announces that it supports claims.
+	 * Forging that does little harm: at worst, the node sends tokens to an agent that is too
+	 * old for them, and that then ignores the last chance. */
 	if (!token.word[0] && !token.word[1])
 		return hf_continue();
 	service = hf_service_of_claim(table, claim, &flow);

@@ -9,8 +9,7 @@
  * (flow table entry). Otherwise it sends the packet back with the token. That is a cookie return,
  * and the node then searches for the backend as it would without cookies (HF_PROG_SEARCH).
  *
- * A node without a cluster has no key for tokens. It creates a tentative (guessed) pin for the
- * cookie's backend instead, and the packet names a second backend to try (last_chance.h).
+ * hf_query_by_cookie() sends the query, and hf_handle_cookie_return() handles the return.
  */
 #ifndef HF_LBNODE_BPF_COOKIE_RETURN_H
 #define HF_LBNODE_BPF_COOKIE_RETURN_H
@@ -95,7 +94,8 @@ HF_INLINE struct hf_outcome hf_query_by_cookie(hf_context *ctx, struct hf_packet
 		hf_account_unknown(meta, service, meta->cookie_backend);
 		return hf_send_by_cookie(ctx, cluster_table, meta, backend);
 	}
-	/* There is no cluster. The search will find this pin and follow it. */
+	/* A node without a cluster has no key for tokens. So create a tentative (guessed) pin
+	 * instead. The search uses it, and names a second backend in the packet (last_chance.h). */
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;

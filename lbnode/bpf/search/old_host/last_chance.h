@@ -12,8 +12,8 @@
  *
  * The token requests a claim: the backend that has the connection reports so to this node.
  *
- * A newer lbhost returns such packets to the node instead. This folder and flows/old_host.c serve
- * the backends that don't, and can be removed when none is left.
+ * Start with hf_put_last_chance(). A newer lbhost returns such packets to the node instead. This
+ * folder and flows/old_host.c serve the backends that don't, and can be removed when none is left.
  */
 #ifndef HF_LBNODE_BPF_LAST_CHANCE_H
 #define HF_LBNODE_BPF_LAST_CHANCE_H
@@ -42,9 +42,10 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 				     slot->backend == backend ? slot->previous : slot->backend);
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
-	/* After backends have returned the packet, omit a second backend that returns packets, too,
-	 * since it has been tried. Also omit it if the slot has been stable for a while: its
-	 * unpinned connections are on its choice (`home`), and no flag shows a recent change. */
+	/* If backends have already returned the packet, a second backend is useless in two cases.
+	 * If it returns packets, it has been tried. And if the slot has been stable for a while,
+	 * all its connections without a flow table entry are on its choice (`home` equals
+	 * `backend`). */
 	if (meta->was_returned &&
 	    (other->return_support ||
 	     (slot->home == slot->backend && !(slot->flags & ~HF_SLOT_UDP_EXCEPTIONS))))
