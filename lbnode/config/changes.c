@@ -1,24 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Executes the requests that change this node's configuration: reload, confirm and rollback. They
- * are queued, and run one at a time. The rollout (core/rollout.h) is the state machine that makes
- * the decisions; this file does its I/O.
+ * are queued, and process_queue() runs one at a time. The decisions are made by a state machine,
+ * the rollout (core/rollout.h); this file does its I/O.
  *
- * Each change is a revision in the cluster's history, which the nodes gossip in a key-value (KV)
- * store. The journal lists the configuration texts that this node has loaded. From both, the
- * rollout computes the goal: the revision that this node should run. A node that does not run its
- * goal restores it from a stored text, or else catches up: it runs lbctl to fetch the text from
- * another node.
+ * A node can miss a change, or run one that is undone later. So the nodes gossip a history of
+ * changes (revisions), and each node keeps a journal of the texts that it has loaded. From both,
+ * the rollout computes the goal: the revision that this node should run. If the node runs another
+ * one, hf_changes_tick() restores the goal from a stored text, or catches up: it has lbctl fetch
+ * the text from another node.
  *
  * `lbctl apply` changes all nodes in two steps. First it stages the new cluster-wide sections on
  * each node, in a file next to the configuration file. Then it requests a reload, which swaps the
  * two files.
- *
- * A reload can demand a confirmation, and is rolled back if none comes in time. Before such a
- * reload, the active text is written to the rollback file.
- *
- * Unloaded edits are edits of the configuration file that were never reloaded. If a request
- * replaces such a file, a copy is saved, and the requester gets a warning.
  */
 #include "lbnode/config/changes.h"
 
@@ -81,11 +75,14 @@ struct hf_changes {
 	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
 	uint32_t queue_length;
-	bool is_busy;		  /* queue[0] is being executed */
-	bool needs_rollback_file; /* queue[0] writes a rollback file before it reloads */
+	bool is_busy; /* queue[0] is being executed */
+	/* queue[0] is undone unless it is confirmed in time, so it first copies the active text to
+	 * a rollback file. */
+	bool needs_rollback_file;
 	/* Side effects of queue[0] on the file, which need a warning. */
 	struct hf_restore_effects file_effects;
-	/* The last request has saved a copy of unloaded edits, but had no requester to warn. */
+	/* The last request has replaced a file with edits that were never loaded. It has saved a
+	 * copy, but had no requester to warn. */
 	bool has_unsent_warning;
 	/* Set while lbnode has rewritten the configuration file, and the journal on disk does not
 	 * show that yet. After a crash, the marker distinguishes such a file from one edited by
@@ -299,6 +296,7 @@ static void restore_and_reload(struct hf_changes *c, struct request *request, bo
 	err = restores_goal ? hf_restore_goal(lbnode, &c->rollout, &c->file_effects)
 			    : hf_restore_previous(lbnode, &c->file_effects);
 	if (err) {
+		/* A full disk is a transient failure, which the rollout retries. */
 		if (restores_goal)
 			hf_rollout_on_restore_failed(&c->rollout, err == -ENOSPC || err == -EDQUOT,
 						     hf_now());
@@ -357,6 +355,7 @@ static bool submit_rollback(struct hf_changes *c, const struct request *request)
 		hf_rollout_abort(r, request->reload.revision);
 		return hf_journal_find(&r->journal, request->reload.revision);
 	}
+	/* UNDO or REDO, from an older lbctl. */
 	if (request->rollback_mode != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
 		return hf_compat_roll_back(r, request->reload.revision, request->signature,
 					   request->rollback_mode ==
@@ -379,6 +378,7 @@ static void start_rollback(struct hf_changes *c, struct request *request)
 		return;
 	}
 	is_affected = submit_rollback(c, request);
+	/* The history has changed. Restore the new goal at once if its text is stored here. */
 	if (tick_rollout(c, HF_MS(0)))
 		restore_and_reload(c, request, true);
 	else if (c->rollout.is_behind)
@@ -479,9 +479,9 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 	enqueue_request(c, &queued, NULL);
 }
 
-/* Polls the configuration file for unloaded edits. A restart of lbnode would load them, so mark
- * them as rejected if the history shows that they have not passed their test on a canary node.
- * Clear that mark once the history shows them as final. */
+/* Polls the configuration file for edits that are not loaded, since a restart of lbnode would load
+ * them. Marks them as rejected if the history shows that they were tried on one node (a canary),
+ * and have not passed. Clears that mark once the history shows them as final. */
 static void watch_file(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_text_digest *running = &c->deps.reload->active_digest;
@@ -506,9 +506,10 @@ static void poll_activity(struct hf_changes *c, struct hf_ms now)
 	c->is_node_missing = hf_node_membership_is_incomplete(&c->rollout.peers);
 }
 
-/* Tells the rollout which nodes are reachable, and whether this node is in service: it has clients,
- * or still reaches other nodes or backends. If the node is isolated, that decides whether the
- * others will accept its revisions. */
+/* Passes to the rollout which nodes are reachable, and whether this node is in service: it has
+ * clients, or reaches other nodes or backends. That matters for a change that this node makes while
+ * it is alone. The others later accept it more readily from a node in service, which may have been
+ * the last survivor. */
 static void update_peers(struct hf_changes *c, struct hf_ms now)
 {
 	const struct hf_changes_deps *deps = &c->deps;

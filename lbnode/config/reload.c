@@ -389,10 +389,8 @@ void hf_reload_schedule(struct hf_reload *r, const char *path,
 	start_due_change(r);
 }
 
-/* Forces the service files to be loaded again, by clearing `file_stats_digest`, if that could now
- * give another result. There are three cases: a node has joined whose address is a VIP; an entry
- * was skipped, and the nodes' addresses have changed; or a pool was skipped for lack of Maglev
- * tables, and the set of tables has changed. */
+/* Unchanged service files can give another result when the cluster changes. This detects such
+ * cases, and forces a new load by clearing `file_stats_digest`. */
 static void recheck_service_files(struct hf_reload *r)
 {
 	const struct hf_config *config = r->deps.lbnode->config;
@@ -401,11 +399,15 @@ static void recheck_service_files(struct hf_reload *r)
 	    hf_now().ms - r->addresses_checked_at.ms < ADDRESS_CHECK_MS)
 		return;
 	r->addresses_checked_at = hf_now();
+	/* No VIP may be a node's address. When those change, a skipped service may become valid, or
+	 * a loaded one invalid. */
 	if (update_node_addresses(r) &&
 	    (config->learned.fault_count || hf_node_addresses_conflict(&r->node_addresses, config)))
 		r->file_stats_digest = 0;
 	hf_node_addresses_end_drains(&r->node_addresses, r->deps.forwarding->pools,
 				     r->deps.own_backend);
+	/* A pool was skipped because draining pools used up the Maglev tables. One may be free
+	 * now. */
 	if (config->learned.waits_for_drains &&
 	    hf_pools_tables_digest(r->deps.forwarding->pools) != r->tables_digest)
 		r->file_stats_digest = 0;

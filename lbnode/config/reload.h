@@ -70,8 +70,8 @@ struct hf_reload {
 	bool is_loading_files; /* set from the start of `work` until its result is active */
 	struct hf_ms addresses_checked_at; /* when `node_addresses` was last updated */
 	bool is_reload_pending; /* a reload is requested, but waits for the plan worker */
-	/* Digest of the watched files' inodes, sizes and times, from before they were last read; 0:
-	 * the next poll reads them again. */
+	/* Digest of the watched files' inodes, sizes and times, from before they were last read.
+	 * Set it to 0 to make the next poll read them again. */
 	uint64_t file_stats_digest;
 	struct hf_ms files_loaded_at; /* when loading them last ended */
 };

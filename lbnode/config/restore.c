@@ -38,9 +38,9 @@ static char *combine_sections(const struct hf_config *running, const char *store
 	return NULL;
 }
 
-/* Replaces the configuration file by `text`. If the text could not be loaded, `text` is NULL, and
- * `bytes_digest` identifies it. The restore then succeeds only if the rollback file, the copy next
- * to the configuration file, has that text. */
+/* Replaces the configuration file by `text`. If the stored text could not be read, `text` is NULL.
+ * The rollback file, a copy next to the configuration file, is then used if its digest is
+ * `bytes_digest`. */
 static int write_config_file(const struct hf_lbnode *lbnode, const char *text, size_t length,
 			     uint64_t bytes_digest, struct hf_restore_effects *effects)
 {

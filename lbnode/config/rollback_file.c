@@ -223,6 +223,8 @@ static int restore_unconfirmed(const char *instance, const char *config_path, bo
 	char *text = NULL;
 	int err = find_paths(config_path, "rollback", &p);
 
+	/* The folder was read-only when the change was made, so the text is only in the state
+	 * folder. */
 	if (!has_draft) {
 		restore.text = text =
 			(char *)hf_saved_config_previous_text(instance, &restore.length);
@@ -252,10 +254,14 @@ void hf_rollback_file_restore_at_start(const char *instance, const char *config_
 
 	free(marker);
 	snprintf(path, PATH_MAX, "%s", config_path);
+	/* A read-only FILE still has the unconfirmed change, so start with the saved previous
+	 * text. */
 	if (hf_is_read_only(err)) {
 		hf_saved_config_previous_path(instance, path);
 		hf_file_reject_at_start(instance, config_path, path);
 	} else {
+		/* FILE may still have a change that an earlier lbnode could not roll back, or whose
+		 * test has failed. */
 		hf_file_avoid_rejected(instance, path);
 	}
 	if (!err || hf_is_read_only(err))

@@ -82,8 +82,7 @@ static bool has_staged_sections(const struct hf_staging *s, const struct hf_conf
 }
 
 /* Whether replacing the file would lose edits that were never loaded. `running` has the digests of
- * the active text. Edits of the node's own sections are not lost, since FILE.next copies those
- * sections. */
+ * the active text. */
 static bool would_lose_edits(const struct hf_staging *s, const struct hf_config *file,
 			     const struct hf_text_digest *running)
 {
@@ -93,7 +92,8 @@ static bool would_lose_edits(const struct hf_staging *s, const struct hf_config 
 	    has_staged_sections(s, file))
 		return false;
 	digest = hf_text_digest_make(file->text, file->text_length);
-	/* The file was edited. If its own values are unchanged, the edit is elsewhere, if only in a
+	/* The file was edited. FILE.next copies the node's own sections, so an edit that has
+	 * changed only their values survives. Any other edit counts as lost, even that of a
 	 * comment. */
 	return digest.own == running->own ||
 	       !hf_shared_digest_equal(digest.shared, running->shared);
@@ -201,6 +201,7 @@ const char *hf_staging_check_allowed(const struct hf_config *current, const stru
 		       "edit the file on each node, and run `lbctl reload`";
 	for (const struct hf_config_pool *p = next->pools; p < next->pools + next->pool_count;
 	     p++) {
+		/* A pool may name no paths at all, or the same ones as any current pool. */
 		bool is_harmless = adds_no_paths(p, &none);
 
 		for (uint32_t i = 0; i < current->pool_count && !is_harmless; i++)

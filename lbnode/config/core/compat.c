@@ -4,15 +4,14 @@
  * 0.4.0, so that both can run in one cluster.
  *
  * In this release, each change is a revision in the cluster's history (r->history, the latest
- * first). The journal (r->journal) lists the texts that this node has loaded, the active one first.
- * An apply changes all nodes, and a reload only those that load it.
+ * first). It is an apply (for all nodes), a reload (for the nodes that load it) or a rollback.
+ * r->journal lists the texts that this node has loaded, the active one first.
  *
  * The older releases have no history. They gossip two kinds of entries in the key-value (KV) store:
  * - The apply log: the digests of the last applied configurations, the latest first.
- * - A ruling on each change, which has its state. A change's id is that of its revision.
- * Each of their nodes also stores a record of its last change on disk.
- *
- * Each revision is exported to those formats, with a flag. Entries without the flag are imported.
+ * - A ruling on each change: whether it is unconfirmed, done, expired or undone.
+ * hf_compat_export() publishes each revision in those formats, with a flag. hf_compat_tick()
+ * imports the entries that lack the flag. A change and its revision have the same id.
  */
 #include "lbnode/config/core/compat.h"
 
@@ -209,6 +208,7 @@ static void sync_apply_log_with_ruling(const struct hf_rollout *r)
 	const enum ruling_state state = read_ruling(r, log.change_id).state;
 	const uint64_t first = log.digest[0];
 
+	/* The last test means that the flag agrees with the ruling already. */
 	if (!state || log.count < 2 || (state >= EXPIRED) == !!(log.flags & IS_UNDONE))
 		return;
 	log.digest[0] = log.digest[1];
@@ -228,6 +228,9 @@ static bool export_rollback(const struct hf_rollout *r, const struct hf_revision
 		const struct hf_revision *rev = &r->history.list[i];
 		const enum ruling_state known = read_ruling(r, rev->id).state;
 
+		/* Older releases know no rollbacks, only their effect on each change. Skip the
+		 * changes whose ruling is up to date, and those before the target that have
+		 * none. */
 		if (rev->kind == HF_REVISION_ROLLBACK || known == state_for_ruling(r, rev) ||
 		    (!known && rev->id < rollback->target))
 			continue;
@@ -250,6 +253,7 @@ void hf_compat_export(struct hf_rollout *r, const struct hf_revision *published)
 	else
 		export_ruling(r, rev);
 	sync_apply_log_with_ruling(r);
+	/* The log lists only applies that are confirmed. */
 	if (changes_log && state_for_ruling(r, rev) == DONE)
 		export_apply_log(r, rev);
 }
@@ -279,8 +283,8 @@ static uint64_t last_change_signature(const struct hf_rollout *r)
 
 	if (!rev || !rev->is_local || r->journal.count < 2)
 		return 0;
-	/* e[last == e] is the other one of the first two entries. `| 1` keeps the result from being
-	 * 0. */
+	/* The edit's digest is the difference between the first two entries; e[last == e] is the
+	 * one that is not `last`. `| 1` keeps the result from being 0. */
 	return hf_hash_mix64(last->text.lines - e[last == e].text.lines) | 1;
 }
 
@@ -313,6 +317,8 @@ bool hf_compat_roll_back(struct hf_rollout *r, uint64_t change, uint64_t signatu
 			 const char *author, const char *reason)
 {
 	hf_rollout_refresh(r);
+	/* Nodes that reloaded the same edit one by one have different ids for it, so use this
+	 * node's. */
 	if (signature && signature == last_change_signature(r))
 		change = find_last_change(&r->journal)->revision;
 	set_undone(r, change, undoes, author, reason);
@@ -439,9 +445,11 @@ static void import_ruling(struct hf_rollout *r)
 		return;
 	if (state == UNCONFIRMED && latest.body.digest)
 		import_unconfirmed_apply(r, &latest);
+	/* The outcome of a confirmation becomes the revision's state. */
 	if (state == DONE || state == EXPIRED)
 		hf_rollout_advance(r, change,
 				   state == DONE ? HF_REVISION_FINAL : HF_REVISION_EXPIRED);
+	/* An undo or a redo becomes a rollback. */
 	if (state == DONE || state == UNDONE)
 		set_undone(r, change, state == UNDONE, LEGACY_AUTHOR, "");
 }
@@ -486,6 +494,8 @@ void hf_compat_write_record(const struct hf_rollout *r, Holdfast__ChangeRecord *
 	to->signature = last_change_signature(r);
 	to->is_undone = last && last != current;
 	to->is_on_trial = hf_journal_is_unconfirmed(j);
+	/* The node has jumped over values of the cluster, so its previous text is not the cluster's
+	 * previous one. */
 	to->has_skipped = current->skipped_values.unordered &&
 			  current->skipped_values.unordered != previous.text.shared.unordered;
 	to->text = current->text.bytes;
@@ -561,6 +571,8 @@ void hf_compat_read_record(struct hf_rollout *r, const Holdfast__ChangeRecord *s
 	if (previous_text->bytes) {
 		to->revision =
 			find_recorded_id(r, &record, hf_text_edit_digest(&from->text, &to->text));
+		/* The text before the change has no revision. It gets the id to which an undo of
+		 * the change returns. */
 		from->revision = to->revision - 1;
 		import_change(r, &record, from, to, summary);
 		hf_journal_push(&r->journal, previous);

@@ -24,15 +24,15 @@
 struct hf_journal_entry {
 	uint64_t revision; /* 0: the node's first text, which predates its revisions */
 	struct hf_text_digest text;
-	/* If this node has skipped ahead to this revision, as when it was off: the digest of the
-	 * shared values that the cluster had just before. Otherwise all 0. */
+	/* If this node has jumped to this revision, as after it was off: the cluster's shared
+	 * values just before it, to which a rollback may return. Otherwise all 0. */
 	struct hf_shared_digest skipped_values;
 	/* text.own, the digest of the own sections, when the entry was added. A later edit of those
 	 * sections that is no revision only updates `text`. */
 	uint64_t original_own;
 	bool is_applied; /* the shared sections came from `lbctl apply`, not from an edit by hand */
-	/* lbnode found this text in the file when it started, and does not know yet whether it
-	 * belongs to a revision that other nodes have made. */
+	/* lbnode found this text in the file when it started. Gossip may yet show that it belongs
+	 * to a revision of other nodes. */
 	bool is_origin_unknown;
 };
 

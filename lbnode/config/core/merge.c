@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Computes a node's goal: the configuration that it should run. **A node runs the latest revision
- * that is effective and that applies to it**, unless that would overwrite an edit by hand.
+ * Computes a node's goal, the configuration that it should run, in hf_merge_goal(). **A node runs
+ * the latest revision that is effective and that applies to it**, unless that would overwrite an
+ * edit by hand.
  *
  * The history has the cluster's configuration changes (revisions), the latest first; later ones
  * have greater ids. There are three kinds:
  * - An apply applies to all nodes.
  * - A reload applies to the nodes that have loaded it.
- * - A rollback undoes the revisions after its `target`, which is then "restored".
+ * - A rollback undoes the revisions after its `target`.
  *
  * The journal has an entry for each revision whose text this node has loaded, the active one first.
  * "Values" are the settings in the cluster-wide (shared) sections of a text, compared by digest. A
@@ -15,25 +16,25 @@
  */
 #include "lbnode/config/core/merge.h"
 
-/* Whether a revision is in effect for this node: it is not undone, and is either confirmed (FINAL)
- * or still waits for its confirmation. */
+/* Whether a revision is in effect for this node. */
 static bool is_effective(const struct hf_revisions *history, const struct hf_journal *journal,
 			 const struct hf_revision *r)
 {
 	if (r->is_undone)
 		return false;
+	/* The revision stands: it is final, or an operator has confirmed it here, or has rolled
+	 * back to it. */
 	if (r->state == HF_REVISION_FINAL || r->id == journal->confirmed_locally ||
 	    hf_revisions_is_rollback_target(history, r->id))
 		return true;
-	/* An unconfirmed revision counts if this node has not abandoned it, and either runs its
-	 * confirmation timer or knows no later revision. */
+	/* A revision that still waits for its confirmation counts on the nodes that run its timer.
+	 * On other nodes it counts only while it is the latest. It never counts on a node that has
+	 * abandoned it, as by restarting. */
 	return r->state == HF_REVISION_UNCONFIRMED && r->id != journal->dropped_locally &&
 	       (r->id == journal->unconfirmed || r == history->list);
 }
 
-/* Returns the journal entry of the latest effective revision, or NULL. Old revisions are pruned
- * from the history, and it is then unknown whether they were undone. So a pruned revision does not
- * displace one that the node has loaded more recently, unless a rollback has restored it. */
+/* Returns the journal entry of the latest effective revision, or NULL. */
 static const struct hf_journal_entry *find_effective_entry(const struct hf_revisions *history,
 							   const struct hf_journal *journal)
 {
@@ -43,12 +44,15 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 	     e++) {
 		const struct hf_revision *r = hf_revisions_find(history, e->revision);
 
-		/* Skip what is not effective. Without `r`, only a rollback that covers the id can
-		 * show that. */
+		/* Skip what is not effective. If the history lacks the revision, as after pruning,
+		 * it counts as effective unless its id is unknown, or a rollback covers that id. */
 		if (r ? !is_effective(history, journal, r)
 		      : e->revision == HF_REVISION_UNKNOWN ||
 				    hf_revisions_is_undone(history, e->revision))
 			continue;
+		/* The greater id wins. But a pruned revision may have been undone by a rollback
+		 * that is pruned, too. So it displaces a more recently loaded text only if a
+		 * rollback returns to it. */
 		if (!best || (e->revision > best->revision &&
 			      (r || hf_revisions_is_rollback_target(history, e->revision))))
 			best = e;
@@ -56,13 +60,13 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 	return best;
 }
 
-/* Whether the reload `r` applies to this node although the node never loaded it, because it was off
- * or had not joined yet. If a rollback returns to that time, the node adopts what the other nodes
- * had then. */
+/* Whether this node must adopt the reload `r`, which it never loaded because it was off or had not
+ * joined yet. When a rollback returns to that time, the node needs what the other nodes had
+ * then. */
 static bool must_adopt_reload(const struct hf_revisions *history, const struct hf_journal *journal,
 			      const struct hf_revision *r)
 {
-	/* The node has skipped over the reload's values, on its way to a later revision. */
+	/* The node has jumped over the reload's values, straight to a later revision. */
 	for (const struct hf_journal_entry *e = journal->list; e < journal->list + journal->count;
 	     e++)
 		if (e->revision > r->id && hf_shared_digest_equal(e->skipped_values, r->digest))
@@ -116,6 +120,8 @@ static bool was_reloaded_elsewhere(const struct hf_revisions *history,
 /* Whether the entry's values are a local edit: no other node is known to have had them. */
 static bool is_edited_by_hand(const struct hf_revisions *history, const struct hf_journal_entry *e)
 {
+	/* Other nodes have had the values if an apply has brought them, or a later revision has
+	 * replaced them. */
 	HF_EACH_REVISION (r, history)
 		if ((r->kind == HF_REVISION_APPLY &&
 		     hf_shared_digest_equal(r->digest, e->text.shared)) ||
@@ -148,8 +154,8 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 	/* Nothing is effective, so return to where the cluster began. */
 	if (!e && !missed && history->count)
 		return make_missed_goal(journal, 0, find_initial_values(history));
-	/* Catch up with a missed revision, unless other nodes have since reloaded the very values
-	 * that this node has. */
+	/* Catch up with a missed revision. That is unnecessary if other nodes have since reloaded
+	 * the very values that this node has. */
 	if (missed && !(e && was_reloaded_elsewhere(history, journal, e, missed->id))) {
 		if (!e || !is_edited_by_hand(history, e) ||
 		    hf_shared_digest_equal(missed->digest, e->text.shared))
@@ -169,8 +175,9 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found)
 {
-	bool existed_before = false; /* the cluster had the values before a visited revision */
+	bool existed_before = false; /* the cluster had the values before `r` already */
 
+	/* From the oldest revision to the latest. */
 	for (uint32_t i = history->count; i-- > 0;) {
 		const struct hf_revision *r = &history->list[i];
 

@@ -9,8 +9,8 @@
  * - A revision is effective unless a rollback has undone it, the operator did not confirm it in
  *   time, or other nodes have overruled (refused) it because its author was isolated.
  * - An `lbctl apply` applies to all nodes. A reload applies to the nodes that have loaded it.
- * - As an exception, a node whose values were edited by hand keeps them, and skips a revision that
- *   it has missed.
+ * - As an exception, a node whose values were edited by hand keeps them, and declines a revision
+ *   that it has missed.
  */
 #ifndef HF_LBNODE_CONFIG_MERGE_H
 #define HF_LBNODE_CONFIG_MERGE_H
@@ -25,7 +25,8 @@ struct hf_goal {
 	/* The journal entry with these values; NULL: the node must fetch them from another node. */
 	const struct hf_journal_entry *stored;
 	bool is_missed; /* the node has never loaded this revision */
-	/* Id of a later revision that the node skips in order to keep an edit by hand; 0: none. */
+	/* A later revision that the node does not load, since it would overwrite an edit by hand;
+	 * 0: none. */
 	uint64_t declined_id;
 };
 

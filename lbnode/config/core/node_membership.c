@@ -200,7 +200,8 @@ bool hf_node_membership_accepts(const struct hf_node_membership *m, uint64_t aut
 	 * and the cluster's configuration wins. */
 	if (state_of_member(m, author) == FORGOTTEN || has_synced_peer_except(m, author, now))
 		return false;
-	/* This node was alone, too. It gives way if it has not served, or if the author has. */
+	/* This node was alone, too. It accepts if it has not served clients with its own
+	 * configuration, or if the author was in service. */
 	return m->joined_fresh || isolation == HF_ISOLATION_IN_SERVICE;
 }
 

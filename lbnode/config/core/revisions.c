@@ -154,6 +154,7 @@ static bool is_redundant_copy(const struct hf_revisions *history, const struct h
 {
 	if (copy->kind != HF_REVISION_ROLLBACK || !copy->is_local)
 		return false;
+	/* The original is a rollback that undoes the copy's parent. */
 	HF_EACH_REVISION (r, history)
 		if (r->kind == HF_REVISION_ROLLBACK && !r->is_local && r->target < copy->parent &&
 		    r->parent >= copy->parent)
@@ -293,15 +294,14 @@ static bool has_returned_to_target(const struct hf_revisions *history, const str
 	       (previous == history->list + history->count || previous->id <= r->parent);
 }
 
-/* Returns the rollback target that undoes `change`. Normally that is the point just before it, its
- * id - 1. If `change` is itself a rollback, the target is its parent. If the parent is a rollback,
- * too, the parent's target is used, since a chain of rollbacks could lead to revisions that have
- * been pruned. */
+/* Returns the target for a rollback that undoes `change`. */
 static uint64_t find_undo_target(const struct hf_revisions *history,
 				 const struct hf_revision *change)
 {
 	const struct hf_revision *r = hf_revisions_find(history, change->parent);
 
+	/* Normally that is the point just before the change. Only a rollback is undone by returning
+	 * to its parent `r`, which is what the cluster ran before it. */
 	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
 		return change->id - 1;
 	/* The parent has expired. Return to it only if the nodes still ran its values at the time
@@ -309,6 +309,8 @@ static uint64_t find_undo_target(const struct hf_revisions *history,
 	if (r->state == HF_REVISION_EXPIRED &&
 	    !hf_shared_digest_equal(r->digest, change->previous_digest))
 		return change->id - 1;
+	/* If the parent is a rollback, too, go straight to its target. A chain of rollbacks could
+	 * lead to revisions that have been pruned. */
 	return has_returned_to_target(history, r) && r->target < change->target ? r->target : r->id;
 }
 

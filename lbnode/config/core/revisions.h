@@ -44,8 +44,8 @@ struct hf_revision {
 	uint32_t confirm_s;
 	/* One node tests it before the others get it, and the test has not passed. */
 	bool is_canary;
-	/* A reload that was requested of one node only. Or a rollback that a node has published
-	 * again after a crash, in case the original was not saved anywhere. */
+	/* For a reload: it was requested of one node only. For a rollback: it is a copy, which a
+	 * node has published after a crash in case the original was not saved anywhere. */
 	bool is_local;
 	uint64_t node;		     /* id of the node that published it */
 	enum hf_isolation isolation; /* how cut off from the others that node was */
@@ -91,7 +91,8 @@ uint64_t hf_revisions_head(const struct hf_revisions *history);
 
 /* Whether an active rollback has undone the revision with this id. */
 bool hf_revisions_is_undone(const struct hf_revisions *history, uint64_t id);
-/* Whether an active rollback has this id as its target. */
+/* Whether an active rollback returns to this id. That puts the revision in effect even if it was
+ * never confirmed. */
 bool hf_revisions_is_rollback_target(const struct hf_revisions *history, uint64_t id);
 
 /* Returns the digest of the values that the cluster had as of this id; all 0 if it is unknown. */

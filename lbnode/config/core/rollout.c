@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The part of the configuration rollout (rollout.h) that handles operators' requests and lbnode's
- * start. No I/O: configuration texts are known by their digests. A text has shared sections, which
- * should be the same on all nodes, and the node's own sections. "Values" are the shared settings.
+ * Records operators' requests and lbnode's start in the rollout, the state machine of configuration
+ * changes (rollout.h). The main entry point is hf_rollout_on_reloaded(). No I/O: configuration
+ * texts are known by their digests. "Values" are the settings in a text's cluster-wide (shared)
+ * sections; its other sections are the node's own.
  *
- * Each change is recorded twice. It is a revision in the cluster's gossiped history, whose latest
- * revision is the head. It is also an entry in this node's journal, whose list[0] is the active
- * text. The goal is the revision that this node should run; a node that does not run it is behind.
+ * Each change is recorded twice. For the cluster, it is a revision in the gossiped history, whose
+ * latest revision is the head. For this node, it is an entry in the journal, whose list[0] is the
+ * active text. The goal is the revision that this node should run; a node that does not run it is
+ * behind.
  *
  * A reload request is one of these:
  * - A reload of this node alone: `revision` is 0.
  * - A reload of all nodes, each from its own file: lbctl has chosen the id, `revision`.
- * - An apply: lbctl also brings the shared sections (`is_from_apply`). With `announces`, nodes that
- *   are away must load them later.
- * - A catch-up, which brings the sections of a goal that this node has missed.
- *
- * With `confirm_s`, the revision is UNCONFIRMED, and expires after that many seconds unless an
- * operator makes it FINAL. journal.unconfirmed is the revision whose timer runs on this node. A
- * canary is an unconfirmed revision that one node tests before the others get it.
+ * - An apply: lbctl also brings the shared sections.
+ * - A catch-up, which brings the shared sections of a goal that this node has missed.
+ * With `confirm_s`, the revision is UNCONFIRMED, and expires unless an operator makes it FINAL in
+ * time. journal.unconfirmed is the revision whose timer runs on this node.
  */
 #include "lbnode/config/core/rollout.h"
 
@@ -62,6 +61,7 @@ void hf_rollout_advance(struct hf_rollout *r, uint64_t id, enum hf_revision_stat
 		return;
 	revision = *known;
 	revision.state = state;
+	/* A canary is a test on one node. Once it is final, it has passed. */
 	revision.is_canary &= state != HF_REVISION_FINAL;
 	hf_rollout_publish(r, revision);
 }
@@ -106,6 +106,7 @@ bool hf_rollout_prepare_reload(const struct hf_rollout *r, struct hf_reload_requ
 {
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 
+	/* A catch-up brings just the goal's sections, and requests no revision of its own. */
 	request->is_catch_up = staged && !request->revision && !request->confirm_s &&
 			       !request->announces && r->is_behind &&
 			       hf_shared_digest_equal(*staged, r->goal.digest);
@@ -130,11 +131,15 @@ static const struct hf_revision *find_repeated_head(const struct hf_rollout *r,
 
 	if (!r->history.count || head->state != HF_REVISION_FINAL)
 		return NULL;
+	/* An apply or a rollback is repeated by a text that newly brings its values to this
+	 * node. */
 	if (head->kind != HF_REVISION_RELOAD)
 		return hf_shared_digest_equal(head->digest, text->shared) &&
 				       !hf_shared_digest_equal(active->text.shared, text->shared)
 			       ? head
 			       : NULL;
+	/* A reload that this node has not loaded yet is repeated by the same edit, or by the same
+	 * resulting values. */
 	return head->id != active->revision &&
 			       hf_revision_matches(head, hf_text_edit_digest(&active->text, text),
 						   text->shared)
@@ -142,8 +147,8 @@ static const struct hf_revision *find_repeated_head(const struct hf_rollout *r,
 		       : NULL;
 }
 
-/* Chooses the revision id for a reload. Nodes that load the same edit at the same moment choose the
- * same id, unless the reload needs a confirmation. */
+/* Chooses the revision id for a reload, so that the same change on several nodes becomes one
+ * revision. */
 static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_request *request,
 			  const struct hf_text_digest *text)
 {
@@ -152,8 +157,9 @@ static uint64_t choose_id(const struct hf_rollout *r, const struct hf_reload_req
 
 	if (same && !request->confirm_s && !request->is_from_apply)
 		return same->id;
-	/* The last argument supplies the id's random bits. HF_STAMP(0) keeps the clock out of the
-	 * id. */
+	/* Without an id from lbctl, derive one from the edit, and keep the clock out of it. Nodes
+	 * that load the same edit at the same moment then get the same id. A reload that needs a
+	 * confirmation gets an id of this node's own. */
 	return request->revision
 		       ?: hf_change_id_next(
 				  hf_rollout_latest_id(r), HF_STAMP(0),
@@ -171,8 +177,11 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 	struct hf_revision created =
 		known ? *known : hf_rollout_make_revision(r, id, request->author);
 
+	/* The first node on which something really changes describes the change. */
 	if (!known || (!created.edit && hf_text_edit_digest(before, text))) {
 		created.digest = text->shared;
+		/* A node that has missed its goal has outdated values. The goal has those of the
+		 * cluster. */
 		created.previous_digest =
 			r->is_behind && r->goal.is_missed ? r->goal.digest : before->shared;
 		created.edit = hf_text_edit_digest(before, text);
@@ -183,6 +192,8 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 		created.state = HF_REVISION_UNCONFIRMED;
 		created.is_local = !request->revision;
 	}
+	/* With `announces`, nodes that are away must load the values later, which makes the
+	 * revision an apply. */
 	if (request->announces && created.kind == HF_REVISION_RELOAD) {
 		created.kind = HF_REVISION_APPLY;
 		if (!request->reaches_others)
@@ -206,9 +217,9 @@ static bool is_applied_already(const struct hf_rollout *r, const struct hf_text_
 	       hf_shared_digest_equal(head->digest, text->shared);
 }
 
-/* Whether loading the text counts as a change. An edit of comments never does. An edit of the
- * node's own sections does only if the reload was requested of all nodes, or if a confirmation is
- * involved. */
+/* Whether loading the text needs a revision. A change of the shared values always does, and an edit
+ * of comments never. An edit of the node's own sections does if the reload was requested of all
+ * nodes, or if a confirmation is involved. */
 static bool needs_revision(const struct hf_rollout *r, const struct hf_reload_request *request,
 			   const struct hf_text_digest *text)
 {
@@ -231,8 +242,8 @@ static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct h
 		entry.skipped_values = known->skipped_values;
 		entry.is_origin_unknown = known->is_origin_unknown;
 	} else if (revision && r->is_behind && id == r->goal.revision) {
-		/* The node skips ahead. Remember what it has skipped, since a rollback may return
-		 * there. */
+		/* The node jumps ahead. Remember the values that it has skipped, since a rollback
+		 * may return to them. */
 		entry.skipped_values = revision->previous_digest;
 	}
 	hf_journal_push(&r->journal, entry);
@@ -259,8 +270,8 @@ static uint64_t record_revision(struct hf_rollout *r, struct hf_reload_request r
 	uint64_t id;
 
 	if (hf_journal_is_unconfirmed(&r->journal)) {
-		/* A request to all nodes that keeps the values of an unconfirmed apply takes over
-		 * that apply's role: nodes that are away must still get those values. */
+		/* Nodes that are away must still get the values of the unconfirmed apply. So a
+		 * request to all nodes that keeps those values becomes an apply itself. */
 		request.announces |= request.revision && request.revision != before.revision &&
 				     keeps_values && before.is_applied && !request.is_canary;
 		hf_journal_pop(&r->journal);
@@ -286,10 +297,12 @@ static uint64_t record_reload(struct hf_rollout *r, const struct hf_reload_reque
 		push_journal_entry(r, request->revision, text, true);
 		return request->revision;
 	}
+	/* While a change is unconfirmed, an apply or a new confirmation timeout replaces it, even
+	 * with the same text. */
 	if (needs_revision(r, request, text) || (hf_journal_is_unconfirmed(&r->journal) &&
 						 (request->confirm_s || request->is_from_apply)))
 		return record_revision(r, *request, text, summary);
-	/* From here on, the text has no change that counts. */
+	/* From here on, the text itself needs no revision. */
 	update_active_text(r, text);
 	r->journal.list[0].is_applied |= request->is_from_apply;
 	r->journal.list[0].is_origin_unknown &= !request->revision;
@@ -344,8 +357,8 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 	hf_rollout_refresh(r);
 	hf_rollout_advance(r, id, HF_REVISION_FINAL);
 	/* If nodes were reloaded one by one, each has a revision of its own (`is_local`), so
-	 * confirm this node's, too. A revision of all nodes that is confirmed only here stays
-	 * unconfirmed for the others. */
+	 * confirm this node's, too. Otherwise the revision is that of all nodes, and a request
+	 * without an id confirms it only here. */
 	revision = hf_revisions_find(&r->history, unconfirmed_id);
 	if (revision && revision->is_local)
 		hf_rollout_advance(r, unconfirmed_id, HF_REVISION_FINAL);
@@ -401,7 +414,8 @@ void hf_rollout_abort(struct hf_rollout *r, uint64_t id)
 	r->retry_at.ms = 0;
 }
 
-/* Abandons the unconfirmed revision on this node. If no other node runs it, it also expires. */
+/* Abandons the unconfirmed revision on this node. A canary or a reload of this node alone then
+ * expires, since no other node runs it. */
 void hf_rollout_drop_unconfirmed(struct hf_rollout *r)
 {
 	const struct hf_revision *revision;
@@ -426,8 +440,7 @@ void hf_rollout_init(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 
 /* The last lbnode restored the file for a rollback, but ended before it saved the rollback's
  * revision, which may then be on no disk at all. Publishes a copy of that rollback, unless the
- * history already leads to the `restored` entry. The caller does this only for a rollback to an
- * earlier revision: the copy of a redo would sort before the rollbacks that undo it. */
+ * history already leads to the `restored` entry. */
 static void republish_rollback(struct hf_rollout *r, struct hf_journal_entry restored)
 {
 	const struct hf_rollback_request request = {
@@ -455,9 +468,14 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 		update_active_text(r, text);
 	} else if (marker == HF_MARKER_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
+		/* The last lbnode was rolling back to an earlier text. A rollback to a later text
+		 * (a redo) is left out, since its copy would sort before the rollbacks that undo
+		 * it. */
 		republish_rollback(r, *known);
 		update_active_text(r, text);
 	} else {
+		/* With a marker, lbnode wrote the text for a revision that it did not record.
+		 * Without one, it is an edit by hand. */
 		if (marker)
 			push_journal_entry(r, HF_REVISION_UNKNOWN, text, true);
 		else
@@ -493,6 +511,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 	if (j->count) {
 		record_text_at_start(r, text, summary, marker);
 	} else {
+		/* The node's very first text has the revision 0. */
 		push_journal_entry(r, 0, text, false);
 		j->list[0].is_origin_unknown = true;
 	}

@@ -1,25 +1,21 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The state machine of configuration changes on one node. No I/O: it knows configuration texts only
- * by their digests, and returns to its caller which one to load. A text has shared sections, which
- * should be the same on all nodes, and the node's own sections.
+ * The state machine of configuration changes on one node. Nodes can miss changes, and changes can
+ * be undone, so each node keeps working out for itself which configuration it should run.
  *
  * Each change is a revision in the cluster's history (revisions.h), which the nodes gossip in a
- * key-value (KV) store; the latest revision is the head. A reload loads the node's own file, an
- * apply (`lbctl apply`) sends shared sections to all nodes, and a rollback undoes earlier
- * revisions. A revision has one of these states:
- * - UNCONFIRMED: it was made with --confirm, or with --canary, which tests it on one node first.
- * - EXPIRED: it was not confirmed in time, or its canary has failed. Nodes return to what they had.
- * - FINAL: it needed no confirmation, or has got one, even after it had expired.
- * - OVERRULED: other nodes have refused it, as when its author was isolated from them.
+ * key-value (KV) store; the latest revision is the head. A reload loads the node's own file. An
+ * apply (`lbctl apply`) sends the cluster-wide (shared) sections to all nodes. A rollback undoes
+ * earlier revisions. A revision can demand an operator's confirmation, and then expires if none
+ * comes in time.
  *
- * The journal (journal.h) lists the texts that this node has loaded. Each tick compares the active
- * text with the node's goal, the revision that it should run (merge.h). Nothing else decides what a
- * node runs. If the two differ, the node is behind. It then restores a stored text, or catches up:
- * it fetches the shared sections from another node.
+ * The journal (journal.h) lists the texts that this node has loaded. From the history and the
+ * journal, hf_rollout_tick() computes the goal: the revision that this node should run (merge.h).
+ * If the active text is another one, the node is behind. The caller must then restore a stored
+ * text, or catch up: fetch the shared sections from another node.
  *
- * The caller does one thing at a time: while it reloads, it calls no function here that changes
- * anything.
+ * No I/O: texts are known only by their digests. While the caller reloads, it must call no function
+ * here that changes anything.
  */
 #ifndef HF_LBNODE_CONFIG_ROLLOUT_H
 #define HF_LBNODE_CONFIG_ROLLOUT_H
@@ -41,7 +37,8 @@ struct hf_reload_request {
 	uint64_t revision;
 	uint32_t confirm_s; /* confirmation timeout; 0: no confirmation is needed */
 	bool announces;	    /* an apply: nodes that were away must catch up with it later */
-	/* This node tests the change before the others get it. */
+	/* This node tests the change before the others get it. The revision stays unconfirmed until
+	 * the test has passed. */
 	bool is_canary;
 	/* lbctl sends the request to other nodes, too. So this node does not count as isolated,
 	 * even if its gossip has not reached them yet. */
@@ -50,9 +47,9 @@ struct hf_reload_request {
 	 * `is_catch_up` shows that they are still wanted. */
 	bool is_fetched;
 	char author[HF_AUTHOR_SIZE];
-	/* Set by hf_rollout_prepare_reload(). `is_catch_up`: the request brings the goal that this
-	 * node has missed. `is_from_apply`: its sections come from an apply or a catch-up, and not
-	 * from the node's file. */
+	/* Set by hf_rollout_prepare_reload(). `is_from_apply`: the shared sections come from an
+	 * apply or a catch-up, and not from the node's file. `is_catch_up`: they are those of the
+	 * goal that this node has missed. */
 	bool is_from_apply, is_catch_up;
 };
 
@@ -111,10 +108,11 @@ struct hf_rollout {
 	/* Reaching the goal: */
 	struct hf_goal goal;
 	bool is_behind; /* the node must load the goal */
-	/* Restore the node's own sections, too, and not only the shared ones. */
+	/* For HF_ROLLOUT_RESTORE: also restore the node's own sections, those that are not
+	 * shared. */
 	bool restores_whole_file;
 	uint64_t restored_at_head; /* id of the head when the node last restored a text */
-	/* The last goal.skipped for which HF_CONFIG_EVENT_HAND_EDIT_STAYS was sent. */
+	/* The last goal.declined_id that was logged. */
 	uint64_t reported_declined_id;
 	/* Attempts to reach the goal since the history or the peers last changed. */
 	uint32_t attempts;

@@ -106,23 +106,26 @@ static void review_isolated_revision(struct hf_rollout *r, struct hf_ms now)
 	hf_rollout_publish(r, reviewed);
 }
 
-/* Decides an unconfirmed head after its timeout, for the case that no node still runs its timer.
- * Nodes with a timer expire the head at the deadline. If none has done so, a node on which the
- * operator has confirmed it locally concludes that all nodes were confirmed one by one, and makes
- * it final after half the grace period. Any other node expires it after the whole grace period. A
- * canary (a test on one node) is left to that node. */
+/* Decides an unconfirmed head after its timeout. Normally a node that has loaded it expires it at
+ * the deadline, but no such node may be left. */
 static void check_head_timeout(struct hf_rollout *r, struct hf_ms now)
 {
 	const struct hf_revision *head = r->history.list;
 	const bool is_confirmed_locally = head->id == r->journal.confirmed_locally;
 
+	/* A canary, which is a test on one node, is left to that node. */
 	if (!r->history.count || head->state != HF_REVISION_UNCONFIRMED || head->is_canary)
 		return;
+	/* Count from when this node first saw the head, unless its own timer has the exact
+	 * deadline. */
 	if (r->head_deadline_id != head->id)
 		r->head_deadline.ms = now.ms + head->confirm_s * INT64_C(1000);
 	if (head->id == r->journal.unconfirmed)
 		r->head_deadline = r->confirm_deadline;
 	r->head_deadline_id = head->id;
+	/* No node has expired the head. If the operator has confirmed it on this node, all nodes
+	 * were probably confirmed one by one, so make it final. That takes only half the grace
+	 * period, so that it happens before other nodes expire the head. */
 	if (now.ms >=
 	    r->head_deadline.ms + (is_confirmed_locally ? EXPIRY_GRACE_MS / 2 : EXPIRY_GRACE_MS))
 		hf_rollout_advance(r, head->id,
@@ -159,9 +162,6 @@ static void check_confirm_timer(struct hf_rollout *r, struct hf_ms now)
  * `found` is a text that lbnode found in its file when it started, as on a reinstalled node, or
  * after an edit while the node was off. If a revision has the same shared settings, assigns the
  * text to it, so that the text is kept or undone along with that revision.
- *
- * The search ends once the history is stable. The exception is the node's very first text (revision
- * 0): the first peers that the node meets may not know that text's revision either.
  */
 static void resolve_origin(struct hf_rollout *r, struct hf_journal_entry *found, struct hf_ms now)
 {
@@ -169,6 +169,8 @@ static void resolve_origin(struct hf_rollout *r, struct hf_journal_entry *found,
 	const struct hf_revision *origin = hf_merge_find_origin(&r->history, j, found);
 	const bool is_first = !found->revision;
 
+	/* Without a match, wait while gossip may still bring one. For the node's very first text
+	 * (revision 0), continue only once, to set `joined_at`. */
 	if (!origin && (!is_gossip_stable(r, now) || (is_first && j->joined_at)))
 		return;
 	/* Remember where in the history this node joined. The 1 is added since 0 means "not
@@ -179,6 +181,8 @@ static void resolve_origin(struct hf_rollout *r, struct hf_journal_entry *found,
 		found->revision = origin->id;
 		found->skipped_values = origin->previous_digest;
 	}
+	/* This ends the search, except for an unmatched first text: nodes that this one meets later
+	 * may know its revision. */
 	found->is_origin_unknown = !found->revision;
 	hf_rollout_save(r);
 }
@@ -187,13 +191,15 @@ static bool has_reached_goal(const struct hf_rollout *r)
 {
 	const struct hf_journal *j = &r->journal;
 
+	/* A missed revision need not be loaded if the active text has its values anyway, and is
+	 * confirmed. */
 	if (r->goal.is_missed)
 		return hf_shared_digest_equal(r->goal.digest, j->list[0].text.shared) &&
 		       !hf_journal_is_unconfirmed(j);
 	return r->goal.stored == j->list;
 }
 
-/* Logs once that the node skips a revision in order to keep a file that was edited by hand. */
+/* Logs once that the node declines a revision in order to keep a file that was edited by hand. */
 static void report_declined(struct hf_rollout *r, struct hf_ms now)
 {
 	if (r->goal.declined_id == r->reported_declined_id || !is_gossip_stable(r, now))
@@ -210,6 +216,8 @@ static void report_why_behind(struct hf_rollout *r)
 	const struct hf_revision *goal = hf_revisions_find(&r->history, r->goal.revision);
 	const struct hf_revision *head = r->history.list;
 
+	/* Other nodes have refused a change that was made in isolation: the active one, or a head
+	 * that this node has made. */
 	if ((loaded && loaded->state == HF_REVISION_OVERRULED && loaded->isolation) ||
 	    (r->history.count && head->state == HF_REVISION_OVERRULED && head->isolation &&
 	     head->node == r->peers.self))
@@ -234,9 +242,9 @@ static enum hf_rollout_step choose_step(struct hf_rollout *r)
 	if (!stored ||
 	    (r->goal.is_missed && revision && revision->state == HF_REVISION_UNCONFIRMED))
 		return r->peers.reachable_count || stored ? HF_ROLLOUT_FETCH : HF_ROLLOUT_IDLE;
-	/* Restore the whole text if its own sections equal the active ones, or if it is the
-	 * directly preceding text and the own sections were not edited since. Otherwise its own
-	 * sections are outdated, so restore only the shared ones. */
+	/* A stored text may have outdated own sections, and then only its shared ones are restored.
+	 * The own ones are fit if they equal the active ones, or if the stored text directly
+	 * precedes the active one and they were not edited since. */
 	r->restores_whole_file =
 		stored->text.own == active->text.own ||
 		(stored == active + 1 && active->text.own == active->original_own &&
@@ -282,7 +290,7 @@ enum hf_rollout_step hf_rollout_tick(struct hf_rollout *r, struct hf_ms staged_a
 	r->goal = hf_merge_goal(&r->history, j);
 	report_declined(r, now);
 	/* lbnode may have written the active text for a revision that it failed to record. Keep
-	 * that text until it is matched, or the search has ended. */
+	 * that text until the search for its revision has ended. */
 	r->is_behind = !has_reached_goal(r) && !(j->list[0].is_origin_unknown &&
 						 j->list[0].revision == HF_REVISION_UNKNOWN);
 	/* Also wait while a review may still change the goal, or an apply may bring it. */
