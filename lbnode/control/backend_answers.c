@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Builds the reply to `lbctl backends`, one page at a time, from the plan (the current pools and
- * their backends). Each backend's entry is a BackendState of proto/control.proto, and has:
+ * Builds the reply to `lbctl backends`, one page at a time. Each row is a BackendState, whose
+ * fields proto/control.proto describes. fill_backend() gathers a row from these sources:
  *
- * - its health check on this node, and the verdict (the health on which all nodes have agreed);
- * - its passive health: whether it answers real clients. A finding is a fault that was detected in
- *   this way, and a penalty ejects the backend from one service because of it;
- * - its traffic, and what lbhost, the agent on the backend, has reported;
- * - any override (a drain or weight set by an operator).
+ * - The active health check: this node's own result, and the verdict on which all nodes agree.
+ * - Passive health: whether the backend answers real clients.
+ * - Traffic counters, and the reports of lbhost, the agent on the backend.
+ * - Any override: a drain or weight that an operator has set.
  *
- * struct hf_backend_status is a pool's backend with its current state and weight. struct
- * hf_evidence is what this node has observed of it; diagnoses turn that into a cause and a remedy
- * for the operator.
+ * For a fault, hf_diagnosis_*() turns what this node has observed (`evidence`) into a cause and a
+ * remedy for the operator.
  */
 #include "lbnode/control/backend_answers.h"
 
@@ -33,9 +31,9 @@
 
 #define PAGE_ENTRIES 100 /* backends in a reply; far below the message size limit */
 
-/* Storage for one page, static because it is too large for the stack. `states` and the arrays after
- * `removed` are indexed by row. `listed` points to the states of the pools' current backends, and
- * `removed` to those of backends that have left their pools. */
+/* Storage for one page, static because it is too large for the stack. The reply has two lists of
+ * pointers into `states`: `current` for the backends that are in their pools, and `removed` for
+ * those that have left. All other arrays are indexed by row. */
 static struct {
 	Holdfast__BackendState states[PAGE_ENTRIES], *current[PAGE_ENTRIES], *removed[PAGE_ENTRIES];
 	Holdfast__OverrideState overrides[PAGE_ENTRIES];
@@ -56,7 +54,8 @@ static uint32_t seconds_to_next_try(const struct hf_health_target *target,
 		       : 1;
 }
 
-/* Fills in this node's own results of a check since a reload has added or changed that check. */
+/* Fills in this node's own results since a reload has added or changed the check. They show whether
+ * the new check works. */
 static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *target,
 						      uint32_t row)
 {
@@ -94,8 +93,8 @@ static void fill_health_check(const struct hf_health *health, const struct hf_co
 	to->verification = fill_verification(target, row);
 	to->awaits_check = hf_backend_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
-	/* `verdict_passed` means that a verdict was ever issued. Each one raises the
-	 * incarnation. */
+	/* `verdict_passed` means that a verdict was ever issued. Each verdict raises the
+	 * incarnation above 0. */
 	to->verdict_passed = backend->verdict.incarnation;
 	if (to->verdict_passed)
 		to->verdict_s =
@@ -116,6 +115,7 @@ static void fill_health_check(const struct hf_health *health, const struct hf_co
 				     ? "Wait: its checks pass again."
 				     : page.causes[row].remedy;
 	}
+	/* The remaining fields describe this node's own check. */
 	if (!target->is_checked_here)
 		return;
 	to->check = (char *)hf_rise_fall_state_name(target->check.state);
@@ -132,8 +132,8 @@ static void fill_health_check(const struct hf_health *health, const struct hf_co
 	to->next_try_s = seconds_to_next_try(target, backend);
 }
 
-/* Fills in how many recent connections the backend has answered, and any finding (a fault that its
- * clients suffer). Not called for pools with `passive: off`. */
+/* Fills in how many recent connections the backend has answered, and the finding, if any: a fault
+ * that harms its clients. Not called for pools with `passive: off`. */
 static void fill_passive_health(const struct hf_flows *flows, const struct hf_config_pool *pool,
 				uint16_t id, const struct hf_evidence *evidence, uint32_t row)
 {
@@ -142,11 +142,12 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
 	const struct hf_outlier_finding finding = hf_outlier_detect(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
-	/* `last_two` covers the last two counting intervals. Connections without a pin (flow table
-	 * entry) are not tracked, so the number of their answers is an estimate. */
+	/* The sums cover the last two counting intervals. The data plane tracks answers only for
+	 * connections with a pin (flow table entry), so the answers of the others are estimated. */
 	to->begun = stats->last_two.begun + stats->last_two.unpinned;
 	to->answered = stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
 	to->unanswered = flows->sweeper.last.unanswered[id];
+	/* A backend without weight gets no new clients, so a finding would not matter. */
 	if (!finding.harm || !to->weight)
 		return;
 	hf_diagnosis_of_finding(&page.findings[row], &finding, pool, evidence);
@@ -156,9 +157,8 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
 	to->remedy = page.findings[row].remedy;
 }
 
-/* Fills in the backend's penalties, each of which ejects it from one service. One of them supplies
- * the cause and the times. The backend is shown as down if the penalties cover all services of its
- * pool. */
+/* Fills in the backend's penalties. Passive health imposes a penalty to eject a backend from one
+ * service. If there are several, one example supplies the cause and the times. */
 static void fill_penalty(const struct hf_backend_answers_deps *deps,
 			 const struct hf_plan_pool *pool, const struct hf_backend_status *backend,
 			 const struct hf_evidence *evidence, uint32_t row)
@@ -185,14 +185,14 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_half_open(penalty)).tenths /
 					 HF_STAMPS_PER_SECOND +
 				 1;
+	/* Show the backend as down only if it is ejected from all services of its pool. */
 	if (!penalties.is_down)
 		return;
 	to->state = (char *)hf_usable_state_name(HF_USABLE_DOWN);
 	to->verdict_up = false;
 }
 
-/* Fills in the backend's counters and connections, and whether this node can reach it. `host` is
- * what this node knows of the backend's lbhost. */
+/* Fills in the backend's counters and connections, and whether this node can reach it. */
 static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id,
 			 Holdfast__BackendState *to)
 {
@@ -200,11 +200,15 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 	const struct hf_agent_state *host = hf_home_updater_agent(deps->home_updater, id);
 
 	to->pins = hf_home_updater_count_flows(deps->home_updater, id);
+	/* Whether the backend's lbhost can list its open connections, and how many it has
+	 * listed. */
 	to->lists = host->sends_lists;
 	to->connections = host->connections;
-	/* At risk: the backend may have connections that only this node's tables lead to. */
+	/* At risk: the backend may have connections that this node can route, but a new node could
+	 * not. */
 	to->at_risk = hf_home_updater_is_at_risk(deps->home_updater, id,
 						 hf_path_probes_has_replied(deps->path_probes, id));
+	/* Whether lbhost sends back the packets for which the backend has no socket. */
 	to->returns =
 		hf_home_updater_agent(deps->home_updater, id)->return_support != HF_RETURNS_NOTHING;
 	to->packets = traffic.packets;
@@ -219,8 +223,8 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 }
 
 /* Fills in whether a drained or disabled backend still gets new connections, according to its
- * lbhost. That can happen while a node is missing from the cluster: that node may only be
- * partitioned, and still use the backend. */
+ * lbhost. This matters only while a node is missing from the cluster: that node may be cut off from
+ * the gossip, know nothing of the drain, and still use the backend. */
 static void fill_clients_after_drain(const struct hf_backend_answers_deps *deps,
 				     const struct hf_backend_status *backend,
 				     Holdfast__BackendState *to)
@@ -280,14 +284,15 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	else if (id != HF_NO_BACKEND)
 		to->why_pins =
 			(char *)hf_pools_pin_reason(deps->forwarding->pools, pool->config, id);
-	/* A pool that `settles` avoids those entries by fetching the list of each backend's
-	 * connections from lbhost. Report why that fails. */
+	/* A pool that `settles` needs fewer such entries, because it can fetch each backend's
+	 * connections from lbhost. Report why that fetch fails. */
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_home_updater_list_error(deps->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
 	fill_health_check(deps->health, pool->config, backend, &evidence, row);
-	/* A fallback is a removed backend that serves again, since no current one can. */
+	/* Penalties matter only for a backend that can serve. A removed one serves only as a
+	 * fallback, when no current backend can. */
 	if (!backend->member.is_removed || backend->is_fallback)
 		fill_penalty(deps, pool, backend, &evidence, row);
 	fill_clients_after_drain(deps, backend, to);

@@ -2,7 +2,8 @@
 /* Answers `lbctl clients`: samples the data plane's packets, and counts the busiest clients
  * (core/top_clients.h). lbctl begins a session, keeps it alive by further requests, and gets the
  * result when it ends the session. Each session has its own filter and counts, and all share one
- * sampler. A sample's weight is the number of packets that it stands for. */
+ * sampler. Under load the sampler skips packets, and a sample's weight is the number of packets
+ * that it stands for. */
 #include "lbnode/control/client_sampling.h"
 
 #include <math.h>

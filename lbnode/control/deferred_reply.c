@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Defers replies to lbctl until the gossiped key-value (KV) store, with the request's effect in it,
- * is on disk. A timer polls the thread that writes state files (state_file.h). If the write fails
- * or takes too long, the reply says so in its field `keep_error`.
+ * Defers replies to lbctl until the request's effect is on disk, so that a success survives a
+ * crash. The effect is in the gossiped key-value (KV) store, which another thread writes
+ * (state_file.h). A timer polls that thread. If the write fails or takes too long, the reply says
+ * so in its field `keep_error`.
  *
  * There are two kinds of reply: a Result lists the KV entries that a command has made, and a Done
- * follows a configuration change.
+ * ends a configuration change.
  */
 #include "lbnode/control/deferred_reply.h"
 
@@ -172,6 +173,7 @@ void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const cha
 
 	body.remark = (char *)remark;
 	body.warning = (char *)warning;
+	/* Out of memory: reply at once, since the change itself has succeeded. */
 	if (!defer_reply(replies, HF_ANSWER(DONE, done, &body), to, DONE_TIMEOUT_MS))
 		hf_deferred_reply_send(&to, HF_ANSWER(DONE, done, &body));
 }

@@ -35,8 +35,8 @@ bool hf_defer_result(struct hf_reply_queue *replies, Holdfast__Result body,
 		     struct hf_connection *to);
 bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *const *entries,
 		      uint32_t count, struct hf_connection *to);
-/* Handles a Spread message, by which lbctl passes on the KV entries that a command has made on
- * another node. Merges them, saves the store, and then replies with a Result. */
+/* When a command has made KV entries on one node, lbctl sends them to the others in a Spread
+ * message. This function merges them, saves the store, and then replies with a Result. */
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
 		      struct hf_connection *to);
 /* Saves the KV store after a configuration change, and then replies with a Done message. If the

@@ -55,9 +55,7 @@ static bool describe_source_failure(const struct hf_discovery *discovery,
 	return true;
 }
 
-/* Returns whether the pool has a problem, and if so fills in *problem. Either its source fails, or
- * it lists more backends than the Maglev table has slots, or it lists no usable backend. In the
- * last case, backends that the source has dropped recently serve again, as fallbacks. */
+/* Returns whether the pool has a problem, and if so fills in *problem. */
 bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
 			       struct hf_discovery_problem *problem)
 {
@@ -69,12 +67,15 @@ bool hf_discovery_problem_find(const struct hf_planner *planner, uint32_t index,
 		return false;
 	if (describe_source_failure(hf_planner_discovery(planner), pool, index, problem))
 		return true;
+	/* The source lists more backends than the pool's Maglev table has slots. */
 	if (pool->source.is_truncated) {
 		hf_format(problem->text, "pool %s uses only %u of its backends, one for each slot",
 			  name, pool->config->table_size);
 		hf_format(problem->remedy, "Raise the table_size of pool %s.", name);
 		return true;
 	}
+	/* Fallbacks are backends that the source has dropped recently. They serve again only if it
+	 * lists no usable backend. */
 	if (!hf_plan_count_fallbacks(pool))
 		return false;
 	hf_format(problem->text,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Looks up pools, backends and services for replies to lbctl, and formats their names. The plan
- * holds the current pools and their backends. */
+/* Looks up pools, backends and services for replies to lbctl, and formats their names. Names come
+ * from the plan: the pools and backends that are in force. */
 #include "lbnode/control/display_names.h"
 
 #include <arpa/inet.h>

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Looks up pools, backends and services for replies to lbctl, and formats their names. The plan
- * holds the current pools and their backends. */
+/* Looks up pools, backends and services for replies to lbctl, and formats their names. */
 #ifndef HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 #define HF_LBNODE_CONTROL_DISPLAY_NAMES_H
 

@@ -19,8 +19,8 @@
 #include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 
-/* Returns the name of a backend that may have connections to which only this node's tables lead, or
- * "" if there is none. Those connections could break if the node lost its tables. */
+/* Returns the name of a backend whose connections this node can route, but a new node might not.
+ * Returns "" if there is none. Such connections could break if this node lost its tables. */
 static const char *find_backend_at_risk(const struct hf_drain_answers_deps *deps,
 					char name[HF_BACKEND_NAME_SIZE])
 {
@@ -42,14 +42,14 @@ bool hf_answer_state(const struct hf_drain_answers_deps *deps, struct hf_connect
 	if (hf_readiness_update_drain(deps->readiness))
 		hf_own_backend_tick(deps->own_backend);
 	body.draining = deps->readiness->draining;
-	/* The handover of records: whether syncd is connected, whether this node and others store
-	 * records, and whether the last handover has timed out. */
+	/* The handover of flow records: whether syncd is connected, whether this node still stores
+	 * records, whether other nodes do, and whether the handover has timed out. */
 	body.sharing = sync->connected;
 	body.owner = sync->is_owner;
 	body.others = sync->has_other_owners;
 	body.gave_up = sync->gave_up;
-	/* `lease_client` is the connection to lbbgp. A node is needed while it keeps announcing a
-	 * VIP that no other node announces. */
+	/* `lease_client` is the connection to lbbgp, the BGP daemon. A draining node is still
+	 * needed while it is the last one that announces some VIP. */
 	body.announced = !hf_lease_client_is_withdrawn(deps->lease_client);
 	body.is_needed = deps->lease_client->has_reply && deps->lease_client->is_last_announcer;
 	/* The VIPs (true) and virtual next hops (false) for which this node answers ARP or ND. */

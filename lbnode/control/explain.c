@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Answers `lbctl explain`, which reports what this node would do with a given packet. The reply is
- * built from the forwarding tables, the flow table, and a test run of the XDP program in a helper
- * process (explainer.h). Each explain_*() function fills in a part of the reply.
+ * Answers `lbctl explain`, which reports what this node would do with a given packet.
+ * hf_answer_explain() builds the reply in two steps:
  *
- * A pin is a flow table entry, which ties one flow to a backend. Other flows go by the slot (Maglev
- * bucket) that their hash selects. The slot's choice is the backend for its new flows, and its home
- * is the backend that has its existing connections without a pin. A slot is settled if both are the
- * same.
- *
- * The flow's hash also selects a shard. The shard's owners are the nodes that store copies of its
- * flows' pins.
+ * 1. explain_flow() looks the packet's flow up in this node's tables: its service, its client
+ *    filter, its slot (Maglev bucket), its pin (flow table entry), and the nodes that may have a
+ *    copy of the pin.
+ * 2. A helper process (explainer.h) runs the packet through a copy of the XDP program, and
+ *    explain_test_run() adds what became of it.
  */
 #include "lbnode/control/explain.h"
 
@@ -63,8 +60,10 @@ static char *backend_name(const struct explain_job *job, uint16_t id,
 					       job->deps->backends, id, text);
 }
 
-/* Fills in the slot's home and state. A slot "with exceptions" is settled, but some of its flows
- * may be pinned to another backend. */
+/* Fills in the slot's home and state. The home is the backend of the slot's existing connections
+ * that have no pin. The slot is "settled" if new flows go there too, and "with exceptions" if some
+ * flows may yet be pinned to another backend. It is "changing" if new flows go elsewhere, or if its
+ * pool pins them in any case. */
 static void explain_home(struct explain_job *job, const struct hf_service *service,
 			 const struct hf_slot *slot)
 {
@@ -81,6 +80,8 @@ static void explain_home(struct explain_job *job, const struct hf_service *servi
 	job->reply.home = backend_name(job, slot->home, job->home);
 }
 
+/* Fills in the flow's slot, and the slot's `choice`: the backend that the Maglev table gives its
+ * new flows. */
 static void explain_slot(struct explain_job *job, const struct hf_service *service,
 			 uint32_t slot_hash)
 {
@@ -111,8 +112,9 @@ static void explain_pin(struct explain_job *job, const struct hf_sharing *sharin
 	job->reply.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
 }
 
-/* Fills in the addresses of the nodes that may know the flow, in the order in which this node would
- * query them. */
+/* Fills in the addresses of the nodes that may have a copy of the flow's pin, in the order in which
+ * this node would query them. Flows are divided into shards by their hash, and each shard has its
+ * own list of such nodes. */
 static void explain_owners(struct explain_job *job, uint64_t flow_hash)
 {
 	const struct hf_cluster *cluster = &job->deps->forwarding->written_cluster;
@@ -139,11 +141,11 @@ static void explain_next_hop(struct explain_job *job)
 		hf_resender_find_nexthop(&job->deps->dataplane->resender, mac);
 
 	/* The ifindex carries two flags. HF_OWN_BACKEND: the backend is this machine, so the frame
-	 * does not leave. HF_BY_KERNEL: the kernel sends the frame instead of XDP, and it leaves
-	 * with `real_macs`. */
+	 * does not leave. */
 	if (hop && hop->ifindex & HF_OWN_BACKEND)
 		return;
 	if (hop && if_indextoname(hop->ifindex & ~HF_BY_KERNEL, job->device)) {
+		/* The kernel sends this frame instead of XDP, and it leaves with `real_macs`. */
 		if (hop->ifindex & HF_BY_KERNEL)
 			memcpy(mac, hop->real_macs, sizeof(hop->real_macs));
 		job->reply.device = job->device;

@@ -58,7 +58,7 @@ static void put_timestamps(uint8_t *at, uint32_t tsecr)
 }
 
 /* Builds the requested packet, and returns the frame's length, or 0 if the request is invalid. The
- * transport header is followed by a QUIC short header if the request has a `connection_id`, or by
+ * transport header may have a suffix: a QUIC short header if the request has a `connection_id`, or
  * the TCP timestamps option if it has an `echo`. */
 size_t hf_explain_frame_make(const Holdfast__ExplainAsk *request, uint8_t *frame)
 {

@@ -132,6 +132,7 @@ static int spawn_process(const struct hf_explainer *explainer)
 	return err;
 }
 
+/* Spawns the process, and starts to poll its socket. Returns 0 or a negative errno. */
 static int start_explainer(struct hf_explainer *explainer)
 {
 	struct hf_explainer_process *process = calloc(1, sizeof(*process));

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Answers `lbctl history`, and serves stored configuration texts.
+ * Answers `lbctl history`, and serves stored configuration texts. Two lists are involved:
  *
- * A revision is the cluster's record of a configuration change, and the history lists them, the
- * latest first. If several nodes have each loaded the same edit, their revisions count as one
- * change. A change can be unconfirmed: it is then rolled back unless an operator confirms it in
- * time.
+ * - The revisions, which all nodes share, record the cluster's configuration changes, the latest
+ *   first. If several nodes have each loaded the same edit, their revisions count as one change.
+ * - The journal lists the configuration texts that this node has loaded, the active one first.
  *
- * The journal lists the configuration texts that this node has loaded, the active one first. A
- * text's shared digest covers the values of its cluster-wide sections.
+ * Nodes have different texts for the same change, so texts are matched by their shared digest,
+ * which covers only the values of the cluster-wide sections.
  */
 #include "lbnode/control/history_answers.h"
 
@@ -29,8 +28,8 @@ struct packed_entry {
 	Holdfast__SharedDigest digests[2];
 };
 
-/* Whether this node has the text of a change: of one of the revisions from `first_id` to
- * `revision`, or any text with the same shared digest. */
+/* Whether this node has a text for the change that consists of the revisions from `first_id` to
+ * `revision`. Any text with the same shared digest will do. */
 static bool has_text_of_change(const struct hf_journal *journal, uint64_t first_id,
 			       const struct hf_revision *revision)
 {
@@ -41,9 +40,9 @@ static bool has_text_of_change(const struct hf_journal *journal, uint64_t first_
 	return hf_journal_find_values(journal, revision->digest);
 }
 
-/* Whether the revision is unconfirmed, but no longer waits for its confirmation, because a later
- * revision has replaced it. The head of the list is the latest revision, and `journal.unconfirmed`
- * the one whose timer runs on this node. */
+/* Whether a change that needed an operator's confirmation will never get it. An unconfirmed
+ * revision is still alive if it is the latest one (the head of the list), if its confirmation timer
+ * runs on this node, or if a rollback has returned to it. */
 static bool is_abandoned(const struct hf_rollout *rollout, const struct hf_revision *revision)
 {
 	return revision->state == HF_REVISION_UNCONFIRMED && revision != rollout->history.list &&
@@ -113,6 +112,7 @@ static uint8_t *load_text(const struct hf_changes *changes, const char *instance
 		digest ? hf_journal_find_values(journal, hf_shared_digest_unpack(digest))
 		       : journal->list;
 
+	/* The journal's first entry is the active text, which has a file of its own. */
 	if (entry == journal->list)
 		return hf_saved_config_text(instance, length);
 	return entry ? (uint8_t *)hf_journal_text_load(instance, entry->text.bytes, length) : NULL;

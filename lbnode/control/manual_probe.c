@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Answers `lbctl probe`, which tests a service on demand, in two ways:
+ * Answers `lbctl probe`, which tests both halves of a service's path on demand:
  *
- * - Each node sends test packets for the VIP to its routers, which should deliver them to some
- *   node. Each node reports the packets that it has received, and lbctl matches them with those
- *   that were sent.
- * - The node opens a TCP connection to the VIP through each backend's tunnel. The probe tunnel (BPF
- *   programs that are attached while a session lasts) steers each connection to its backend.
+ * - From the routers to the nodes. Each node sends VIP probes (test packets for the service) to its
+ *   routers, which should deliver them to some node. Each node reports the probes that it has
+ *   received, and lbctl matches them with those that were sent.
+ * - From a node to the backends. The node opens a test TCP connection to the VIP on each backend,
+ *   through that backend's tunnel (test_connection.h).
  *
- * lbctl begins a session, and then polls for the results. A large pool is probed in pages, and the
+ * lbctl begins a session, and then polls for the results. A large pool is tested in pages, and the
  * request's `from` is the index of the page's first backend.
  */
 #include "lbnode/control/manual_probe.h"
@@ -42,7 +42,7 @@ static void on_session_timeout(uv_timer_t *timer)
 	hf_health_setup_release_tunnel(manual->deps.health_setup);
 }
 
-/* Starts a connection to each of the pool's backends from index `from` on, at most
+/* Starts a test connection to each of the pool's backends from index `from` on, at most
  * HF_MANUAL_CONNECTIONS_MAX. */
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
 			     uint32_t from, const struct hf_probe_destination *target)
@@ -72,16 +72,19 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 					.kind = HF_VIP_PROBE_MANUAL };
 
 	close_connections(manual);
+	/* Attach the BPF programs that steer test connections. They stay until the session times
+	 * out. */
 	if (!manual->session_id)
 		hf_health_setup_acquire_tunnel(manual->deps.health_setup);
 	manual->session_id = request->session;
 	manual->probed_router_mask = 0;
 	/* Routers are probed with the first page only. A control probe is addressed to this node
-	 * itself, and shows whether the router delivers test packets at all. */
+	 * itself, and shows whether the router delivers probes at all. */
 	if (!request->from)
 		hf_vip_probes_send_controls(vip_probes, target->address.family, target->protocol);
 	for (uint32_t i = 0; !request->from && i < PROBES_PER_ROUTER * router_count; i++) {
 		payload.router = i % router_count;
+		/* Set the router's bit if the probe could be sent. */
 		manual->probed_router_mask |=
 			(uint32_t)hf_vip_probes_send(vip_probes, target, &payload)
 			<< payload.router;
@@ -107,7 +110,7 @@ static void fill_routers(const struct hf_manual_probe *manual,
 	}
 }
 
-/* Lists the session's test packets that have reached this node, from any sender. */
+/* Lists the session's VIP probes that have reached this node, from any sender. */
 static void fill_probe_arrivals(const struct hf_manual_probe *manual, Holdfast__Probed *to)
 {
 	const struct hf_vip_probe *received = manual->deps.vip_probes->manual.probe;
@@ -205,8 +208,8 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 		begin_session(manual, request, pool, &target);
 	if (request->session != manual->session_id)
 		return "another `lbctl probe` has begun meanwhile";
-	/* The periodic probes may have shown that a filter drops test packets, while clients'
-	 * packets arrive. */
+	/* The node also sends VIP probes periodically. These may have shown that a filter drops
+	 * probes, although clients' packets arrive. */
 	watched = hf_blackhole_find(&manual->deps.vip_probes->detector, service);
 	to->filtered = watched && watched->is_filtered;
 	to->pool = (char *)pool->config->name;

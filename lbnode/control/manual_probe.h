@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Answers `lbctl probe`. Sends test packets for a service to this node's routers, and connects to
- * the service through the tunnel of each backend. Nothing blocks: lbctl repeats its request to poll
- * for the results.
+ * Answers `lbctl probe`, which tests both halves of a service's path on demand:
+ *
+ * - From the routers to the nodes: this node sends VIP probes (test packets for the service) to its
+ *   routers, which should deliver them to some node.
+ * - From this node to the backends: it opens a test TCP connection to each backend.
+ *
+ * Nothing blocks: lbctl begins a session, and repeats its request to poll for the results.
  */
 #ifndef HF_LBNODE_CONTROL_MANUAL_PROBE_H
 #define HF_LBNODE_CONTROL_MANUAL_PROBE_H
@@ -17,7 +21,7 @@ struct hf_manual_probe_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
-	/* Owns the probe tunnel, which sends a socket's packets to a given backend. */
+	/* Owns the BPF programs that steer a test connection through the tunnel to its backend. */
 	struct hf_health_setup *health_setup;
 };
 
@@ -26,15 +30,17 @@ struct hf_manual_probe_deps {
 struct hf_manual_probe {
 	struct hf_manual_probe_deps deps;
 	uv_timer_t session_timer;
-	/* `session` is an id that lbctl has chosen; 0: there is no session. */
+	/* lbctl chooses `session_id`; 0: there is no session. `backend_count` entries of `backend`
+	 * are in use. */
 	uint32_t session_id, backend_count;
-	uint32_t probed_router_mask; /* bitmap of the routers to which probes were sent */
+	uint32_t probed_router_mask; /* Bit i is set if VIP probes were sent to router i. */
 	struct hf_manual_probe_backend {
 		uint64_t identity;
 		struct hf_test_connection connection;
 	} backend[HF_MANUAL_CONNECTIONS_MAX];
 };
 
+/* Initialises *manual, which must be zeroed. Nothing is sent before lbctl's first request. */
 void hf_manual_probe_init(struct hf_manual_probe *manual, uv_loop_t *loop,
 			  const struct hf_manual_probe_deps *deps);
 void hf_manual_probe_stop(struct hf_manual_probe *manual);

@@ -2,11 +2,6 @@
 /*
  * Writes lbnode's Prometheus metrics. put_all() is called for each scrape, and each metric's help
  * text says what it measures.
- *
- * A pin is a flow table entry. A verdict is the health of a backend on which the nodes have agreed.
- * A penalty is the ejection of a backend from one service by passive health checks. The plan holds
- * the current pools and their backends, and struct hf_backend_status is one of these backends with
- * its state and weight.
  */
 #include "lbnode/control/node_metrics.h"
 
@@ -86,7 +81,8 @@ static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 
 static void put_flows(const struct hf_flows *flows, FILE *out)
 {
-	/* The sweeper scans the flow table for expired pins, and counts the pins as it does so. */
+	/* The sweeper scans the flow table for expired entries (pins), and counts the pins as it
+	 * does so. */
 	const struct hf_sweep_counts *counts = &flows->sweeper.last;
 
 	hf_metric_write_header(out, "holdfast_flows", HF_METRIC_GAUGE,
@@ -136,6 +132,8 @@ enum quantity {
 	CHECK_MS
 };
 
+/* Returns a summary of the backend's penalties: its ejections from single services by passive
+ * health checks. */
 static struct hf_penalty_summary penalties_of(const struct backend_ref *ref)
 {
 	const struct hf_plan *plan = hf_planner_plan(ref->deps->planner);
@@ -165,6 +163,8 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 	case PENALTIES:
 		return penalties_of(ref).count ? (int64_t)penalties_of(ref).count : -1;
 	case DISSENT:
+		/* Whether this node's own check disagrees with the verdict on which the nodes have
+		 * agreed. */
 		check = find_own_check(ref);
 		return check ? hf_health_is_locally_up(check) !=
 				       hf_verdict_is_up(&ref->backend->verdict)

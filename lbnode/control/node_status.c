@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Builds the NodeFacts message (proto/control.proto describes its fields), this node's part of
- * `lbctl status`: its configuration and pending changes, readiness, interfaces, counters, virtual
- * next hops, and the problems with its setup. lbctl collects this message from all nodes, and
+ * Builds this node's part of `lbctl status`, the NodeFacts message: its configuration and pending
+ * changes, readiness, interfaces, counters, the addresses that it announces by ARP or neighbour
+ * discovery (ND), and the problems with its setup. lbctl collects this message from all nodes, and
  * compares their digests to find nodes that disagree.
  *
- * A pin is a flow table entry. A virtual next hop is an address to which routers send VIP traffic,
- * and which moves between nodes. A node holds such an address, or a VIP, while it answers ARP or
- * neighbour discovery (ND) for it. The plan holds the current pools and their backends.
+ * Start at hf_answer_node_status(). proto/control.proto describes the message's fields.
  */
 #include "lbnode/control/node_status.h"
 
@@ -64,7 +62,7 @@ static Holdfast__Counter *make_counter(const char *name, const char *text, uint6
 }
 
 /* Fills in the data plane's counters and their aliases, the counters of flow replication
- * ("sharing"), and the number of pins in each state. */
+ * ("sharing"), and the number of pins (flow table entries) in each state. */
 static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_counts *counts,
 			  Holdfast__NodeFacts *to)
 {
@@ -120,22 +118,23 @@ static bool is_recent(struct hf_ms time)
 	return hf_now().ms - time.ms < RECENT_MS;
 }
 
-/* Whether the cluster-wide sections of this node's configuration are allowed to differ from other
- * nodes'. There are two cases. A node with a VIP range that it does not announce by ARP leaves
- * those VIPs to other nodes on purpose. A file that uses neither node.set_up nor the section
- * `announce` may have been written for an older release, and its status must stay "fine". */
+/* Whether the cluster-wide sections of this node's configuration may differ from other nodes'
+ * without a warning in `lbctl status`. */
 static bool may_shared_sections_differ(const struct hf_config *config)
 {
+	/* A node that has a VIP range, but does not announce it by ARP, leaves those VIPs to other
+	 * nodes on purpose. */
 	for (uint32_t i = 0; i < config->vip_range_count; i++)
 		if (!config->vip_ranges[i].by_arp)
 			return true;
+	/* A file that uses neither node.set_up nor the section `announce` may have been written for
+	 * an older release. Its status must stay "fine" after an upgrade. */
 	return !config->node.sets_up && !config->announces;
 }
 
 /* Fills in the state of configuration changes: the last change, any change that waits for an
- * operator's confirmation ("trial"), and the nodes that are missing from the cluster. A lost
- * decision is an operator's change or override that another one has superseded unknowingly, as
- * during a partition. */
+ * operator's confirmation (the message calls it `trial`), and the nodes that are missing from the
+ * cluster. */
 static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *rollout = hf_changes_rollout(deps->changes);
@@ -173,6 +172,8 @@ static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeF
 		peer->id = missing.id;
 		HF_APPEND(to, missed, peer);
 	}
+	/* A lost decision is an operator's change or override that another one has superseded
+	 * unknowingly, as can happen during a partition. */
 	if (!lost)
 		return;
 	to->lost = (char *)lost->text;
@@ -230,8 +231,8 @@ static char *format_mac(const uint8_t mac[6])
 					 mac[3], mac[4], mac[5]));
 }
 
-/* Fills in one virtual next hop or VIP. The claimant ("rival") is the last other host that has
- * said, by ARP or ND, that it has the address. */
+/* Fills in one virtual next hop or VIP. It is `held` if this node answers ARP or ND for it. Its
+ * `rival` is the last other host that has claimed the address in an ARP or ND frame. */
 static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf_l2_addr *addr,
 			 Holdfast__NextHop *out)
 {
@@ -249,7 +250,9 @@ static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf
 	out->rival_ms = hf_now().ms - addr->claimed_at.ms;
 }
 
-/* Fills in the virtual next hops and VIPs that nodes announce by ARP or ND. */
+/* Fills in the addresses that nodes announce by ARP or ND: VIPs and virtual next hops. A virtual
+ * next hop is a gateway address to which routers send VIP traffic, and which moves between
+ * nodes. */
 static void fill_l2_addrs(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_l2_election *election = deps->l2_election;
@@ -342,8 +345,9 @@ static void fill_unannounced_vip(const struct hf_node_status_deps *deps, Holdfas
 		const struct hf_l2_addr *addr =
 			hf_l2_election_find(deps->l2_election, &vips->address);
 
-		/* A prefix can never be announced. A single address is a problem only if it is
-		 * meant for ARP, but lies on no interface's subnet (ifindex 0). */
+		/* Skip a single address unless it is meant for ARP and lies on no interface's
+		 * subnet (ifindex 0). A prefix is always a problem, since ARP can't announce
+		 * one. */
 		if (hf_prefix_is_host(vips) &&
 		    (!addr || addr->ifindex ||
 		     !hf_config_vip_range_of(config, &vips->address)->by_arp))

@@ -2,14 +2,14 @@
 /*
  * Handles lbctl's commands that set and list overrides: drains, weights and other administrative
  * states of backends. Overrides are entries in the gossiped key-value (KV) store, so they apply to
- * all nodes. The action "none" ends an override.
+ * all nodes. Start at hf_overrides_answer_set().
  *
- * An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A new override displaces
- * the target's previous one. A hold is a drain with a name, which coexists with the target's other
- * overrides; its target may also be a node. The hf_hold_find_entry() of an empty name finds the
- * ordinary override.
+ * An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A target has one ordinary
+ * override, which the next one displaces, and which the action "none" ends.
  *
- * The plan holds the current pools and their backends.
+ * A target can also have holds. A hold is a drain with a name, so that several operators or tools
+ * can each drain the target and end only their own drain. The target of a hold may also be a node.
+ * An empty hold name stands for the ordinary override.
  */
 #include "lbnode/control/overrides.h"
 
@@ -61,11 +61,11 @@ static const struct hf_backend_status *find_in_pool(const struct hf_plan_pool *p
 	return NULL;
 }
 
-/* Whether the target exists. A backend that has been removed from its pool counts only with
- * `include_removed`, or if it serves again as a fallback. A node always counts, since lbctl checks
- * the names of nodes. */
+/* Whether the target is a backend of some pool, or a node. A removed backend counts only with
+ * `include_removed`, or while it serves again as a fallback. */
 static bool target_exists(const struct hf_plan *plan, const char *target, bool include_removed)
 {
+	/* The target is a node. lbctl has already checked its name. */
 	if (hf_hold_node_of(target))
 		return true;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
@@ -125,8 +125,7 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	return error;
 }
 
-/* Adds the target's override with this hold name ("": no hold) to the displaced ones, if it is in
- * force. */
+/* Records the target's override with this hold name as displaced, if it is in force. */
 static void add_displaced(struct request_effect *effect, const struct hf_health *health,
 			  const char *target, const char *hold)
 {
@@ -140,16 +139,18 @@ static void add_displaced(struct request_effect *effect, const struct hf_health 
 		effect->displaced[effect->displaced_count++] = parts.decision;
 }
 
-/* Collects the overrides that the new one displaces. A backend's override for one pool and its
- * override for all pools are stored separately, but only the newer of the two takes effect. */
+/* Collects the overrides that the new one displaces, so that lbctl can show them. */
 static void find_displaced(struct request_effect *effect, const struct hf_plan *plan,
 			   const struct hf_health *health, const struct hf_override *override)
 {
 	const char *slash_and_backend = strchr(override->target, '/');
 
 	add_displaced(effect, health, override->target, override->hold);
+	/* A hold, or the end of an override, affects only the entry of the same target and name. */
 	if (override->hold[0] || override->action == HF_OVERRIDE_NONE)
 		return;
+	/* A backend's overrides for one pool and for all pools are separate entries, but only the
+	 * newer one takes effect. So each kind also displaces the other. */
 	if (override->target[0] != '+')
 		add_displaced(effect, health, HF_FORMAT("+%s", slash_and_backend), "");
 	for (uint32_t i = 0; override->target[0] == '+' && i < plan->config->pool_count; i++)
@@ -194,9 +195,8 @@ static void log_override(const struct hf_override *override)
 		  override->author, override->reason[0] ? ": " : "", override->reason);
 }
 
-/* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error message.
- * Only a request that ends an override is allowed. A hold must have existed under this very target:
- * ending it twice is no error, but a misspelt or renamed target must not look like success. */
+/* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error
+ * message. */
 static const char *check_unknown_target(const struct hf_health *health,
 					const struct hf_override *override)
 {
@@ -204,8 +204,12 @@ static const char *check_unknown_target(const struct hf_health *health,
 		hf_hold_find_entry(hf_health_kv_store(health), override->target, override->hold);
 	struct hf_override existing;
 
+	/* Such a request may only end an override. If it ends a hold, that hold must have an entry,
+	 * so that a misspelt target fails. An ended hold keeps its entry, so ending it twice
+	 * succeeds. */
 	if (override->action != HF_OVERRIDE_NONE || (override->hold[0] && !entry))
 		return "there is no such backend; `lbctl backends` lists them";
+	/* The backend was renamed, and the hold is still in force under the new name. */
 	if (override->hold[0] && hf_override_decode(entry, &existing) && existing.is_moved)
 		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
 		       "them";
@@ -292,9 +296,9 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
-/* Whether lbctl lists the override. When a configuration change renames a backend, its override is
- * copied to the new name, and the original (`is_moved`) is hidden on nodes that no longer know the
- * old name. */
+/* Whether lbctl lists the override. When a backend is renamed, its override is copied to the new
+ * name, and the original is marked `is_moved`. The original is listed only while this node's
+ * configuration still has the old name. */
 static bool should_list(const struct hf_plan *plan, const struct hf_override *override)
 {
 	return override->action != HF_OVERRIDE_NONE &&
@@ -310,6 +314,8 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 	uint32_t index = 0;
 	uint64_t cursor = 0;
 
+	/* Count the listable overrides, and skip those of earlier pages. An override that is not
+	 * used is overwritten by the next one. */
 	while (body.n_overrides < PAGE_ENTRIES &&
 	       (entry = hf_kv_next(hf_health_kv_store(health), &cursor)))
 		if (hf_override_decode(entry, next_free) && should_list(plan, next_free) &&

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Sets and lists overrides for lbctl (proto/control.proto). An override is a drain, weight or other
- * administrative state that an operator sets for a backend. The plan holds the current pools and
- * their backends. Each answer function sends one reply. It returns false if that is not possible,
- * and the connection must then be closed. */
+ * administrative state that an operator sets for a backend. Each answer function sends one reply.
+ * It returns false if that is not possible, and the connection must then be closed. */
 #ifndef HF_LBNODE_OVERRIDES_H
 #define HF_LBNODE_OVERRIDES_H
 

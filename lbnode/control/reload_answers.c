@@ -66,9 +66,9 @@ static struct hf_requester make_requester(struct hf_reply_queue *replies,
 bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
-	/* `announces`: nodes that are away must catch up later, which needs staged sections.
-	 * `is_canary`: this node tests the change before the others get it, which needs a
-	 * confirmation timeout. */
+	/* `announces` makes absent nodes catch up later, so it needs staged sections for them to
+	 * fetch. `is_canary` makes this node test the change before the others get it, so it needs
+	 * a confirmation timeout. */
 	struct hf_reload_request reload = { request->change,
 					    request->confirm_s,
 					    .announces = request->announces && request->staged.len,
@@ -77,6 +77,7 @@ bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast_
 					    .is_fetched = request->is_fetched };
 	const struct hf_requester requester = make_requester(deps->replies, to);
 
+	/* An id out of range is a protocol error. */
 	if (request->change > HF_CHANGE_ID_MAX)
 		return false;
 	snprintf(reload.author, sizeof(reload.author), "%s", request->author);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Builds the reply to `lbctl services`, one page at a time. Each service's entry is a ServiceState
- * of proto/control.proto, and has its pool, its traffic, and the results of the VIP probes. These
- * are test packets for the VIP, which nodes send to their routers to see whether the routers
- * deliver them to a node. The plan holds the current services, pools and backends. */
+/* Builds the reply to `lbctl services`, one page at a time. Each row is a ServiceState, whose
+ * fields proto/control.proto describes. It has the service's pool, its traffic, and the results of
+ * its VIP probes. These are test packets for the VIP, which nodes send to their routers to see
+ * whether the routers deliver them to a node. */
 #include "lbnode/control/service_answers.h"
 
 #include "lbnode/control/scratch.h"
@@ -46,15 +46,16 @@ static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config
 
 	if (!watched)
 		return;
-	/* Routers spread the probes over the nodes, so this node expects its usual share.
-	 * `router_missed` counts the expected probes that have not come through the worst router,
-	 * and `passed_over` those that have not come through any. */
+	/* Routers spread the probes over the nodes, so each node expects its usual share.
+	 * `router_missed` counts the expected probes that have not come through the worst
+	 * router. */
 	worst = hf_vip_probes_worst_router(probes, watched, &to->router_missed);
 	if (worst)
 		to->worst_router = HF_TEXT_BY(hf_address_format, &worst->via);
 	to->probes = (char *)hf_reach_name(watched->reach);
 	to->probes_arrived = watched->arrived_count;
 	to->why_unknown = (char *)watched->unknown_reason;
+	/* The expected probes that have reached only other nodes, through any router. */
 	to->passed_over = hf_hit_rate_missed_hits(&watched->hit_rate);
 	/* The values from HF_REACH_LOST on mean that no probe arrives at any node. */
 	to->lost_ms = watched->reach >= HF_REACH_LOST ? hf_now().ms - watched->lost_at.ms : 0;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tells a service that is down from one that is only being scanned or flooded. A service is suspect
- * if it has clients but has never answered one. This node then opens test TCP connections (probes)
- * to the service's backends, and stores the best result as the service's verdict. One service is
- * probed at a time.
+ * Distinguishes a service that is down from one that is only being scanned or flooded. Both have
+ * clients whose handshakes never complete, which makes the service suspect. This node then probes
+ * it: it opens test TCP connections to the VIP on the service's backends, and stores the best
+ * result. If even these fail, the service is down.
  *
- * The probes go to the VIP, through the probe tunnel: BPF programs that encapsulate a socket's
- * packets for a given backend. `flows->arrivals` has the activity of each service's clients. The
- * plan holds the current services and pools, and struct hf_backend_status is a pool's backend with
- * its current weight.
+ * on_probe_timer() drives everything, and probes one service at a time. core/service_probe_policy.h
+ * decides which services are suspect, and when a probe is due.
  */
 #include "lbnode/control/service_probes.h"
 
@@ -28,8 +26,8 @@
 #define POLL_MS	   100
 #define TIMEOUT_MS 2500 /* long enough for one retransmission of a lost SYN */
 
-/* Acquires or releases the probe tunnel. Its BPF programs see all packets of this machine, so they
- * are attached only while needed. */
+/* Acquires or releases the probe tunnel: the BPF programs that steer a test connection to its
+ * backend. They see all packets of this machine, so they are attached only while needed. */
 static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 {
 	if (is_needed && !probes->holds_tunnel)
@@ -56,7 +54,7 @@ static void open_connections(struct hf_service_probes *probes, const struct hf_p
 			    hf_backends_id(forwarding->backends, backend->member.identity)) !=
 			    on_this_machine)
 			continue;
-		/* Each open probe needs its own index in the tunnel. The first
+		/* Each open connection needs its own index in the probe tunnel. The first
 		 * HF_MANUAL_CONNECTIONS_MAX indexes belong to `lbctl probe`. */
 		probes->connection[probes->open_count] = hf_test_connection_open(
 			probes->deps.health_setup, HF_MANUAL_CONNECTIONS_MAX + probes->open_count,
@@ -83,7 +81,7 @@ static void probe_service(struct hf_service_probes *probes, const struct hf_plan
 		open_connections(probes, &plan->pools[service->pool], &target, true);
 }
 
-/* Starts the probes of the next suspect service that is due, in round-robin order. Keeps the probe
+/* Starts to probe the next suspect service that is due, in round-robin order. Keeps the probe
  * tunnel while any service is suspect. */
 static void probe_next_service(struct hf_service_probes *probes)
 {
@@ -114,8 +112,8 @@ static void close_connections(struct hf_service_probes *probes)
 		hf_test_connection_close(&probes->connection[--probes->open_count]);
 }
 
-/* Polls the open probes. Stores the best result as the service's verdict once a backend has
- * answered, all probes have failed, or the time is up. */
+/* Polls the open connections. Stores the best result once a backend has answered, all connections
+ * have failed, or the time is up. */
 static void poll_connections(struct hf_service_probes *probes)
 {
 	enum hf_connect_result best = HF_CONNECT_NOT_SENT;

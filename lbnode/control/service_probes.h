@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Tells a service that is down from one that is only being scanned or flooded
- * (core/service_probe_policy.h). If a service has clients but has never answered one, this node
- * opens test TCP connections to its backends, one service at a time. `lbctl status` shows the
- * results. */
+/* Distinguishes a service that is down from one that is only being scanned or flooded. Both have
+ * clients whose handshakes never complete. So this node probes such a service: it opens test TCP
+ * connections to the service's backends. `lbctl status` shows the results. */
 #ifndef HF_LBNODE_SERVICE_PROBES_H
 #define HF_LBNODE_SERVICE_PROBES_H
 
@@ -14,7 +13,7 @@ struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
-	/* Owns the probe tunnel, which sends a socket's packets to a given backend. */
+	/* Owns the probe tunnel: the BPF programs that steer a test connection to its backend. */
 	struct hf_health_setup *health_setup;
 };
 
@@ -27,10 +26,10 @@ struct hf_service_probes {
 	/* The last probe's result, indexed by service id. */
 	struct hf_service_probe_result last_result[HF_MAX_SERVICES];
 
-	/* The service that is being probed, and the number of entries in `probe`; 0: none is being
-	 * probed. */
+	/* The service that is being probed, and the number of entries in `connection`. While that
+	 * number is 0, no service is being probed. */
 	uint32_t service_id, open_count;
-	/* Since when that service's clients have got no answer, and when its probes time out. */
+	/* Since when that service's clients have got no answer, and when its probe times out. */
 	struct hf_ms unanswered_since, deadline;
 	struct hf_test_connection connection[HF_AUTOMATIC_CONNECTIONS_MAX];
 };

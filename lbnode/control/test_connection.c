@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A probe opens a non-blocking TCP connection to a VIP on one particular backend, and polls for the
- * result. The probe tunnel, a pair of BPF programs that health checks use too, steers the
- * connection: the socket's mark (SO_MARK) tells it the VIP and the backend for which to encapsulate
- * the packets. */
+/* Opens a non-blocking test TCP connection to a VIP on one particular backend, and polls for the
+ * result. Ordinary routing can't choose the backend, so the probe tunnel does: a pair of BPF
+ * programs that health checks use too. The socket's mark (SO_MARK) tells them the VIP, and the
+ * backend for which to encapsulate the packets. */
 #include "lbnode/control/test_connection.h"
 
 #include <errno.h>
@@ -84,7 +84,7 @@ enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn)
 	socklen_t length = sizeof(conn->error), peer_length = sizeof(peer);
 	int error = 0;
 
-	/* The handshake has ended if the socket has an error or a peer. Until then, probe->error
+	/* The handshake has ended if the socket has an error or a peer. Until then, conn->error
 	 * stays EINPROGRESS. */
 	if (conn->socket >= 0 &&
 	    getsockopt(conn->socket, SOL_SOCKET, SO_ERROR, &error, &length) == 0 &&

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* A probe: a test TCP connection to a VIP, which is sent through the tunnel to one particular
- * backend. Nothing blocks: the caller polls for the result. */
+/* A test TCP connection to a VIP on one particular backend. Its packets go through that backend's
+ * tunnel, as clients' packets do. Nothing blocks: the caller polls for the result. */
 #ifndef HF_LBNODE_CONTROL_TEST_CONNECTION_H
 #define HF_LBNODE_CONTROL_TEST_CONNECTION_H
 
@@ -10,9 +10,9 @@ struct hf_health_setup;
 struct hf_pool_member;
 struct hf_probe_destination;
 
-/* How many probes can be open at once: for `lbctl probe`, and for the automatic ones of
- * service_probes.h. Each open probe needs its own index. `lbctl probe` uses the first
- * HF_MANUAL_CONNECTIONS_MAX indexes, and the automatic probes use those after them. */
+/* Limits on the open test connections: those of `lbctl probe`, and the automatic ones of
+ * service_probes.h. Each open connection needs its own index. `lbctl probe` uses the first indexes,
+ * and the automatic connections those after them. */
 #define HF_MANUAL_CONNECTIONS_MAX    64
 #define HF_AUTOMATIC_CONNECTIONS_MAX 8
 
@@ -29,7 +29,7 @@ struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *
 						  uint32_t index,
 						  const struct hf_pool_member *member,
 						  const struct hf_probe_destination *target);
-/* Returns the result so far. For HF_CONNECT_NOT_SENT, probe->error has the reason. */
+/* Returns the result so far. For HF_CONNECT_NOT_SENT, conn->error has the reason. */
 enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn);
 void hf_test_connection_close(struct hf_test_connection *conn);
 

@@ -27,8 +27,8 @@
 #define BUCKETS		HF_BUCKETS_MIN
 
 /* Makes the copy share the live maps that the program only reads: the tables that lbnode has
- * computed. `standings` has the state of the backends whose state differs between pools. Returns 0
- * or a negative errno. */
+ * computed. The map `standings` has the per-pool state of backends that are in several pools and
+ * differ between them. Returns 0 or a negative errno. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
 {
 	struct bpf_map *const maps[] = {
@@ -77,9 +77,9 @@ static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 					  sizeof(bucket), BPF_ANY);
 }
 
-/* Makes the program treat the packet as the first of its flow that carries a cookie (a value in the
- * packet that identifies its backend). The map `tried` remembers the flows that were recently
- * routed by their cookie, so the flow's cell is cleared. */
+/* Makes the program treat the packet as the first of its flow. A TCP timestamp may contain a cookie
+ * that identifies the backend. The map `tried` remembers the flows that were recently routed by
+ * one, so clear this flow's entry. */
 static int clear_cookie_attempt(struct lb_bpf *bpf, const struct hf_test_run *run)
 {
 	const uint32_t cell = hf_tried_cell(run->flow_hash);

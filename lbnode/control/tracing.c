@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Answers `lbctl trace`: reads the packets that the data plane has traced, and says for each where
- * it went and why. lbctl polls for them, and a node serves one trace at a time.
+ * it went and why. lbctl polls hf_tracing_answer() for them, and a node serves one trace at a time.
  *
- * A trace event has a bitmap of the counters that its packet has incremented, and the program's
- * outcome, whose counter says what finally became of the packet. The reasons are derived from these
- * two.
- *
- * Terms in the reasons: a pin is a flow table entry, and a guess is a tentative one. A slot is a
- * Maglev bucket. Its choice is the backend for new flows, and its home the backend of its existing
- * flows without a pin. It is settled if both are the same; an exception is a flow that is pinned
- * elsewhere. A second chance is a packet of an unknown flow that is passed to other nodes, in an
- * envelope (a tunnel header). A last chance lets a backend pass the packet on to another backend.
+ * The data plane records no reasons, so they are derived from two fields of a trace event.
+ * `outcome` contains the one counter that says what finally became of the packet. `counters` is a
+ * bitmap of all counters that the packet has incremented, which shows the path that it took through
+ * the program.
  */
 #include "lbnode/control/tracing.h"
 
@@ -88,8 +83,15 @@ static void format_packet_type(const struct hf_trace_event *event, char text[PAC
 	}
 }
 
-/* Why a packet was forwarded to its backend or to another node. The first of these counters that
- * the packet has incremented gives the reason. */
+/*
+ * Why a packet was forwarded to its backend or to another node. The first of these counters that
+ * the packet has incremented gives the reason.
+ *
+ * The texts use the operator's terms (docs/internals/glossary.md). A pin is a flow table entry, and
+ * a guess is a tentative one. A slot is a Maglev bucket, and its choice is its backend for new
+ * flows. An envelope is the tunnel in which a node passes a packet of an unknown flow to other
+ * nodes.
+ */
 static const struct {
 	enum hf_counter counter;
 	const char *text;
@@ -110,6 +112,9 @@ static const struct {
 	{ HF_COUNT_FLOWS_NEW, "a new flow" },
 };
 
+/* Why a packet without a pin went to its slot's home: the backend that has the slot's unpinned
+ * connections. A slot is settled if its new flows go there too. An exception is a flow that is
+ * pinned to another backend. */
 static const char *const slot_reasons[] = {
 	[HF_SLOT_SETTLED] = "its slot is settled",
 	[HF_SLOT_WITH_EXCEPTIONS] = "its slot has exceptions, but its flow is not one of them",
@@ -120,6 +125,7 @@ static const char *find_reason(const struct hf_trace_event *event, const struct 
 {
 	enum hf_counter final_counter = hf_outcome_counter((struct hf_outcome){ event->outcome });
 
+	/* The packet was not forwarded: the counter's own description says why. */
 	if (final_counter != HF_COUNT_FORWARDED)
 		return hf_counter_info[final_counter < HF_COUNTER_END ? final_counter : 0].text;
 	/* If the packet was forwarded by its slot, without a pin, bits 16 and 17 of the outcome
@@ -129,6 +135,7 @@ static const char *find_reason(const struct hf_trace_event *event, const struct 
 	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
 		if (event->counters >> reasons[i].counter & 1)
 			return reasons[i].text;
+	/* None of those counters: the packet took the ordinary path. */
 	return service && service->is_stateless ? "by its slot's choice" : "its flow is pinned";
 }
 

@@ -15,6 +15,8 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 {
 	const uint32_t backends_per_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
 	const struct hf_ms now = hf_now();
+	/* The cursor must advance to this id: the elapsed fraction of the interval, scaled to the
+	 * range of ids. */
 	const uint32_t due_id =
 		(uint32_t)(now.ms % HF_RATE_INTERVAL_MS * HF_MAX_BACKENDS / HF_RATE_INTERVAL_MS);
 

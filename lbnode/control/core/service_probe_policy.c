@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Decides when a service is probed, that is, when this node opens test TCP connections to its
- * backends, and whether the last result (the verdict) is still valid.
+ * Decides when this node probes a service, that is, opens test TCP connections to its backends, and
+ * whether the last result is still valid.
  *
- * struct hf_arrival_history has the activity of a service's clients. Its `unanswered` counts the
- * connections since one was last answered, and `unanswered_since` is when that run began. A verdict
- * is valid only for the run in which it was made.
+ * Both depend on the service's current streak of unanswered client connections.
+ * `activity->unanswered` is the streak's length, and `unanswered_since` its start. A result is
+ * valid only for the streak in which it was obtained.
  */
 #include "lbnode/control/core/service_probe_policy.h"
 

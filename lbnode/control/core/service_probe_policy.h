@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when a service is probed, that is, when this node opens test TCP connections to its
- * backends, and how long the result (the verdict) is valid. No I/O.
+ * Decides when this node probes a service, that is, opens test TCP connections to its backends, and
+ * how long the result is valid. No I/O.
  *
  * If a service has clients but has never answered one, these clients may be only a scan or a SYN
- * flood. If the node's own connections fail too, the service is down. struct hf_arrival_history has
- * the activity of a service's clients.
+ * flood. If the node's own connections fail too, the service is down.
  */
 #ifndef HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
 #define HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
@@ -13,7 +12,8 @@
 #include "lbnode/flows/core/arrivals.h"
 #include "lib/config/config.h"
 
-/* The result of a probe, from worst to best. Among several backends, the best result counts. */
+/* The result of a test connection, from worst to best. Among several backends, the best result
+ * counts. */
 enum hf_connect_result {
 	HF_CONNECT_NOT_SENT,
 	HF_CONNECT_NO_ANSWER,
@@ -28,8 +28,8 @@ const char *hf_connect_result_name(enum hf_connect_result result);
 struct hf_service_probe_result {
 	enum hf_connect_result result;
 	struct hf_ms probed_at;
-	/* When the run of unanswered client connections began during which the probe was made. The
-	 * result is valid only for that run. */
+	/* The service's `unanswered_since` at the time of the probe. A client that gets an answer
+	 * ends that streak of unanswered connections, and so makes this result obsolete. */
 	struct hf_ms unanswered_since;
 };
 
@@ -40,7 +40,7 @@ bool hf_service_is_suspect(const struct hf_config_service *service,
 /* Whether a suspect service needs a probe now. */
 bool hf_service_probe_is_due(const struct hf_service_probe_result *last,
 			     const struct hf_arrival_history *activity, struct hf_ms now);
-/* Whether the verdict belongs to the current run of unanswered client connections. */
+/* Whether the last probe was made during the current streak of unanswered client connections. */
 bool hf_service_probe_is_current(const struct hf_service_probe_result *last,
 				 const struct hf_arrival_history *activity);
 

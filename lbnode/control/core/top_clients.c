@@ -18,7 +18,7 @@
 
 #define INDEX_SIZE (2 * HF_TOP_CAPACITY)
 
-/* Returns the client's cell in the hash index, or the empty cell where it belongs. */
+/* Returns the client's entry in the hash index, or the empty entry where it belongs. */
 static uint16_t *find_index_entry(struct hf_top_clients *top, const struct hf_address *address)
 {
 	const uint32_t *word = address->word;
@@ -46,8 +46,8 @@ static uint32_t count_above(const struct hf_top_clients *top, enum hf_measure m,
 	return count;
 }
 
-/* Returns the lowest limit, not below the floor, that the upper bounds of at most `max` clients
- * exceed in this measure. Finds it by binary search. */
+/* Returns the lowest threshold, not below the floor, that at most `max` clients may exceed in this
+ * measure. Finds it by binary search. */
 static uint64_t find_threshold(const struct hf_top_clients *top, enum hf_measure m, uint32_t max)
 {
 	uint64_t low = top->floor[m], high = low + top->total.tally[m].count / max;

@@ -46,7 +46,7 @@ struct hf_top_clients {
 	uint64_t amount_max[HF_MEASURES]; /* the largest amount of any sample */
 	uint32_t count;
 	struct hf_top_client clients[HF_TOP_CAPACITY];
-	/* Hash table with open addressing. A cell holds 1 + an index into `clients`, or 0 if it is
+	/* Hash table with open addressing. An entry is 1 + an index into `clients`, or 0 if it is
 	 * empty. */
 	uint16_t index[2 * HF_TOP_CAPACITY];
 };
