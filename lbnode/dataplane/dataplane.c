@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Loads the BPF data plane, takes over the previous lbnode's flow table, and reads and writes the
- * maps and global variables, which bpf/maps/maps.h describes.
+ * maps and global variables, which bpf/maps/maps.h describes. hf_dataplane_open() is the entry
+ * point.
  *
- * - Maps are pinned in bpffs, so the data plane keeps forwarding while no lbnode runs.
- * - A table is an inner map of a BPF map of maps, and is replaced as a whole.
- * - A growing map is a hash map that gets a second, larger map when it is full: its extension.
- * - An export state records when a flow table entry was sent to other nodes.
- * - A member state is a backend's state in one of its pools.
+ * Maps are pinned in bpffs, so the data plane keeps forwarding while no lbnode runs. Data that must
+ * change atomically is in a "table": an inner map of a BPF map of maps, which is replaced as a
+ * whole.
  */
 #include "lbnode/dataplane/dataplane.h"
 
@@ -64,10 +63,12 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 	return bpf;
 }
 
+/* A growing map is a hash map that starts small. When it is full, it gets a second, larger map: its
+ * extension. */
 static void prepare_growing_maps(struct hf_dataplane *dp)
 {
 	hf_growing_map_prepare_lru(dp->bpf->maps.fragments);
-	/* The BPF map of member states is named `standings`. */
+	/* The map `standings` has the member states: a backend's state in each of its pools. */
 	dp->member_states = HF_GROWING_MAP_OF(dp->bpf, standings, HF_MAX_MEMBER_STATES);
 	dp->server_ids = HF_GROWING_MAP_OF(dp->bpf, server_ids, HF_MAX_SERVER_IDS);
 	dp->fragments = HF_GROWING_MAP_OF(dp->bpf, fragments, HF_MAX_DATAGRAMS);
@@ -89,7 +90,8 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 		(struct hf_sip_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
 	prepare_growing_maps(dp);
-	/* The BPF map of export states is named `marks`. */
+	/* The map `marks` has the export states: when each flow table entry was sent to other
+	 * nodes. */
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
 	if (!err && is_same_size)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, previous->flows);
@@ -218,8 +220,8 @@ static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
-	/* It is not known yet which ranges of flow hashes have flow table entries, so packets in
-	 * all ranges must look for one. */
+	/* The filter `pin_ranges` lets packets skip the flow table. It knows nothing of that
+	 * table's entries yet, so make all packets read it. */
 	hf_mark_all_pin_ranges(dp->pin_ranges);
 	/* Element 0 has the oldest layout version that can use the flow table, and element 1 the
 	 * actual version. */
@@ -411,6 +413,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 	dp->bpf->bss->has_returning_backends |= backend->return_support;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
+	/* Record the tunnel's source address, to which the backend sends such packets. */
 	if (backend->nexthop)
 		dp->bpf->bss->tunnel_sources[source % HF_SOURCE_CELLS] = source;
 	return update_entry(dp->bpf->maps.backends, id, backend, sizeof(*backend));
@@ -479,6 +482,7 @@ void hf_dataplane_advance_epoch(struct hf_dataplane *dp)
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
 	dp->bpf->bss->lbnode_heartbeat_ms = hf_now().ms;
 	dp->bpf->bss->lacks_fragmenter = dp->resender.fd < 0;
+	/* Until the commit, the previous lbnode's tables are still needed for a rollback. */
 	if (dp->has_new_tables && dp->attachment.is_committed)
 		hf_bpffs_tables_prune(dp->attachment.instance, &dp->tables);
 	dp->has_new_tables &= !dp->attachment.is_committed;
@@ -524,6 +528,7 @@ void hf_dataplane_send_by_kernel(const struct hf_dataplane *dp, uint32_t id, uin
 	memcpy(nexthop->macs, &mark, sizeof(nexthop->macs));
 }
 
+/* For a while after this, the data plane distrusts its searches for unknown flows. */
 static void record_node_change(struct hf_dataplane *dp)
 {
 	dp->bpf->bss->nodes_changed_ns = (uint64_t)hf_now().ms * 1000000;

@@ -7,11 +7,10 @@
  * The directory /sys/fs/bpf/holdfast/<instance>/ has `program`, one `link-<interface>` for each
  * interface, and the maps by their names. What is pinned there forwards with or without lbnode. A
  * new lbnode loads its own program with maps of its own, and fills them. Only the flow table is
- * taken over, if the map `layout` shows that it is compatible. Then lbnode replaces the old program
- * link by link, so that no packet meets a half-filled table.
+ * taken over, if it is compatible. Then lbnode replaces the old program link by link.
  *
- * A table is an inner map of a BPF map of maps, and is replaced as a whole. A pool is a group of
- * backends with a Maglev table. lbhost is the agent on a backend.
+ * Data that must change atomically, such as a pool's Maglev table, is in a "table": an inner map of
+ * a BPF map of maps, which is replaced as a whole.
  *
  * Functions return 0 or a negative errno. On failure they log what happened and what to do.
  */
@@ -124,8 +123,9 @@ struct hf_conn_counters hf_dataplane_service_connections(const struct hf_datapla
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
 				      struct hf_cached_flow *flows, uint32_t max);
 
-/* Invalidates each CPU's cache of forwarding decisions (bpf/maps/flow_cache.h). Call this after
- * each iteration of lbnode's event loop, whatever was done in it. */
+/* Invalidates each CPU's cache of forwarding decisions (bpf/maps/flow_cache.h). Also shows the data
+ * plane that lbnode is alive, and removes replaced tables from bpffs. Call this after each
+ * iteration of lbnode's event loop. */
 void hf_dataplane_advance_epoch(struct hf_dataplane *dataplane);
 
 int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
@@ -197,13 +197,14 @@ bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram
  * counted and dropped, but not queued again. */
 void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment);
 
-/* Sets the number of live nodes. If that has changed, records the time for the data plane. */
+/* Sets the number of live nodes. If that has changed, the data plane distrusts its searches for
+ * unknown flows for a while. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
-/* Sets the bitmap of the services whose sockets the backend's lbhost has ever seen
+/* Sets the bitmap of the services whose sockets the backend's agent, lbhost, has ever seen
  * (hf_agent_ever_visible_services()). */
 void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
-/* Sets the number of nodes without a next hop. If that has risen, records the time for the data
- * plane. */
+/* Sets the number of nodes without a next hop. A rise has the same effect as a change in the number
+ * of live nodes. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
 /* Sets whether some node may run an older release. If such a node is passed a packet of a flow that
  * it does not know, it does not send the packet back. */

@@ -111,7 +111,8 @@ void hf_node_hooks_restore(const char *instance, const char *interface, const st
 			   enum hf_config_xdp_mode mode)
 {
 	if (mode != HF_CONFIG_XDP_TC) {
-		/* `node_link_ifindex` is set if this node is also a backend. */
+		/* Only two cases need holdfast_send: native XDP, and a node that is also a backend,
+		 * for which `node_link_ifindex` is set. */
 		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link_ifindex)
 			hf_tc_filter_restore(&send_filter, instance, interface,
 					     bpf_program__fd(bpf->progs.holdfast_send));
@@ -218,6 +219,8 @@ bool hf_node_hooks_switch_to(const char *instance, int program)
 	hf_bpffs_for_each(instance, collect_tc_interface, &in_tc);
 	if (info.type == BPF_PROG_TYPE_XDP)
 		succeeded = hf_xdp_update_all(instance, program);
+	/* A tc program replaces the one on each interface in tc. An XDP program makes that one
+	 * redundant, if the interface also has this instance's XDP link. */
 	for (uint32_t i = 0; i < in_tc.count; i++)
 		if (info.type != BPF_PROG_TYPE_XDP)
 			succeeded &= switch_to_tc(instance, in_tc.name[i], program);

@@ -19,8 +19,8 @@ int hf_kernel_table_create_slots(uint32_t size, struct hf_slot **slots);
 /* Creates the summary (compact copy) of a Maglev table with `size` slots, and mmaps it at
  * *summary. */
 int hf_kernel_table_create_summary(uint32_t size, struct hf_summary **summary);
-/* Creates the hash table of the services' `allow` and `deny` lists with `count` cells, and mmaps it
- * at *cells. */
+/* Creates the array of the services' `allow` and `deny` lists with `count` cells, and mmaps it at
+ * *cells. */
 int hf_kernel_table_create_filters(uint32_t count, union hf_filter_cell **cells);
 
 /* Calls mmap() on any BPF array, for reading and writing. On failure, returns NULL and sets errno,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes the BPF map `penalties`, which limits the share of new flows for backends that fail their
- * clients. */
+/* Writes the BPF map `penalties`, which limits the new flows of backends that fail their clients. A
+ * key identifies a backend, and a service's port or a pool. The value is the share of its new flows
+ * that the backend still gets there, out of HF_PENALTY_PARTS. */
 #include "lbnode/dataplane/penalty_map.h"
 
 #include <bpf/bpf.h>
@@ -47,5 +48,6 @@ void hf_penalty_map_write(struct lb_bpf *bpf, struct hf_penalty_entry *entries, 
 					  BPF_ANY);
 	if (err)
 		hf_error("can't write to the map of penalties: %s", strerror(-err));
+	/* While there are no penalties, the data plane skips the map. */
 	bpf->bss->has_penalties = count;
 }

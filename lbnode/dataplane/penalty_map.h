@@ -9,7 +9,8 @@
 struct lb_bpf;
 
 struct hf_penalty_entry {
-	/* Identifies the backend, and the service's port or the pool. */
+	/* From hf_port_penalty_key() or hf_pool_penalty_key(): a backend, and a service's port or a
+	 * pool. */
 	uint64_t key;
 	/* The share of its new flows that it still gets, out of HF_PENALTY_PARTS. */
 	uint32_t new_flow_share;

@@ -50,10 +50,11 @@ static void insert_vlan_tag(struct hf_frame_run *run, uint32_t tag)
 
 /* Returns the XDP action that corresponds to the tc program's result. The program reports two
  * things in skb.cb: how a redirected frame is to be sent, and the VLAN tag that the kernel stores
- * outside the frame. Space for that tag is reserved in `out`. */
+ * outside the frame. */
 static int run_in_tc(int program, struct hf_frame_run *run)
 {
 	struct __sk_buff skb = { .ifindex = run->ifindex };
+	/* Leave space in `out` for that tag, which has the size of one word of skb.cb: 4 bytes. */
 	LIBBPF_OPTS(bpf_test_run_opts, options, .data_in = run->in, .data_size_in = run->in_length,
 		    .data_out = run->out, .data_size_out = run->out_length - sizeof(skb.cb[0]),
 		    .ctx_in = &skb, .ctx_size_in = sizeof(skb), .ctx_out = &skb,

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Reads the previous lbnode's flow table, backends and other tables from bpffs, so that a new
- * lbnode can continue with them.
+ * Reads the previous lbnode's state from bpffs, so that a new lbnode can continue with it.
+ * hf_takeover_open() adopts the flow table, if the map `layout` shows that its format and hash key
+ * are compatible.
  *
- * - The map `layout` describes the flow table: format version, size and hash key.
- * - The map `marks` has the export states: when each flow was sent to other nodes.
- * - The map `standings` has the member states: the state of a backend in one pool.
- * - Other tables are stored in maps of maps (outer maps), and are opened by their kernel ids.
- * - An extension is a larger map that was added to a hash map when that became full.
+ * Services, Maglev tables and the cluster's nodes are in "tables": inner maps of BPF maps of maps
+ * (outer maps). An outer map gives only a table's kernel id. hf_takeover_find_tables() collects
+ * these ids, and the other functions open the tables by them.
  */
 #include "lbnode/dataplane/takeover.h"
 
@@ -63,6 +62,7 @@ static bool check_layout(const char *instance, int layout, const struct hf_layou
 	const char *reason = NULL;
 	struct hf_layout found;
 
+	/* There is no previous flow table, which needs no warning. */
 	if (!is_other_version &&
 	    (layout < 0 || previous->flows < 0 || previous->export_states < 0 ||
 	     bpf_map_lookup_elem(layout, &(__u32){ 0 }, &found) < 0))
@@ -118,6 +118,7 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 	int backends = -ENOENT;
 
 	previous->flows = hf_bpffs_open_map(instance, "flows", sizeof(struct hf_bucket));
+	/* The map `marks` records when each flow was sent to other nodes. */
 	previous->export_states =
 		hf_bpffs_open_map(instance, "marks", sizeof(struct hf_bucket_export_state));
 	if (check_layout(instance, layout, wanted, previous))
@@ -169,6 +170,7 @@ static int find_only_id(const char *instance, const char *outer_name, uint32_t *
 	return find_ids(instance, outer_name, &(struct hf_outer_entry){ .key = 0 }, 1, id);
 }
 
+/* Opens a hash map's extension: the larger map that was added when it became full. */
 int hf_takeover_open_extension(const char *instance, const char *outer_name)
 {
 	uint32_t id = 0;
@@ -278,6 +280,7 @@ static bool is_growable_map(int map)
 	       info.max_entries < HF_MAX_MEMBER_STATES;
 }
 
+/* Reads the map `standings`, which has the state of a backend in each of its pools. */
 void hf_takeover_read_member_states(const char *instance, hf_member_state_callback callback,
 				    void *context)
 {
