@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Service discovery. A pool can have one **source** of backends: a member file or a DNS name. This
- * file holds the source of each pool, and the last good list of backends that it has reported.
+ * Service discovery. A pool can have one source of backends: a member file or a DNS name. This file
+ * holds each pool's source, and the last good list of backends that the source has reported.
  *
- * A changed list is first built into the pools' members, and then either committed (it is now in
- * force, and is saved to disk) or rolled back.
+ * When a list changes, on_change() is called. The owner builds the pools' members from all lists,
+ * and tries to apply them. It then commits the lists, which saves them to disk, or rolls one back.
  *
- * At a reload, the lists are carried over to the next configuration. If a pool's source has
- * changed, the pool **inherits** its old backends until the new source answers. A list is
- * **unconfirmed** while it may be stale, because its source has not answered yet.
+ * A reload creates a new struct hf_discovery, to which hf_discovery_new() carries the lists over.
+ * If the reload has changed a pool's source, the pool would be empty until the new source answers.
+ * So it inherits its old backends for that time.
  */
 #include "lbnode/discovery/discovery.h"
 
@@ -60,8 +60,8 @@ static struct hf_discovery *allocate_discovery(const struct hf_config *config, c
 			&config->pools[i],
 			&config->node,
 			&d->lists[i],
-			/* The source has not answered yet. `is_change_time_unknown`: so it is
-			 * unknown when the changes in its first answer happened. */
+			/* The source has not answered yet, so its list may be stale. Nor was it
+			 * watched until now, so the changes in its first answer may be old. */
 			.info.state = { .is_unconfirmed = has_source,
 					.is_change_time_unknown = true },
 		};
@@ -133,6 +133,7 @@ static int init_source_from_old(struct hf_source *source, const struct hf_discov
 	/* A predecessor of the same name comes first. If there is one, the others are ignored. */
 	if (count && !predecessors[0].has_other_name)
 		count = 1;
+	/* If a predecessor had the same source, continue with its list. */
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_source *old_source = &old->sources[predecessors[i].old_pool];
 
@@ -140,13 +141,15 @@ static int init_source_from_old(struct hf_source *source, const struct hf_discov
 						&old_source->pool->discover))
 			return copy_source_state(source, old_source) == -ENOMEM ? -ENOMEM : 0;
 	}
+	/* The source is new. The predecessors' backends serve until it answers. */
 	for (uint32_t i = 0; i < count && err != -ENOMEM; i++)
 		err = inherit_backends(source, &old->sources[predecessors[i].old_pool]);
 	/* A new pool may have a list on disk from an earlier configuration. */
 	if (!count)
 		hf_stored_list_load(source, old->instance, false);
-	/* A member file needs no confirmation if lbnode is already running, since the file's writer
-	 * has had time to update it. A new DNS name is unconfirmed until it answers. */
+	/* An unconfirmed list may be stale. That is so for a DNS name until it answers, and for a
+	 * member file at lbnode's start. At a reload, the file's writer has had time to update
+	 * it. */
 	source->info.state.is_unconfirmed = !old->started || source->pool->discover.dns;
 	return err == -ENOMEM ? err : 0;
 }
@@ -241,8 +244,8 @@ void hf_discovery_commit(struct hf_discovery *d)
 			continue;
 		hf_endpoint_list_clear(&s->rollback_list);
 		s->is_uncommitted = false;
-		/* If this list is no real answer of the source, the time of the next changes is
-		 * unknown. */
+		/* If the committed list is not a current answer of the source, the next answer may
+		 * differ from it by changes that happened long ago. */
 		s->info.state.is_change_time_unknown =
 			s->info.state.is_unconfirmed || s->info.is_inherited;
 		if (!s->info.is_saved)

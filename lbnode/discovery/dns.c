@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Discovers pool members (backends) by DNS. The members are the addresses of the **targets**:
- * either the configured name itself, or the hosts in its SRV records.
+ * Discovers pool members (backends) by DNS. The members are the addresses of the targets: either
+ * the configured name itself, or the hosts in its SRV records. A pool may have thousands of
+ * targets, and one failed query must not hold up the rest. So the work has two levels:
  *
- * A **round** finds the targets, and queries their addresses in each family that this node can
- * reach. A **pass** sends all of the round's address queries that still lack an answer, and then
- * reports the members. If a query has failed, another pass follows. The next round starts when the
- * shortest TTL of the answers expires.
+ * - A round (start_round()) finds the targets, and marks their address queries as pending. The next
+ *   round starts when the shortest TTL of the answers expires.
+ * - A pass (start_pass()) sends the pending queries, and then reports the members found so far. If
+ *   a query has failed, another pass of the same round retries it.
  */
 #include "lbnode/discovery/dns.h"
 
@@ -40,7 +41,7 @@ struct hf_dns_watcher {
 	struct hf_dns_targets targets;
 	uv_timer_t step_timer;		/* starts the next round or pass, or sends more queries */
 	uv_getaddrinfo_t server_lookup; /* resolves the DNS server's own name */
-	int open_handles; /* how many of `timer` and `server_lookup` are still in use */
+	int open_handles; /* How many of `step_timer` and `server_lookup` are still in use. */
 	/* Set by hf_dns_unwatch(); the struct is freed when `open_handles` is 0. */
 	bool closing;
 	/* State of the current round: whether any address query was answered, and whether any
@@ -114,14 +115,15 @@ static void end_pass(struct hf_dns_watcher *dns)
 	hf_endpoint_list_clear(&members);
 	dns->first_pass_end = dns->first_pass_end ?: now;
 	expires = dns->first_pass_end + MAX(dns->targets.ttl, TTL_MIN) * 1000ULL;
+	/* Retry the failed queries, unless the next round comes first. */
 	if (dns->last_error[0] && now + RETRY_MS < expires)
 		uv_timer_start(&dns->step_timer, start_pass, RETRY_MS, 0);
 	else
 		uv_timer_start(&dns->step_timer, on_round_timer, expires - MIN(expires, now), 0);
 }
 
-/* Sends as many of the pass's queries as `credit` allows. Ends the pass when all have been sent and
- * have finished. */
+/* Sends as many of the pass's queries as `send_credit` allows. Ends the pass when all have been
+ * sent and have finished. */
 static void send_queries(uv_timer_t *timer)
 {
 	struct hf_dns_watcher *dns = timer->data;

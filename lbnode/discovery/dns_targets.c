@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Parses SRV, A and AAAA answers, and turns them into a weighted list of pool members (backends).
- * The members are the addresses of the **targets**: either the hosts in SRV records, or a single
- * configured name. An SRV target's weight is divided among its addresses. A single name has weight
- * 0, which gives each address the default weight.
+ * The members are the addresses of the targets: either the hosts in SRV records, or a single
+ * configured name. An SRV target's weight is divided among its addresses.
  *
- * **Inherited** members were known before these lookups began. They stay in the list while a target
- * that they may belong to has no answer.
+ * A failed query must not remove a member. So each target keeps its addresses until an answer
+ * replaces them. hf_dns_targets_to_members() builds the list.
  */
 #include "lbnode/discovery/dns_targets.h"
 
@@ -225,6 +224,8 @@ static struct hf_endpoint *append_target_members(const struct hf_dns_target *tar
 	     a < target->addresses + HF_DNS_FAMILIES; a++)
 		for (uint32_t i = 0; i < a->count; i++, to++) {
 			to->address = a->address[i];
+			/* A single configured name has no SRV weight, so its addresses get the
+			 * default. */
 			to->weight = target->weight ? MIN(MAX(share, 1), HF_MAGLEV_WEIGHT_MAX)
 						    : HF_CONFIG_WEIGHT_DEFAULT;
 			hf_endpoint_default_name(&to->address, to->name);
@@ -253,8 +254,9 @@ static uint32_t merge_duplicate_members(struct hf_endpoint *m, uint32_t count, b
 	return kept;
 }
 
-/* Drops the inherited members that are no longer needed. One stays only if a query of its address
- * family is still unanswered, and it is not among the `count` sorted members in `known`. */
+/* Prunes `last_known`: the members from before these lookups began. One of them may belong to any
+ * target, so it stays while a query of its address family has no answer. It is dropped earlier if
+ * it is among the `count` sorted members in `answered`. */
 static void prune_last_known(struct hf_dns_targets *t, const struct hf_endpoint *answered,
 			     uint32_t count)
 {
@@ -275,7 +277,7 @@ static void prune_last_known(struct hf_dns_targets *t, const struct hf_endpoint 
 	t->last_known.count = kept;
 }
 
-/* Replaces `members` with the targets' addresses and the remaining inherited members. Returns 0,
+/* Replaces `members` with the targets' addresses and the remaining last known members. Returns 0,
  * -ENODATA if the targets have no addresses, or -ENOMEM. */
 int hf_dns_targets_to_members(struct hf_dns_targets *t, struct hf_endpoint_list *members)
 {

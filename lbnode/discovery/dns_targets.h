@@ -36,8 +36,8 @@ struct hf_dns_target {
 struct hf_dns_targets {
 	struct hf_dns_target *target; /* sorted by name */
 	uint32_t count;
-	/* Members that were known before these lookups began. They stay in the member list while a
-	 * target that they may belong to has no answer. */
+	/* Members that were known before these lookups began. Their targets are unknown, so each
+	 * stays in the member list while any query of its address family has no answer. */
 	struct hf_endpoint_list last_known;
 	uint32_t ttl;	   /* seconds; the minimum over the records that were parsed */
 	bool is_truncated; /* the last member list was cut to HF_DNS_MEMBERS_MAX */

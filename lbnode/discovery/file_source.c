@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Watches a member file: a list of a pool's backends, which an operator or holdfast-feed writes.
- * holdfast-feed ("the feed") copies the list from an upstream such as Kubernetes, and writes a
- * status file beside it. Both files are polled, so they may be replaced, be missing for a while, or
- * lie on any file system.
+ * Watches a member file: a list of a pool's backends, which an operator or holdfast-feed ("the
+ * feed") writes. The feed copies the list from an upstream such as Kubernetes, and writes a status
+ * file beside it. Both files are polled, so they may be replaced, be missing for a while, or lie on
+ * any file system. hf_file_source_read() applies their contents.
  *
- * The feed leaves the member file unchanged while its upstream fails or is empty, and across a
- * reboot. So only the status file shows whether the member file is current. A list is **confirmed**
- * once it is known to be current.
+ * A feed's member file can be stale: the feed leaves it unchanged while its upstream fails or is
+ * empty, and it survives a reboot. So its list counts as confirmed (known to be current) only once
+ * the feed writes the file again, or reports in the status file that its upstream has answered.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -34,14 +34,14 @@ static void mark_confirmed(struct hf_source *source)
 	hf_source_set_state(source, state);
 }
 
-/* Handles a file without members. The empty list is accepted if the pool also has configured
- * backends, and the source has no members of its own to lose: its list is empty, or only inherited
- * from the pool's previous source. Otherwise the usual rule for an empty answer applies: the last
- * list stays, unless the pool allows an empty one. */
+/* Handles a file without members. Normally the last list stays, unless the pool allows an empty
+ * one. */
 static void handle_empty_file(struct hf_source *source, const char *reason)
 {
 	const struct hf_config_pool *pool = source->pool;
 
+	/* Accept the empty list if the pool's configured backends can serve, and this source has
+	 * not reported members before. An inherited list came from the pool's previous source. */
 	if (pool->backend_count && (!source->list->count || source->info.is_inherited))
 		hf_source_set_members(source, NULL, 0, "");
 	else
@@ -74,6 +74,8 @@ void hf_file_source_read(struct hf_source *source)
 	const int err = hf_member_file_read(path, &list, reason, sizeof(reason));
 
 	read_feed_status(source);
+	/* The feed's upstream is empty, so the members in the file are stale. Drop them if the pool
+	 * may be empty. */
 	if (source->info.is_feed_empty && source->pool->discover.allows_empty)
 		hf_source_set_members(source, NULL, 0, "");
 	else if (err == -ENODATA)

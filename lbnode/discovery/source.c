@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Applies the answers and failures of a pool's discovery source (a member file or a DNS name) to
- * its list of members (backends). After a failure, the last good list stays in use.
+ * its list of members (backends). A broken source must not empty the pool, so the last good list
+ * stays in use after a failure. There are three entry points:
  *
- * The flags in `history` qualify that list:
- * - is_unconfirmed: the list is not yet known to be current.
- * - is_empty: the source reports no members, so its last ones stay in use.
- * - is_inherited: the list holds the backends from before the pool got this source.
- * - is_feed_empty: holdfast-feed, which writes the member file, has found no members, and has left
- *   the file unchanged.
- * - is_saved: the copy of the list on disk is up to date.
+ * - hf_source_set_members(): the source has reported a list.
+ * - hf_source_set_empty(): it has reported that there are no members.
+ * - hf_source_fail(): it could not be read.
+ *
+ * A changed list is provisional until discovery.c commits it or rolls it back.
  */
 #include "lbnode/discovery/source.h"
 
@@ -20,7 +19,7 @@
 #include "lib/base/log.h"
 
 /* If a source has failed for longer than this, the changes in its next answer may have happened
- * long ago. `is_change_time_unknown` records that. */
+ * long ago. */
 #define GAP_MS 60000
 
 static const char *source_name(const struct hf_source *source)
@@ -48,20 +47,21 @@ void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
 		hf_discovery_notify_change(source->discovery);
 }
 
-/* Records that the source has answered. An answer from DNS confirms that the list is current. A
- * member file may be stale although it can be read, so file_source.c confirms files. */
+/* Records that the source has answered. `is_empty`: it has no members, so those in the list are
+ * left over from an earlier answer. */
 static void record_answer(struct hf_source *source, bool is_empty)
 {
 	struct hf_source_state state = source->info.state;
 
 	source->info.failing_since.ms = 0;
 	state.is_empty = is_empty;
+	/* An answer from DNS confirms that the list is current. A member file may be stale although
+	 * it can be read, so file_source.c confirms files. */
 	state.is_unconfirmed &= source->pool->discover.file != NULL;
 	hf_source_set_state(source, state);
 }
 
-/* Makes `next` the source's list, and takes ownership of it. The first change since the last commit
- * saves the old list in `rollback_list`, for a rollback. */
+/* Makes `next` the source's list, and takes ownership of it. */
 static void replace_list(struct hf_source *source, struct hf_endpoint_list *next)
 {
 	struct hf_source_info *info = &source->info;
@@ -70,6 +70,8 @@ static void replace_list(struct hf_source *source, struct hf_endpoint_list *next
 		  source_name(source), source->list->count);
 	if (info->failing_since.ms && hf_now().ms - info->failing_since.ms > GAP_MS)
 		info->state.is_change_time_unknown = true;
+	/* A rollback returns to the committed list, so only the first change since the commit saves
+	 * the old one. */
 	if (source->is_uncommitted)
 		hf_endpoint_list_clear(source->list);
 	else
@@ -103,17 +105,19 @@ void hf_source_set_members(struct hf_source *source, const struct hf_endpoint *e
 		replace_list(source, &next);
 	else
 		hf_endpoint_list_clear(&next);
+	/* A list that was inherited from the pool's previous source is now this source's own, even
+	 * if it is equal. The copy on disk records that. */
 	if (differs || source->info.is_inherited) {
 		source->info.is_inherited = source->info.is_saved = false;
 		hf_discovery_notify_change(source->discovery);
 	}
-	/* If the feed has found no members, any in this list come from the stale file. */
+	/* If holdfast-feed has found no members, it has left the member file unchanged, and any
+	 * members in this list are stale. */
 	record_answer(source, source->info.is_feed_empty && count);
 }
 
 /* Handles the answer that there are no members. Unless the pool allows that, it is logged as a
- * failure, and the last list stays. For a new source it does not even count as an answer, since the
- * name may be mistyped. */
+ * failure, and the last list stays. */
 void hf_source_set_empty(struct hf_source *source, const char *reason)
 {
 	if (source->pool->discover.allows_empty) {
@@ -121,6 +125,8 @@ void hf_source_set_empty(struct hf_source *source, const char *reason)
 		return;
 	}
 	hf_source_fail(source, reason);
+	/* If the source has just replaced another one, its name may be mistyped. Keep waiting for a
+	 * real answer then. */
 	if (!source->info.is_inherited)
 		record_answer(source, true);
 }

@@ -8,7 +8,7 @@
 
 #include "lbnode/discovery/discovery.h"
 
-/* The part of a source's state that survives reloads. */
+/* What is known about a source and its list. A reload carries it over. */
 struct hf_source_info {
 	struct hf_source_state state;
 	/* The pool's source was changed, and the new one has not answered yet. So the list holds
@@ -27,8 +27,8 @@ struct hf_source {
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
 	struct hf_endpoint_list *list; /* the source's last good list */
-	/* `is_uncommitted` means that `list` is not committed yet. `rollback_list` then holds the
-	 * previous list, for a rollback. */
+	/* While `list` has a change that is not committed yet (`is_uncommitted`), this holds the
+	 * list that is still in force. Otherwise it is empty. */
 	struct hf_endpoint_list rollback_list;
 	bool is_uncommitted;
 	struct hf_source_info info;

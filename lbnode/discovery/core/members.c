@@ -54,7 +54,8 @@ struct hf_pool_member hf_member_from_endpoint(const struct hf_config_pool *pool,
 		make_member(pool, endpoint->name, &endpoint->address, endpoint->weight);
 
 	m.is_drained = endpoint->is_drained;
-	/* The backend's IDs in QUIC connection IDs and in cookies are derived from its name. */
+	/* The backend's IDs in QUIC connection IDs and in TCP timestamp cookies are derived from
+	 * its name. */
 	hf_server_id_of_name(endpoint->name, m.server_id);
 	if (pool->cookie_bits)
 		m.cookie_id = hf_cookie_id_of_name(endpoint->name, pool->cookie_bits);

@@ -24,16 +24,19 @@ struct hf_removal {
 	struct hf_ms removed_at;
 	/* The removed member is forgotten after this time. */
 	struct hf_ms retain_until;
-	/* Until when it can be a fallback; 0: this node did not see when the member was removed. */
+	/* The time limit for serving as a fallback, as known at first; health checking may extend
+	 * its own copy. 0: this node knows none. */
 	struct hf_ms initial_fallback_until;
 	/* hf_config_check_digest() of the member's health check at its removal. */
 	uint64_t check_digest;
-	/* This node saw the pool's current discovery source drop the member. */
+	/* A node saw the pool's current discovery source drop the member, so the removal was no
+	 * configuration edit. Matters only with `role: primary`, where another backend can then
+	 * replace this one as the primary. */
 	bool is_dropped_by_source;
-	/* The member came from the pool's current discovery source, and can still be checked and
-	 * used. */
+	/* Apart from its health and the time limit, the member is fit to be a fallback: it came
+	 * from the pool's current source, is not drained, and can still be checked. */
 	bool is_fallback_allowed;
-	/* When this node learned of the removed member, another node was using it as a fallback. */
+	/* Another node was using the member as a fallback when this node learned of it. */
 	bool was_fallback_elsewhere;
 	bool has_flows; /* the member has flows on this node */
 };
@@ -47,16 +50,17 @@ struct hf_pool_member {
 	/* `is_backup`: the member is a standby for the others. `is_unchecked`: it gets no health
 	 * checks. */
 	bool is_backup, is_unchecked;
-	/* The backend's machine is also a load balancer node. It gets a tunnel although it is
-	 * configured for direct routing. */
+	/* The backend is configured for direct routing, but gets a tunnel because its machine is
+	 * also a load balancer node. That node would otherwise balance its packets a second
+	 * time. */
 	bool is_tunnel_forced;
 	enum hf_config_encapsulation encapsulation;
 	uint64_t identity; /* hash of its tunnel endpoint (lbnode/discovery/core/identity.h) */
 	/* Identifies the backend in QUIC connection IDs. */
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
-	uint32_t cookie_id; /* identifies the backend in cookies */
+	uint32_t cookie_id; /* identifies the backend in TCP timestamp cookies */
 	bool is_removed;
-	/* The member was just added by its source, or just removed. */
+	/* The member was added by its source, or removed, since the previous set of members. */
 	bool is_just_added_or_removed;
 	/* Valid only if `is_removed`. */
 	struct hf_removal removal;
@@ -67,8 +71,8 @@ struct hf_source_state {
 	bool is_empty;	     /* the source reports no members, so its last ones are used */
 	bool is_unconfirmed; /* the source has not answered since this node started */
 	bool is_truncated;   /* the pool's Maglev table has too few slots for all members */
-	/* The source was not watched without a break, so its latest changes may have happened long
-	 * ago. */
+	/* The source's latest changes may have happened long ago, as when it has not answered for a
+	 * while. */
 	bool is_change_time_unknown;
 };
 

@@ -129,9 +129,7 @@ static bool has_same_list(const struct hf_pool_members *a, const struct hf_pool_
 	return same == a->count && same == b->count;
 }
 
-/* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. The member came
- * from the source if `i` is past the configured backends. With `is_change_time_unknown`, the source
- * was not watched for a while, so the real time of the removal is unknown. */
+/* Returns a copy of the i-th member of `old`, marked as just removed from `pool`. */
 static struct hf_pool_member make_removed_member(const struct hf_pool_members *pool,
 						 const struct hf_pool_members *old, uint32_t i,
 						 uint32_t drain_ms, struct hf_ms now)
@@ -139,6 +137,8 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 	struct hf_pool_member m = old->member[i];
 
 	m.is_removed = m.is_just_added_or_removed = true;
+	/* Members past the configured backends came from the source. Only those may be fallbacks,
+	 * and only for a while after the removal, so its time must be known. */
 	m.removal = (struct hf_removal){
 		.removed_at = now,
 		.retain_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
@@ -180,9 +180,8 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 	return err;
 }
 
-/* Marks the discovered members that `old` lacks as just added, unless the time of the change is
- * unknown (`is_change_time_unknown`). Discovered members are sorted by address, which allows a
- * binary search. */
+/* Marks the discovered members that `old` lacks as just added, unless the change may be old.
+ * Discovered members are sorted by address, which allows a binary search. */
 static void mark_added(struct hf_pool_members *pool, const struct hf_pool_members *old)
 {
 	const uint32_t first = old->config->backend_count;
