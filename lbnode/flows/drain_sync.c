@@ -8,8 +8,8 @@
  * - Backends that only some nodes have, as while a new configuration spreads.
  * - UDP slots: Maglev table entries that have UDP flows on another backend than their own.
  *
- * A record is a copy of another node's flow table entry. hf_forwarding_apply() rebuilds the data
- * plane's tables from the current plan (configuration) and the drains.
+ * Whenever this node learns a drain or a backend, hf_forwarding_apply() rebuilds the data plane's
+ * tables with it.
  */
 #include "lbnode/flows/drain_sync.h"
 
@@ -44,8 +44,8 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-		/* Records for these backends have been ignored so far, because the backends were
-		 * unknown. */
+		/* Other nodes' flow table entries for these backends have been ignored so far,
+		 * because the backends were unknown. */
 		hf_sync_client_fetch_again(drains->sync);
 	}
 	if (!services && !backends)
@@ -105,7 +105,7 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	if (!learned)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
-	/* Import the records that arrived before their backends were known. */
+	/* Import other nodes' flow table entries that arrived before their backends were known. */
 	hf_sharing_import_deferred(&drains->flows->sharing, access.now);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }

@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Connects the flow table's logic (core/) to the data plane, to the event loop, and to syncd, the
- * daemon that communicates with other nodes.
+ * daemon that communicates with other nodes. There are three jobs:
  *
- * - A pin is a flow table entry. The sweeper visits all pins once a second, and ages them.
- * - To export a pin is to give syncd a copy, a record. syncd sends it to the flow's owners: the
- *   nodes that the flow hash selects. There it becomes a replica pin.
+ * - hf_flows_tick() runs the sweeper, which visits all pins (flow table entries) once a second. It
+ *   ages them, and exports them: syncd sends a copy, a record, to the flow's owners, the nodes that
+ *   the flow hash selects.
  * - If the data plane gets a packet of an unknown flow, lbnode queries the owners. If none knows
- *   the flow, lbnode guesses its backend, and makes a tentative pin.
- * - A slot is an entry of a pool's Maglev table. An exception is a pin whose backend differs from
- *   its slot's.
- * - A backend's agent can report its open connections in a connection list. `pools->homes` has
- *   these lists, and knows which connections need no pin.
+ *   the flow, hf_flows_on_unknown() guesses its backend, and makes a tentative pin.
+ * - Packets whose backend is not known yet, mostly fragments, wait in a queue.
  */
 #include "lbnode/flows/flows.h"
 
@@ -42,7 +39,8 @@
  * makes 1,000 flows a second. */
 #define UDP_QUERIES_PER_TICK HF_QUERIES_PER_BATCH
 
-/* Callbacks for core/sharing.h (struct hf_sharing_callbacks). */
+/* Callbacks for core/sharing.h. An exception is a pin whose backend differs from the Maglev
+ * table's. */
 
 static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 {
@@ -75,8 +73,8 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 	return hf_sync_client_export(f->sync, record, age);
 }
 
-/* Whether the backends' connection lists show that the connection is at the backend `pinned`, and
- * no longer at `recorded`, as a record of this age says. */
+/* Whether the backends' own lists of their connections show that the connection is at the backend
+ * `pinned`, and no longer at `recorded`, as a record of this age says. */
 static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			      struct hf_age age)
 {
@@ -115,12 +113,12 @@ static void retry_queries(struct hf_flows *f)
 		hf_sync_client_query(f->sync, &query);
 }
 
-/* Whether another node may be serving this UDP flow, although no owner has a record. Routers may
- * send a flow's fragments to another node than its whole datagrams. And if all nodes run a recent
- * release (`all_nodes_upgraded`), a datagram that none of them knows comes back here, and gets a
- * pin. So if there is no pin, another node has forwarded the datagram. */
+/* Whether another node may be serving this UDP flow, although no owner has a record. */
 static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_query *q)
 {
+	/* Routers may send a flow's fragments to another node than its whole datagrams. And
+	 * upgraded nodes send a datagram that none of them knows back here, where it gets a pin. So
+	 * if there is no pin, another node has forwarded the datagram. */
 	return q->is_fragment ||
 	       (f->sharing.all_nodes_upgraded && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash));
 }
@@ -140,8 +138,8 @@ static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query
 	 * back. So don't guess; the flow's next datagram causes another query. */
 	if (!f->do_peers_have_lbnode && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash))
 		return HF_NO_BACKEND;
-	/* Guess at the first query if nothing suggests an older flow. Otherwise the retry queue
-	 * decides when. */
+	/* Guess at the first query if nothing suggests an older flow: all owners have replied, and
+	 * the flow's Maglev slot has not changed lately. Otherwise the retry queue decides when. */
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_slot_stable(pools, q, hf_now())) ||
 	    hf_retries_on_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
@@ -165,7 +163,8 @@ static uint16_t guess_tcp_backend(struct hf_flows *f, struct hf_flow_query q, bo
 	if (!q.tentative_backend || q.is_join || q.is_fragment ||
 	    hf_sharing_lookup_pin(&f->sharing, q.flow_hash))
 		return HF_NO_BACKEND;
-	/* If in doubt, retry first: the connection may be on another node (the argument `true`). */
+	/* Guess at the first query only if the reply is sure. Otherwise retry first, since the
+	 * connection may be on another node (the argument `true`). */
 	if ((is_sure && !q.attempts) ||
 	    hf_retries_on_unknown(&f->retries, &q, true, is_sure, hf_now()))
 		return q.tentative_backend;
@@ -316,10 +315,9 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 
 	if (hf_agents_may_be_dead(&f->forwarding->pools->homes.agents, backend))
 		return true;
-	/* Two kinds of backends reveal a wrong guess: those that return unknown packets to the
-	 * node, and those without a tunnel, which reset the connection. Any other backend may
-	 * silently pass the packets on to the slot's previous backend. That matters if the slot has
-	 * changed. */
+	/* Packets prove a guess only if a wrong backend would stop them: by returning them to the
+	 * node or, without a tunnel, by a reset. Any other backend may silently pass them on to the
+	 * Maglev slot's previous backend. That matters if the slot has changed. */
 	return !info->lbhost.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
 }
@@ -331,8 +329,8 @@ static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, ui
 	return hf_sharing_is_replica(&f->sharing, bucket, position, pin);
 }
 
-/* Whether this node counts the pin's flow. A connection in its backend's connection list is counted
- * through that list instead (homes/core/agents.h). */
+/* Whether this node counts the pin's flow. If the backend has reported the connection in its list,
+ * it is counted there instead (homes/core/agents.h). */
 static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
 	const struct hf_flows *f = context;
@@ -367,8 +365,9 @@ static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, ui
 	return hf_sharing_expire(&f->sharing, bucket, position, pin);
 }
 
-/* Called for each pin that survives a sweep. Records which slots have UDP flows, and exports the
- * pin if that is due. */
+/* Called for each pin that survives a sweep. Records which Maglev slots have UDP flows.
+ * hf_pin_marks_renew_and_export() keeps the pin visible to the data plane, and exports it if that
+ * is due. */
 static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 {
 	struct hf_flows *f = context;
@@ -390,7 +389,8 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 }
 
 /* Exports the pins that can't wait for the sweeper, including those for which syncd had no capacity
- * until now: first exceptions, then new connections that the data plane has queued. */
+ * until now: first exceptions, then new connections that the data plane has queued for an early
+ * export. */
 static void export_urgent_pins(struct hf_flows *f)
 {
 	hf_sharing_export_exceptions(&f->sharing, hf_now());

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Maintains the flow table, whose entries are called pins: ages them, and shares them with other
- * nodes. This file connects core/, which makes the decisions, to the other parts of lbnode. Read
- * core/arbiter.h next, which says who may write a pin, and then core/sharing.h and core/sweeper.h.
+ * Maintains the flow table, whose entries are called pins, and does the work that the data plane
+ * can't do itself. This file connects core/, which makes the decisions, to the other parts of
+ * lbnode. The caller drives it with hf_flows_tick().
  *
- * - The sweeper ages pins. The daemon syncd gets those that other nodes must know.
+ * - The sweeper ages pins (core/sweeper.h). Those that other nodes must know go to the daemon syncd
+ *   (core/sharing.h).
  * - For a flow that the data plane does not know, syncd queries its owners, the nodes that store
  *   copies of its pin. If no node knows it, it gets a tentative (guessed) pin from the Maglev
  *   table.

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * The decision table for conflicts between a flow's existing pin (flow table entry) and an offer,
- * which is new evidence of the flow's backend. An offer is one of these:
+ * which is new evidence of the flow's backend. An offer is a record (a copy of another node's pin),
+ * a backend's list of its open connections, a backend's claim to have one particular connection, or
+ * this node's own guess.
  *
- * - A record: a copy of another node's pin. It may come as the reply to a query.
- * - An entry of a list: a backend's periodic report of its open connections.
- * - A claim: a backend's report that it has one particular connection.
- * - This node's own guess.
+ * Each row is a kind of offer, and each column a kind of existing pin:
  *
- * The columns are the kinds of existing pins. A tentative pin is a guess. An opening one has seen
- * only SYNs, and a new one has just seen the handshake. Packets arrive at this node for an active
- * pin, but no longer for a silent one. "record" and "listed" pins were made from such offers, and
- * have had no packet since.
+ *	tentat.   a guess
+ *	closed    the client has sent a FIN or RST
+ *	opening   only SYNs have arrived
+ *	new       the handshake has just passed this node
+ *	active    packets arrive at this node
+ *	silent    packets arrived at this node, but not lately
+ *	record    made from a record, and no packet has arrived since
+ *	listed    made from a list, and no packet has arrived since
  */
 #include "lbnode/flows/core/arbiter.h"
 
@@ -128,18 +131,19 @@ static const struct {
 	/* clang-format on */
 };
 
-/* If one backend lists a connection whose pin has another backend, `pinned_list` says what the list
- * of the pin's backend shows. It may lack the connection, or have it with OLDER or NEWER activity
- * of the client. A pin that this refutes counts only as a guess. */
+/* Looks up the action. If the offer is from one backend's list and the pin has another backend,
+ * `pinned_list` says what that other backend's list shows. */
 enum hf_pin_action hf_arbitrate(enum hf_existing_pin existing, enum hf_offer_kind offer,
 				bool is_same_backend, enum hf_pinned_list pinned_list)
 {
-	/* A connection may be younger than the list that lacks it. So that refutes only pins
-	 * without recent packets: silent, record and listed. */
+	/* The pin is refuted, and counts only as a guess, if the client was last active at the
+	 * offered backend. It is also refuted if its own backend lacks the connection, but only
+	 * without recent packets: a connection may be younger than the list. */
 	const bool is_refuted =
 		pinned_list == HF_PINNED_LIST_OLDER ||
 		(pinned_list == HF_PINNED_LIST_LACKS && existing >= HF_EXISTING_SILENT);
 
+	/* Both backends have the connection, and the client was last active at the pin's. */
 	if (pinned_list == HF_PINNED_LIST_NEWER)
 		return HF_PIN_KEEP;
 	if (is_refuted)

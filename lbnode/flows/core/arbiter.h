@@ -8,8 +8,8 @@
  * - A claim: a backend's report that it has one particular connection.
  * - This node's own guess, which makes a tentative pin.
  *
- * Everything that lbnode writes into the flow table passes here, except for ageing (sweeper.h). No
- * I/O.
+ * Everything that lbnode writes into the flow table passes hf_arbitrate(), except for ageing
+ * (sweeper.h). No I/O.
  */
 #ifndef HF_LBNODE_ARBITER_H
 #define HF_LBNODE_ARBITER_H
@@ -57,8 +57,8 @@ enum hf_offer_kind {
 	HF_OFFER_AT_CHOICE, /* this backend is the slot's choice, but not yet its home */
 	/* In the last two kinds, a backend's connection list had the connection earlier, and now
 	 * lacks it. */
-	HF_OFFER_MISSING_ONCE,	/* missing from one list, which can happen to a live connection */
-	HF_OFFER_MISSING_TWICE, /* missing from two lists */
+	HF_OFFER_MISSING_ONCE,	/* a list may miss a live connection */
+	HF_OFFER_MISSING_TWICE, /* the connection has ended */
 	HF_OFFER_KINDS,
 };
 
@@ -80,7 +80,7 @@ enum hf_pin_action {
 	HF_PIN_KEEP,
 	HF_PIN_REPLACE, /* the offer becomes the pin */
 	HF_PIN_RENEW,	/* restart the pin's timeout */
-	/* Mark the pin as silent; a packet undoes that, and so proves it in use. */
+	/* Mark the pin as idle. A packet undoes that, and so proves the pin in use. */
 	HF_PIN_MARK_SILENT,
 	HF_PIN_REMOVE,
 };

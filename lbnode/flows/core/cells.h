@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Helpers that sharing.c and offers.c use on single cells of the flow table. A cell holds one pin
- * (flow table entry).
+ * (flow table entry), and has an export state beside it.
  *
- * - To export a pin is to give the daemon syncd a copy for other nodes, a record. The export is
- *   repeated each minute, as a refresh.
- * - A cell's export state says where its pin came from, and whether an export is due. struct
- *   hf_export_info is its unpacked form (export_state.h).
- * - A local pin is one that this node exports. A replica is made from another node's record.
- * - A pin's idle count rises with time, and a packet resets it. From HF_PIN_IDLE_SILENT on, the pin
- *   is called silent.
+ * To export a pin is to give the daemon syncd a copy for other nodes, a record. A node exports its
+ * local pins, and refreshes their records each minute. Other nodes make replica pins from them. The
+ * export state says which kind the pin is, and whether an export is due. It is stored packed, and
+ * struct hf_export_info is its unpacked form (export_state.h).
  */
 #ifndef HF_LBNODE_FLOWS_CELLS_H
 #define HF_LBNODE_FLOWS_CELLS_H
@@ -18,8 +15,8 @@
 #include "lbnode/flows/core/export_state.h"
 #include "lbnode/flows/core/sharing.h"
 
-/* A replica reaches this idle count 73 to 91 s after its last record. The refresh is then
- * overdue. */
+/* A pin's idle count rises with time, and a packet resets it. A replica reaches this count 73 to 91
+ * s after its last record. The refresh is then overdue. */
 #define HF_IDLE_OVERDUE (HF_PIN_IDLE_SILENT + 5)
 
 /* A cell of the flow table, and its pin as it was read. */
@@ -54,9 +51,8 @@ static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
 	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
-/* Sets the cell's export state. While a node runs an older release (`all_nodes_upgraded` is false),
- * a repeated export can't be told from a first one, so any that is due is stored as
- * HF_DUE_FIRST. */
+/* Sets the cell's export state. Older releases don't distinguish a repeated export from a first
+ * one. So until all nodes are upgraded, any export that is due is stored as HF_DUE_FIRST. */
 static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
@@ -74,8 +70,9 @@ static inline void hf_cell_clear_info(struct hf_sharing *s, struct hf_cell cell)
 	*hf_cell_export_state(s, cell) = (struct hf_export_state){ 0 };
 }
 
-/* Marks the pin as silent, so that the next packet resets its idle count, and can be detected. If
- * the compare-and-swap fails, a packet has just arrived, and the pin is rightly left alone. */
+/* Raises the pin's idle count to that of a silent flow, so that the next packet resets it, and can
+ * be detected. If the compare-and-swap fails, a packet has just arrived, and the pin is rightly
+ * left alone. */
 static inline void hf_cell_mark_silent(struct hf_cell cell)
 {
 	if (!hf_pin_is_silent(cell.pin))

@@ -9,15 +9,20 @@
  */
 #include "lbnode/flows/core/export_state.h"
 
-/* From 1 to WHEN_RANGE, `when` is the second of a local pin's last export, which wraps around. The
- * other values are codes. WHEN_FIRST: a local pin's first export is due. */
-#define WHEN_FIRST 0
-#define WHEN_RANGE 60000
-/* WHEN_AGAIN: another export of a local pin is due.
- * WHEN_AGAIN + n: its first export waits for n more passes over the table.
- * WHEN_EXPIRED: a local pin has timed out, and is treated like one from a record.
- * WHEN_LIST, WHEN_RECORD: the pin has that origin, and no export is due.
- * WHEN_RECORD_AGAIN: the pin is from a record, and an export is due. */
+/*
+ * `when` has one of these values:
+ *
+ *	WHEN_FIRST          a local pin whose first export is due
+ *	1 to WHEN_RANGE     a local pin, last exported in this second; wraps around
+ *	WHEN_AGAIN          a local pin of which another export is due
+ *	WHEN_AGAIN + n      a local pin whose first export waits for n passes over the table
+ *	WHEN_EXPIRED        a local pin that has timed out; treated like one from a record
+ *	WHEN_LIST           a pin from a list
+ *	WHEN_RECORD_AGAIN   a pin from a record, of which an export is due
+ *	WHEN_RECORD         a pin from a record
+ */
+#define WHEN_FIRST	  0
+#define WHEN_RANGE	  60000
 #define WHEN_AGAIN	  0xff00
 #define WHEN_EXPIRED	  0xfffc
 #define WHEN_LIST	  0xfffd

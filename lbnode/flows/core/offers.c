@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Writes pins (flow table entries) from offers. An offer is evidence of a flow's backend, and
- * hf_arbitrate() decides whether it beats the existing pin. The sources of offers are:
+ * Writes pins (flow table entries) from offers. An offer is evidence of a flow's backend.
+ * hf_sharing_offer() has hf_arbitrate() decide whether it beats the existing pin, and applies the
+ * result. The other public functions make offers from these sources:
  *
- * - A record: a copy of a pin that another node has exported through its daemon syncd. It is
- *   refreshed each minute. The pin made from it is a replica.
- * - A backend's list of its connections, or its claim to have one particular connection.
+ * - A record: a copy of a pin that another node has exported through its daemon syncd, and
+ *   refreshes each minute. The pin made from it is a replica.
+ * - A backend's claim to have one particular connection. Offers from a backend's list of all its
+ *   connections come from homes/.
  * - This node's own guess, which makes a tentative pin.
  *
- * A pin has an idle count, which rises with time and which packets reset; a pin without recent
- * packets is silent. Beside each pin, its cell stores its origin, and whether an export is due.
- *
- * A record's age also encodes its meaning: about 0 for a new flow, HF_ACTIVE_AGE for one with
- * recent packets, HF_SILENT_AGE for a silent one. Older releases don't mark new flows this way, and
- * `all_nodes_upgraded` is false while any node runs one.
+ * A record's age is the time since its timestamp. Of two records, the newer one wins, so nodes
+ * backdate a record that proves less: a new flow's not at all, an active flow's by HF_ACTIVE_AGE,
+ * and a silent (idle) flow's by HF_SILENT_AGE. So the age also shows the kind of record.
  */
 #include <sys/param.h>
 
@@ -46,14 +45,15 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
 		return HF_EXISTING_OPENING;
 	if ((cell.pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
 		return HF_EXISTING_NEW;
-	/* The pin comes from a record or a list, and no packet has reset its idle count to 0. */
+	/* The pin comes from a record or a list, and no packet has arrived since. A packet would
+	 * have reset its idle count, which rises with time, to 0. */
 	if (origin >= HF_ORIGIN_RECORD && cell.pin & HF_PIN_IDLE_MASK)
 		return origin == HF_ORIGIN_LIST ? HF_EXISTING_LISTED : HF_EXISTING_RECORD;
 	return hf_pin_is_silent(cell.pin) ? HF_EXISTING_SILENT : HF_EXISTING_ACTIVE;
 }
 
-/* Whether the pin belongs to a connection that began on this node, and has not been exported
- * yet. */
+/* Whether the pin belongs to a connection that began on this node, and has not been exported yet.
+ * That is known only once all nodes are upgraded (hf_cell_set_info()). */
 static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
 	return cell.address && s->all_nodes_upgraded &&
@@ -63,7 +63,7 @@ static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 }
 
 /* For each kind of offer: the new pin's idle count (0: as if a packet had just arrived), its
- * origin, and which export is due. */
+ * origin, and which export is due. A local pin is one that this node exports. */
 static const struct {
 	uint8_t idle;
 	enum hf_pin_origin origin;
@@ -196,6 +196,8 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 {
 	if (hf_record_is_closed(record))
 		return HF_OFFER_CLOSED_RECORD;
+	/* Older releases don't backdate an active flow's record, so it can't be told from a new
+	 * flow's. */
 	if (!s->all_nodes_upgraded)
 		return HF_OFFER_RECORD;
 	if (age.tenths < NEW_FLOW_AGE.tenths)

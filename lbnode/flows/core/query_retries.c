@@ -22,18 +22,19 @@ static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow
 	return true;
 }
 
-/* Returns whether to pin the flow now. A flow that may be on another node is pinned only after the
- * last retry. Any other flow is pinned at its first query, provided that one retry can be queued to
- * check the guess. */
+/* Returns whether to pin the flow now. */
 bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,
 			   bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now)
 {
 	const uint32_t limit = are_owners_sure ? HF_RETRY_LIMIT : HF_RETRY_LIMIT_UNSURE;
 
+	/* The flow may be on another node, so wait for its record until the last retry. */
 	if (may_be_elsewhere && query->attempts < limit) {
 		enqueue_retry(retries, query, now);
 		return false;
 	}
+	/* Any other flow is pinned at its first query, provided that one retry can be queued to
+	 * check the guess. */
 	return may_be_elsewhere || (!query->attempts && enqueue_retry(retries, query, now));
 }
 

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Exports pins (flow table entries). To export a pin is to give a copy, a record, to the daemon
- * syncd. syncd sends it to the flow's owners: the nodes that own its shard, a range of flow hashes.
- * The export is repeated each minute, as a refresh.
+ * syncd, which sends it to the flow's owner nodes. The export is repeated each minute, as a
+ * refresh.
  *
- * - The sweeper visits each pin once a second, and raises its idle count. Packets reset that count.
- *   A pin without recent packets is silent. A pin is assured once its flow has had packets more
- *   than a second apart.
- * - Beside each pin, its cell stores which export is due, and its origin: UNSEEN (just made by the
- *   data plane), LOCAL (this node exports it), RECORD (a replica of another node's pin), or LIST
- *   (from a backend's list of its connections).
- * - An exception is a pin whose backend differs from the Maglev table's. It is exported first.
- * - Of two records the newer one wins, so a record that proves less is backdated. Its age is 0 for
- *   a new flow, HF_ACTIVE_AGE for one with recent packets, and HF_SILENT_AGE for a silent one.
- * - `all_nodes_upgraded` is false while any node runs an older release. Those don't export the end
- *   of a connection, and use the age 0 for active flows, too.
+ * The main entry point is hf_sharing_visit(), which the sweeper calls for each pin once a second.
+ * What it does depends on the pin's origin, which is stored beside it:
+ *
+ *	UNSEEN   just made by the data plane; becomes LOCAL
+ *	LOCAL    this node exports it, and refreshes its record
+ *	RECORD   a replica of another node's pin; becomes LOCAL when a packet arrives
+ *	LIST     from a backend's list of its connections; likewise
+ *
+ * Packets are detected by the pin's idle count. The sweeper raises it until the pin counts as
+ * silent, and a packet resets it.
  */
 #include "lbnode/flows/core/sharing.h"
 
@@ -52,14 +51,16 @@ static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cel
 				s->bucket_count);
 }
 
+/* Whether the pin's backend differs from the Maglev table's. Such a pin is exported first, since
+ * other nodes can't guess it. */
 static bool holds_exception(const struct hf_sharing *s, struct hf_cell cell)
 {
 	return s->callbacks->is_exception(s->context, flow_hash_of_cell(s, cell),
 					  hf_pin_backend(cell.pin));
 }
 
-/* Only established flows are exported. Under pressure (an overfull table) they must be assured,
- * too, so that a flood does not spread to other nodes. */
+/* Only established flows are exported. In an overfull table they must also be assured (have had
+ * packets more than a second apart), so that a flood does not spread to other nodes. */
 static bool is_exportable(const struct hf_sharing *s, uint64_t pin)
 {
 	return (hf_pin_state(pin) == HF_PIN_ESTABLISHED || hf_pin_state(pin) == HF_PIN_UDP) &&
@@ -81,7 +82,7 @@ static bool is_known_to_owners(const struct hf_sharing *s, struct hf_cell cell)
 }
 
 /* Whether this node includes the pin's flow in its flow counts. Several nodes may have a pin for an
- * exported flow, so only the first owner of its shard counts it. */
+ * exported flow, so only the first owner of its shard (range of flow hashes) counts it. */
 bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uint32_t position,
 				uint64_t pin)
 {
@@ -115,12 +116,15 @@ bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age
 	return export_pin(s, cell, holds_exception(s, cell), age);
 }
 
+/* Returns by how much to backdate the pin's record. Of two records the newer one wins, so a new
+ * flow's beats an active one's, and that beats a silent one's. */
 static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enum hf_export_due due)
 {
 	if (s->all_nodes_upgraded && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
 		return HF_AGE(0); /* even if it is silent, as a new UDP pin soon is */
 	if (hf_pin_is_silent(pin))
 		return HF_SILENT_AGE;
+	/* Older releases expect the age 0 for active flows, too. */
 	return s->all_nodes_upgraded && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
 }
 
@@ -160,22 +164,26 @@ static void visit_imported(struct hf_sharing *s, struct hf_cell cell, struct hf_
 }
 
 /* Returns the age for the record of a connection's end. That record must lose against the next
- * connection from the same port, so it is backdated by up to END_SEEN_MS. But it must beat its own
- * connection's last record, whose time `before` has only to the second. */
+ * connection from the same port, so it is backdated by up to END_SEEN_MS. */
 static struct hf_age age_of_closed_record(const struct hf_sharing *s, struct hf_export_info before)
 {
 	int64_t ms = END_SEEN_MS;
 
+	/* But it must beat its own connection's last record. That record's time is known only to
+	 * the second, so assume the end of that second, plus a margin of 100 ms. */
 	if (before.origin == HF_ORIGIN_LOCAL && !before.due)
 		ms = MIN(ms, (before.seconds_since_export - 1LL) * 1000 + s->now.ms % 1000 - 100);
 	return HF_AGE(MAX(ms, 0) * HF_STAMPS_PER_SECOND / 1000);
 }
 
-/* Handles the pin of a connection that its client has closed or reset. Closing invalidates the
+/*
+ * Handles the pin of a connection that its client has closed or reset. Closing invalidates the
  * export state, so the origin is UNSEEN at the first visit, and the earlier state is read through
- * `as_open`. That visit exports the end, if other nodes have a record of the connection. A client
- * may close only its own direction, and keep sending ACKs. Later visits refresh such a connection
- * like an open one. */
+ * `as_open`.
+ *
+ * Later visits are for a client that has closed only its own direction, and keeps sending ACKs. If
+ * its pin is assured and not silent, its record is refreshed as that of an open connection.
+ */
 static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	const struct hf_cell as_open = { cell.address,
@@ -184,11 +192,13 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 	if (info.origin == HF_ORIGIN_UNSEEN) {
 		const struct hf_export_info before = hf_cell_get_info(s, as_open);
 
+		/* Export the end if other nodes have a record of the connection. If that fails, the
+		 * next visit tries again. */
 		if (s->all_nodes_upgraded && before.due != HF_DUE_FIRST &&
 		    before.origin != HF_ORIGIN_LIST &&
 		    !export_pin(s, cell, false, age_of_closed_record(s, before)))
 			return;
-		/* A closed and silent pin is obsolete: the data plane no longer trusts it
+		/* The data plane no longer trusts a pin that is closed and silent
 		 * (hf_pin_is_obsolete()). */
 		hf_cell_mark_silent(cell);
 	} else if (hf_pin_is_silent(cell.pin) || !hf_pin_is_assured(cell.pin) ||
@@ -237,7 +247,7 @@ static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 
 /* Makes a replica this node's own pin if nodes have changed lately, its refresh is overdue, and
  * this node is an owner. The node that refreshed it has probably left. The pin becomes unassured,
- * because its flow may have ended unseen. */
+ * and so is evicted first, because its flow may have ended unseen. */
 void hf_sharing_take_over_refresh(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -299,9 +309,8 @@ void hf_sharing_tables_changed(struct hf_sharing *s)
 	s->scan_bucket = 0;
 }
 
-/* Exports the pin if it is an exception whose export is due. Returns true only if syncd had no
- * capacity, so that the scan must stop here. A pin whose backend has no name for records is
- * skipped. */
+/* Exports the pin if it is an exception whose export is due. Returns true if the scan must stop
+ * here, because syncd had no capacity. */
 static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
 	const struct hf_cell cell = read_cell(s, bucket, position);
@@ -310,6 +319,8 @@ static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t pos
 	if (!is_exportable(s, cell.pin))
 		return false;
 	info = hf_cell_get_info(s, cell);
+	/* The export also fails if the backend has no identity for records. That must not stop the
+	 * scan. */
 	return info.due && info.origin != HF_ORIGIN_RECORD && holds_exception(s, cell) &&
 	       !hf_cell_export_if_due(s, cell) &&
 	       s->callbacks->identity_of_backend(s->context, hf_pin_backend(cell.pin));

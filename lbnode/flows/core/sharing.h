@@ -1,34 +1,22 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Replicates pins (flow table entries). To export a pin is to give a copy, a record, to the daemon
- * syncd. syncd sends it to the flow's owners: the nodes that own its shard, a range of flow hashes.
- * There the record becomes a replica pin. This module decides which pins are exported, and when. It
- * also writes the pins that other nodes and backends offer, as arbiter.h decides. The sweeper
- * visits each pin once a second. lbhost is the agent on a backend, and reports its open connections
- * in a connection list. No I/O.
+ * Replicates pins (flow table entries), so that a flow keeps its backend when it moves to another
+ * node. To export a pin is to give a copy, a record, to the daemon syncd. syncd sends it to the
+ * flow's owners: the nodes that own its shard, a range of flow hashes. There the record becomes a
+ * replica pin. No I/O.
  *
- *   a pin is older than a pass of the sweeper -----------------> exported
- *   its backend is not the Maglev table's (an exception) ------> exported at once
- *   its backend has no lbhost, and it has lasted HF_EARLY_EXPORT_MS --> exported at once
- *   every HF_REFRESH_MS ---------------------------------------> exported again
- *   the client closes a connection that has a record ----------> its end is exported
- *   a record of another node's flow comes ---------------------> a replica pin
+ * The sweeper calls hf_sharing_visit() for each pin once a second. A pin is exported
  *
- * While the flow table is under pressure, pins are exported only once they are assured: their flow
- * has had packets more than a second apart. Otherwise a flood would fill the owners' tables, too.
+ * - after a pass of the sweeper, and again every HF_REFRESH_MS;
+ * - at once if it is an exception: its backend is not the Maglev table's;
+ * - early, after HF_EARLY_EXPORT_MS, if its backend has no agent that could report the connection;
+ * - again when the client closes a connection that has a record.
  *
- * A replica is not exported, or its holders would refresh each other's copies for ever. It is
- * removed HF_REPLICA_TIMEOUT_MS after the last record. It becomes this node's own pin when a packet
- * of its flow arrives, or if its refresh is overdue after nodes have changed.
+ * Replicas are not exported, or their holders would keep each other's copies alive for ever. A
+ * replica becomes this node's own pin when a packet of its flow arrives.
  *
- * Of two records, the newer one wins. So a record that proves less is given a higher age:
- *
- *   0              a flow has begun. Pins for another backend belong to an earlier one
- *   HF_ACTIVE_AGE  packets have come here within that time
- *   HF_SILENT_AGE  the flow is silent, or has moved to another node. This only keeps it alive
- *
- * Older releases use the age 0 in the first two cases, and don't export the end of a connection.
- * This release does the same while any node runs an older one.
+ * In the other direction, records and backends' reports are offered to the flow table with
+ * hf_sharing_offer(), and arbiter.h decides whether they replace the existing pin.
  */
 #ifndef HF_LBNODE_SHARING_H
 #define HF_LBNODE_SHARING_H
@@ -45,29 +33,34 @@
 
 /* How long an early export waits; most short requests end sooner. */
 #define HF_EARLY_EXPORT_MS 100
-/* The capacities of `young` and `deferred` in struct hf_sharing. */
+/* The capacities of `early` and `deferred` in struct hf_sharing. */
 #define HF_EARLY_MAX	      4096
 #define HF_DEFERRED_MAX	      8192
 #define HF_REFRESH_MS	      60000
 #define HF_REPLICA_TIMEOUT_MS 200000 /* a replica lives as long as a record */
-#define HF_ACTIVE_AGE	      HF_AGE(20 * HF_STAMPS_PER_SECOND)
-/* Longer than HF_ACTIVE_AGE, HF_REFRESH_MS and all delays together, so that such a record never
- * beats that of an active flow. See hf_record_is_silent(). */
+/* Of two records, the newer one wins. So a record that proves less is backdated by an age. That is
+ * 0 for a flow that has just begun, and HF_ACTIVE_AGE for one that has had packets here within that
+ * time. */
+#define HF_ACTIVE_AGE HF_AGE(20 * HF_STAMPS_PER_SECOND)
+/* The age for a flow that is silent, or has moved to another node. Longer than HF_ACTIVE_AGE,
+ * HF_REFRESH_MS and all delays together, so that such a record never beats that of an active flow.
+ * See hf_record_is_silent(). */
 #define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_PER_SECOND)
 
 /* The callbacks that this module needs. */
 struct hf_sharing_callbacks {
 	/* Whether the Maglev table has another backend for the flow than this one. */
 	bool (*is_exception)(void *context, uint64_t flow_hash, uint16_t backend);
-	/* Convert between a backend's local id and its name, the number that identifies it in
+	/* Convert between a backend's local id and its identity, the number that stands for it in
 	 * records on all nodes. They return 0 and HF_NO_BACKEND if there is none. */
 	uint32_t (*identity_of_backend)(void *context, uint16_t backend);
 	uint16_t (*backend_by_identity)(void *context, uint32_t identity);
 	/* Queues a record for syncd, which adds the timestamp, since only syncd knows the cluster's
 	 * clock. Returns false if there is no capacity now. */
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
-	/* Whether connection lists show that the connection is at the backend `pinned`, and not at
-	 * `recorded`, the backend in a record of this age. May be NULL. */
+	/* Whether the backends' own lists of their connections show that the connection is at the
+	 * backend `pinned`, and not at `recorded`, the backend in a record of this age. May be
+	 * NULL. */
 	bool (*is_refuted)(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			   struct hf_age age);
 };
@@ -89,10 +82,12 @@ struct hf_sharing {
 	void *context;
 	struct hf_ms now; /* the time of the current call */
 	bool can_export;  /* set by the caller: syncd is connected */
-	/* Set by the caller: the flow table is fuller than planned (sweeper.h). */
+	/* Set by the caller: the flow table is fuller than planned (sweeper.h). Only flows that
+	 * have had packets more than a second apart are exported then, so that a flood can't fill
+	 * the owners' tables, too. */
 	bool is_under_pressure;
-	/* Set by the caller: no node runs an older release. So all export the ends of connections,
-	 * and use the ages above. */
+	/* Set by the caller. Older releases export no closed connections, and use the age 0 for
+	 * active flows, too. This node does the same until all nodes are upgraded. */
 	bool all_nodes_upgraded;
 	/* Set by the caller: the shards that this node owns. */
 	struct hf_shard_set owned;
@@ -133,9 +128,9 @@ bool hf_sharing_postpone_export(struct hf_sharing *sharing, uint32_t bucket, uin
 void hf_sharing_schedule_listed_export(struct hf_sharing *sharing, uint32_t bucket,
 				       uint32_t position);
 
-/* If a node has left lately, and no node refreshes this replica's record any more, makes the
- * replica this node's own pin. Call this before hf_sharing_visit(), except for flows that a
- * connection list covers. */
+/* Makes a replica this node's own pin, so that this node refreshes its record. Does so only if
+ * nodes have changed lately, and the refresh is overdue. Call this before hf_sharing_visit(),
+ * except for flows that a connection list covers. */
 void hf_sharing_take_over_refresh(struct hf_sharing *sharing, uint32_t bucket, uint32_t position);
 /* Call this when a node has joined, left or restarted. */
 void hf_sharing_nodes_changed(struct hf_sharing *sharing, struct hf_ms now);

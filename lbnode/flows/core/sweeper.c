@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Ages the pins (flow table entries). A pass over the table takes a second, and is done in slices.
- * Each pin has a 4-bit idle count. Passes raise it in steps, so that it reaches its end after the
- * pin's timeout; the pin is then removed. A new pin starts at 1, and a packet resets a count above
- * 1 to 0.
+ * age_pin() has the rules.
  *
- * A pin is assured once its flow has had packets both before and after a pass. In the states of
- * established flows, the range of counts is split: assured pins age from 2 to 7, and unassured ones
- * from 8 to 14 (bpf/maps/pin.h).
+ * A pin has no timestamp, only a 4-bit idle count. Passes raise it in steps, so that it reaches its
+ * end after the pin's timeout; the pin is then removed. A new pin starts at 1, and a packet resets
+ * a count above 1 to 0.
  *
- * A tentative pin is a guess that further packets confirm. A replica is a pin stored for another
- * node's flow. The table is under pressure if it is more than two thirds full, its planned size.
+ * For established flows, the count also shows whether the pin is assured: whether its flow has had
+ * packets both before and after a pass. Assured pins age from 2 to 7, and unassured ones from 8 to
+ * 14 (bpf/maps/pin.h).
  */
 #include "lbnode/flows/core/sweeper.h"
 
@@ -148,8 +147,9 @@ bool hf_sweeper_is_unproven(uint64_t pin)
 	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_assured(pin));
 }
 
-/* Returns which timeout applies to the pin: that of its state, HF_SWEEP_REPLICA or
- * HF_SWEEP_PRESSURE. */
+/* Returns which timeout applies to the pin. A replica, which is stored for another node's flow, has
+ * its own. So has an unassured connection while the table is under pressure (overfull). Any other
+ * pin has that of its state. */
 static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
 			   struct pin_position at, uint64_t pin)
 {
@@ -198,8 +198,8 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 	 * are: raise the count, so that the next packet resets it, and can be detected. */
 	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
 		return hf_pin_armed(pin);
-	/* Packets don't count while a pin must stay tentative. Arm it again, so that they can't
-	 * confirm it later. */
+	/* A tentative pin is a guess, which further packets normally confirm. While it must stay
+	 * tentative, arm it again, so that these packets can't confirm it later. */
 	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
 		return hf_pin_armed(pin);
 	/* A packet has arrived since the pin was armed, which confirms it. */

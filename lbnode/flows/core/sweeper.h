@@ -3,18 +3,13 @@
  * Ages the pins (flow table entries) in passes over the whole flow table, a slice at a time. Each
  * pin has an idle count, which packets reset. A pass raises the counts, and removes pins that have
  * timed out or lost their backend. It confirms tentative (guessed) pins that have had further
- * packets, and gathers statistics. bpf/maps/pin.h draws the states.
+ * packets, and gathers statistics. The caller drives it with hf_sweeper_tick(). bpf/maps/pin.h
+ * draws the states.
  *
  * A pin is assured once its flow has had packets both before and after a pass. Established pins
  * that are still unassured live as long as assured ones while the table has space: a client may log
  * in within a moment, and send nothing for an hour. In a table under pressure (overfull) they live
  * only for minutes, since they more likely come from a flood.
- *
- * A pass must take HF_SWEEP_PASS_MS even if lbnode runs late, since passes also export pins to
- * other nodes (sharing.h). So overdue slices are done at once, within a limit.
- *
- * Timeouts use the sweeper's own clock, which advances by at most twice HF_SWEEP_PASS_MS in each
- * pass. So the time for which lbnode was stopped, or the machine was suspended, expires no pins.
  */
 #ifndef HF_LBNODE_SWEEPER_H
 #define HF_LBNODE_SWEEPER_H
@@ -27,8 +22,7 @@
 #include "lib/base/time.h"
 
 /* The timeout of a replica (a pin stored for another node's flow) is divided into this many steps
- * of its idle count. The count skips HF_PIN_IDLE_UNASSURED, which would mean that a packet has
- * arrived. */
+ * of its idle count. */
 #define HF_SWEEP_REPLICA_STEPS 11
 
 #define HF_SWEEP_PASS_MS 1000 /* the duration of a pass, and the accuracy of a pin's age */
@@ -94,7 +88,9 @@ struct hf_sweeper {
 	/* What this pass adds to the idle counts, for each kind of timeout. */
 	uint32_t steps[HF_SWEEP_TIMEOUT_KINDS];
 	bool is_under_pressure; /* the table was overfull at the start of this pass */
-	struct hf_ms clock;	/* the time by which pins age; leaves out long stalls of lbnode */
+	/* The time by which pins age. It leaves out long stalls of lbnode, so that they expire no
+	 * pins. */
+	struct hf_ms clock;
 	struct hf_ms pass_began;
 	struct hf_sweep_counts running; /* counts of the current pass */
 	struct hf_sweep_counts last;	/* counts of the last complete pass */
@@ -105,7 +101,9 @@ struct hf_sweeper {
 void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now);
 
-/* Sweeps the slices that are due. Returns true if a pass has ended; `last` then has its counts. */
+/* Sweeps the slices that are due, including overdue ones: passes also export pins to other nodes,
+ * so they must keep their pace if lbnode runs late. Returns true if a pass has ended; `last` then
+ * has its counts. */
 bool hf_sweeper_tick(struct hf_sweeper *sweeper, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks);
 
