@@ -2,12 +2,10 @@
 /*
  * Writes the data plane's (BPF program's) backend entries, next hops and MAC addresses. The inputs
  * are the plan (the pools' backends with their current states and weights), and the kernel's routes
- * and neighbours.
+ * and neighbours. A change of either ends in hf_forwarding_write().
  *
  * A backend's entry has its tunnel and the id of its next hop. `written_backend` has a copy of each
- * entry, so that it is rewritten only when it changes. An entry without an encapsulation has never
- * been written. Backend ids start at 1. A backend whose route is local is this machine itself, the
- * node's "own backend". Peers are the other nodes of the cluster.
+ * entry, so that it is rewritten only when it changes. Backend ids start at 1.
  */
 #include "lbnode/forwarding/forwarding.h"
 
@@ -107,6 +105,7 @@ static struct hf_backend build_backend_entry(struct hf_forwarding *f, uint16_t i
 
 	if (hf_forwarding_is_off_link(f, id))
 		return hf_backend_entry(info, &source, HF_NO_NEXTHOP);
+	/* The backend is this machine itself, the node's "own backend". */
 	if (route.is_local) {
 		f->own_backend_ifindex = find_ingress_ifindex(f, &route);
 		if (route.ifindex == LOOPBACK_IFINDEX)
@@ -143,6 +142,7 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 	if (memcmp(&entry, written, sizeof(entry)) == 0)
 		return 0;
 	hf_address_format(&info->address, text);
+	/* An entry without an encapsulation has never been written. */
 	if (!entry.nexthop && (written->nexthop || !written->encapsulation))
 		hf_warning(
 			"no route to backend %s%s: its packets are dropped; see `ip route get %s`",
@@ -159,6 +159,7 @@ int hf_forwarding_update_backend(struct hf_forwarding *f, uint16_t id)
 {
 	struct hf_backend entry = f->written_backend[id];
 
+	/* The entry has not been written yet. */
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
 	hf_backend_entry_update(&entry, hf_backends_get(f->backends, id));
@@ -178,8 +179,8 @@ int hf_forwarding_lookup_route(struct hf_forwarding *f, const struct hf_address 
 	return err;
 }
 
-/* Queries the kernel for the routes to all peers and to the backends. Unless `refresh_all` is set,
- * backends whose route is known are skipped. */
+/* Queries the kernel for the routes to all other nodes (peers) and to the backends. Unless
+ * `refresh_all` is set, backends whose route is known are skipped. */
 static int query_routes(struct hf_forwarding *f, bool refresh_all)
 {
 	for (uint32_t id = 1; id < f->backends->id_end; id++) {
@@ -251,8 +252,8 @@ bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[
 	return false;
 }
 
-/* Tells the data plane to which bond each member NIC belongs. The entry of a NIC that has left its
- * bond can stay, since that NIC also loses the XDP program. */
+/* Tells the data plane to which bond each port (member NIC) belongs. The entry of a NIC that has
+ * left its bond can stay, since that NIC also loses the XDP program. */
 static int write_bond_ports(struct hf_forwarding *f)
 {
 	uint32_t ports[HF_MAX_BOND_MEMBERS], count;

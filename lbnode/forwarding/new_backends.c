@@ -23,7 +23,8 @@
 #define ENTRY_LIFETIME_MS 120000
 
 /* A backend is published only while the KV store has fewer entries than this. Real drains may use
- * the full limit. So they have priority, followed by new backends. */
+ * the full limit, so they have priority. New backends come next, and then those that were there
+ * before. */
 #define STORE_LIMIT_FOR_NEW	    (HF_POOL_KV_ENTRIES_MAX / 2)
 #define STORE_LIMIT_FOR_ESTABLISHED (HF_POOL_KV_ENTRIES_MAX / 4)
 
@@ -101,6 +102,8 @@ void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 			member->new_since = kv->now;
 		if (!do_all_know)
 			publish_backend(p, member, STORE_LIMIT_FOR_NEW, kv, &published_count);
+		/* The backend stops being new when all nodes have it, or its entry has had time to
+		 * reach them. */
 		if (do_all_know || kv->now.ms - member->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
 			member->new_since.ms = 0;
 			has_changed[member->pool] = true;

@@ -40,7 +40,7 @@ struct hf_hop_device {
 	bool has_logged_fallback; /* the fallback to sending by the kernel has been logged */
 };
 
-/* Zero-initialize it, and set the first three fields. */
+/* Zero-initialize it, and set `dataplane`, `netlink` and `network`. */
 struct hf_nexthops {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Maintains the data plane's table of the other nodes (peers), with the next hops to them. The data
- * plane uses it to pass packets of unknown flows to nodes that may know them. The members come from
- * syncd, the local daemon that gossips with the peers. `f->cluster` is the table in memory; its
- * index 0 is unused, and its `self` is 0 until the members are known. */
+ * plane uses it to pass packets of unknown flows to nodes that may know them. syncd, the local
+ * gossip daemon, reports the nodes. `f->cluster` is the table in memory; its index 0 is unused, and
+ * its `self` is 0 until the nodes are known. */
 #include "lbnode/forwarding/forwarding.h"
 
 #include <errno.h>

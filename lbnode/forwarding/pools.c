@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Creates the set of installed pools, and answers queries about their Maglev tables.
+ * Creates the set of installed pools, and answers queries about their Maglev tables. Most queries
+ * help to place a flow that has no pin (flow table entry), or to judge whether a pin is needed.
  *
- * A slot is a Maglev bucket. Its choice, `slot->backend`, gets its new flows, and `slot->previous`
- * is the choice before that. A pin is a flow table entry. A slot's home is the backend that has its
- * TCP connections without a pin. In these fields 0 is HF_NO_BACKEND. Pool ids index both `p->pool`
- * and `p->homes.pool`, and are below `p->homes.pool_end`.
+ * A slot (Maglev bucket) names up to three backends; 0 means none. `backend`, its choice, gets new
+ * flows. `previous` is the choice before that. `home` has the TCP connections without a pin.
+ *
+ * Pool ids index both `p->pool` and `p->homes.pool`, and are below `p->homes.pool_end`.
  */
 #include "lbnode/forwarding/pools.h"
 
@@ -107,6 +108,7 @@ void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_
 {
 	struct installed_pool *installed = &p->pool[id];
 
+	/* Extend the range of ids if this one is new. The last id always stays outside it. */
 	p->homes.pool_end += id == p->homes.pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(installed->name, sizeof(installed->name), "%s", pool->name);
 	installed->size = pool->table_size;
@@ -266,18 +268,20 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 	if (slot && query->state == HF_PIN_TENTATIVE) {
 		const struct hf_agent_state *agent =
 			&p->homes.agents.by_backend[slot->home ? slot->home : slot->backend];
-		/* The backend's agent sends back (returns) packets of connections that it does not
-		 * have, unless the service's sockets are hidden from it. Such a backend has already
-		 * been tried: it has either denied having the connection, or got a pin. No guess is
-		 * made either while services are being moved to other pools (`old_services`). */
+		/* An agent returns (sends back) packets of connections that its backend lacks,
+		 * unless the service's sockets are hidden from it. */
 		const bool returns_unknown_packets =
 			agent->return_support &&
 			!(agent->hidden_services & hf_service_bit(query->service));
 
+		/* Such a backend has already been tried: it has returned the packet, or got a pin.
+		 * So make no guess. Nor is the slot a guide while a service changes its pool
+		 * (`old_services`). */
 		if (p->homes.old_services ||
 		    (slot->home ? returns_unknown_packets
 				: agent->visible_services & hf_service_bit(query->service)))
 			return HF_NO_BACKEND;
+		/* Otherwise an unpinned connection can only be at the home. */
 		if (slot->home)
 			return hf_backends_get(p->backends, slot->home)->is_down ? HF_NO_BACKEND
 										 : slot->home;
@@ -292,6 +296,7 @@ bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_quer
 {
 	const struct hf_slot *slot = hf_pools_slot(p, query->pool, query->slot_hash);
 
+	/* Returns false if there is no slot, and true for a TCP connection with a home. */
 	if (!slot || (slot->home && query->state == HF_PIN_TENTATIVE))
 		return slot;
 	if (!p->has_adopted_tables && now.ms - p->first_applied_at.ms < WARM_UP_MS)

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The pools' Maglev tables and the services that use them. They are built from a plan (the pools'
- * backends with their current states and weights), and installed in the data plane together. They
- * are also remembered, so that a slot knows its previous backend.
+ * The pools' Maglev tables and the services that use them. hf_pools_apply() builds them from a plan
+ * (the pools' backends with their current states and weights), and installs them in the data plane
+ * together. The other functions mostly answer queries about the installed tables.
  *
- * A **slot** is a Maglev bucket. Its **choice** is the backend that gets its new flows, and its
- * **home** is the backend that has its TCP connections without a **pin** (flow table entry). The
- * **KV store** is the key-value store that nodes share by gossip. A **digest** is a hash by which
- * nodes compare their state. The "previous lbnode" is the process before a restart, whose BPF maps
- * this one adopts.
+ * A **slot** (Maglev bucket) names a **choice**, the backend that gets its new flows, and remembers
+ * the choice before that. Most TCP connections have no **pin** (flow table entry), and go to the
+ * slot's **home**, which follows the choice once the older connections have pins. Nodes compare
+ * their tables by digests (hashes), and share facts through a gossiped key-value (KV) store.
  *
  * Functions return 0 or a negative errno, which is logged, unless their comments say otherwise.
  */
@@ -50,12 +49,12 @@ struct hf_slot_set {
 /* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
 struct hf_udp_slots {
 	bool has_udp_service; /* the pool has a stateful service that is not TCP */
-	/* has_pins_of_unknown_slot: a UDP pin was found whose slot is unknown, because clients'
-	 * addresses select the slots. is_flagged_valid: `marked` has been written to the table. */
+	/* has_pins_of_unknown_slot: a UDP pin was found in a pool with client affinity, where a pin
+	 * does not reveal its slot. is_flagged_valid: `flagged` has been written to the table. */
 	bool has_pins_of_unknown_slot, is_flagged_valid;
 	/* Slots found in the current scan of this node's flow table. */
 	struct hf_slot_set found_here;
-	/* published: the slots that any node has published. marked: those flagged in the table. */
+	/* The slots that any node has published, and those that are flagged in the table. */
 	struct hf_slot_set found_anywhere, flagged;
 };
 
@@ -65,7 +64,7 @@ struct installed_pool {
 	uint32_t size;
 	uint32_t service_file; /* the configuration file that defines it, as in hf_config_pool */
 	uint64_t inputs_hash;  /* hash of the inputs of the installed choices (choices.h) */
-	/* False while `slots` is still a table that the previous lbnode created. */
+	/* False while `slots` is still a table that lbnode created before its restart. */
 	bool is_own_table;
 	bool has_quic_lb; /* QUIC connection IDs may carry the server IDs of the pool's backends */
 	struct hf_slot *slots;	 /* the memory-mapped table; NULL: none is installed yet */
@@ -109,8 +108,8 @@ struct hf_pools {
 	struct hf_service_table *adopted_services;
 	struct hf_all_homes homes;
 	uint64_t filters_hash; /* hash of the installed client allow and deny lists */
-	/* Digest of the KV store when its UDP slots were last read, ORed with 1. So 0 forces the
-	 * next read. */
+	/* Digest of the KV store when its UDP slots were last read, with the lowest bit set. 0
+	 * forces the next read. */
 	uint64_t udp_store_digest;
 	uint64_t services_digest; /* the active plan's digest of all services */
 	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
@@ -171,8 +170,7 @@ bool hf_pools_is_pin_doubtful(const struct hf_pools *pools, uint64_t flow_hash, 
 uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t slot_hash);
 
 /* Returns the backend to which to pin a flow that no node knows. Returns HF_NO_BACKEND if the flow
- * should get no pin, for example because its likely backend would have accepted the connection if
- * it had it. */
+ * should get no pin, for example because its likely backend has already been tried. */
 uint16_t hf_pools_guess_backend(const struct hf_pools *pools, const struct hf_flow_query *query);
 
 /* Returns whether hf_pools_guess_backend() can be trusted at once. False if the flow's slot has
@@ -247,8 +245,9 @@ void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_tabl
 
 /* Sets the pool's digest from the plan; 0: the pool is not in the plan. */
 void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t digest, struct hf_ms now);
-/* Moves the homes that can move to their slots' choices, and removes the retained service table
- * (see below) once no flow needs it. Returns a digest of the slots that still wait. */
+/* Moves the homes that can move to their slots' choices, and removes the table of
+ * hf_pools_retain_old_services() once no flow needs it. Returns a digest of the slots that still
+ * wait. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 
 /* Replaces the services' client allow and deny lists, if they have changed. Call it before the

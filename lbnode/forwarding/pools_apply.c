@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Turns a plan (the pools' backends with their current states and weights) into the data plane's
- * Maglev tables and service table. All tables are first staged (built in new BPF maps that no
- * packet uses yet), and then installed.
+ * Maglev tables and service table. hf_pools_apply() first stages all tables (builds them in new BPF
+ * maps that no packet uses yet), and then installs them. So a failure to build one leaves the old
+ * tables in use.
  *
- * A slot is a Maglev bucket. Its choice is the backend that gets its new flows, and its home is the
- * backend that has its TCP connections without a flow table entry. `p->homes` manages the homes,
- * and must learn of each change. A pool's summary is a compact copy of its table for the fast path.
- * A digest is a hash by which nodes compare a pool or the services.
+ * A table's "choices" are the backends of its slots (Maglev buckets). TCP connections without a
+ * flow table entry stay on their slot's old backend, its home, after a change. `p->homes` manages
+ * that, and so must learn of each change.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -25,8 +25,8 @@ struct staged_pool {
 	int table_fd;	       /* -1: the installed table stays */
 	struct hf_slot *slots; /* the memory-mapped new table; NULL: none */
 	const struct hf_config_pool *config;
-	/* inputs_hash is a hash of the inputs of the choices; digest is the pool's, from the
-	 * plan. */
+	/* `inputs_hash` covers the inputs of the choices. `digest` is the hash by which nodes
+	 * compare the pool. */
 	uint64_t inputs_hash, digest;
 };
 
@@ -77,8 +77,8 @@ static void set_quic_lb_flags(struct hf_slot *slots, uint32_t size, bool has_qui
 				 (has_quic_lb ? HF_SLOT_USES_SERVER_IDS : 0);
 }
 
-/* Returns whether the installed choices were computed from the same inputs, whose hash is `key`.
- * Then they need not be computed again. */
+/* Returns whether the installed choices were computed from the same inputs. Then they need not be
+ * computed again. */
 static bool has_same_inputs(const struct installed_pool *installed, uint64_t inputs_hash)
 {
 	return installed->slots && installed->is_own_table && installed->inputs_hash == inputs_hash;
@@ -244,7 +244,8 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
 	for (uint32_t i = 0; i < staged->pool_count; i++) {
 		if (staged->pool[i].table_fd < 0)
 			continue;
-		/* The summary describes the old table, so empty it before that is replaced. */
+		/* The summary, the fast path's compact copy, describes the old table. So empty it
+		 * before that is replaced. */
 		hf_summary_clear(p->homes.pool[staged->pool_ids[i]].summary,
 				 p->pool[staged->pool_ids[i]].size);
 		entries[count++] = (struct hf_outer_entry){ .key = staged->pool_ids[i],

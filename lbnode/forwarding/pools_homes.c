@@ -2,10 +2,10 @@
 /*
  * Connects the installed pools to homes/core/, and writes its decisions into the data plane.
  *
- * A slot (Maglev bucket) may have a home: the backend that has its TCP connections without a pin
- * (flow table entry). When the slot gets another backend, the home follows as soon as the old
- * home's connections are pinned, from the list that its agent sends. The slot has then settled. A
- * pool's summary is a BPF map with a compact copy of its homes, for the fast path.
+ * Most TCP connections have no pin (flow table entry), and go to the backend that their Maglev slot
+ * names as its home. When the slot gets another backend, the home follows once the old connections
+ * have pins. This file installs the BPF maps that this needs: each pool's summary (a compact copy
+ * of its homes, for the fast path), and the old service table while a service changes its pool.
  */
 #include "lbnode/forwarding/pools.h"
 
@@ -28,6 +28,8 @@
 int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_table *next)
 {
 	struct hf_all_homes *homes = &p->homes;
+	/* Unpinned connections began under the oldest table: one that is retained already, else the
+	 * one from before lbnode restarted, else the current one. */
 	const struct hf_service_table *old_services = homes->old_services ?: p->adopted_services ?: p->services;
 	int table_fd, err;
 

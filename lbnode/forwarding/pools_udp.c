@@ -6,9 +6,9 @@
  * know its flow.
  *
  * There are three steps. A periodic scan of the flow table collects this node's slots in
- * `udp.local`. After the scan, the node publishes them in the key-value (KV) store that nodes share
- * by gossip. Each node merges all entries into `udp.published`, and flags these slots with
- * HF_SLOT_UDP_EXCEPTIONS.
+ * `udp.found_here`. After the scan, the node publishes them in the key-value (KV) store that nodes
+ * share by gossip. Each node merges all entries into `udp.found_anywhere`, and flags these slots
+ * with HF_SLOT_UDP_EXCEPTIONS.
  *
  * An entry's key is HF_KV_UDP_SLOTS, the pool's name hash and the node's id. Its body is a struct
  * hf_slot_set: a bitmap in which slots that are 4,096 apart share a bit.
@@ -62,12 +62,8 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 }
 
 /*
- * Adds the slot of a UDP pin to `udp.local` if the pin's backend is not the slot's choice.
- *
- * A pin does not store its pool, so all pools of its backend are tried. If the pin matches the
- * choice in one of them, it probably belongs there. It is then added in the other pools only if
- * their slot has ever changed. A slot that has just changed is added for any pin, because other
- * nodes may still have the old table.
+ * Adds the slot of a UDP pin to `udp.found_here` if the pin's backend is not the slot's choice. A
+ * pin does not store its pool, so all pools of its backend are tried.
  */
 void hf_pools_collect_udp_slot(struct hf_pools *p, uint64_t flow_hash, uint16_t backend)
 {
@@ -80,6 +76,10 @@ void hf_pools_collect_udp_slot(struct hf_pools *p, uint64_t flow_hash, uint16_t 
 
 		if (!pool->udp.has_udp_service || !pool->slots)
 			continue;
+		/* With client affinity, the pin does not reveal its slot. Otherwise the slot is
+		 * added in two cases. It has just changed, so other nodes may still have the old
+		 * table. Or its choice is another backend; but if the pin fits another pool, it
+		 * probably belongs there, and counts here only if this slot has ever changed. */
 		if (p->homes.pool[member->pool].has_client_affinity)
 			pool->udp.has_pins_of_unknown_slot = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
@@ -136,7 +136,8 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *
 		p->pool[id].udp.found_anywhere.byte[i] |= entry->body[i];
 }
 
-/* Makes the slots' flags match `udp.published`. `udp.marked` is the set that was last written. */
+/* Makes the slots' flags match `udp.found_anywhere`. `udp.flagged` is the set that was last
+ * written. */
 static void flag_udp_slots(struct installed_pool *pool)
 {
 	if (pool->udp.is_flagged_valid && !memcmp(&pool->udp.found_anywhere, &pool->udp.flagged,

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds out in which pools all nodes have the same Maglev tables and the same homes. A slot (Maglev
- * bucket) has a home: the backend that has its TCP connections without a pin (flow table entry).
- * While nodes disagree about a pool, they must pin all its new connections. syncd, the gossip
- * daemon, only reports whether nodes agree in everything. Comparing digests (hashes) pool by pool
- * keeps a change of one pool from affecting the others.
+ * Finds out, pool by pool, whether all nodes have the same Maglev table, and have made the same
+ * progress in moving its homes. A slot's home is the backend that gets its TCP packets without a
+ * pin (flow table entry). While nodes disagree about a pool, they must pin all its new connections.
+ * syncd, the gossip daemon, only reports whether nodes agree in everything. Comparing digests
+ * (hashes) of single pools keeps a change of one from affecting the others. The entry point is
+ * hf_pools_update_homes().
  *
  * Each node publishes an entry in the gossiped key-value (KV) store, if all nodes are new enough to
  * read it. Its key is HF_KV_POOL_DIGESTS and the node's id. Its body is a byte of flags, and two
- * reports of digests (homes/core/comparison.h): one of tables, and one of homes. An entry may be
- * out of date. That is no worse than a delay in syncd's gossip, since it still describes tables
- * that its node once had.
+ * reports of digests (homes/core/comparison.h): one of tables, and one of homes. An outdated entry
+ * is no worse than a delay in gossip, since it describes tables that its node once had.
  */
 #include <string.h>
 #include <sys/param.h>
