@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Starts and ends automatic drains of backends. A drained backend keeps its flows but gets no new
  * ones. A drain is an **override**: an administrative state of a backend, which is published to all
- * nodes through the cluster's KV store. A struct hf_backend_status is a backend of a pool, with its
- * current state. */
+ * nodes through the cluster's KV store. */
 #include "lbnode/health/auto_drain.h"
 
 #include <stdio.h>

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Reads and builds the entry that names the preferred backend of an active/standby pool, in the
- * key-value (KV) store that all nodes replicate. The preferred backend is active whenever it can
- * serve; without an entry, it is the pool's first. In a pool without preemption, a backend that
- * takes over becomes the preferred one, so it stays active when the old one recovers.
+ * Reads and builds the entry that names the **preferred** backend of an active/standby pool, in the
+ * key-value (KV) store that all nodes replicate. That backend is active whenever it can serve;
+ * without an entry, it is the pool's first. In a pool without preemption, a backend that takes over
+ * becomes the preferred one, so it stays active when the old one recovers.
  *
- * The entry with the higher version wins. An entry is **live** if its version is at least
- * HF_STAMP_EPOCH_MS, as when an operator or a failover has just published it. In a pool without
- * preemption, an entry that is restored from disk has that constant subtracted from its version, so
- * that any live entry wins. hf_kv_version_outranked() does the subtraction.
- *
- * The array `usable` has the pool's members (backends) with their current states and weights.
+ * The entry with the higher version wins. An entry that was restored from disk must not undo a
+ * failover. So in a pool without preemption, its version is lowered by HF_STAMP_EPOCH_MS
+ * (hf_kv_version_outranked()). An entry whose version is at least that constant is **live**, and
+ * wins over all restored ones.
  */
 #include "lbnode/health/core/active.h"
 
@@ -22,12 +20,15 @@
 /* The key is HF_KV_PREFERRED_BACKEND (1 byte) and a hash of the pool's name (8 bytes). */
 #define KEY_LENGTH 9
 
-/* The body of the KV entry. It describes the backend in three ways, so that the backend is still
- * found after an edit of its address or name. */
+/* The body of the KV entry. A configuration edit preserves a backend's address or its name
+ * (lib/config/edit.h). The body has both, so nodes find the same backend whether or not they have
+ * loaded the edit. */
 struct preference {
-	/* `identity` is a hash of the backend's tunnel endpoint; 0: no backend is named. */
+	/* `identity` is a hash of the backend's tunnel endpoint; 0: no backend is named, so the
+	 * first is preferred. */
 	uint64_t identity, address_hash, name_hash;
-	/* 1: nobody chose the backend; it is named only because it was the pool's first. */
+	/* 1: the backend is named only because it was the pool's first. A pool with preemption
+	 * ignores such an entry. */
 	uint8_t is_default;
 } __attribute__((packed));
 
@@ -70,7 +71,7 @@ void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
 
 bool hf_is_active_entry(const struct hf_kv_entry *entry)
 {
-	/* An older release writes only the first field of the body. */
+	/* Releases up to 0.4.0 write only the first field of the body. */
 	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_KV_PREFERRED_BACKEND &&
 	       entry->body_length >= sizeof(uint64_t);
 }
@@ -215,7 +216,7 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 		find_matching_status(&preference, statuses, count);
 	const struct hf_backend_status *active = find_active(statuses, count);
 
-	/* If the entry names no member, the preferred backend is the first one, usable[0]. */
+	/* If the entry names no member, the preferred backend is the first one, statuses[0]. */
 	if (!has_no_preemption(pool) || !active || active != (preferred ?: statuses) ||
 	    match_member(&preference, &active->member) == EXACT_MATCH)
 		return false;
@@ -289,7 +290,7 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 }
 
 /* Returns the backend that has taken over and should become the preferred one, or NULL. Reads the
- * preference from the KV store, which may be newer than the states in `usable`. */
+ * preference from the KV store, which may be newer than `statuses`. */
 const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_store *store,
 							 const struct hf_config_pool *pool,
 							 const struct hf_backend_status *statuses,
@@ -300,7 +301,8 @@ const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_stor
 		find_matching_status(&preference, statuses, count) ?: statuses;
 	const struct hf_backend_status *active = find_active(statuses, count);
 
-	/* is_local_verdict: only this node finds the backend down, and this node may be cut off. */
+	/* A "down" verdict that only this node holds is no ground for a lasting change, since this
+	 * node may be cut off. */
 	if (!has_no_preemption(pool) || !active || hf_backend_is_up(preferred) ||
 	    preferred->is_local_verdict)
 		return NULL;

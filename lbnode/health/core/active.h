@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which backend is preferred in an active/standby pool (`active: one`,
- * docs/setup/pools.md). The preferred backend is the active one whenever it can serve. It is the
- * first in the pool's list, unless an entry in the KV store (the key-value store that all nodes
- * replicate) names another. No I/O.
+ * Decides which backend is **preferred** in an active/standby pool (`active: one`,
+ * docs/setup/pools.md). That backend is the active one whenever it can serve. It is the first in
+ * the pool's list, unless an entry in the KV store (the key-value store that all nodes replicate)
+ * names another. No I/O.
  *
  * An operator can publish that entry. In a pool without preemption (`preempt: false`), nodes
  * publish it too: after a failover they name the new active backend, so that the old one does not
@@ -12,23 +12,10 @@
  *
  * A node that restarts may have an outdated entry on disk, which must not undo such a failover. So
  * in a pool without preemption, a **restored** entry gets a version below that of all **live**
- * entries, which running nodes have published. If the store has no live entry, a node that serves
- * clients publishes one.
- *
- * The entry's key is 'a' and a hash of the pool's name. Its body is:
- *
- *     8 bytes  the backend's identity (a hash of its tunnel endpoint), or 0 for the first backend
- *     8 bytes  a hash of its address
- *     8 bytes  a hash of its name
- *     1 byte   1: it is named only because it was first; a pool with `preempt` ignores the entry
- *
- * Releases up to 0.4.0 write only the identity. A configuration edit preserves a backend's address
- * or its name (lib/config/edit.h), so nodes find the same backend whether or not they have loaded
- * that edit.
+ * entries, which running nodes have published.
  *
  * The hf_active_build_*() functions fill `out` with an entry; the caller sets its author and
- * publishes it. The array `usable` has the pool's `count` members with their current states and
- * weights.
+ * publishes it.
  */
 #ifndef HF_LBNODE_HEALTH_ACTIVE_H
 #define HF_LBNODE_HEALTH_ACTIVE_H
@@ -61,9 +48,9 @@ bool hf_is_active_entry(const struct hf_kv_entry *entry);
 bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry,
 				    const struct hf_config *config);
 
-/* In a pool without preemption, builds a live entry if the store has only one restored from disk,
- * or none. Returns whether it did. A restored entry gets back its original version, so that it
- * overrules no later decision. */
+/* In a pool without preemption, builds a live entry if the store has only a restored one, or none.
+ * Returns whether it did. The entry gets back its original version, so that it overrules no later
+ * decision. Call it on a node that serves clients. */
 bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     const struct hf_config_pool *pool);
 

@@ -28,7 +28,8 @@ struct hf_state_and_reason hf_backend_derive_state(const struct hf_backend_state
 		return in->is_another_up ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
 	if (!hf_verdict_is_up(in->verdict))
 		return STATE(DOWN, CHECK);
-	/* The backend's drain has ended, and no check has passed since. */
+	/* The backend was drained or disabled, so it waits for a new check, unless that would leave
+	 * the pool without a backend. */
 	if (in->has_returned_from_drain && in->is_another_up)
 		return STATE(PENDING, RETURNED);
 	return STATE(UP, NONE);

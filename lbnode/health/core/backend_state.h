@@ -37,10 +37,11 @@
 
 /* Why a backend is in its state. */
 enum hf_backend_reason {
-	HF_REASON_NONE,	    /* the backend is up */
-	HF_REASON_ADDED,    /* no check has finished since the backend joined its pool */
-	HF_REASON_RETURNED, /* no check has passed since the backend's drain ended */
-	HF_REASON_CHECK,    /* checks fail; the verdict has the cause */
+	HF_REASON_NONE,	 /* the backend is up */
+	HF_REASON_ADDED, /* no check has finished since the backend joined its pool */
+	/* The backend has returned from a drain or disable, and no check has passed since. */
+	HF_REASON_RETURNED,
+	HF_REASON_CHECK, /* checks fail; the verdict has the cause */
 	/* The backend is drained or disabled by an override. */
 	HF_REASON_OVERRIDE,
 	HF_REASON_LIST, /* the pool's list marks the backend as drained, or no longer has it */
@@ -50,9 +51,8 @@ struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
-	/* The backend's drain has ended, and no check has passed since. */
-	bool has_returned_from_drain;
-	bool is_another_up; /* another backend of its pool is up */
+	bool has_returned_from_drain; /* no check has passed since the drain or disable ended */
+	bool is_another_up;	      /* another backend of its pool is up */
 	/* Removed from the pool's list, but serving again since the list is unusable. */
 	bool is_fallback;
 };

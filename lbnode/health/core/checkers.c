@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Selects a backend's checkers: the up to three nodes that run its health checks. They are the
- * nodes with the highest scores by rendezvous hashing, among those that have the backend as a
- * member of their pool.
+ * Selects a backend's **checkers**: the up to three nodes that run its health checks. They are the
+ * nodes with the highest scores by rendezvous hashing, so normally all nodes select the same ones
+ * without any messages.
  *
- * Normally all nodes have the same members, so they select the same checkers without any messages.
- * While a pool differs between nodes, they use entries of the key-value (KV) store that all nodes
- * replicate:
- *
+ * But a node can check only the members (backends) that it has in its own pool. While a pool
+ * differs between nodes, they find suitable checkers through the key-value (KV) store that all
+ * nodes replicate:
  *  - Each node publishes a **request** for checkers for each of its members. The entry that
  *    announces a removed member also counts as a request.
  *  - A node that would be a checker, but lacks that member, answers with a **refusal**
  *    (HF_KV_LACKS_BACKEND). The node with the next highest score then takes its place.
- *
  * A node of an older release never refuses, and so stays a checker.
  *
- * A `member_key` is a hash that identifies a member on all nodes. A request's KV key contains it,
- * and a refusal's also contains the refusing node's ID. A request has no body. A refusal's body is
- * one byte, or empty once it is withdrawn. A target is this node's record of a member with a health
- * check.
+ * A `member_key` is the hash that identifies a member on all nodes.
  */
 #include "lbnode/health/core/internal.h"
 
@@ -30,7 +25,8 @@ bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key)
 				 (struct hf_member_kv_key){ HF_KV_REMOVED_BACKEND, member_key, 0 });
 }
 
-/* Returns the node's refusal to check the member, or NULL if it has none or has withdrawn it. */
+/* Returns the node's refusal to check the member, or NULL. A refusal's body is one byte, or empty
+ * once it is withdrawn. */
 static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t member_key,
 					      uint64_t node)
 {
@@ -40,8 +36,8 @@ static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_
 	return entry && entry->body_length ? entry : NULL;
 }
 
-/* Fills in the member's checkers, chosen among the nodes that have not refused, and returns their
- * number. This node always counts itself as a candidate, even if it has published a refusal. */
+/* Fills in the member's checkers, and returns their number. Skips other nodes that have refused to
+ * check the member because they lack it. */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 			    uint64_t checkers[HF_CHECKERS_MAX])
 {
@@ -73,6 +69,7 @@ static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_m
 	const struct hf_member_kv_key key = { HF_KV_LACKS_BACKEND, member_key, h->self };
 	const struct hf_kv_entry *refusal = find_refusal(h, member_key, h->self);
 
+	/* This node has the member if it has a target (health check state) for it. */
 	if (hf_targets_find(h, member_key)) {
 		if (refusal)
 			hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);

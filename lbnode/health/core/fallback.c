@@ -4,9 +4,9 @@
  * removed, and that serve again because too few listed members are usable. The source is then
  * assumed to be faulty (fallback.h).
  *
- * The array `usable` has each member of the pool with its state: first the configured members
- * (config->backend_count), then the discovered ones (up to pool->count), and then the removed ones.
- * A backup is a member that serves only if too few others do.
+ * The array `statuses` has first the configured members (config->backend_count), then the
+ * discovered ones (up to pool->count), and then the removed ones. A backup is a member that serves
+ * only if too few others do.
  */
 #include "lbnode/health/core/fallback.h"
 
@@ -63,8 +63,8 @@ static bool needs_fallback(const struct hf_backend_status *statuses,
 	       (pool->source.is_empty || has_had_fallbacks(statuses, pool));
 }
 
-/* Whether a removed member qualifies: it was removed only recently (is_fallback_candidate), is not
- * drained, is up, and is not waiting for a check after a drain (has_returned_from_drain). */
+/* Whether a removed member can serve: it was removed only recently (is_fallback_candidate), is not
+ * drained, is up, and has passed a check since any drain. */
 bool hf_fallback_can_serve(const struct hf_backend_status *s)
 {
 	return s->is_fallback_candidate &&

@@ -9,14 +9,11 @@
  *     health check.
  *
  * Fallbacks serve until the list has `min_backends` usable members. There are these limits:
- *
  *  - A list that shrinks, but still has a usable member, is trusted.
  *  - If the source reports nothing but the configured backends suffice, that is a scale-in.
  *  - If all discovered members are drained, a backup that is up serves instead of fallbacks.
  *  - A member that was drained stays drained.
  *  - With `role: primary`, a primary that another backend has replaced never serves again.
- *
- * A struct hf_backend_status is a member with its current state and weight.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H
@@ -27,7 +24,7 @@
 bool hf_fallback_can_serve(const struct hf_backend_status *statuses);
 
 /* Sets is_fallback for the removed members that must serve, moves them in among the listed members,
- * and returns their number. `usable` has all members of the pool, in the pool's order and with
+ * and returns their number. `statuses` has all members of the pool, in the pool's order and with
  * their states set. */
 uint32_t hf_fallback_select(struct hf_backend_status *statuses, const struct hf_pool_members *pool);
 

@@ -2,13 +2,11 @@
 /*
  * The centre of health checking. Holds this node's copy of the key-value (KV) store that all nodes
  * replicate, and merges and publishes its entries. Also collects the inputs from which each
- * backend's weight is computed.
+ * backend's weight is computed. When those change, the callback on_change() makes lbnode compute
+ * the weights again.
  *
- * A target is a backend with a health check. A few nodes check it, and agree on its verdict, up or
- * down, which all nodes use. An override is an operator's drain, disable or weight. A stamp is a
- * time on the cluster's shared clock, in tenths of a second (STAMP_MS each). A struct
- * hf_backend_status is a backend with its current state and weight. The callback on_change() makes
- * lbnode compute the weights again.
+ * A few nodes check each **target** (a backend with a health check), and agree on its **verdict**,
+ * up or down, which all nodes use. An **override** is an operator's drain, disable or weight.
  */
 #include "lbnode/health/core/health.h"
 
@@ -66,7 +64,8 @@ uint32_t hf_health_random(struct hf_health *h)
 	return h->rand_state >> 33;
 }
 
-/* Returns the cluster's time, extrapolated from when the clock was last set. */
+/* Returns the time on the cluster's shared clock, in tenths of a second. It is extrapolated from
+ * when that clock was last set. */
 struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
 {
 	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_base_at.ms) / STAMP_MS);
@@ -202,6 +201,8 @@ void hf_health_merge_entries(struct hf_health *h, const struct hf_kv_entry *entr
 
 		if (!merge_entry(h, entry, now))
 			continue;
+		/* These entries affect weights directly. Decisions are what operators set, such as
+		 * overrides. */
 		changed |= hf_kv_class_of(entry->key[0]) == HF_KV_DECISION ||
 			   hf_is_reported_weight_entry(entry) || hf_is_half_open_entry(entry) ||
 			   entry->key[0] == HF_KV_SLOW_START || is_new_removal;
@@ -318,8 +319,8 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	return verdict;
 }
 
-/* Fills in the inputs for the weight of the pool's i-th member, from the KV store and this node's
- * checks. */
+/* Fills in the inputs for the state and weight of the pool's i-th member, from the KV store and
+ * this node's checks. */
 static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_members *pool,
 			       uint32_t i, struct hf_backend_status *s, struct hf_ms now)
 {
@@ -352,7 +353,7 @@ static bool fails_only_locally(const struct hf_health *h, uint64_t key,
 	return hf_backend_is_up(s) && t && t->is_checked_here && !hf_health_is_locally_up(t);
 }
 
-/* Fills `usable` with the states and weights of one pool's members, and returns the pool's
+/* Fills `statuses` with the states and weights of one pool's members, and returns the pool's
  * state. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 					     const struct hf_all_members *members,

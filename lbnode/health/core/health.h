@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The health of all backends, as this node and its cluster see it. This module decides which
- * backends this node checks, and when. No I/O: times, probe results and KV entries come in; probe
- * requests, KV entries and change notifications go out. KV entries belong to the key-value store
- * that syncd, the cluster daemon, replicates to all nodes.
+ * Decides which backends are healthy, together with the other nodes, and computes their weights. No
+ * I/O: times, probe results and KV entries come in; probe requests, KV entries and change
+ * notifications go out. KV entries belong to the key-value store that syncd, the cluster daemon,
+ * replicates to all nodes.
  *
- * A **member** is a backend in a pool. A **target** is a member that has a health check, and a
- * **probe** is a single check of it. Up to three nodes, its **checkers**, probe a target and
- * publish their **votes** in the KV store. A majority sets the **verdict**, up or down, which all
- * nodes use (verdict.h). An **override** is a drain, disable or weight that is set on top of the
- * configuration (override.h). From verdicts and overrides result the weights in the **plan**, from
- * which lbnode builds its forwarding tables.
+ * A **member** is a backend in a pool, and a **target** is a member that has a health check. Up to
+ * three nodes, its **checkers**, send it **probes** (single checks) and publish their **votes**. A
+ * majority sets the **verdict**, up or down, which all nodes use (verdict.h). Operators can add an
+ * **override**: a drain, disable or weight (override.h).
  *
- * A member that leaves its pool's list stays for a while as **removed**. It may still have flows,
- * or serve as a **fallback** if the list has no usable member left (fallback.h).
- *
- * A **stamp** is a time on the cluster's shared clock, in tenths of a second. After each call with
- * a `now` parameter, hf_health_deadline() gives the latest time at which the caller must call
- * hf_health_tick().
+ * The caller sets the members with hf_health_configure(), and calls hf_health_tick() by
+ * hf_health_deadline(), which any call with a `now` parameter may move. After each on_change(), it
+ * gets the new weights from hf_health_compute_weights().
  */
 #ifndef HF_LBNODE_HEALTH_HEALTH_H
 #define HF_LBNODE_HEALTH_HEALTH_H
@@ -120,7 +115,7 @@ struct hf_health_target {
 	struct hf_ms probe_duration; /* how long the last probe took, until its answer or timeout */
 	/* This node's own result, and the time of its next probe. */
 	struct hf_rise_fall check;
-	/* The change counter of the last verdict that this node has processed. */
+	/* The `incarnation` (change counter) of the last verdict that this node has processed. */
 	uint32_t incarnation;
 	/* When this node's own result (up or down) last changed. It is moved later if the other
 	 * checkers could not yet have voted then. */
@@ -132,8 +127,8 @@ struct hf_health_target {
 	/* The node on the backend's host has died, rather than left in an orderly way. */
 	bool has_node_died;
 	struct hf_failover_delay failover;
-	/* Not 0 if the target was found down while this node may have been cut off from the
-	 * network. This node then withholds its vote, until a probe fails at this time or later. */
+	/* Not 0: the failures so far may be due to this node's network or a partition. This node
+	 * withholds its "down" vote until a probe fails at this time or later. */
 	struct hf_ms recheck_at;
 	/* This node withholds its "down" vote until clients arrive here, since the backend may
 	 * still be serving them on the other side of a partition (split_brain.c). */
@@ -148,21 +143,24 @@ struct hf_health_target {
 	/* Until this time, this node probes the backend even if it is not a checker, to learn
 	 * whether a silent member of the pool is the only silent one. */
 	struct hf_ms reference_until;
-	/* One of the few targets that this node probes to test its own connectivity after it has
-	 * lost other nodes. */
+	/* One of the few targets that this node probes after it has lost other nodes, to test its
+	 * own connectivity. */
 	bool is_connectivity_target;
 	bool awaits_slow_start; /* the backend's slow start begins once it is up (slow_start.c) */
-	bool is_relisted;	/* the backend was removed, and has just returned to the list */
-	bool is_unneeded;	/* the backend is removed, and no node needs it */
-	/* Whether a removed backend could serve as a fallback, and whether it did, when weights
-	 * were last computed. */
+	/* The remaining fields are about removal from the pool's list. A removed backend stays
+	 * while it has flows, or may serve as a **fallback** if the list has no usable member left
+	 * (fallback.h). */
+	bool is_relisted; /* the backend was removed, and has just returned to the list */
+	bool is_unneeded; /* the backend is removed, and no node needs it */
+	/* When weights were last computed: whether the backend was available as a fallback, and
+	 * whether it became one. */
 	bool was_fallback_candidate, is_fallback;
-	/* Until when a removed backend can serve as a fallback. */
+	/* The time limit for serving as a fallback. */
 	struct hf_ms fallback_until;
 	/* When the backend last served although its discovery source did not list it; 0: never. */
 	struct hf_ms last_unlisted_use;
-	/* For a removed backend of a pool with `role: primary`: since when a listed backend has
-	 * been the primary instead; 0: none is. */
+	/* With `role: primary`: since when a listed backend has been the primary instead of this
+	 * one; 0: none is. */
 	struct hf_ms new_primary_since;
 	/* Another backend has been the primary for so long that this one must never serve again. */
 	bool is_replaced_primary;
@@ -199,8 +197,9 @@ struct hf_health_counters {
 	uint64_t probes, failures, not_run, verdicts, votes;
 };
 
-/* Creates the state. `seed` is any random number, and `stamp` comes from the wall clock. The caller
- * frees the result with hf_health_delete(). Returns NULL if out of memory. */
+/* Creates the state. `seed` is any random number. A stamp is a time on the cluster's shared clock,
+ * in tenths of a second; the first one comes from the wall clock. The caller frees the result with
+ * hf_health_delete(). Returns NULL if out of memory. */
 struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, void *context,
 				uint64_t seed, struct hf_stamp stamp, struct hf_ms now);
 void hf_health_delete(struct hf_health *health);
@@ -298,9 +297,8 @@ bool hf_health_is_locally_up(const struct hf_health_target *target);
 /* Whether this node has lost all other nodes, and no backend has answered since
  * (self_isolation.h). */
 bool hf_health_has_lost_cluster(const struct hf_health *health);
-/* Whether this node's check fails although the verdict is up, which means that this node may be
- * unable to reach the backend. Uses the latest verdict from the KV store, rather than the plan's
- * copy. */
+/* Whether this node's check has been failing for more than an interval although the verdict is up.
+ * This node may then be unable to reach the backend. Reads the latest verdict from the KV store. */
 bool hf_health_keeps_failing_here(const struct hf_health *health,
 				  const struct hf_health_target *target, struct hf_ms now);
 /* Whether this node's result has differed from the verdict for so long that the other checkers
@@ -333,9 +331,8 @@ const struct hf_override_conflict *hf_health_last_conflict(const struct hf_healt
 void hf_health_set_preferred(struct hf_health *health, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now);
 /* In an active/standby pool without preemption, makes a backend that has taken over the preferred
- * one, so that it stays active when the old one recovers (active.h). `usable` has the pool's
- * members with their states. `has_clients` says whether this node has forwarded packets since it
- * started. */
+ * one, so that it stays active when the old one recovers (active.h). `has_clients` says whether
+ * this node has forwarded packets since it started. */
 void hf_health_update_preferred(struct hf_health *health, const struct hf_config_pool *pool,
 				const struct hf_backend_status *statuses, uint32_t count,
 				bool has_clients, struct hf_ms now);
@@ -345,7 +342,7 @@ void hf_health_update_preferred(struct hf_health *health, const struct hf_config
 void hf_health_record_active(struct hf_health *health, const struct hf_config_pool *pool,
 			     const struct hf_backend_status *statuses, uint32_t count,
 			     struct hf_ms now);
-/* Returns when an override was last set or ended, on this node or by another node's entry; 0:
+/* Returns when an override or a pool's preferred backend last changed, through any node; 0:
  * never. */
 struct hf_ms hf_health_last_override_time(const struct hf_health *health);
 
@@ -358,7 +355,7 @@ struct hf_ms hf_health_deadline(const struct hf_health *health);
 void hf_health_publish(struct hf_health *health, struct hf_kv_entry entry, struct hf_ms now);
 uint64_t hf_health_self_id(const struct hf_health *health);
 
-/* Accessors for the plan, displays and tests. Targets are indexed from 0. */
+/* Accessors. Targets are indexed from 0. */
 const struct hf_kv_store *hf_health_kv_store(const struct hf_health *health);
 struct hf_stamp hf_health_stamp(const struct hf_health *health, struct hf_ms now);
 uint32_t hf_health_target_count(const struct hf_health *health);
@@ -368,9 +365,9 @@ const struct hf_health_counters *hf_health_counters(const struct hf_health *heal
  * that key. */
 const struct hf_health_target *hf_health_find_target(const struct hf_health *health, uint64_t key);
 
-/* Fills `usable` with the current states and weights of the i-th pool's members, including removed
- * ones (weights.h). Returns whether the pool is normal, fails open or panics. If a slow start will
- * change the weights later, on_change() is called at that time. */
+/* Fills `statuses` with the current states and weights of the i-th pool's members, including
+ * removed ones (weights.h). Returns whether the pool is normal, fails open or panics. If a slow
+ * start will change the weights later, on_change() is called at that time. */
 enum hf_pool_state hf_health_compute_weights(struct hf_health *health,
 					     const struct hf_all_members *members, uint32_t i,
 					     struct hf_backend_status *statuses, struct hf_ms now);

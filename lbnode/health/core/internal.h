@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * State and functions shared by the files that implement health.h. A target is a pool member
- * (backend) with a health check, and a probe is a single check of it. A few nodes, its checkers,
- * publish their votes in the key-value (KV) store that all nodes replicate. The majority sets the
- * verdict, up or down. An override is an operator's drain, disable or weight, and a hold is a named
- * drain. A stamp is a time on the cluster's clock in tenths of a second. syncd is the cluster
- * daemon.
+ * State and functions shared by the files that implement health.h. A **target** is a pool member
+ * (backend) with a health check, and a **probe** is a single check of it. A few nodes, its
+ * **checkers**, publish their votes in the key-value (KV) store that all nodes replicate. The
+ * majority sets the **verdict**, up or down.
  *
  *   health.c              the clock, the KV store, and the weights that result
- *   override_lifecycle.c  how operators' overrides are created, merged and ended
+ *   override_lifecycle.c  how overrides (drains, disables, weights) are created, merged and ended
  *   override_renames.c    how overrides move with servers that are renamed
  *   restore.c             what happens to KV entries from before a restart
  *   targets.c             which backends have checks, and what they retain when members change
  *   checkers.c            which nodes check a backend
  *   voting.c              when this node checks a backend, and publishes a vote or a verdict
+ *   pool_silence.c        why no failover happens while a whole pool gives no answer
+ *   split_brain.c         when a standby machine may declare the active one down
  *   pending.c             when a backend that is new, or back from a drain, gets clients
  *   removed_members.c     which removed backends are still needed
  *   slow_start.c          when a discovered backend's slow start begins
@@ -28,7 +28,7 @@
 #include "lbnode/health/core/member_kv.h"
 #include "lib/config/edit.h"
 
-/* Milliseconds per unit of a stamp. */
+/* Milliseconds per unit of a stamp, which is a time on the cluster's shared clock. */
 #define STAMP_MS       (1000 / HF_STAMPS_PER_SECOND)
 #define DEPARTURES_MAX 1024
 /* How many targets this node probes to test its own connectivity, after it has lost other nodes. */
@@ -52,7 +52,7 @@ struct hf_health {
 	/* Verdicts loaded from disk; they are not shared with other nodes. */
 	struct hf_kv_store *restored_verdicts;
 	struct hf_holds holds;
-	/* Number of tombstones of ended holds in the store, as last counted. */
+	/* How many tombstones of ended holds (named drains) the store had at the last count. */
 	uint32_t ended_holds;
 	uint64_t latest_version; /* highest version of all overrides and holds */
 	/* This node's ID. */
@@ -66,13 +66,13 @@ struct hf_health {
 	struct hf_ms withheld_review_at;
 	/* Some target gives no answer, and its `failover_delay` has not passed. */
 	bool is_failover_delay_running;
-	/* Some target may have its own any_target_awaits_clients set (split_brain.c). */
+	/* Some target may have any_target_awaits_clients set (split_brain.c). */
 	bool any_target_awaits_clients;
 	struct hf_ms last_client_traffic; /* when clients' packets last arrived */
 	bool has_checker_requests;	  /* the store had requests for checkers at the last tick */
 	bool is_syncd_connected;
-	/* When this node will count as alone, unless syncd reconnects; HF_NEVER: no such timeout is
-	 * running. */
+	/* When this node will count as alone, unless syncd, the cluster daemon, reconnects;
+	 * HF_NEVER: no such timeout is running. */
 	struct hf_ms alone_at;
 	const struct hf_all_members *members; /* NULL: no members have been set yet */
 	struct hf_health_target *targets;     /* sorted by key */

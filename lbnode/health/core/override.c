@@ -3,20 +3,17 @@
  * Validates overrides (an operator's drain, disable or weight for a backend), and converts them to
  * and from entries of the key-value (KV) store that all nodes replicate.
  *
- * An override's **target** is "POOL/BACKEND", or "+/BACKEND" for all pools. A **hold** is a drain
- * with a name and an entry of its own; it may also target a node. An override that has ended stays
- * as a tombstone, with HF_OVERRIDE_NONE.
+ * An entry belongs to one **target**: "POOL/BACKEND", or "+/BACKEND" for all pools. A **hold**, a
+ * drain with a name, has an entry of its own. An override that has ended stays as a tombstone, with
+ * HF_OVERRIDE_NONE. An entry has up to three **parts**; one whose version is 0 is absent:
  *
- * An entry has up to three **parts**. A part whose version is 0 is absent.
+ *     decision    what an operator has set
+ *     auto_drain  a drain that a node sets by itself, as at a shutdown
+ *     displaced   the decision about the machine that had this name before a configuration edit
  *
- *     decision   what an operator has set
- *     drain      an automatic drain, which a node sets by itself, as at a shutdown
- *     displaced  the decision about the machine that had this name before a configuration edit;
- *                `server`, a hash of the address, tells the two machines apart
- *
- * The entry's body is a protobuf message. Its outer message is the **effective** part, the one in
- * force, which is all that older releases read. The other of the first two parts is nested in the
- * field `behind`, and the displaced part in `former`.
+ * The body is a protobuf message. Older releases read only the outer message, so that is the
+ * **effective** part, the one in force. The other of the first two parts is nested in the field
+ * `behind`, and the displaced part in `former`.
  */
 #include "lbnode/health/core/override.h"
 
@@ -390,8 +387,8 @@ bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_overrid
 	return is_valid && (parts->decision.version || parts->auto_drain.version);
 }
 
-/* Returns `displaced` if only that part is about the machine `server`, and `effective`
- * otherwise. */
+/* Returns `displaced` if only that part is about the machine whose address has the hash `server`,
+ * and `effective` otherwise. */
 const struct hf_override *hf_override_select(const struct hf_override *effective,
 					     const struct hf_override *displaced, uint64_t server)
 {

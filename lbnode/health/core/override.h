@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Overrides: an operator's drain, disable or weight for a backend, on top of the configuration.
- * They are entries in the key-value (KV) store that all nodes replicate. This file encodes and
- * decodes them; override_lifecycle.c has the rules by which they change. No I/O.
+ * Encodes, decodes and looks up **overrides**: drains, disables and weights for backends, on top of
+ * the configuration. They are entries in the key-value (KV) store that all nodes replicate;
+ * override_lifecycle.c has the rules by which they change. No I/O.
  *
- * An override's **target** is a name: "POOL/BACKEND", or "+/BACKEND" for all pools that have a
- * backend of that name. If a backend has an override under both, the newer one applies. An operator
- * withdraws an override by publishing HF_OVERRIDE_NONE, which stays as a tombstone. A configuration
- * edit may give a name to another machine, so an override also records its **server**, by address.
+ * An override is stored under its **target**: "POOL/BACKEND", or "+/BACKEND" for all pools that
+ * have a backend of that name. If a backend has one under both, the newer applies. A new override
+ * replaces its target's old one. One that has ended stays as a tombstone, with HF_OVERRIDE_NONE.
  *
- * An entry's key is 'w' and the target. Its body is an Override message (proto/override.proto) with
- * up to two main **parts**: the operator's **decision**, and an **automatic drain**, which a node
- * sets by itself, as when the backend shuts down. While an automatic drain lasts, it hides an
- * operator's weight. Both parts share one entry, because older releases read only one entry per
- * target.
- *
- * A **hold** is a drain with a name. It replaces no other override, and can be ended only by that
- * name. Its key is 'h', a hash of the name, and the target, which may also be "node:NAME".
+ * A **hold** is a drain with a name, and has an entry of its own. So it replaces no other override,
+ * and can be ended only by that name. Its target may also be "node:NAME".
  */
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
@@ -49,8 +42,8 @@ struct hf_override {
 	uint64_t version;	 /* orders the overrides of one backend; 0: this struct is empty */
 	/* Version of the previous override that the author knew; 1: there was none; 0: unknown. */
 	uint64_t replaces;
-	/* Hash of the address that the target stood for (hf_config_target_address_hash()); 0:
-	 * unknown. */
+	/* Hash of the address that the target stood for (hf_config_target_address_hash()), since a
+	 * configuration edit may give the name to another machine; 0: unknown. */
 	uint64_t server;
 	/* A configuration edit has renamed the backend, and the override was copied to the new
 	 * name. This original stays for nodes that have not loaded the edit
@@ -58,16 +51,20 @@ struct hf_override {
 	bool is_moved;
 	/* A drain that a node has set by itself, rather than an operator. */
 	bool is_automatic;
-	bool is_forced;		   /* a node's hold that was set with `lbctl drain node --force` */
-	struct hf_stamp forget_at; /* when a hold's tombstone leaves the KV store; 0: never */
+	bool is_forced; /* a node's hold that was set with `lbctl drain node --force` */
+	/* When an ended hold (named drain) leaves the KV store; 0: never. */
+	struct hf_stamp forget_at;
 	char hold[HF_HOLD_NAME_MAX + 1]; /* the hold's name; "": not a hold */
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
-/* Everything that one KV entry says about its target. A part whose version is 0 is absent. */
+/* All overrides in one target's KV entry, its **parts**. They share the entry because older
+ * releases read only one per target. A part whose version is 0 is absent. */
 struct hf_override_parts {
+	/* What an operator has set, and a drain that a node has set by itself, as when the backend
+	 * shuts down. While that drain lasts, it hides an operator's weight. */
 	struct hf_override decision, auto_drain;
 	/* The decision about the server that had this target's name before a configuration edit
 	 * (override_renames.c). The protobuf message calls it `former`. */
@@ -80,7 +77,9 @@ static inline const struct hf_override *hf_override_any_part(const struct hf_ove
 	return parts->decision.version ? &parts->decision : &parts->auto_drain;
 }
 
-/* A KV entry, with storage for the key and body that it points to. */
+/* A KV entry, with storage for the key and body that it points to. The key is 'w' and the target;
+ * for a hold, 'h', a hash of its name, and the target. The body is an Override message
+ * (proto/override.proto). */
 struct hf_override_kv_buf {
 	struct hf_kv_entry entry;
 	uint8_t key[1 + sizeof(uint64_t) + HF_OVERRIDE_TARGET_MAX];

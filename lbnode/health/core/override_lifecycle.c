@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Creates, merges and ends overrides: an operator's drain, disable or weight for a backend. They
- * are entries in the key-value (KV) store that all nodes replicate, where the higher version wins
- * (lib/cluster/kv_kinds.h). An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A
- * hold is a drain with a name. An override that has ended stays as a tombstone, whose `action` is
- * HF_OVERRIDE_NONE (0).
+ * Creates, merges and ends **overrides**: an operator's drain, disable or weight for a backend, or
+ * a **hold**, which is a drain with a name. They are entries in the key-value (KV) store that all
+ * nodes replicate, where the higher version wins (lib/cluster/kv_kinds.h). One that has ended stays
+ * as a tombstone, whose `action` is HF_OVERRIDE_NONE (0). hf_health_set_override() creates one.
  *
- * An entry has up to three **parts**: the operator's `decision`; an automatic `drain`, which a node
- * sets by itself; and `displaced`, the decision about the machine that had the backend's name
- * before a configuration edit. A node that writes an automatic drain may not know the latest
- * decision, and so may replace it with an older one. Any node that knows the later decision then
- * publishes the entry again with that.
+ * The operator's `decision` shares its entry with any `auto_drain` that a node sets by itself. That
+ * node may not know the latest decision, and so may overwrite it with an older one.
+ * hf_overrides_merge() repairs this on any node that knows the later decision.
  *
- * Overrides expire by the cluster's shared clock, whose times are called stamps (tenths of a
- * second). That clock may be wrong. So an expired override becomes a tombstone only if this node
- * has seen it expire, or if the clock can be trusted. If the clock jumps, the times of overrides
- * are shifted with it.
+ * Overrides expire by the cluster's shared clock, whose times are stamps (tenths of a second). That
+ * clock may be wrong. So review_overrides() ends an override only if this node has seen it expire,
+ * or if the clock can be trusted. If the clock jumps, it shifts the overrides' times too.
  */
 #include <errno.h>
 #include <string.h>
@@ -103,8 +99,9 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	return on_override_changed(h, parts, now);
 }
 
-/* Whether both overrides may apply to the same machine: their targets have the same backend name,
- * or they record the same address (`server`). Holds must also have the same name. */
+/* Whether both overrides may apply to the same machine: their targets ("POOL/BACKEND", or
+ * "+/BACKEND" for all pools) have the same backend name, or they record the same address
+ * (`server`). Holds must also have the same name. */
 static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
 {
 	const char *backend_a = strchr(a->target, '/'), *backend_b = strchr(b->target, '/');
@@ -174,7 +171,9 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	/* Record which decision the author knew, so that conflicts can be detected; 1 means
 	 * none. */
 	dated.replaces = MAX(parts.decision.version, 1);
-	/* An operator's weight leaves an automatic drain in place; any other decision ends it. */
+	/* An operator's weight leaves an automatic drain in place; any other decision ends it.
+	 * `displaced` is about the machine that had this name before a configuration edit, and
+	 * always stays. */
 	if (dated.is_automatic)
 		parts.auto_drain = dated;
 	else if (dated.action == HF_OVERRIDE_WEIGHT)
@@ -243,6 +242,8 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 		hf_overrides_publish(h, newer, stored, stored->author, now);
 	} else if (stored && !hf_kv_entry_is_current(stored, stamp) &&
 		   needs_reencoding(stored, newer, stamp)) {
+		/* The entry has expired, but another of its parts must now take effect or stay as a
+		 * tombstone. */
 		hf_overrides_publish(h, newer, stored, stored->author, now);
 	} else if (is_new) {
 		on_override_changed(h, newer, now);
@@ -287,16 +288,17 @@ struct clock_change {
 	bool is_clock_trusted; /* the clock is no longer likely to be corrected */
 };
 
-/* Shifts the override's times by the clock's jump, and returns whether it did. A jump forward
- * shifts overrides that were in force, and a jump back those that now lie in the future. An
- * override that already lay in the future of the old clock was dated by another clock, and is left
- * unchanged. */
+/* Shifts the override's times by the clock's jump, and returns whether it did. */
 static bool adjust_for_jump(struct hf_override *o, const struct clock_change *clock_change)
 {
+	/* A jump forward could expire overrides that were in force. A jump back leaves some dated
+	 * in the future. */
 	const bool is_affected = clock_change->to.tenths > clock_change->from.tenths
 					 ? hf_override_is_in_force(o, clock_change->from)
 					 : is_dated_in_future(o, clock_change->to);
 
+	/* An override that already lay in the future of the old clock was dated by another
+	 * clock. */
 	if (!is_affected || is_dated_in_future(o, clock_change->from))
 		return false;
 	redate(o, (int64_t)clock_change->to.tenths - clock_change->from.tenths);
@@ -311,6 +313,8 @@ static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_ch
 		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(clock_change->to)) / STAMP_MS);
 		return true;
 	}
+	/* A tombstone is final. So with an untrusted clock, only an override that this node has
+	 * seen in force becomes one. */
 	if (o->action == HF_OVERRIDE_NONE || hf_override_is_in_force(o, clock_change->to) ||
 	    !(clock_change->is_clock_trusted || hf_override_is_in_force(o, clock_change->from)))
 		return false;

@@ -1,25 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Makes overrides (an operator's drain, disable or weight) follow their server when a configuration
- * edit renames a backend or a pool (lib/config/edit.h).
+ * Moves overrides (an operator's drain, disable or weight) along with their server when a
+ * configuration edit renames a backend or a pool (lib/config/edit.h). Otherwise a rename would
+ * undrain a server. The entry point is hf_override_renames_apply().
  *
- * An override is stored under a name, its **target**, such as "POOL/BACKEND". Its field `server` is
- * a hash of the address for which that name stood; 0 means unknown, or no such backend. Each target
- * has an entry in the cluster's KV store, with up to three **parts**: the operator's `decision`, an
- * automatic `drain`, and `displaced`. A part whose version is 0 is absent, and an override that has
- * ended stays as a tombstone (HF_OVERRIDE_NONE). Holds, which are named drains, are treated alike.
- *
- * Each node applies these rules when it loads the edit, which may be days after the others. So all
- * steps are idempotent, and none overrules a later decision (kv_kinds.h):
- *
- *  - An override or tombstone is copied to its server's new target.
+ * An override is stored in the cluster's KV store under a name, its **target**, such as
+ * "POOL/BACKEND". Its `server` is a hash of the address for which that name stood; 0 means unknown,
+ * or no such backend. For each override, or tombstone of an ended one:
+ *  - A copy is published under its server's new target.
  *  - The original stays in force for nodes that have not loaded the edit, marked `is_moved`.
- *  - If another server gets the old name, the original becomes the `displaced` part. That part
+ *  - If another server gets the old name, the original becomes the entry's `displaced` part. That
  *    applies only to its own server, and is restored if a rollback brings that server back.
- *  - If an override already records the address that its target gets only through this edit,
- *    another node wrote it after the edit. It is left unchanged.
  *
- * A rollback is an edit like any other.
+ * Each node does this when it loads the edit, which may be days after the others. So all steps are
+ * idempotent, and none overrules a later decision. A rollback is an edit like any other.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -48,12 +42,13 @@ struct rename_context {
 	int err;
 	/* The override that is being processed. */
 	const struct hf_override *original;
-	/* Whether the source's server keeps its target, and whether it gets any other target. */
+	/* Whether the original's server keeps its target, and whether it gets any other target. */
 	bool server_keeps_target, is_copied;
 };
 
-/* Reads the KV entry of pattern->target into `parts`. Returns the part of the same kind as
- * `pattern`: the automatic drain or the decision. */
+/* Reads the KV entry of pattern->target into `parts`. An entry has the operator's decision and an
+ * automatic drain; returns the one of the same kind as `pattern`. Its version is 0 if it is
+ * absent. */
 static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 					      const struct hf_override *pattern,
 					      struct hf_override_parts *parts)
@@ -98,8 +93,8 @@ static bool is_superseded(const struct rename_context *r, const struct hf_overri
 	       current->version >= copy->version + current->is_moved;
 }
 
-/* Called for each target that the source's server has after the edit. Plans a copy to that target,
- * unless it is the old one. */
+/* Called for each target that the original's server has after the edit. Plans a copy to that
+ * target, unless it is the old one. */
 static void copy_to_target(void *context, const char *target)
 {
 	struct rename_context *r = context;
@@ -124,15 +119,16 @@ static void copy_to_target(void *context, const char *target)
 		add_update(r, &update);
 }
 
-/* For an override whose target stood for no backend before the edit: whether it is meant for
- * `server`, which gets that target now. An override that was never moved always is, since it was
- * waiting for a backend of that name. A moved one is only if the backend existed before the edit,
- * and has the recorded address or the same name. */
+/* Whether an override whose target named no backend before the edit is meant for `server`, which
+ * gets that target now. */
 static bool is_meant_for_new_server(const struct rename_context *r, const struct hf_override *o,
 				    uint64_t server)
 {
 	const struct hf_config_backend *origin = hf_config_edit_origin(r->edit, o->target);
 
+	/* An override that was never moved was waiting for any backend of that name. A moved one
+	 * belongs to an existing backend (`origin`), which is recognised by its address or its
+	 * name. */
 	return !o->is_moved || (origin && (o->server == server ||
 					   strcmp(origin->name, strchr(o->target, '/') + 1) == 0));
 }
@@ -168,11 +164,15 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	r->original = o;
 	r->is_copied = false;
 	r->server_keeps_target = !old_server && is_meant_for_new_server(r, o, new_server);
+	/* Plans the copies, and finds out whether the server keeps its target. */
 	hf_config_edit_map_target(r->edit, o->target, copy_to_target, r);
+	/* Another server gets the old name, and must not inherit the override. */
 	if (new_server && !r->server_keeps_target)
 		update.override = override_for_new_server(r, o, displaced, new_server);
 	update.may_change_server = !r->server_keeps_target;
 	update.override.server = new_server ?: o->server;
+	/* If no server has the old name now, the original remains only for nodes that have not
+	 * loaded the edit. */
 	update.override.is_moved = !new_server && (o->is_moved || r->is_copied);
 	/* Update the old target only if something has changed. Merely filling in an unknown
 	 * `server` is not worth an update. */

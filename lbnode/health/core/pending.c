@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Keeps a backend **pending**, without new clients, after it was added to its pool or its drain has
- * ended. That lasts until a health check passes that started after this change. `pending.reason` is
- * 0 if the backend is not pending.
+ * ended. That lasts until a health check passes that started after this change.
  *
- * A target is a backend with a health check, and a probe is a single check. Normally a few nodes,
- * the checkers, probe a target and agree on its verdict (up or down), which they publish in the
- * cluster's KV store.
+ * Normally a few nodes, the **checkers**, probe each **target** (a backend with a health check),
+ * and publish a **verdict**, up or down, in the cluster's KV store. The pending state, however, is
+ * local to each node. So no node sends clients to the backend while a message is still on its way,
+ * and a node that learns of the change late disturbs no other.
  *
- * The pending state, however, is local to each node. So no node sends clients to the backend while
- * a message is still on its way, and a node that learns of the change late disturbs no other. Each
- * node probes a pending backend at once. The first that sees it pass publishes the unchanged
- * verdict again; its new date tells nodes that can't probe the backend to stop waiting.
- *
- * For an added backend, the checkers also publish an initial verdict: down until the first pass.
- * Stamps are times on the cluster's clock, in tenths of a second.
+ * Each node probes a pending backend at once. The first that sees it pass publishes the unchanged
+ * verdict again; its new date tells nodes that can't probe the backend to stop waiting. For an
+ * added backend, the checkers also publish an **initial** verdict: down until the first pass.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -39,8 +35,9 @@ static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struc
 	hf_schedule_wake_at(h, now);
 }
 
-/* Whether the verdict was published at `since` or later. A verdict from the future does not count:
- * it was dated by a wrong clock, and may be of any age. */
+/* Whether the verdict was published at `since` or later. `stamp` is the current time on the
+ * cluster's clock. A verdict from the future does not count: it was dated by a wrong clock, and may
+ * be of any age. */
 static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp since,
 			      struct hf_stamp stamp)
 {
@@ -71,9 +68,9 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	/* Other nodes have added the backend earlier, and their verdict applies. */
 	if (is_verdict_recent(&verdict, since, stamp) && !has_failed_while_removed)
 		return;
-	/* Publish the initial verdict, or else wait locally. Only a checker replaces an "up"
-	 * verdict. Any node replaces a "down" verdict that is left over from an earlier time in
-	 * which the backend had this key. */
+	/* Replace the old verdict with an initial one, or else just wait on this node. Only a
+	 * checker replaces "up". Any node replaces a "down" that is left over from an earlier time
+	 * in which the backend had this key. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
 		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
@@ -153,8 +150,7 @@ static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_
 	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LIST_LOAD_SKEW + VERDICT_DELAY;
 }
 
-/* Ends the pending state if the verdict is down, or was published again after a pass. It also ends
- * after a timeout, unless this node's own probes fail. */
+/* Ends the pending state, unless the target must still wait for a pass. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
@@ -163,6 +159,9 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 	if (!t->pending.reason)
 		return;
 	verdict = hf_verdict_read(h->store, t->key);
+	/* A "down" verdict takes over from the pending state, and a recent "up" verdict shows a
+	 * pass. With an older "up" verdict, wait for the timeout, and beyond it while this node's
+	 * own probes fail. */
 	if (hf_verdict_is_up(&verdict) && !is_verdict_recent(&verdict, t->pending.since, stamp) &&
 	    ((t->is_checked_here && t->check.failures) || !is_down_verdict_overdue(t, stamp)))
 		return;

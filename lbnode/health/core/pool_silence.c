@@ -7,15 +7,13 @@
  *     A silent backend is failed over only if another backend of its pool answers meanwhile,
  *     or if all the others were dead before.
  *
- * Until then, an outage of the whole pool is **suspected**. The backend's verdict (the health
- * result that the nodes agree on) is then only tentatively down, which ends no connections. When
- * the first silent backend answers again, the others get a new `failover_delay` to return too.
+ * Until then, an outage of the whole pool is **suspected**. The nodes' common verdict on the
+ * backend is then only tentatively down, which ends no connections. When the first silent backend
+ * answers again, the others get a new `failover_delay` to return too.
  *
- * A target is a backend with a health check, and a probe is a single check. `failover.is_confirmed`
- * means that a target has been silent for `failover_delay`.
- *
- * Each backend is checked by only a few nodes, so this node may not be checking any other backend
- * of the pool. Along with a silent backend it therefore probes a few others, as **references**.
+ * Each **target** (a backend with a health check) is checked by only a few nodes, so this node may
+ * be checking no other target of the pool. Along with a silent one, it therefore probes a few
+ * others as **references**.
  */
 #include <sys/param.h>
 
@@ -131,8 +129,9 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	if (!hf_pool_silence_is_suspected(t))
 		return;
 	t->failover.last_unanswered_probe = t->check.probe_started;
-	/* The failover may proceed if another backend has answered since this probe started, if the
-	 * wait has timed out, or if no other backend can be expected to answer. */
+	/* The target must have been silent for `failover_delay` (is_confirmed). Then the failover
+	 * may proceed if another backend has answered since this probe started, if the wait has
+	 * timed out, or if no other backend can be expected to answer. */
 	t->failover.is_pool_outage_ruled_out =
 		t->failover.is_confirmed &&
 		(pool->last_answer.ms >= t->failover.last_unanswered_probe.ms ||

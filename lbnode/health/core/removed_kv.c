@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Encodes, validates and decodes the entry of the cluster's KV store that describes a removed pool
  * member to other nodes. Such a backend has left its pool's list, but still has flows, or can serve
- * as a fallback if the list has no usable member left. A `fallback_until_stamp` of 0 means that it
- * can't. */
+ * as a fallback if the list has no usable member left. */
 #include "lbnode/health/core/removed_kv.h"
 
 #include <stdio.h>

@@ -19,12 +19,12 @@ struct hf_removed_kv_body {
 	/* Hashes of the backend's tunnel endpoint, and of its health check's settings at its
 	 * removal. */
 	uint64_t identity, check_digest;
-	/* On the cluster's clock; 0: the member can't be a fallback. */
+	/* The time limit for serving as a fallback, on the cluster's clock; 0: the member can't be
+	 * one. */
 	struct hf_stamp fallback_until_stamp;
 	uint32_t address[4];
 	uint16_t weight, port;
-	/* `family` is 4 or 6. is_unchecked: the member has no health check. is_dropped_by_source:
-	 * the pool's discovery source was seen to drop the member. */
+	/* `family` is 4 or 6. The flags are those of struct hf_pool_member and its `removal`. */
 	uint8_t family, is_unchecked, is_dropped_by_source;
 	uint8_t is_fallback; /* the member serves as a fallback now */
 	char pool[HF_CONFIG_NAME_MAX + 1], name[HF_CONFIG_NAME_MAX + 1];

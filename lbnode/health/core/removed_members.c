@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tracks which removed members are still needed. A removed member is a backend that has left its
- * pool's list (lbnode/discovery/core/removed.h). It is needed while it has flows, or while it can
- * be a **fallback**: a recently removed backend that serves again if the list has no usable member
- * left.
+ * Tracks which **removed** members (backends that have left their pool's list) are still needed.
+ * One is needed while it has flows, or while it is a **fallback candidate**: it was removed so
+ * recently that it would serve again if the list had no usable member left (fallback.h).
  *
- * A node that needs a member announces it with an entry in the cluster's KV store (removed_kv.h).
- * Other nodes then continue its health checks, and nodes that have started since learn of it. A
- * member that no node needs is neither checked nor shown.
+ * A node that needs a member announces it in the cluster's KV store (removed_kv.h). Other nodes
+ * then continue its health checks, and nodes that have started since learn of it. A member that no
+ * node needs is neither checked nor shown. The entry point is hf_health_update_removed().
  *
- * A target (`t`) is the health check state of a member; it is NULL for a member without a check. A
- * struct hf_backend_status is a member with its current state and weight. Stamps are times on the
- * cluster's clock, in tenths of a second.
+ * A pool with `role: primary` has one more rule, since a removed primary may still pass its check
+ * after a listed member has become the primary. The old one is then marked as **replaced**, which
+ * ends its time as a candidate and lets its connections be reset.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -25,10 +24,11 @@
 #define FLOW_COUNT_LAG_MS 10000
 /* How long a member stays after it was last needed, or last served as a fallback. */
 #define LINGER_MS 60000
-/* In tenths of a second. If this node's fallback_until is later than the published one by more than
- * this, the KV entry is published again at once. */
+/* In tenths of a second. If this node's time limit for a fallback exceeds the published one by more
+ * than this, the KV entry is published again at once. */
 #define REPUBLISH_THRESHOLD (20 * HF_STAMPS_PER_SECOND)
 
+/* `t` is the member's health check state, or NULL if it has no check. */
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
 			   struct hf_ms now)
 {
@@ -54,8 +54,8 @@ static bool has_listed_primary(const struct hf_backend_status *statuses,
 	return false;
 }
 
-/* Records which removed members are fallbacks, and since when a removed primary has had a
- * successor. */
+/* Records which removed members the new weights use as fallbacks, and times how long a new primary
+ * has served. */
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_backend_status *statuses, struct hf_ms now)
 {
@@ -72,8 +72,9 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 			continue;
 		t->was_fallback_candidate = s->is_fallback_candidate;
 		t->is_fallback = s->is_fallback;
-		/* Only a dropped primary that is still up and not drained needs to be marked as
-		 * replaced. */
+		/* The timer runs only while a new primary serves, and only for a member that
+		 * discovery has dropped, rather than a configuration edit. It also stops for a
+		 * member that is down or drained, which can't be a fallback anyway. */
 		if (!has_new_primary || !s->member.removal.is_dropped_by_source ||
 		    !hf_verdict_is_up(&s->verdict) ||
 		    hf_backend_is_drained_or_disabled(&s->member, &s->override))
@@ -83,9 +84,8 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 	}
 }
 
-/* Marks a removed primary as replaced for good, so that it is never a fallback again. A successor
- * counts as up at first, and may yet fail its checks. So the replacement is final only after checks
- * would have found the successor down. */
+/* Marks a removed primary as replaced for good. The new primary counts as up at first, and may yet
+ * fail its checks. So this waits as long as checks would need to find it down. */
 static void update_replaced_primary(struct hf_health *h, struct hf_health_target *t,
 				    struct hf_ms now)
 {
@@ -98,7 +98,7 @@ static void update_replaced_primary(struct hf_health *h, struct hf_health_target
 	h->callbacks.on_change(h->context);
 }
 
-/* Whether this node needs the removed member, or another node has asked for checks of it. */
+/* Whether this node needs the removed member, or any node has requested checks of it. */
 bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 			     const struct hf_pool_member *m, struct hf_ms now)
 {
@@ -107,25 +107,30 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 	return is_needed_here(hf_targets_find(h, key), m, now) || hf_checkers_are_requested(h, key);
 }
 
-/* Converts the published fallback_until to local time. Returns 0 if it has passed. */
+/* Converts the published time limit for a fallback from the cluster's clock to local time. Returns
+ * 0 if it has passed. */
 static struct hf_ms read_fallback_until(const struct hf_health *h,
 					const struct hf_removed_kv_body *body, struct hf_ms now)
 {
+	/* hf_stamp_age(a, b) is b - a in tenths of a second, but at least 0. */
 	const int64_t remaining =
 		hf_stamp_age(hf_health_stamp(h, now), body->fallback_until_stamp).tenths;
 
 	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
 }
 
-/* Extends the time until which the member can be a fallback. Nodes may have seen the removal at
- * different times, or not at all, so the later of this node's time and the published one
- * applies. */
+/* Extends the time for which the member is a fallback candidate. */
 static void update_fallback_until(struct hf_health *h, struct hf_health_target *t,
 				  const struct hf_removed_kv_body *published, struct hf_ms now)
 {
+	/* A fallback that is in use does not expire. */
 	if (t->is_fallback)
 		t->fallback_until.ms = MAX(t->fallback_until.ms, now.ms + LINGER_MS);
+	/* Nodes may have seen the removal at different times, or not at all, so the later limit
+	 * applies. */
 	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_until(h, published, now).ms);
+	/* If the member has become a candidate or ceased to be one, the weights must be computed
+	 * again. */
 	if (t->was_fallback_candidate != hf_removed_is_fallback_candidate(t, now))
 		h->callbacks.on_change(h->context);
 }
@@ -155,7 +160,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 		return;
 	if (t && hf_removed_is_fallback_candidate(t, now))
 		until_stamp.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
-	/* The published entry is good enough if it does not expire soon, and its fallback_until is
+	/* The published entry is good enough if it does not expire soon, and its time limit is
 	 * about right. */
 	if (hf_health_is_entry_fresh(entry, stamp) &&
 	    until_stamp.tenths <= published.fallback_until_stamp.tenths + REPUBLISH_THRESHOLD)
@@ -174,8 +179,8 @@ static struct hf_pool_members *find_pool(const struct hf_all_members *members, c
 	return NULL;
 }
 
-/* If the entry describes a removed member that its pool lacks here, sets *m and returns that pool.
- * Otherwise returns NULL. */
+/* If the entry describes a removed member that this node does not have yet, sets *m and returns the
+ * pool to add it to. Otherwise returns NULL. */
 static struct hf_pool_members *read_unknown_member(const struct hf_health *h,
 						   const struct hf_all_members *members,
 						   const struct hf_kv_entry *entry,
@@ -184,6 +189,8 @@ static struct hf_pool_members *read_unknown_member(const struct hf_health *h,
 	struct hf_pool_members *pool;
 	struct hf_removed_kv_body body;
 
+	/* In Kubernetes no removed members are retained: a backend is a worker machine, whose check
+	 * says nothing about a Service that has left it. */
 	if (members->config->is_for_kubernetes || !hf_removed_kv_decode(entry, &body))
 		return NULL;
 	pool = find_pool(members, body.pool);
@@ -249,6 +256,8 @@ static uint32_t remaining_entry_quota(const struct hf_health *h)
 	return quota;
 }
 
+/* Runs every second. Finds out which removed members have flows, and announces those that this node
+ * needs. */
 void hf_health_update_removed(struct hf_health *h, struct hf_all_members *members,
 			      hf_has_flows_fn has_flows, void *context, struct hf_ms now)
 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The scheduler of health checks: starts probes, times them out, and counts their results. A target
- * is a backend with a health check, and a probe is a single check of it; `probe_id` is 0 while none
- * is running. After `fall` failures or `rise` passes in a row, this node's result for the target
+ * The scheduler of health checks. hf_health_tick() starts **probes** (single checks) of each
+ * **target** (a backend with a health check) and times them out; finish_probe() counts their
+ * results. After `fall` failures or `rise` passes in a row, this node's result for the target
  * changes. The node then publishes a vote, and the majority of votes sets the verdict that all
  * nodes use (voting.c).
  *
@@ -10,9 +10,6 @@
  * a **silent** target (one that gives no answer) waits out the pool's `failover_delay`. An **extra
  * probe** only verifies a check that a reload has changed, and does not count towards `fall` or
  * `rise` (verification.c).
- *
- * Stamps are times on the cluster's clock, in tenths of a second. The callback on_change() makes
- * lbnode compute the weights of backends again.
  */
 #include <stdio.h>
 #include <string.h>
@@ -48,7 +45,8 @@ void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at)
 		h->deadline = at;
 }
 
-/* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). */
+/* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). `stamp` is
+ * the time on the cluster's clock, in tenths of a second. */
 void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)
 {
 	if (h->next_weight_change.tenths != UINT32_MAX)
@@ -145,8 +143,8 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 		hf_failover_delay_schedule_probe(t, &h->isolation, now);
 
 	hf_split_brain_on_failure(h, t, now);
-	/* After this node was cut off, it withholds its vote until a probe fails at recheck_at
-	 * or later. */
+	/* If the earlier failures may be due to the network, the vote waits for a failure at
+	 * recheck_at or later. Make sure that a probe is due by then. */
 	if (now.ms >= t->recheck_at.ms)
 		t->recheck_at.ms = 0;
 	else if (has_reached_fall)
@@ -353,6 +351,8 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 	}
 	hf_schedule_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
 	hf_schedule_wake_at(h, h->withheld_review_at);
+	/* A slow start has reached its next step. on_change() makes lbnode compute the weights
+	 * again. */
 	if (stamp.tenths >= h->next_weight_change.tenths) {
 		h->next_weight_change.tenths = UINT32_MAX;
 		h->callbacks.on_change(h->context);

@@ -63,9 +63,8 @@ bool hf_self_isolation_is_alone(const struct hf_self_isolation *s)
 void hf_self_isolation_on_no_answer(struct hf_self_isolation *s, struct hf_ms since,
 				    bool probes_neighbours, struct hf_ms now)
 {
-	/* Some nodes have no neighbour that replies, so quiet seconds are normal for them. Unless a
-	 * neighbour has replied (has_neighbour), missing replies therefore count only once;
-	 * may_lack_neighbour records that they have. */
+	/* Missing replies from neighbours are evidence if one has replied before. Otherwise they
+	 * count only once, since some nodes have no neighbour that ever replies. */
 	const bool misses_neighbour = probes_neighbours &&
 				      (s->has_neighbour || !s->may_lack_neighbour) &&
 				      now.ms - s->last_received.ms > NEIGHBOUR_TIMEOUT_MS;

@@ -43,8 +43,7 @@ static void stop_waiting_for_clients(struct hf_health *h, struct hf_health_targe
 	hf_voting_require_recheck(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS), now);
 }
 
-/* Call it for each failed health check. `h->any_target_awaits_clients` summarises the flags of all
- * targets. */
+/* Call it for each failed health check. */
 void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	if (may_serve_beyond_partition(h, t))

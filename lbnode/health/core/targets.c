@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Builds the sorted array of health check **targets**, one for each checked member (backend) of
- * each pool. When the members change, all targets are created anew, and each inherits the state of
- * the same backend's old target.
+ * each pool. When the members change, hf_health_configure() creates all targets anew, and each
+ * inherits the state of the same backend's old target.
  *
  * A target's **key** is a hash of its pool's name and its tunnel endpoint. The backend's
  * **verdict**, the health result that the nodes agree on, is stored under that key in the cluster's
@@ -12,10 +12,6 @@
  * `has_just_joined` requests that wait (pending.c). One that leaves the pool's list stays for a
  * while as **removed**, and may serve as a **fallback** if the list has no usable member left. It
  * is **relisted** if it returns.
- *
- * A pool's members are its configured backends (the first config->backend_count), then the
- * discovered ones, and then the removed ones. A pool that fails closed never uses backends that are
- * down. `h->is_configured` is false until the first targets after a start exist.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -162,8 +158,8 @@ static bool is_used_unlisted(const struct hf_health_target *t)
 }
 
 /* Whether the pool has a backend that was there before the change, and can serve. If not, new
- * backends must serve without waiting for a check. A pool that fails closed prefers to wait, so any
- * earlier backend counts there, even one that is down. */
+ * backends must serve without waiting for a check. A pool that fails closed (never uses backends
+ * that are down) prefers to wait, so any earlier backend counts there. */
 static bool has_serving_old_backend(const struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_config_pool *old_pool)
 {
@@ -181,12 +177,13 @@ static bool has_serving_old_backend(const struct hf_health *h, const struct hf_p
 }
 
 /* Whether the i-th member must pass a check even if no other backend can serve. A pool that fails
- * closed never sends clients to an untested backend, even if a reload replaces all backends. Exempt
- * are discovered backends and those present at this node's start, which may already be serving on
- * other nodes. */
+ * closed never sends clients to an untested backend, even if a reload replaces all backends. */
 static bool must_pass_first(const struct hf_health *h, const struct hf_pool_members *pool,
 			    uint32_t i)
 {
+	/* Two groups may already be serving on other nodes, and are exempt: the members at this
+	 * node's start (is_configured is still false), and discovered ones (from index
+	 * backend_count on). */
 	return pool->config->fails_closed && h->is_configured && i < pool->config->backend_count;
 }
 
@@ -205,13 +202,15 @@ static bool is_added_at_start(const struct hf_health *h, const struct hf_config_
 	return true;
 }
 
-/* Copies the old target's state. If the key has changed, a backend that was up continues to serve.
- * One that was down must pass a check, and can no longer be a fallback. */
+/* Copies the old target's state, as far as it is valid under the target's key. */
 static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 			   struct hf_health_target *old, struct hf_ms now)
 {
 	inherit_server_state(t, old);
 	t->has_new_key = t->key != old->key;
+	/* A new key may have no verdict, which means up. So a backend that was down is kept out by
+	 * other means: a removed one can no longer be a fallback, and a listed one must pass a
+	 * check. */
 	if (t->has_new_key && t->member->is_removed)
 		t->fallback_until = is_verdict_up(h, old->key) ? t->fallback_until : HF_MS(0);
 	else if (t->has_new_key)
@@ -243,6 +242,8 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 		return;
 	}
 	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);
+	/* Wait for a check if the pool can afford that, if it fails closed, or if this key was last
+	 * known as down. */
 	t->has_just_joined = has_other_backend || must_pass_first(h, pool, i) ||
 			     ((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
 }
@@ -323,8 +324,8 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 	}
 }
 
-/* Selects the first few listed targets as references: this node probes them to test its own
- * connectivity after it has lost other nodes. */
+/* Selects the first few listed targets for tests of this node's own connectivity. It probes them
+ * after it has lost other nodes. */
 static void select_connectivity_targets(struct hf_health_target *targets, uint32_t count)
 {
 	for (uint32_t i = 0, chosen = 0; i < count && chosen < CONNECTIVITY_TARGETS_MAX; i++) {

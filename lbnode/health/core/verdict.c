@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Encodes votes and verdicts as entries of the key-value (KV) store that all nodes replicate, and
- * counts the votes.
+ * counts the votes (hf_verdict_build_from_votes()).
  *
  * A backend's **verdict** is the health result that all nodes use. It is a counter, the
  * **incarnation**: even means up, and odd means down. Up to three nodes, the **checkers**, check
  * the backend. A checker that disagrees with the verdict publishes an opposing **vote**, and a
- * majority of those increments the counter. The **cause** is the text of a failure. A **tentative**
- * "down" verdict is not yet certain enough to end connections.
+ * majority of those increments the counter.
  *
  * A backend that joins a pool gets an **initial** verdict: down, with a `since` of 0. It then
- * "awaits its first pass", and one vote brings it up. `since` stays 0 until the backend next goes
- * down.
+ * "awaits its first pass", and one vote brings it up. `since` stays 0 until it next goes down.
  *
- * `member_key` is a hash that identifies a backend in a pool. Stamps are times on the cluster's
- * clock, in tenths of a second. The *_build*() functions fill `out` with an entry; those that
- * return a bool return false if nothing needs to be published.
+ * The *_build*() functions fill `out` with an entry; those that return a bool return false if
+ * nothing needs to be published. Their `stamp` is the cluster's time, in tenths of a second.
  */
 #include "lbnode/health/core/verdict.h"
 
@@ -26,15 +23,16 @@
 
 #include "lib/base/text.h"
 
-/* An entry's key is its kind (1 byte) and the member's key (8 bytes). A vote's key also has the
- * checker's ID (8 bytes). */
+/* An entry's key is its kind (1 byte) and `member_key` (8 bytes), a hash that identifies the
+ * backend in its pool. A vote's key also has the checker's ID (8 bytes). */
 #define VERDICT_KEY_LENGTH 9
 #define VOTE_KEY_LENGTH	   17
 
 /* The cause in an initial verdict, until a check has finished. */
 static const char not_checked[] = "not checked yet";
-/* These bytes follow the cause in a tentative verdict or vote. Older releases stop reading at the
- * NUL. */
+/* These bytes mark a "down" verdict or vote as tentative: not yet certain enough to end
+ * connections. They follow the cause (the text of the failure), where older releases stop reading
+ * at the NUL. */
 static const uint8_t tentative_mark[2] = { 0, 1 };
 
 static uint64_t hash(const void *bytes, size_t length)

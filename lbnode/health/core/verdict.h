@@ -3,35 +3,19 @@
  * Makes all nodes agree on one **verdict**, up or down, for each backend. No I/O: all state is in
  * the key-value (KV) store that all nodes replicate (lib/cluster/kv_store.h).
  *
- * Up to three nodes, the **checkers**, run a backend's health checks: those with the highest scores
- * by rendezvous hashing. A verdict is a counter that only rises, its **incarnation**. Even means up
- * and odd means down; 0 (up) needs no KV entry. A checker that disagrees with the verdict publishes
- * its **vote**. When more than half of the checkers disagree, one that sees this increments the
- * counter. As a result:
- *
+ * Up to three nodes, the **checkers**, run a backend's health checks. A verdict is a counter that
+ * only rises, its **incarnation**. Even means up and odd means down; 0 (up) needs no KV entry. A
+ * checker that disagrees with the verdict publishes its **vote**. When more than half of the
+ * checkers disagree, one that sees this increments the counter. As a result:
  *  - stores merge by keeping the greater number, so no leader is needed;
  *  - one node that can't reach a backend changes nothing, and neither does a tie;
  *  - new checkers have no vote yet, and accept the verdict;
  *  - after a partition the greater number wins; checkers that disagree vote again and correct it.
  *
- * A backend that joins a pool gets an **initial** verdict, which is down. That verdict awaits a
- * first result until any check has finished, and a first pass until a check has passed. One "up"
- * vote is enough to change it.
+ * A backend that joins a pool gets an **initial** verdict: down, until one checker sees it pass.
  *
- * A **tentative** "down" verdict keeps new connections away, but must not end existing ones, since
- * the failure may be brief. The first checker that is sure of the failure (failover_delay.h)
- * publishes the verdict again as final.
- *
- * A "down" verdict has a **cause**, the text of the failure. A drained or removed backend keeps its
- * flows if the cause shows that it still answers, and loses them if it is gone. So if it starts to
- * fail in another way, checkers vote on the cause too, and a majority **revises** it.
- *
- * Votes expire, so a checker refreshes its vote while it differs from the verdict. A checker that
- * has died or stopped checking soon has no vote. Verdicts are refreshed long before they expire.
- *
- * In the functions below, `member_key` identifies a backend in a pool (hf_health_key()), and
- * `stamp` is the current time on the cluster's clock. The *_build*() functions only fill `out` with
- * a KV entry; the caller publishes it.
+ * The *_build*() functions only fill `out` with a KV entry; the caller publishes it. Their `stamp`
+ * is the current time on the cluster's clock.
  */
 #ifndef HF_LBNODE_HEALTH_VERDICT_H
 #define HF_LBNODE_HEALTH_VERDICT_H
@@ -43,7 +27,7 @@
 #define HF_CAUSE_MAX	184 /* older releases read only the first 80 bytes of a cause */
 
 /* In tenths of a second: how long votes and verdicts are valid (TTL), and after how long they are
- * published again (REFRESH). */
+ * published again (REFRESH). The short TTL of votes removes those of a checker that has died. */
 #define HF_VOTE_TTL	   300
 #define HF_VOTE_REFRESH	   100
 #define HF_VERDICT_TTL	   (7U * 86400 * 10)
@@ -58,8 +42,11 @@ struct hf_verdict {
 	 * that follows. */
 	struct hf_stamp since;
 	struct hf_stamp expires; /* when the KV entry expires */
-	/* Why the backend is down. */
+	/* The text of the failure, if the backend is down. */
 	char cause[HF_CAUSE_MAX + 1];
+	/* A tentative "down" verdict keeps new connections away, but ends no existing ones, since
+	 * the failure may be brief. The first checker that is sure (failover_delay.h) publishes it
+	 * again as final. */
 	bool is_tentative;
 };
 
@@ -103,8 +90,8 @@ struct hf_vote {
  * tunnel endpoint). It is the same on all nodes, and does not depend on the backend's name. */
 uint64_t hf_health_key(const char *pool, uint64_t identity);
 
-/* Fills `out` with the IDs of the nodes that check a backend, and returns their number. That is
- * less than HF_CHECKERS_MAX only if there are fewer nodes. */
+/* Fills `out` with the IDs of the nodes that check a backend, and returns their number. They have
+ * the highest scores by rendezvous hashing. */
 uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t member_key,
 			      uint64_t out[HF_CHECKERS_MAX]);
 
@@ -150,9 +137,10 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 		   uint64_t member_key, uint64_t self, bool up, const char *cause,
 		   struct hf_stamp stamp, uint64_t version);
 
-/* Builds a vote on the cause of a "down" verdict, with the parameters of hf_vote_build(). Returns
- * false unless `cause` is another kind of failure (failure.h) than that in the verdict, or in this
- * node's previous vote. */
+/* Builds a vote for a new cause of a "down" verdict, with the parameters of hf_vote_build(). The
+ * cause matters because a drained or removed backend keeps its flows only while it still answers.
+ * Returns false unless `cause` is another kind of failure (failure.h) than that in the verdict, or
+ * in this node's previous vote. */
 bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
 			     uint64_t member_key, uint64_t self, const char *cause,
 			     struct hf_stamp stamp, uint64_t version);

@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Decides which backends this node checks, and when it publishes a vote or a verdict in the
- * key-value (KV) store that all nodes replicate.
+ * key-value (KV) store that all nodes replicate. hf_voting_update() does both for one **target** (a
+ * backend with a health check).
  *
- * A **target** is a backend with a health check, and a **probe** is a single check of it. Up to
- * three nodes, the **checkers**, probe each target; `t->check` is this node's own result. A checker
- * that disagrees with the **verdict** (up or down), which all nodes use, publishes a **vote**. A
- * majority changes the verdict, and increments its `incarnation` (verdict.h).
+ * Up to three nodes, the **checkers**, probe each target; `t->check` is this node's own result. A
+ * checker that disagrees with the **verdict** (up or down), which all nodes use, publishes a
+ * **vote**. A majority changes the verdict, and increments its `incarnation` (verdict.h).
  *
  * A node that has lost its network must not blame the backends. It is **cut off** if it has lost
- * other nodes and no backend has answered since; `isolation.nodes_before_loss` is then not 0. It
- * **withholds** "down" votes until an answer confirms its connectivity, and probes a few more
- * backends, as **references**, to get one (self_isolation.h).
+ * other nodes and no backend has answered since (`isolation.nodes_before_loss` is not 0). It then
+ * **withholds** "down" votes, and probes a few more backends to get an answer (self_isolation.h).
  *
- * A **silent** target gives no answer at all. It is **confirmed** down only after the pool's
- * `failover_delay`; until then its verdict is **tentative**, and resets no connections.
- *
- * A machine can be both a node and a backend. With `through: local`, only that machine can run its
- * check. syncd is the cluster daemon, which reports the nodes that are present. The callback
- * on_change() makes lbnode compute the weights of backends again.
+ * A **silent** target, which gives no answer at all, is **confirmed** down only after the pool's
+ * `failover_delay`. Until then a "down" verdict is **tentative**, and resets no connections.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -32,14 +27,15 @@
  * within this time. */
 #define FIRST_PROBE_SPREAD_MS 1000
 
-/* Whether the target is this machine, and only this machine can run its check. */
+/* Whether the target is this machine, which is then both a node and a backend, and only this
+ * machine can run its check. */
 static bool is_self_checked(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own_host;
 }
 
-/* Calls on_change() if the target is down by this node's own checks. Call it before that result is
- * discarded, since the current weights may depend on it. */
+/* Makes lbnode compute the weights again if the target is down by this node's own checks. Call it
+ * before that result is discarded, since the current weights may depend on it. */
 static void notify_if_locally_down(struct hf_health *h, const struct hf_health_target *t)
 {
 	if (t->is_checked_here && !hf_rise_fall_is_up(&t->check))
@@ -93,30 +89,31 @@ static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_targe
 	hf_schedule_wake_at(h, now);
 }
 
-/* Aligns this node's own result with the verdict. If the verdict is up and this node has the
- * backend down, it adopts the verdict, unless its last probe has failed. In that case it may merely
- * be slower than the others, and gets time to probe again. */
+/* Aligns this node's own result with the verdict. */
 static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
+	/* Down here, but the verdict is up. Adopt the verdict if the last probe has passed.
+	 * Otherwise this node may merely be slower than the others, and gets time to probe
+	 * again. */
 	if (!hf_rise_fall_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
 		if (!t->check.failures)
 			start_checking(h, t, now);
 		else if (t->incarnation != verdict.incarnation)
 			recheck_after_up_verdict(h, t, &verdict, now);
 	}
-	/* This node must not contradict a "down" verdict before one of its probes has passed. If
-	 * the backend is this very machine, and other nodes have newly declared it down, a probe
-	 * must pass again. */
+	/* Up here, but the verdict is down. Only a passed probe may contradict it. If the backend
+	 * is this very machine, and other nodes have newly declared it down, a probe must pass
+	 * again. */
 	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
 	    (!t->has_passed || (is_self_checked(t) && t->incarnation != verdict.incarnation)))
 		start_checking(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
-/* Schedules another evaluation of withheld votes, for the time by which syncd would have reported
- * any lost nodes. */
+/* Schedules another evaluation of withheld votes, for the time by which syncd, the cluster daemon,
+ * would have reported any lost nodes. */
 static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_since,
 				     struct hf_ms now)
 {
@@ -256,10 +253,7 @@ static bool is_confirmed_down(const struct hf_health_target *t)
 	       !hf_pool_silence_is_suspected(t);
 }
 
-/* Whether this node should publish a "down" verdict again, with its own cause. It does so if it has
- * confirmed a tentative verdict. It also does so if the backend has changed between dead and alive
- * but failing. Only the first checker reports that change, so that two checkers can't contradict
- * each other forever. */
+/* Whether this node should publish a "down" verdict again, as final and with its own cause. */
 static bool should_update_down_verdict(const struct hf_health *h, const struct hf_health_target *t,
 				       bool is_first_checker)
 {
@@ -268,6 +262,8 @@ static bool should_update_down_verdict(const struct hf_health *h, const struct h
 	if (!is_confirmed_down(t))
 		return false;
 	verdict = hf_verdict_read(h->store, t->key);
+	/* Any checker makes a tentative verdict final. Only the first reports a change between dead
+	 * and alive but failing, so that two checkers can't contradict each other forever. */
 	return verdict.is_tentative ||
 	       (is_first_checker && is_alive_despite_failure(t->cause, t->pool) !=
 					    is_alive_despite_failure(verdict.cause, t->pool));
@@ -471,8 +467,8 @@ static void discard_silence(struct hf_health *h, struct hf_health_target *t, str
 }
 
 /* Handles the loss or return of the node at `host`, for backends on the same machine. After a loss,
- * the references are probed at once too: the backend's failure counts only when another answer has
- * confirmed this node's connectivity. */
+ * the connectivity targets are probed at once too: the backend's failure counts only when another
+ * answer has confirmed this node's connectivity. */
 void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now)
 {

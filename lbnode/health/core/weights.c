@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Computes the state and weight of each member (backend) of a pool, in an array of struct
- * hf_backend_status. The inputs are each member's verdict (the health result that the nodes agree
- * on) and its override (an operator's drain, disable or weight). A member **serves** if it has a
+ * Computes the state and weight of each member (backend) of a pool; compute_pool_weights() has the
+ * steps. The inputs are each member's **verdict** (the health result that the nodes agree on) and
+ * its **override** (an operator's drain, disable or weight). A member **serves** if it has a
  * weight. Normally those that are up do, with these exceptions:
  *
  *     fail open   if all members are down, they serve anyway, unless the pool fails closed
@@ -13,8 +13,7 @@
  *     half-open   down, but given a small weight to test whether it has recovered
  *
  * A member that is up without a weight is **spare**. A **pending** one was just added or undrained,
- * and waits for a check. A **tentative** "down" verdict is not certain enough to end connections.
- * Stamps are times on the cluster's clock, in tenths of a second.
+ * and waits for a check.
  */
 #include "lbnode/health/core/weights.h"
 
@@ -138,7 +137,8 @@ static struct hf_ms remaining_drain_time(const struct hf_backend_status *s, uint
 }
 
 /* Returns the part of `weight` that a slow start allows now, in steps of a tenth and rounded up.
- * During a slow start, also sets the state to STARTING and lowers *next_change. */
+ * `stamp` is the cluster's time, in tenths of a second. During a slow start, also sets the state to
+ * STARTING and lowers *next_change. */
 static uint32_t apply_slow_start(struct hf_backend_status *s, uint32_t weight,
 				 uint32_t slow_start_ms, struct hf_stamp stamp,
 				 struct hf_stamp *next_change)
@@ -363,6 +363,7 @@ static void use_down_backends(struct hf_backend_status *statuses, uint32_t count
 	}
 }
 
+/* A tentative "down" verdict is not yet certain enough to end connections. */
 static bool is_tentatively_down(const struct hf_backend_status *s)
 {
 	return s->state == HF_USABLE_DOWN && s->verdict.is_tentative;
@@ -533,7 +534,7 @@ enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
 		statuses[i].member = pool->member[i];
 		statuses[i].index = i;
 	}
-	/* Fallbacks are moved to the front of the array, and then count like listed members. */
+	/* Fallbacks are moved in among the discovered members, and then count like listed ones. */
 	if (pool->removed_count) {
 		set_states(statuses, total, true);
 		in_use.count += hf_fallback_select(statuses, pool);

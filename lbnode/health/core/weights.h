@@ -1,31 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which members (backends) of a pool serve now, and with which weights. The inputs are the
- * same on all nodes: the configuration, the verdicts (the health results that the nodes agree on)
- * and overrides (operators' drains, disables and weights). The result is one struct
- * hf_backend_status for each member. No I/O.
+ * Decides which members (backends) of a pool serve now, and with which weights:
+ * hf_pool_compute_weights(). The inputs are the configuration, **verdicts** (the health results
+ * that the nodes agree on) and **overrides** (operators' drains, disables and weights). No I/O.
  *
- * backend_state.h gives each member its state. Members that are up serve. Members that are down
- * serve in two cases:
+ * Normally the members that are up serve. Members that are down serve in two cases:
+ *  - **Fail open**: none is up. Checks that fail everywhere are more likely to be wrong than all
+ *    backends are to be dead. Those with stronger evidence of failure than the others still stay
+ *    out. With `fail_open: false` none serves.
+ *  - **Panic**: more than `panic_threshold` percent went down within ten seconds. All then serve
+ *    until fewer are down, except those that refuse connections.
  *
- *  - **Fail open**: if none is up, all serve. Checks that fail everywhere are more likely to be
- *    wrong than all backends are to be dead, and there is nothing to lose. Backends with stronger
- *    evidence of failure than the others still stay out. With `fail_open: false` none serves.
- *  - **Panic**: if more than `panic_threshold` percent of them went down within ten seconds, all
- *    serve until fewer are down, except those that refuse connections.
- *
- * A **backup** is spare, and has no weight, while `min_backends` other backends serve. A backup
- * that is up is used in preference to failing open or panicking.
- *
- * If the pool's list has no usable member left, members that service discovery has recently removed
- * may serve again, as **fallbacks** (fallback.h).
- *
- * In an **active/standby** pool, only one of the backends that could serve has a weight: the
- * preferred one, or else the first (active.h). The others are spare.
- *
- * A backend's weight is the one that an operator has set, or else the one that it reports
- * (reported_weight.h), or else the configured one. A backend that has recovered, or that discovery
- * has added, starts with a tenth of its weight, and reaches all of it after `slow_start`.
+ * A **backup** serves only while fewer than `min_backends` others do; it is preferred to failing
+ * open or panicking. In an active/standby pool only one member serves: the preferred one, or else
+ * the first that can (active.h). If the pool's list has no usable member left, recently removed
+ * ones serve again as **fallbacks** (fallback.h).
  */
 #ifndef HF_LBNODE_HEALTH_WEIGHTS_H
 #define HF_LBNODE_HEALTH_WEIGHTS_H
@@ -63,8 +52,12 @@ struct hf_backend_status {
 	bool is_replaced_primary;
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
-	uint32_t full_weight;	 /* the weight when the backend is fully up */
-	uint32_t weight;	 /* the current weight; 0: no new flows */
+	/* The weight when the backend is fully up: the operator's, or else the one that it reports,
+	 * or else the configured one. */
+	uint32_t full_weight;
+	/* The current weight; 0: no new flows. A slow start raises it from a tenth of `full_weight`
+	 * to all of it. */
+	uint32_t weight;
 	bool fails_only_locally; /* the cluster's verdict is up, but this node's own check fails */
 	/* Up but without a weight: a backup, a standby, or a backend that reports 0. */
 	bool is_spare;
@@ -81,7 +74,7 @@ struct hf_backend_status {
 
 /*
  * Computes the state and weight of each member, and returns whether the pool is normal, fails open
- * or panics. `usable` has hf_members_total(pool) entries. `stamp` is the time on the cluster's
+ * or panics. `statuses` has hf_members_total(pool) entries. `stamp` is the time on the cluster's
  * clock, and `drain_ms` is the duration of a drain.
  *
  * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
@@ -105,9 +98,9 @@ uint32_t hf_pool_count_in_use(const struct hf_backend_status *statuses, uint32_t
 bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count,
 		      uint32_t extra_down);
 
-/* Whether a failure has left at most one backend that may have connections: at least one is down
- * and has its connections reset, and so have all others but one. The reset of a standby does not
- * count as a failure, because this node may just not know yet that the standby is active. */
+/* Whether some backend has failed and has its connections reset, and at most one backend is left
+ * that may have connections. A standby's reset does not count as a failure, because this node may
+ * just not know yet that the standby is active. */
 bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t count);
 
 /* Whether the backend is drained, disabled or removed. */
@@ -124,7 +117,7 @@ bool hf_backend_awaits_check(const struct hf_backend_status *status);
 bool hf_backend_is_up(const struct hf_backend_status *status);
 
 /* Counts the backups that have a weight or, if `are_backups` is false, the other backends that have
- * one. */
+ * one. Half-open backends don't count. */
 uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_t count,
 			       bool are_backups);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Starts, cancels and completes probes (single health checks of a backend). Opens a probe's socket,
- * and dispatches to its **kind**: the table of functions for its type of check. The prober holds
- * the state that all probes share. If it has a `program`, the kinds that parse backends' answers
- * run in that program, as an unprivileged child process. */
+ * and dispatches to the functions for its type of check (struct hf_probe_ops). Probes that parse
+ * backends' untrusted answers run in an unprivileged child process, unless the prober, which holds
+ * the state of all probes, was created without one. */
 #include "lbnode/health/probes/probe.h"
 
 #include <errno.h>
@@ -112,7 +112,7 @@ struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done_fn done, void *context)
 {
-	/* The lbhost kind sends nothing, and only reports a result that is already known. */
+	/* hf_probe_lbhost sends nothing, and only reports a result that is already known. */
 	const struct hf_probe_ops *ops =
 		target->known_failure ? &hf_probe_lbhost : ops_for_type(target->check->type);
 	int fd = ops->socket_type ? open_probe_socket(target, ops->socket_type) : -1,
@@ -121,7 +121,8 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 
 	if (ops->socket_type && fd < 0)
 		return NULL;
-	/* The kind takes the socket away. A duplicate lets hf_probe_cancel() read the TCP state. */
+	/* An HTTP probe's socket passes to libcurl or the child process. A duplicate lets
+	 * hf_probe_cancel() read the TCP state. */
 	if (ops->needs_sandbox && ops->socket_type == SOCK_STREAM)
 		socket_copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	if (prober->child_path && ops->needs_sandbox)

@@ -44,9 +44,9 @@ struct hf_prober; /* state shared by all probes of an event loop */
 struct hf_probe;
 
 /* Creates a prober. Backends' answers are untrusted, so they are parsed in an unprivileged child
- * process (prober_process.h). `program` is the path of its executable, which must call
- * hf_prober_main(). If `program` is NULL, this process parses the answers. Returns NULL if out of
- * memory. The caller frees the result with hf_prober_delete(). */
+ * process (prober_process.h). `child_path` is its executable, which must call hf_prober_main(). If
+ * that is NULL, this process parses the answers. Returns NULL if out of memory. The caller frees
+ * the result with hf_prober_delete(). */
 struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *child_path);
 /* Frees the prober. All probes must have ended. The event loop must then run until all handles are
  * closed. */

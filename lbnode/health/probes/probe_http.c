@@ -291,5 +291,5 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 	return NULL;
 }
 
-/* The `true` is `reads_answers`: this kind of probe parses untrusted data. */
+/* The `true` is `needs_sandbox`, since responses are untrusted data. */
 const struct hf_probe_ops hf_probe_http = { start_http, end_http, SOCK_STREAM, true, NULL };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The interface that each kind of probe (TCP, UDP, HTTP, command, lbhost) implements, and the state
+/* The interface that each type of probe (TCP, UDP, HTTP, command, lbhost) implements, and the state
  * that they share. A probe is a single health check. Only the files probe*.c include this
  * header. */
 #ifndef HF_LBNODE_HEALTH_PROBES_PROBE_OPS_H
@@ -31,15 +31,16 @@ struct hf_prober {
 
 struct hf_probe_ops {
 	/* Starts a probe on this socket, and takes ownership of the socket even on failure. Each
-	 * kind has its own struct, which begins with a struct hf_probe; returns a pointer to that.
-	 * Returns NULL if this node lacks sockets or memory. */
+	 * type of probe has its own struct, which begins with a struct hf_probe; returns a pointer
+	 * to that. Returns NULL if this node lacks sockets or memory. */
 	struct hf_probe *(*start)(struct hf_prober *prober, const struct hf_probe_target *target,
 				  int socket);
 	/* Closes the probe, and frees it now or when the event loop allows. */
 	void (*end)(struct hf_probe *probe);
-	int socket_type;    /* SOCK_STREAM or SOCK_DGRAM; 0: the kind needs no socket */
-	bool needs_sandbox; /* the kind parses backends' answers, which are untrusted */
-	/* Writes what a command has printed so far. NULL for other kinds. */
+	int socket_type; /* SOCK_STREAM or SOCK_DGRAM; 0: the probe needs no socket */
+	/* The probe parses backends' untrusted answers, so it runs in the child process. */
+	bool needs_sandbox;
+	/* Writes what a command has printed so far. NULL for other types of probe. */
 	void (*read_output)(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT]);
 };
 
@@ -48,8 +49,8 @@ struct hf_probe {
 	const struct hf_probe_target *target;
 	/* A duplicate of the probe's TCP socket, to read its state on a timeout; -1: none. */
 	int socket_copy;
-	/* The weight that the backend has reported in its answer, if any. The kind sets it before
-	 * it calls hf_probe_complete(). */
+	/* The weight that the backend has reported in its answer, if any. Set it before calling
+	 * hf_probe_complete(). */
 	struct hf_reported_weight weight;
 	hf_probe_done_fn done;
 	void *context;
@@ -57,7 +58,7 @@ struct hf_probe {
 
 extern const struct hf_probe_ops hf_probe_tcp, hf_probe_udp, hf_probe_http, hf_probe_command,
 	hf_probe_lbhost;
-/* A proxy for any kind that reads answers: it runs the probe in the unprivileged process. */
+/* A proxy for any probe with `needs_sandbox`: it runs that probe in the unprivileged process. */
 extern const struct hf_probe_ops hf_probe_in_child;
 
 /* Like hf_probe_start(), but always runs the probe in this process, on a socket that the caller has

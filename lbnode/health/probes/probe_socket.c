@@ -185,7 +185,7 @@ static void end_socket_probe(struct hf_probe *probe)
 		 hf_handle_free_data);
 }
 
-/* The boolean is `reads_answers`: only UDP probes parse untrusted data. */
+/* The boolean is `needs_sandbox`: only UDP probes parse untrusted data. */
 const struct hf_probe_ops hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM, false,
 					   NULL };
 const struct hf_probe_ops hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/health/probes/probe_kind.h"
+#include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/prober_process.h"
 #include "lib/daemon/child.h"
 #include "proto/probe.pb-c.h"

@@ -193,6 +193,6 @@ void hf_prober_flush(struct hf_prober *p, void (*on_flushed)(void *context), voi
 	send_request(p, &message);
 }
 
-/* A kind of probe that stands in for another, which runs in the process. It opens no socket and
- * reads no answers itself. */
+/* Stands in for a probe that runs in the process. It opens no socket and reads no answers
+ * itself. */
 const struct hf_probe_ops hf_probe_in_child = { start_in_child, end_in_child, 0, false, NULL };
