@@ -11,9 +11,10 @@
 #include "lib/net/address.h"
 
 struct hf_agent_client {
-	/* The caller sets the first five fields. on_data() gets each piece of the reply. It returns
-	 * -EAGAIN for more, 0 if the reply is complete, or another negative errno. on_done() gets 0
-	 * or a negative errno; the client can then be used again. */
+	/* The caller sets `request`, `request_size`, both callbacks and `context`. on_data() gets
+	 * each piece of the reply. It returns -EAGAIN for more, 0 if the reply is complete, or
+	 * another negative errno. on_done() gets 0 or a negative errno; the client can then be used
+	 * again. */
 	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	size_t request_size;
 	int (*on_data)(void *context, const uint8_t *bytes, size_t length);

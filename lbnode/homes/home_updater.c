@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Polls lbhost, the agent on each backend. homes/core/ makes the decisions, and this file does the
- * I/O:
+ * Does the I/O that lets most TCP connections go without a pin (flow table entry). homes/core/
+ * makes the decisions.
+ *
+ * A packet without a pin goes to the home of its Maglev slot. When the slot gets another backend,
+ * the old home's connections must get pins before the home can follow. So hf_home_updater_tick()
+ * polls lbhost, the agent on each backend:
  * - It sends probes through the backend's tunnel. lbhost returns them (sends them back) with its
  *   state, as it does with packets of connections that it does not have.
- * - It fetches lbhost's list of TCP connections, and turns it into pins (flow table entries).
- * - It moves homes. The home of a slot (Maglev bucket) is the backend that has its unpinned
- *   connections. It can follow the slot's new backend once the old home's connections are pinned.
- *
- * A backend's `return_support` is not 0 while it returns packets, and its `list_port` is not 0
- * while it offers lists. syncd is the local daemon that gossips with the other nodes. A digest is a
- * hash by which nodes compare their state.
+ * - It fetches lbhost's list of TCP connections, and turns it into pins.
+ * - It moves the homes, and compares its progress with the other nodes' by digests (hashes). These
+ *   travel through syncd, the local gossip daemon.
  */
 #include "lbnode/homes/home_updater.h"
 
@@ -161,7 +161,7 @@ static void write_agent_state(struct hf_home_updater *u, uint16_t id)
 		.is_unresponsive = agent->is_unreachable && !agent->is_given_up,
 	};
 	/* The data plane learns for which services lbhost has seen sockets. A backend with direct
-	 * routing (no tunnel) returns no packets, and so may seem absent; it gets no such
+	 * routing (no tunnel) returns no packets, and so may seem unreachable; it gets no such
 	 * services. */
 	const bool is_direct = hf_is_direct(forwarding->written_backend[id].encapsulation);
 
@@ -383,6 +383,7 @@ void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const u
 	u->rank = (struct hf_node_rank){ .nodes = !count };
 	for (uint32_t i = 0; i < count; i++) {
 		u->rank.index += nodes[i] < self;
+		/* This sets the count only if this node is among `nodes`. */
 		u->rank.nodes += nodes[i] == self ? count : 0;
 	}
 }
@@ -414,8 +415,8 @@ bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bo
 	       (u->agents->by_backend[id].return_support || answers_pings);
 }
 
-/* Returns why the backend's lists fail, or "". Only a lasting failure counts: one after which
- * replicated pins (records) have replaced the lists. */
+/* Returns why the backend's lists fail, or "". Only a lasting failure counts: one after which its
+ * pins are replicated to other nodes instead. */
 const char *hf_home_updater_list_error(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_agent_state *agent = &u->agents->by_backend[id];

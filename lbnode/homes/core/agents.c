@@ -1,24 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tracks lbhost, the agent on each backend, and schedules its probes and the fetches of its TCP
- * connection list within rate limits. No I/O.
+ * Tracks the agent (lbhost) on each backend, and schedules probes and fetches of its TCP connection
+ * list within rate limits. No I/O.
  *
- * lbhost returns (sends back) each probe with its state, and also packets of connections that it
- * does not have. So the data plane can search for a connection by trying backends. In struct
- * hf_agent_state:
- * - `return_support` is not 0 while probes come back, and `list_port` is not 0 while lbhost offers
- *   lists.
- * - `sends_lists`: the last fetch succeeded.
- * - `is_unreachable`: the whole machine seems unreachable. `is_given_up`: nothing has come back for
- *   so long that its connections are given up.
- * - `visible` and `hidden` are bitmaps of the services whose sockets lbhost can and can't see.
- * - A `probe_due_at` or `list_due_at` of 0 means "at once".
+ * A probe tests whether the agent returns (sends back) packets of connections that it does not
+ * have. The data plane relies on that when it searches for a connection by trying backends. The
+ * returned probe carries the agent's state, including the port at which it offers lists.
  *
- * When a pool changes, connections that stay on their old backend need pins (flow table entries). A
- * backend is reconciled when a list has provided these pins. That list must be made after the
- * backend's pools became stable (unchanged, and equal on all nodes). Until then the backend
- * `blocks_home_move` by the Maglev slots that it has lost. Raising `hosts->change_count` makes
- * those slots check again.
+ * Lists matter most after a pool has changed. A Maglev slot keeps sending packets without a pin
+ * (flow table entry) to its old backend, its home. It can stop once that backend is reconciled: a
+ * list made after the change has given its connections pins. So the list of a backend that blocks
+ * such a move is urgent. Raising `agents->change_count` makes the waiting slots check again.
  */
 #include "lbnode/homes/core/agents.h"
 
@@ -32,10 +24,11 @@
 /* Longest pause after a fetch; the pause grows with the list's size. */
 #define BACKOFF_MS_MAX 30000
 /* How long a search still waits for a backend that returns nothing, but may yet answer. */
-#define SEARCH_WAIT_MS	  10000
-#define URGENT_MAX_AGE_MS 1000 /* how old lbhost's cached list may be, if a list is due at once */
-/* How long lists may fail, as while lbhost restarts, before the backend's connections get records
- * (pins that are replicated to other nodes). */
+#define SEARCH_WAIT_MS 10000
+/* How old the agent's cached list may be, if a list is due at once. */
+#define URGENT_MAX_AGE_MS 1000
+/* How long lists may fail, as while lbhost restarts, before the backend's pins are replicated to
+ * other nodes. */
 #define RESTART_GRACE_MS 2000
 
 /* A node's rate limits, the same for any number of backends and connections: per second 500 probes,
@@ -76,6 +69,7 @@ void hf_agent_free_lists(struct hf_agent_state *agent)
 	hf_conn_list_free(&agent->always_pinned_conns);
 }
 
+/* Here and below, a due time of 0 means "at once". */
 void hf_agents_fetch_all_now(struct hf_agents *agents)
 {
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
@@ -146,9 +140,9 @@ static void set_sends_lists(struct hf_agents *agents, struct hf_agent_state *age
 static void clear_return_support(struct hf_agents *agents, struct hf_agent_state *agent)
 {
 	agents->change_count += agent->return_support;
-	/* Normally a failed fetch shows that a backend is absent. But if the backend has answered
-	 * only before lbnode restarted, its list port is unknown, and no fetch is possible. Assume
-	 * that it is absent. */
+	/* Normally a failed fetch shows that a backend is unreachable. But if it has answered only
+	 * before lbnode restarted, its list port is unknown, and no fetch is possible. Assume that
+	 * it is unreachable. */
 	agent->is_unreachable |= agent->return_support && !agent->has_answered;
 	set_sends_lists(agents, agent, false);
 	agent->return_support = HF_RETURNS_NOTHING;
@@ -162,9 +156,8 @@ bool hf_agents_may_probe(const struct hf_agents *agents, struct hf_ms now)
 	return now.ms >= agents->probe_budget_at.ms;
 }
 
-/* Gives up on unpinned connections that no list can show, after the time for which an idle
- * connection's pin would have lived. This applies to a silent backend, and to sockets that became
- * hidden. */
+/* Gives up on connections that have no pin and that no list can show, after the time for which an
+ * idle connection's pin would have lived. */
 static void expire_unknown_conns(struct hf_agents *agents, struct hf_agent_state *agent,
 				 struct hf_ms now)
 {
@@ -172,6 +165,7 @@ static void expire_unknown_conns(struct hf_agents *agents, struct hf_agent_state
 		agent->last_returning_at = now;
 	} else if (!agent->is_given_up &&
 		   now.ms - agent->last_returning_at.ms > agents->idle_timeout.ms) {
+		/* The backend has been silent all that time, so it stops being a home. */
 		agent->is_given_up = true;
 		agent->has_ever_sent_list = agent->has_stopped = false;
 		hf_agent_free_lists(agent);
@@ -179,6 +173,7 @@ static void expire_unknown_conns(struct hf_agents *agents, struct hf_agent_state
 	}
 	if (agent->has_unlistable_conns &&
 	    now.ms - agent->unlistable_since.ms > agents->idle_timeout.ms) {
+		/* The connections from before the sockets became hidden count as ended. */
 		agent->has_unlistable_conns = false;
 		agents->change_count++;
 	}
@@ -198,6 +193,8 @@ static void update_search_skipping(struct hf_agents *agents, uint16_t id, struct
 	agents->change_count++;
 }
 
+/* Returns whether the backend has an agent, or may turn out to have one. Others are probed less
+ * often. */
 static bool is_agent_expected(const struct hf_agent_state *agent)
 {
 	return agent->unanswered_probes < MAX_UNANSWERED_PROBES || agent->return_support ||
@@ -225,7 +222,8 @@ bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms n
 					 agent->list_error == -EHOSTUNREACH ||
 					 agent->list_error == -ENETUNREACH ||
 					 (agent->is_fetching && !agent->list_error);
-	/* If the list port refuses connections, one lost probe is proof enough. */
+	/* Stop relying on returns after MAX_UNANSWERED_PROBES. If the list port refuses
+	 * connections, one lost probe is proof enough. */
 	if (agent->unanswered_probes <
 	    (agent->list_error == -ECONNREFUSED && agent->list_port ? 1 : MAX_UNANSWERED_PROBES))
 		agent->unanswered_probes++;
@@ -281,9 +279,10 @@ void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_retur
 				 struct hf_ms now)
 {
 	struct hf_agent_state *agent = &agents->by_backend[probe->backend];
-	/* The ticket is a random number that changes when lbhost restarts, and `visibility_seq`
-	 * changes when it finds sockets to be visible or hidden. An lbhost of protocol version 1
-	 * (`host_version` is 0) has neither, and reports one visibility for all services. */
+	/* The ticket is a random number that changes when lbhost restarts. `visibility_seq` changes
+	 * when lbhost finds a service's sockets to be visible to it, or hidden (as in a container).
+	 * Protocol version 1 (`host_version` is 0) has neither, and reports one visibility for all
+	 * services. */
 	const uint32_t ticket = probe->host_version ? probe->ticket : 0;
 	const uint8_t visibility_seq = probe->host_version ? probe->changes : probe->sockets;
 	const bool has_restarted =
@@ -297,6 +296,7 @@ void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_retur
 	if (has_restarted || (visibility_seq != agent->listed_visibility_seq &&
 			      (agent->list_error || !probe->list_port)))
 		agent->visible_services = 0;
+	/* In both cases, fetch a list at once to learn the new state. */
 	if (has_restarted || visibility_seq != agent->visibility_seq)
 		agent->list_due_at.ms = 0;
 	agents->change_count += !agent->return_support;
@@ -381,7 +381,7 @@ bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
 }
 
 /* Returns true once when the backend has stopped sending lists. The caller then turns its last list
- * into records (replicated pins). */
+ * into pins that are replicated to other nodes. */
 bool hf_agents_start_replication(struct hf_agents *agents, uint16_t id, struct hf_ms now)
 {
 	struct hf_agent_state *agent = &agents->by_backend[id];
@@ -439,12 +439,13 @@ static int64_t time_to_next_list(const struct hf_fetch_result *result)
 	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
 }
 
-/* Records as of when the backend is reconciled. It is not at all if a connection could not get its
- * pin. A disputed connection, one that is pinned to another backend, is decided only by the next
- * list. So a list with one counts only as of the time of the previous list. */
+/* Records as of when the backend is reconciled, and makes waiting slots check again. */
 static void update_reconciled(struct hf_agents *agents, struct hf_agent_state *agent,
 			      const struct hf_fetch_result *result)
 {
+	/* A connection without its pin would break if the home moved. A conflict (the connection is
+	 * pinned to another backend) is decided by the next list, so until then only the previous
+	 * list counts. */
 	if (result->lacks_pin)
 		agent->reconciled_as_of.ms = 0;
 	else
@@ -476,6 +477,7 @@ void hf_agents_on_fetch_done(struct hf_agents *agents, uint16_t id,
 			(agent->has_ever_sent_list ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
 	else if (agent->list_due_at.ms)
 		agent->list_due_at.ms = now.ms + time_to_next_list(result);
+	/* A reply with `only_services` has no connections, and so is not a full list. */
 	set_sends_lists(agents, agent, !result->error && !request->only_services);
 	if (!result->error)
 		update_visibility(agents, agent, result, now);
@@ -541,8 +543,8 @@ bool hf_agents_is_list_stale(const struct hf_agents *agents, uint16_t id)
 /* Returns, for the data plane, the bitmap of the services whose sockets lbhost has seen. */
 uint32_t hf_agent_ever_visible_services(const struct hf_agent_state *agent)
 {
-	/* An absent backend may have died before a list showed its first socket, so assume that all
-	 * services were visible. */
+	/* An unreachable backend may have died before a list showed its first socket, so assume
+	 * that all services were visible. */
 	if (agent->is_unreachable && !agent->is_given_up && !agent->has_hidden_sockets)
 		return UINT32_MAX;
 	return agent->return_support || agent->is_unreachable ? agent->ever_visible_services : 0;

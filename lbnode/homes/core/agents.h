@@ -1,24 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tracks lbhost, the agent on each backend, and decides when to probe it and when to fetch its list
- * of TCP connections (docs/internals/connections.md). No I/O.
+ * Tracks the agent (lbhost) on each backend, and decides when to probe it and when to fetch its
+ * list of TCP connections. No I/O: the caller polls hf_agents_start_probe() and
+ * hf_agents_start_fetch(), and reports the results.
  *
- * lbhost **returns** (sends back to the node) probes, and packets for which it has no connection.
- * So the data plane can **search** for a connection by trying one backend after another. A
- * service's sockets are **hidden** if lbhost can't see them, as in a container; its connections are
- * then neither listed nor denied.
+ * Most TCP connections have no pin (flow table entry), and go to the **home** of their Maglev slot.
+ * The agent makes that safe in two ways (docs/internals/connections.md):
+ * - It lists its connections. When a pool changes, the node pins those that stay on their old
+ *   backend. That backend is then **reconciled**, and its old slots can get another home (homes.h).
+ * - It **returns** (sends back to the node) packets of connections that it does not have. So the
+ *   data plane can **search** for a connection by trying one backend after another. A probe tests
+ *   this, and comes back with the agent's state.
  *
- *                a probe is returned          a complete list arrives
- *     (unknown) --------------------> RETURNS ------------------------> RETURNS and LISTS
- *         ^                            |   ^                              |
- *         '---- 4 probes are lost -----'   '--- lbhost does not run, -----'
- *                                               or a fetch fails
- *
- * The **home** of a slot (Maglev bucket) is the backend that has its connections without a pin
- * (flow table entry). When the slot gets another backend, the home can move only after the old home
- * is **reconciled**: this node has pinned each connection that stays there. That needs a list made
- * after the pool became **stable**, which means that all nodes have had the same table for a moment
- * (homes.h). After the next change of the pool, the backend must be reconciled again.
+ * Neither works for **hidden** sockets, which the agent can't see, as in a container.
  */
 #ifndef HF_LBNODE_HOMES_AGENTS_H
 #define HF_LBNODE_HOMES_AGENTS_H
@@ -30,42 +24,46 @@
 #include "lib/net/address.h"
 #include "lib/packet/returns.h"
 
-/* The stability of all pools of a backend together. */
+/* The stability of all pools of a backend together. A pool is stable once all nodes have had the
+ * same table for a moment. Only a list made after that can reconcile the backend. */
 struct hf_pool_stability {
 	struct hf_ms stable_at; /* when the last of the stable pools became stable */
 	uint32_t generation;	/* increases with each change of any of the pools */
 	bool are_all_stable;
 };
 
-/* What this node knows of one backend's lbhost. */
+/* What this node knows of one backend's agent. */
 struct hf_agent_state {
-	/* Which kinds of packets lbhost returns; 0: none. */
+	/* Which kinds of packets the agent returns; 0 while probes don't come back. */
 	enum hf_returns return_support;
 	/* The last fetch gave a complete connection list. */
 	bool sends_lists;
-	/* The backend has sent no list for a while. So its connections get pins, which are
-	 * replicated to other nodes as records. */
+	/* The backend has sent no list for a while, so other nodes can't learn its connections from
+	 * it. Its pins are therefore replicated to them. */
 	bool needs_replication;
-	bool has_ever_sent_list; /* the backend has sent a list at some time, so it can be a home */
+	bool has_ever_sent_list; /* only such a backend can become a home */
 	bool has_stopped;	 /* lbhost has exited, and no new one has sent a list since */
-	bool is_given_up; /* the backend has returned nothing for longer than `idle_timeout` */
+	/* The backend has returned nothing for `idle_timeout`, so its connections count as
+	 * ended. */
+	bool is_given_up;
 	/* The machine seems to be down or cut off: it answers no probe, and does not even refuse a
 	 * request for its list. */
 	bool is_unreachable;
-	/* The backend returns nothing, so searches skip it, and no longer wait for it to answer. */
+	/* The backend returns nothing, and searches have stopped waiting for it to answer. */
 	bool is_skipped_by_search;
-	bool blocks_home_move; /* set by the caller: slots wait until the backend is reconciled */
+	/* Set by the caller: a slot can't change its home until this backend is reconciled. */
+	bool blocks_home_move;
 	struct hf_pool_stability stability; /* set by the caller */
 	/* Set by the caller: the backend is this machine, whose lbhost may be slow to start. */
 	bool is_local;
 	bool has_hidden_sockets; /* lbhost has at some time reported sockets that it can't see */
-	/* Bitmaps (hf_service_bit()) of the services whose sockets lbhost can see, and can't
+	/* Bitmaps (hf_service_bit()) of the services whose sockets the agent can see, and can't
 	 * see. */
 	uint32_t visible_services, hidden_services;
 	/* Services visible to this or an earlier lbhost, and not hidden since. */
 	uint32_t ever_visible_services;
-	/* A service's sockets became hidden while it may have had unpinned connections. No list can
-	 * show those, so the backend can't be reconciled until `idle_timeout` has passed. */
+	/* Sockets became hidden while they may have had connections without pins. No list shows
+	 * those, so the backend can't be reconciled until `idle_timeout` has passed. */
 	bool has_unlistable_conns;
 	uint16_t list_port;   /* TCP port for connection lists; 0: none are available */
 	uint16_t report_port; /* the last port that offered health reports; 0: never any */
@@ -81,8 +79,8 @@ struct hf_agent_state {
 	/* Connections in the last list: all, and those without a pin. */
 	uint32_t connections, unpinned;
 	struct hf_conn_list list; /* the last complete connection list */
-	/* The last list's pinned connections in pools that have no homes. They only show to which
-	 * pool a pin belongs. */
+	/* The last list's connections in pools without homes, where each has a pin. They are stored
+	 * only to show to which pool a pin belongs. */
 	struct hf_conn_list always_pinned_conns;
 	/* Which removed VIPs still have connections here. */
 	struct hf_removed_vips_usage removed_vips;
@@ -95,19 +93,20 @@ struct hf_agent_state {
 	/* Lower bounds on when three lists were made: the last one requested, the last complete
 	 * one, and the one that reconciled the backend. 0: there is no such list. */
 	struct hf_ms requested_as_of, listed_as_of, reconciled_as_of;
-	/* A `probe_due_at` or `list_due_at` of 0 means "at once". */
+	/* A `probe_due_at` or `list_due_at` of 0 means "at once". No list is fetched before
+	 * `backoff_until`, not even an urgent one. */
 	struct hf_ms last_returning_at, probe_due_at, list_due_at, backoff_until,
 		last_sending_lists_at, unlistable_since;
 };
 
-/* The lbhosts of all backends, by backend id. Zero-initialize it. */
+/* The agents of all backends. Zero-initialize it. */
 struct hf_agents {
 	struct hf_agent_state by_backend[HF_MAX_BACKENDS];
 	struct hf_ms idle_timeout; /* set by the caller: how long an idle flow's pin lives */
 	/* Increases when slots that wait for a backend must be checked again. */
 	uint32_t change_count;
 	bool has_drain_changed; /* `has_drain_changed` is set for some backend */
-	/* Increases when a backend is lost, so all slots must be checked. */
+	/* Increases when a backend is given up. All slots must then be checked. */
 	uint32_t given_up_count;
 
 	/* Rate limits: the next list and the next probe are allowed from these times on. */
@@ -150,8 +149,8 @@ void hf_agents_on_probe_unsent(struct hf_agents *agents, uint16_t id);
 bool hf_agents_awaits_first_probe(const struct hf_agents *agents, uint16_t id);
 /* Returns whether it is too early to conclude that a backend that returns nothing has no lbhost. */
 bool hf_agents_is_undetermined(const struct hf_agents *agents, uint16_t id, struct hf_ms now);
-/* Returns whether the backend is absent, or its last probe is unanswered. If so, the fact that it
- * does not return a packet does not prove that it has the connection. */
+/* Returns whether the backend is unreachable, or its last probe is unanswered. A packet that it
+ * does not return may then just be lost. */
 bool hf_agents_may_be_dead(const struct hf_agents *agents, uint16_t id);
 /* Updates the backend's state from a probe that has come back. */
 void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_return_probe *probe,
@@ -165,7 +164,7 @@ bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
  * come. */
 bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id);
 /* Sets `needs_replication` if the backend has stopped sending lists, and returns true only at that
- * transition. The caller then turns the last list into records (replicated pins). */
+ * transition. The caller then turns the last list into replicated pins. */
 bool hf_agents_start_replication(struct hf_agents *agents, uint16_t id, struct hf_ms now);
 
 /* The outcome of fetching one connection list. */
@@ -179,8 +178,8 @@ struct hf_fetch_result {
 	/* How many listed connections belong to this node's services, and how many of these have no
 	 * pin. */
 	uint32_t connections, unpinned;
-	/* Bitmaps of the services whose sockets lbhost can see, can't see, and can see only in
-	 * part. The `mixed` ones are in `hidden`, too. */
+	/* Bitmaps of the services whose sockets the agent can see, can't see, and can see only in
+	 * part. The last are in `hidden_services`, too. */
 	uint32_t visible_services, hidden_services, partly_hidden_services;
 	struct hf_removed_vips_usage removed_vips;
 };
@@ -232,9 +231,8 @@ bool hf_agents_is_list_stale(const struct hf_agents *agents, uint16_t id);
  * connections without pins. */
 bool hf_agents_cannot_reconcile(const struct hf_agents *agents, uint16_t id);
 
-/* Returns `ever_visible_services` as the data plane should see it: the services for which the
- * backend would return packets of unknown connections. It is 0 if the machine is up, but no longer
- * has an lbhost that returns packets. */
+/* Returns, for the data plane, the services for which the backend would return packets of unknown
+ * connections. It is 0 if the machine is up, but its agent is gone. */
 uint32_t hf_agent_ever_visible_services(const struct hf_agent_state *agent);
 
 #define HF_PROBE_FRAME_MAX 136

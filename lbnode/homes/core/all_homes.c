@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Manages the homes of all pools. No I/O.
+ * Manages the homes of all pools, and writes what the data plane needs to know of them. No I/O.
  *
- * A slot (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow
- * table entry). The home can move to the slot's new backend when two things hold. The pool is
- * stable: unchanged for a moment, and equal on all nodes. And the old home is reconciled: the
- * connection list from its agent has been turned into pins.
+ * To save flow table look-ups, most TCP connections have no pin (flow table entry). Their packets
+ * go to the home of their Maglev slot, normally the backend that also gets its new connections.
+ * When a slot gets another backend, the home stays until it is reconciled: the agent on that
+ * backend has listed its connections, and they have pins. The list must be made after the pool
+ * became stable (unchanged for a moment, and equal on all nodes), or it could miss some.
  *
- * If a service gets another pool or affinity, its flows are remapped: they hash to other slots. The
- * old service table (`old_services`) then stays installed until the homes of the old slots are
- * reconciled.
- *
- * An agent returns (sends back) packets of connections that it does not have, so the data plane can
- * search for a connection by trying one backend after another. `hosts.change_count` rises with each
- * change of a backend or pool that calls for recomputing any of this.
+ * hf_all_homes_move() is the main entry point, and runs on each tick. The first part of this file
+ * handles a remap: a service gets another pool or affinity, so its connections hash to other slots.
+ * The old service table then stays installed until the homes of the old slots are reconciled.
  */
 #include "lbnode/homes/core/all_homes.h"
 
@@ -31,7 +28,7 @@ bool hf_is_stateful_tcp(const struct hf_service *s)
 }
 
 /* Returns whether unpinned connections of the service `old` get other slots if `next` receives
- * them. */
+ * them. `client_bits` is the affinity: how many bits of the client's address select the slot. */
 static bool remaps_flows(const struct hf_all_homes *homes, const struct hf_service *old,
 			 const struct hf_service *next)
 {
@@ -48,8 +45,8 @@ static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
 	       (hf_prefix_contains(&x, &y.address) || hf_prefix_contains(&y, &x.address));
 }
 
-/* Marks the pools whose flows may get other slots because of the service `s`. `s` is in the new
- * table if `is_new`, and otherwise in the old one. Returns whether it marked any. */
+/* Compares `s` with the services that overlap it in the other table, and sets `has_remapped_flows`
+ * for each old pool whose flows get other slots. Returns whether there is any. */
 static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_service *s,
 				bool is_in_new_table, const struct hf_service_table *other_table)
 {
@@ -78,8 +75,8 @@ static bool mark_remapped_pools(struct hf_all_homes *homes, const struct hf_serv
 	return is_remapped;
 }
 
-/* Returns whether replacing the service table `old` by `next` remaps unpinned connections. If so,
- * marks the pools concerned, and makes all pools pin their new connections. */
+/* Starts a remap if replacing the service table `old` by `next` gives unpinned connections other
+ * slots. Returns whether it does. */
 bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_service_table *old,
 			      const struct hf_service_table *next)
 {
@@ -94,16 +91,18 @@ bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_servic
 	for (uint32_t i = 0; is_remapped && i < HF_SERVICE_CELLS; i++)
 		homes->pool[old->cell[i].pool].is_in_old_services |=
 			hf_is_stateful_tcp(&old->cell[i]);
+	/* Pin all new connections from now on, so that only the old table has unpinned ones. */
 	if (is_remapped)
 		memset(homes->modes, HF_POOL_PINS_NEW, homes->pool_end);
 	return is_remapped;
 }
 
-/* Returns true when the old service table can be dropped, because all homes of remapped flows are
- * reconciled. Otherwise marks the backends whose lists it waits for. Pools that only the old table
- * used are removed later, when the pools are next updated. */
+/* Ends the remap, and returns true, once all homes of the old slots are reconciled. The caller then
+ * drops the old service table. */
 bool hf_all_homes_try_end_remap(struct hf_all_homes *homes)
 {
+	/* There is nothing to check without a remap. And if no backend or pool has changed since
+	 * the last tick, the answer is still no. */
 	bool must_retain =
 		!homes->old_services || homes->processed_change_count == homes->agents.change_count;
 
@@ -114,6 +113,7 @@ bool hf_all_homes_try_end_remap(struct hf_all_homes *homes)
 			struct hf_agent_state *agent =
 				&homes->agents.by_backend[pool->slots[i].home];
 
+			/* Wait for this home, and have its list fetched soon. */
 			if (pool->slots[i].home &&
 			    !hf_homes_is_reconciled(pool, &homes->agents, pool->slots[i].home))
 				must_retain = agent->blocks_home_move = true;
@@ -123,8 +123,7 @@ bool hf_all_homes_try_end_remap(struct hf_all_homes *homes)
 	return !must_retain;
 }
 
-/* Tells the data plane which flows of each pool get pins. In the mode HF_POOL_PINS_NEW, old
- * connections may rely on homes, but all new ones get pins. */
+/* Tells the data plane which connections of each pool get pins. During a remap, all new ones do. */
 void hf_all_homes_write_modes(struct hf_all_homes *homes)
 {
 	homes->any_pool_has_homes = false;
@@ -138,9 +137,7 @@ void hf_all_homes_write_modes(struct hf_all_homes *homes)
 	}
 }
 
-/* Records the installed services, and which pools may have homes. Such a pool is allowed to by
- * may_settle[id], has a stateful TCP service, and has none whose packets name their backend by a
- * server ID. */
+/* Records the installed services, and decides which pools can have homes. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
 			    const bool *config_allows_homes)
 {
@@ -160,6 +157,8 @@ void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_
 		}
 	for (uint32_t id = 0; id < homes->pool_end; id++) {
 		struct hf_pool_homes *pool = &homes->pool[id];
+		/* Homes need a stateful TCP service. They are not used where packets name their
+		 * backend by a server ID. */
 		const bool can_have_homes =
 			config_allows_homes[id] && service_bits[id] && !has_server_ids[id];
 
@@ -235,10 +234,7 @@ bool hf_all_homes_may_serve_pool(const struct hf_all_homes *homes, uint16_t pool
 		      : !hf_memberships_first(homes->memberships, backend);
 }
 
-/* Adds the backend to the unlisted backends (see below) of each of its pools that has homes. One
- * that sends lists (`sends_lists`) is added only until it is reconciled, and only if there is
- * space. The others are counted even if they don't fit, so a count above HF_UNRECONCILED_MAX means
- * that a search would miss some. */
+/* Adds the backend to the unreconciled backends of each of its pools that uses homes. */
 static void add_unreconciled(struct hf_all_homes *homes, struct hf_unreconciled_backends *by_pool,
 			     uint16_t id, bool sends_lists)
 {
@@ -252,19 +248,20 @@ static void add_unreconciled(struct hf_all_homes *homes, struct hf_unreconciled_
 			continue;
 		if (pool->unreconciled_count < HF_UNRECONCILED_MAX)
 			by_pool[member->pool].backend[pool->unreconciled_count] = id;
+		/* Count the backend if it fitted. One that sends no lists is counted even if not,
+		 * because only a search can find its connections. So a count above the maximum
+		 * means that a search may miss some. */
 		pool->unreconciled_count +=
 			!sends_lists || pool->unreconciled_count < HF_UNRECONCILED_MAX;
 	}
 }
 
 /*
- * Writes each pool's unlisted backends: those that may have unpinned connections that no list has
- * shown yet. The data plane tries them for unknown connections. Backends that send no lists come
- * first.
+ * Writes each pool's unreconciled backends: those that may have unpinned connections which no list
+ * has shown. The data plane searches for an unknown connection by sending its packet to each.
  *
- * A backend that is not reconciled may have such connections even if no slot refers to it any more.
- * It may have had a slot for a moment, and got a SYN that made no pin because an earlier
- * connection's pin was still there.
+ * Even a backend that no slot refers to can have such a connection. It may have had a slot for a
+ * moment, and got a SYN that made no pin because an earlier connection's pin was still there.
  */
 static void write_unreconciled(struct hf_all_homes *homes)
 {
@@ -273,6 +270,8 @@ static void write_unreconciled(struct hf_all_homes *homes)
 	memset(by_pool, 0, homes->pool_end * sizeof(*by_pool));
 	for (uint32_t id = 0; id < homes->pool_end; id++)
 		homes->pool[id].unreconciled_count = 0;
+	/* Two passes, so that backends without lists get the limited space first. Only a backend
+	 * whose agent returns (sends back) packets that are not its own can be tried. */
 	for (int sends_lists = 0; sends_lists <= 1; sends_lists++)
 		for (uint32_t id = 1; id < homes->backend_end; id++)
 			if (homes->agents.by_backend[id].return_support &&
@@ -285,6 +284,7 @@ static void write_unreconciled(struct hf_all_homes *homes)
  * all that still waits, for comparison between nodes. */
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 {
+	/* A remap counts as waiting, too. */
 	uint64_t pending_digest = homes->old_services != NULL;
 	uint32_t visited_slots = 0;
 
@@ -294,6 +294,7 @@ uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 
 		visited_slots += hf_homes_move(pool, &homes->agents) ? pool->size : 0;
 	}
+	/* Rewrite the backends for searches if a pool or an agent's state has changed. */
 	if (visited_slots || homes->processed_change_count != homes->agents.change_count) {
 		write_unreconciled(homes);
 		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
@@ -318,19 +319,21 @@ const struct hf_slot *hf_all_homes_slot(const struct hf_all_homes *homes,
 	return &pool->slots[hf_slot_index(hf_slot_hash(flow_hash), pool->size)];
 }
 
-/* Returns whether the backend may have connections that a node without this node's homes would not
- * find. That is so if slots wait for the backend (`blocks_home_move`), no list can reconcile it,
- * and no search would find them either. An `is_given_up` backend has been silent for so long that
- * its connections are given up. */
+/* Returns whether only this node's homes lead to some of the backend's connections, so that a new
+ * node would break them. */
 bool hf_all_homes_is_at_risk(const struct hf_all_homes *homes, uint16_t backend)
 {
 	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
+	/* A search finds them if the agent returns packets, can see all their sockets, and fits
+	 * among the unreconciled backends of each pool. */
 	bool is_found_by_search = agent->return_support && !agent->has_unlistable_conns;
 
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
 		is_found_by_search &=
 			homes->pool[member->pool].unreconciled_count <= HF_UNRECONCILED_MAX;
+	/* Otherwise they are at risk if the backend is an old home that still counts, and no list
+	 * can provide their pins. */
 	return agent->blocks_home_move && !agent->is_given_up &&
 	       hf_agents_cannot_reconcile(&homes->agents, backend) && !is_found_by_search;
 }

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The homes of all pools, together with the installed services. No I/O.
+ * Manages the homes of all pools, and tells the data plane which connections need pins. No I/O.
  *
- * A slot (Maglev bucket) has a home: the backend that has its TCP connections without a pin (flow
- * table entry). When a slot gets another backend, its home moves there in two steps (homes.h).
- * First the pool must be **stable**: unchanged for a moment, and equal on all nodes. Then the old
- * home must be **reconciled**: the connections that stay there are pinned, from the list that its
- * agent sends.
+ * To save flow table look-ups, most TCP connections have no pin (flow table entry). Their packets
+ * go to the **home** of their Maglev slot, normally the backend that also gets its new connections.
+ * After a change, a home moves only when the pool is **stable** (unchanged for a moment, and equal
+ * on all nodes) and the old home is **reconciled** (its agent has listed its connections, and they
+ * have pins). homes.h does this for one pool. On each tick, call hf_all_homes_move(), and then
+ * hf_all_homes_write_modes().
  *
- * If a service gets another pool, table size or affinity, its flows are **remapped**: they hash to
- * other slots, whose homes know nothing of them. Then the old service table and its pools stay
- * installed beside the new one, until all their homes are reconciled. Meanwhile all new flows get
- * pins, so one old table is enough for any number of changes.
+ * A **remap** is the harder case: a service gets another pool, table size or affinity, so its
+ * connections hash to other slots. The old service table then stays installed until the old slots'
+ * homes are reconciled. Meanwhile all new connections get pins, so one old table is enough for any
+ * number of changes.
  */
 #ifndef HF_LBNODE_HOMES_ALL_HOMES_H
 #define HF_LBNODE_HOMES_ALL_HOMES_H
@@ -30,15 +31,15 @@ struct hf_all_homes {
 	/* By pool id, in the data plane: which flows get pins (enum hf_pool_mode). */
 	uint8_t *modes;
 	/* These two are in the data plane, too. For each pool they have the backends to try for a
-	 * packet of an unknown connection: first those without a recent connection list, and then
-	 * all the rest. */
+	 * packet of an unknown connection: first those that may have connections which no list has
+	 * shown, and then all the rest. */
 	struct hf_unreconciled_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
 	/* The data plane's filter of the flow hashes that may have pins (pin_marks.h). */
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* upper bounds of the pool ids and backend ids in use */
 	struct hf_pool_homes pool[HF_MAX_POOLS];
-	struct hf_service_table *old_services; /* the old service table; usually NULL */
+	struct hf_service_table *old_services; /* the table from before a remap; usually NULL */
 
 	/* The state of each backend's agent. */
 	struct hf_agents agents;
@@ -47,10 +48,10 @@ struct hf_all_homes {
 	/* By id of a stateful TCP service: its pool's id plus 1. 0 for all other ids. */
 	uint16_t pool_plus_1_by_service[HF_MAX_SERVICES];
 	bool any_pool_has_homes;
-	/* In order: hosts.change_count at the last hf_all_homes_move(), the number of changes of
+	/* In order: agents.change_count at the last hf_all_homes_move(), the number of changes of
 	 * pools so far, and a round-robin cursor over the pools. */
 	uint32_t processed_change_count, generation, move_cursor;
-	/* hosts.change_count when the backends' `stability` was last set. */
+	/* agents.change_count when the backends' `stability` was last set. */
 	uint32_t stability_change_count;
 	struct hf_pool_pin_marks pin_marks[HF_MAX_POOLS];
 };
@@ -59,16 +60,15 @@ struct hf_all_homes {
  * may be NULL. */
 bool hf_is_stateful_tcp(const struct hf_service *service);
 
-/* Returns whether `next` remaps unpinned flows to other slots than `old` does. If so, the caller
- * retains `old` as `old_services`, unless that is set already. */
+/* Starts a remap if `next` gives unpinned connections other slots than `old` does, and returns
+ * whether it does. The caller then retains `old` as `old_services`, unless that is set already. */
 bool hf_all_homes_start_remap(struct hf_all_homes *homes, const struct hf_service_table *old,
 			      const struct hf_service_table *next);
-/* Returns true when no flow needs the old service table any more. The caller then drops it, and
- * must set `old_services` to NULL. */
+/* Ends the remap, and returns true, once no connection needs `old_services`. The caller then drops
+ * that table, and sets the field to NULL. */
 bool hf_all_homes_try_end_remap(struct hf_all_homes *homes);
 
-/* Sets the installed services. may_settle[id] says whether the configuration allows that pool to
- * have homes. */
+/* Sets the installed services. `config_allows_homes` is indexed by pool id. */
 void hf_all_homes_configure(struct hf_all_homes *homes, const struct hf_service_table *services,
 			    const bool *config_allows_homes);
 

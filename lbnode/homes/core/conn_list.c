@@ -75,8 +75,8 @@ enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 {
 	const struct hf_listed_conn *other_entry = hf_conn_list_find(other, entry->flow_hash);
 
-	/* `offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING_ONCE marks an entry
-	 * that was only carried over from the backend's previous list. */
+	/* `packed_offer` is stored relative to HF_OFFER_EXCEPTION. HF_OFFER_MISSING_ONCE marks an
+	 * entry that was only carried over from the backend's previous list. */
 	if (!other_entry || other_entry->packed_offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION)
 		return HF_PINNED_LIST_LACKS;
 	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)

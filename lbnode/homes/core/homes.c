@@ -2,13 +2,14 @@
 /*
  * Moves the homes of one pool's slots (Maglev buckets). No I/O.
  *
- * A slot's home is the backend that has its TCP connections without a pin (flow table entry); 0
- * means that it has none, and all have pins. `slot->backend` gets the slot's new flows. If the two
- * are the same, the slot is settled, and new connections need no pin.
+ * Most TCP connections have no pin (flow table entry). Their packets go to `slot->home`, while new
+ * connections go to `slot->backend`. Normally the two are the same, and the slot is settled. A home
+ * of 0 means that all the slot's connections have pins.
  *
- * When `slot->backend` changes, the home follows only after the old home is reconciled: its
- * remaining connections are pinned, from the connection list that its agent, lbhost, sends. That
- * list must be made after the pool became stable: unchanged for a moment, and equal on all nodes.
+ * When `slot->backend` changes, moving the home at once would break the old connections. So the
+ * home stays until it is reconciled: its agent, lbhost, has listed its connections, and they have
+ * pins. That list must be made after the pool became stable (unchanged for a moment, and equal on
+ * all nodes), or it could miss some.
  */
 #include "lbnode/homes/core/homes.h"
 
@@ -17,8 +18,7 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/mix.h"
 
-/* Returns whether slots should get homes: the configuration allows it, and no node is too old for
- * it. */
+/* Returns whether slots should get homes: the pool can have them, and all nodes support them. */
 bool hf_homes_are_enabled(const struct hf_pool_homes *pool)
 {
 	return pool->can_have_homes && pool->agreement != HF_NODES_OUTDATED;
@@ -30,18 +30,18 @@ bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_ag
 	return pool->is_stable && hf_agents_is_reconciled_since(agents, backend, pool->stable_at);
 }
 
-/* Returns the home that the slot should have now, or HF_NO_BACKEND for none. If the old home must
- * stay until it is reconciled, also marks that backend as awaited, so that its list is fetched
- * soon. */
+/* Returns the home that the slot should have now, or HF_NO_BACKEND for none. */
 static uint16_t next_home(struct hf_pool_homes *pool, const struct hf_slot *slot,
 			  struct hf_agents *agents)
 {
 	const bool are_enabled = hf_homes_are_enabled(pool);
 
-	/* A lost backend has been silent for so long that its connections are given up. */
+	/* The old home matters unless it has been silent for so long that it is given up. */
 	if (slot->home && !agents->by_backend[slot->home].is_given_up) {
 		if (slot->home == slot->backend && are_enabled)
 			return slot->home;
+		/* Connections may still depend on the old home. Keep it, and have its list fetched
+		 * soon. */
 		if (!hf_homes_is_reconciled(pool, agents, slot->home)) {
 			pool->has_pending_move = agents->by_backend[slot->home].blocks_home_move =
 				true;
@@ -59,8 +59,8 @@ static uint16_t next_home(struct hf_pool_homes *pool, const struct hf_slot *slot
 /* Moves the homes that can move. Returns whether it visited the slots. */
 bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 {
-	/* Skip the visit unless the pool has changed, a backend was lost, or a home waits and some
-	 * backend's state has changed. */
+	/* Skip the visit unless the pool has changed, a backend was given up, or a move is pending
+	 * and some backend's state has changed. */
 	if (!pool->slots ||
 	    (pool->are_homes_current && pool->seen_given_up_count == agents->given_up_count &&
 	     (!pool->has_pending_move || pool->seen_change_count == agents->change_count)))
@@ -81,8 +81,9 @@ bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 		if (slot->home != home)
 			slot->home = home;
 		pool->has_any_home |= home != HF_NO_BACKEND;
-		/* Nodes compare the slots that wait. Homes that can't be reconciled are left out,
-		 * or one such backend would force pins for the whole pool. */
+		/* Nodes compare the slots that wait. A home that can't be reconciled is left out,
+		 * or it would force pins for the whole pool indefinitely. Instead, the data plane
+		 * tries that backend for packets of unknown connections. */
 		if (home && home != slot->backend && !hf_agents_cannot_reconcile(agents, home))
 			pool->pending_digest += hf_hash_mix64(i + 1);
 	}
@@ -91,24 +92,26 @@ bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 	return true;
 }
 
-/* Returns which connections the data plane pins. New ones go without pins (HF_POOL_SKIPS_PINS) only
- * if all nodes have the same table, and the same slots wait on all. In the mode HF_POOL_PINS_NEW,
- * only the old ones do. */
+/* Returns which connections the data plane must pin. */
 enum hf_pool_mode hf_homes_mode(const struct hf_pool_homes *pool)
 {
 	if (!pool->has_any_home)
 		return HF_POOL_PINS_ALL;
+	/* New connections can skip pins only if all nodes have the same table and the same pending
+	 * moves. Suppose that a slot goes from backend A to B to C. A node that lags behind could
+	 * move the home straight from A to C, and miss the unpinned connections that other nodes
+	 * sent to B. */
 	return pool->can_have_homes && pool->agreement == HF_TABLES_AGREE &&
 			       pool->do_pending_moves_agree
 		       ? HF_POOL_SKIPS_PINS
 		       : HF_POOL_PINS_NEW;
 }
 
-/* Returns a hash of the slots whose home waits to move, which nodes compare. A pool without any
- * home adds 1, so that it differs from a pool in which nothing waits. The other nodes then pin and
- * replicate all new connections, which a node that gets no connection lists needs. */
+/* Returns a hash of the slots whose home waits to move, which nodes compare. */
 uint64_t hf_homes_pending_digest(const struct hf_pool_homes *pool)
 {
+	/* A node that gets no lists has no homes, and needs the others to pin and replicate all new
+	 * connections. Adding 1 makes its digest differ from theirs, which has that effect. */
 	return pool->can_have_homes ? pool->pending_digest + !pool->has_any_home : 0;
 }
 

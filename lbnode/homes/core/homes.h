@@ -1,25 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The homes of one pool's slots (docs/internals/connections.md). A **slot** is a Maglev bucket, its
- * **choice** is the backend for new flows, and its **home** is the backend that has its TCP
- * connections without a **pin** (flow table entry). No I/O.
+ * Lets most TCP connections of a pool go without a **pin** (flow table entry), and still survive a
+ * change of the pool. No I/O. See docs/internals/connections.md.
  *
- * Invariant: a TCP connection is at its slot's home, or it has a pin. So new connections need no
- * pin while the home is the choice; the slot is then **settled**. A home moves only after the old
- * home is **reconciled**: the connections that stay there are pinned, from the connection list that
- * the backend's agent sends (agents.h).
+ * Each slot (Maglev bucket) names two backends: its **choice** gets new connections, and its
+ * **home** gets packets that have no pin. The invariant is that a connection is at its slot's home,
+ * or has a pin. So while the home is the choice, the slot is **settled**, and new connections need
+ * no pin.
  *
- * Each node moves its own homes. Suppose that a slot's choice goes from A to B to C. A node that
- * lags behind could move the home straight from A to C, and would miss the unpinned connections
- * that other nodes sent to B. So all new connections get pins, unless the same slots wait to move
- * on all nodes.
- *
- * That comparison ignores slots whose home can't be reconciled, or one such backend would force
- * pins for the whole pool. Instead, the data plane tries those backends for each packet that no
- * other backend accepts.
- *
- * A pool is **stable** once all nodes have had the same table and services for it for
- * HF_POOL_STABLE_MS.
+ * When the choice changes, hf_homes_move() lets the home follow in three steps:
+ * 1. The pool becomes **stable**: all nodes have had the same table and services for a moment, so
+ *    none sends new connections to the old home.
+ * 2. The old home is **reconciled**: its agent lists its connections, and they get pins (agents.h).
+ * 3. The choice becomes the home.
  */
 #ifndef HF_LBNODE_HOMES_HOMES_H
 #define HF_LBNODE_HOMES_HOMES_H
@@ -42,17 +35,17 @@ enum hf_table_agreement {
 struct hf_pool_homes {
 	struct hf_slot *slots; /* the installed table, owned by the caller; NULL: none */
 	uint32_t size;
-	bool has_client_affinity; /* clients' addresses select the slots, not flows */
+	bool has_client_affinity; /* the client's address selects the slot, not the flow hash */
 	bool has_tcp;		  /* the pool has a stateful TCP service */
-	bool can_have_homes;	  /* the pool's configuration allows homes */
+	bool can_have_homes;	  /* the configuration and the services allow homes */
+	/* Some slot has a home now, so connections without pins may exist. */
 	bool has_any_home;
 	struct hf_summary *summary; /* the fast path's compact copy of the table; NULL: none */
 	uint64_t pending_digest;    /* hash of the slots whose home waits for a connection list */
-	/* While a service changes its pool, the old service table stays installed (all_homes.h).
-	 * The first flag says that this table uses the pool; the second, that some of the pool's
-	 * flows now hash to other slots. */
+	/* While the old service table is retained (all_homes.h): whether that table uses the pool,
+	 * and whether some of the pool's flows now hash to other slots. */
 	bool is_in_old_services, has_remapped_flows;
-	/* Backends without a recent list, tried for unknown connections. */
+	/* Backends that may have connections which no list has shown. */
 	uint32_t unreconciled_count;
 	uint32_t service_bits; /* a bit for each TCP service, as in struct hf_listed_conn */
 	enum hf_table_agreement agreement; /* set by hf_all_homes_on_pool_change() */
@@ -60,7 +53,8 @@ struct hf_pool_homes {
 	struct hf_ms stable_at;
 	uint32_t generation; /* sequence number of the pool's last change */
 	bool is_stable;
-	bool do_pending_moves_agree; /* set by the caller: the same slots wait on all nodes */
+	/* Set by the caller: the same slots wait to move on all nodes. */
+	bool do_pending_moves_agree;
 	/* False makes hf_homes_move() visit all slots. The caller clears it when the slots or the
 	 * configuration change, or a backend has sent its first connection list. */
 	bool are_homes_current;
@@ -71,15 +65,15 @@ struct hf_pool_homes {
 	uint32_t seen_change_count, seen_given_up_count;
 };
 
-/* Returns whether the pool's connections should rely on homes, and not on a pin each. */
+/* Returns whether slots should get homes: the pool can have them, and all nodes support them. */
 bool hf_homes_are_enabled(const struct hf_pool_homes *pool);
 
 /* Returns whether the pool is stable, and a list made since then has reconciled the backend. */
 bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 			    uint16_t backend);
 
-/* Moves the homes that can move. Sets `is_awaited` for the backends that the other slots wait for.
- * Returns whether it visited the slots, which it skips if nothing has changed since the last
+/* Moves the homes that can move. Sets `blocks_home_move` for the backends that the other slots wait
+ * for. Returns whether it visited the slots, which it skips if nothing has changed since the last
  * call. */
 bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents);
 

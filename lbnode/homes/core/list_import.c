@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Imports the list of TCP connections that a backend's agent, lbhost, sends. No I/O.
+ * Turns the list of TCP connections that a backend's agent, lbhost, sends into pins (flow table
+ * entries). No I/O.
  *
- * A slot (Maglev bucket) has a choice, `slot->backend`, which gets its new flows, and a home, to
- * which its packets without a pin (flow table entry) go. So a connection needs a pin unless it is
- * at its slot's home. Each connection is classified as it is read. When the list is complete, each
- * is offered to the flow table's arbiter, which adds, corrects or removes its pin. The kinds of
- * offers (HF_OFFER_*) are:
- * - EXCEPTION: the slot's choice is another backend, so the connection needs a pin.
- * - TO_EXPORT: it needs a pin that is also replicated to other nodes.
- * - AT_HOME: it needs no pin. AT_CHOICE: it will need none once the slot's home has moved here.
- * - MISSING: the previous list had it, and this one does not. ENDED: two lists in a row lack it.
+ * A packet without a pin goes to the home of its Maglev slot. So a connection needs a pin unless
+ * its backend is that home and also the slot's choice (`slot->backend`, which gets new flows).
  *
- * A stored entry has its kind minus HF_OFFER_EXCEPTION in `offer`, and its flow hash shifted right
- * by 8. A quota limits how many pins one list can create. `old_services` is the previous service
- * table, which is set only while a service changes its pool. lbhost can list only the sockets that
- * are visible to it, not hidden ones, as in a container.
+ * hf_list_import_add() classifies and stores each connection as it is read. hf_list_import_finish()
+ * then offers each to the flow table's arbiter, which adds, corrects or removes its pin. So an
+ * incomplete list changes nothing. A quota limits how many pins one list can create, so that one
+ * backend can't fill the table.
+ *
+ * Stored entries are packed: `flow_hash` is shifted right by 8, and `packed_offer` is the kind of
+ * offer minus HF_OFFER_EXCEPTION.
  */
 #include "lbnode/homes/core/list_import.h"
 
@@ -24,6 +21,8 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/packet/flow_hash.h"
 
+/* Returns whether the pool uses homes, or may have to: `old_services`, the previous service table,
+ * is set while a service changes its pool. */
 static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
 	return homes->old_services || homes->pool[pool].has_any_home ||
@@ -39,8 +38,8 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 
 	if (!hf_agents_start_fetch(&homes->agents, backend, &request, now))
 		return false;
-	/* If the backend is in pools, and none of them uses homes, ask only which services are
-	 * visible, not for the connections. */
+	/* If the backend is in pools, and none of them uses homes, skip the connections. Request
+	 * only which services' sockets lbhost can see; those in a container are hidden from it. */
 	request.only_services = member;
 	for (; member; member = hf_memberships_next(homes->memberships, member))
 		request.only_services &= !pool_needs_lists(homes, member->pool);
@@ -69,27 +68,28 @@ static void add_service_visibility(struct hf_list_import *import, const struct h
 		import->result.partly_hidden_services |= hf_service_bit(s->id);
 }
 
-/* Returns which kind of pin the connection needs. `is_remapped`: the connection's service has
- * changed its pool, and the backend is the home of the slot in the old pool. Such a connection
- * always gets a pin, since the old pool is about to go, and the new slot's home could change
- * again. */
+/* Returns which kind of pin the connection needs. `is_remapped`: its service has changed its pool,
+ * and the backend is the home of its slot in the old pool. */
 static enum hf_offer_kind classify_connection(const struct hf_list_import *import, uint16_t pool,
 					      const struct hf_slot *slot, bool is_remapped)
 {
 	const struct hf_all_homes *homes = import->homes;
 
+	/* Without homes, nodes rely on pins alone, so the pin must be replicated to them. */
 	if (!hf_homes_are_enabled(&homes->pool[pool]) || (is_remapped && !slot->home))
 		return HF_OFFER_TO_EXPORT;
+	/* The slot leads to another backend. A remapped connection always gets a pin, since its old
+	 * pool is about to go, and the new slot's home could change again. */
 	if (import->backend != slot->backend || is_remapped)
 		return HF_OFFER_EXCEPTION;
+	/* AT_HOME removes the pin. AT_CHOICE leaves it, since the pool is still changing. */
 	return import->backend == slot->home && homes->modes[pool] == HF_POOL_SKIPS_PINS
 		       ? HF_OFFER_AT_HOME
 		       : HF_OFFER_AT_CHOICE;
 }
 
-/* Adds the connection to the list that is being built. `home` is its slot's home. Connections that
- * need no pin don't use up the quota, but at most a quota's worth of them is stored, since they may
- * need a pin later. Returns false if the quota or the memory is exhausted. */
+/* Adds the connection to the list that is being built. `home` is its slot's home. Returns false if
+ * the quota or the memory is exhausted. */
 static bool store_connection(struct hf_list_import *import, struct hf_listed_conn entry,
 			     uint16_t home)
 {
@@ -105,6 +105,8 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 				 &import->homes->agents.by_backend[home].list) ==
 		    HF_PINNED_LIST_NEWER)
 		return ++import->quota_used <= import->quota;
+	/* A connection that needs no pin uses no quota, but is stored since it may need one later.
+	 * Beyond a quota's worth of these, only count it. */
 	if (!needs_pin && import->list.count >= import->quota + import->quota_used) {
 		import->result.unpinned++;
 		return true;
@@ -172,6 +174,8 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 {
 	const struct hf_service *s;
 
+	/* lbhost may have answered from its cache. Backdate the list, but by no more than the
+	 * request allowed. */
 	if (import->result.entries++ == 0 && reported->kind == HF_CONN_ENTRY_AGE)
 		import->list.as_of.ms -= reported->value < import->request.max_age.ms ? reported->value
 			: import->request.max_age.ms;
@@ -252,6 +256,7 @@ static enum hf_pinned_list compare_with_pinned_backend(const struct hf_list_impo
 		&import->homes->agents.by_backend[pinned_backend];
 	const enum hf_pinned_list result = hf_conn_list_compare(list, entry, &pinned_agent->list);
 
+	/* A list says nothing about a connection that is younger than it. */
 	if (result != HF_PINNED_LIST_NEWER && has_started_after(import, entry, &pinned_agent->list))
 		return HF_PINNED_LIST_UNKNOWN;
 	/* A list that lacks the connection proves nothing if it may be incomplete. Nor does it if
@@ -279,6 +284,7 @@ static uint16_t offer_pin(const struct hf_list_import *import, uint16_t backend,
 	if (pinned_backend && pinned_backend != backend)
 		offer.pinned_list =
 			compare_with_pinned_backend(import, pinned_backend, list, entry);
+	/* If the offer made no pin, it may still have removed one, so look again. */
 	if (!hf_sharing_offer(import->sharing, &offer))
 		return pinned_backend ? hf_pin_backend(hf_sharing_lookup_pin(import->sharing,
 									     offer.flow_hash))
@@ -309,6 +315,8 @@ static void offer_all_listed(struct hf_list_import *import)
 		pinned_backend = offer_pin(import, import->backend, &import->list, e, kind);
 		import->result.unpinned += !pinned_backend;
 		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_TO_EXPORT) {
+			/* The connection lacks its pin if it has none, or if it is pinned to
+			 * another backend whose list is too old to decide between them. */
 			import->result.lacks_pin |=
 				!pinned_backend ||
 				(pinned_backend != import->backend &&
@@ -319,8 +327,8 @@ static void offer_all_listed(struct hf_list_import *import)
 }
 
 /* Handles the connections that are pinned to this backend, and that `old_list` had but the new list
- * lacks. One list may miss a live connection. So it is carried over into the new list as MISSING,
- * and has ENDED only if the next list lacks it, too. */
+ * lacks. One list may miss a live connection. So it is carried over as HF_OFFER_MISSING_ONCE, and
+ * counts as ended only if the next list lacks it, too. */
 static void offer_missing(struct hf_list_import *import, const struct hf_conn_list *old_list)
 {
 	for (const struct hf_listed_conn *e = old_list->cell; e < old_list->cell + old_list->size;

@@ -14,7 +14,7 @@
 #include "lbnode/flows/core/sweeper.h"
 #include "lbnode/homes/core/all_homes.h"
 
-/* The import of one list. The caller sets the first three fields. */
+/* The import of one list. The caller sets `homes`, `sharing` and `sweeper`. */
 struct hf_list_import {
 	struct hf_all_homes *homes;
 	/* Gives access to the flow table, and replicates pins to other nodes. */
@@ -25,8 +25,8 @@ struct hf_list_import {
 	uint16_t backend;
 	struct hf_conn_list_request request;
 	struct hf_fetch_result result;
-	/* The connections read so far. Those of pools without homes are stored apart, and only if
-	 * they have a pin. */
+	/* The connections read so far. Those of pools without homes, where each connection gets a
+	 * pin anyway, are stored apart. */
 	struct hf_conn_list list, always_pinned_conns;
 	/* Both as of the start of the import. The generation rises when any of the backend's pools
 	 * changes. */
@@ -47,7 +47,8 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_ms now);
 
 /* If the backend has stopped sending lists, turns its last list into pins that are replicated to
- * other nodes. Call it about once a second. It uses only the first three fields of `import`. */
+ * other nodes. Call it about once a second. It uses only `homes`, `sharing` and `sweeper` of
+ * `import`. */
 void hf_list_import_replicate_last_list(const struct hf_list_import *import, uint16_t backend,
 					struct hf_ms now);
 

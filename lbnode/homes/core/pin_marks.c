@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Maintains the filter that lets most TCP packets skip the look-up of their pin (flow table entry).
- * Without that look-up, a packet goes to its Maglev slot's home: the backend that has the slot's
- * unpinned connections. A pool in the mode HF_POOL_SKIPS_PINS relies on this for new connections;
- * other pools pin them all.
+ * Maintains the filter that lets most TCP packets skip the flow table.
  *
- * The filter has a byte for each range of flow hashes, and each pool is assigned one of its bits.
- * To mark a range is to set a pool's bit, so that the pool's packets in this range look for a pin.
- * Marks expire, so the sweeper, which scans the flow table, renews them for each pin that is still
- * needed.
+ * Most connections have no pin (flow table entry), and go to the backend that their Maglev slot
+ * names as its home. A packet looks for a pin only if the range of its flow hash is marked for its
+ * pool. Marks expire, so the sweeper, which scans the flow table, calls
+ * hf_pin_marks_renew_and_export() for each pin. That also decides whether to export (replicate) the
+ * pin to other nodes.
  *
- * A pin stores its backend, but not its pool. That is found from the backend's connection list,
- * which its agent sends, and whose keys are flow hashes shifted right by 8. The list is complete if
- * the backend `sends_lists`, and no service has its sockets `hidden` from the agent. A backend
- * without any pool was already draining when lbnode restarted, and may have been in any.
+ * The difficulty is that a pin stores its backend, but not its pool. If the backend is in several
+ * pools, the pool is taken from the list of connections that the backend's agent sends, or else
+ * guessed. A needless mark only costs look-ups. A missing one sends a packet to the home, whose
+ * agent sends it back, and the data plane then sets the mark.
  */
 #include "lbnode/homes/core/pin_marks.h"
 
 #include "lbnode/homes/core/all_homes.h"
 #include "lib/packet/flow_hash.h"
 
-/* A pool looks for another bit if other pools have this many marks on its bit. They cost it about 1
- * % of its packet rate. */
+/* Pools share the eight bits of a range. A pool looks for another bit if other pools have this many
+ * marks on its own. They cost it about 1 % of its packet rate. */
 #define MAX_FOREIGN_MARKS 1024
 
 /* What a TCP pin is needed for, considering all pools of its backend. */
@@ -37,7 +35,11 @@ static enum pin_kind classify_pin(const struct hf_all_homes *homes, uint64_t flo
 				  uint16_t backend)
 {
 	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
+	/* A backend without known pools was already draining when lbnode restarted. It may have
+	 * been in any pool, so its pins count as exceptions. */
 	const bool has_known_pools = hf_memberships_first(homes->memberships, backend);
+	/* A pin is redundant only if a list can confirm that: the agent sends lists, and no
+	 * service's sockets are hidden from it. */
 	bool has_homes = !has_known_pools,
 	     is_redundant = has_known_pools && agent->sends_lists && !agent->hidden_services;
 
@@ -81,15 +83,15 @@ static void mark_for_pool(struct hf_all_homes *homes, uint64_t flow_hash, uint16
 }
 
 /* Marks the range for those of the backend's pools that have a service in `service_bits`;
- * UINT32_MAX selects all services. Returns whether it marked any. While a service changes its pool
- * (`old_services` is set), its flows may be on backends of any pool, so the range is marked for all
- * pools. */
+ * UINT32_MAX selects all services. Returns whether it marked any. */
 static bool mark_for_pools_of_services(struct hf_all_homes *homes, uint64_t flow_hash,
 				       uint16_t backend, uint32_t service_bits)
 {
 	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	bool has_marked = !member || homes->old_services;
 
+	/* The flow may be of any pool if the backend's pools are unknown, or while a service
+	 * changes its pool (`old_services` is set). */
 	if (has_marked)
 		hf_mark_pin_range(homes->pin_ranges, flow_hash, HF_ALL_POOLS);
 	for (; member; member = hf_memberships_next(homes->memberships, member))
@@ -106,6 +108,7 @@ static bool mark_for_pools_of_services(struct hf_all_homes *homes, uint64_t flow
 void hf_pin_marks_add_for_conn(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend)
 {
+	/* Lists store flow hashes without their lowest byte. */
 	const uint64_t flow_hash = (uint64_t)entry->flow_hash << 8;
 
 	if (!mark_for_pools_of_services(homes, flow_hash, backend, 1U << entry->service_bit_number))
@@ -124,7 +127,7 @@ static bool may_have_chosen(const struct hf_pool_homes *pool, uint64_t flow_hash
 	return slot->backend == backend || slot->previous == backend || slot->home == backend;
 }
 
-/* Returns whether a pool that pins all its new connections may have made the pin. */
+/* Returns whether the pin may come from a pool that pins all its new connections. */
 static bool may_be_from_pool_that_pins(const struct hf_all_homes *homes, uint64_t flow_hash,
 				       uint16_t backend)
 {
@@ -137,23 +140,23 @@ static bool may_be_from_pool_that_pins(const struct hf_all_homes *homes, uint64_
 }
 
 /*
- * Marks the range of a pin that the backend's connection list lacks, because the connection is
- * younger than the list, or has ended. So the pin's pool must be guessed.
- *
- * If the connection is open, and no pool that pins all its connections can have made the pin, the
- * range is marked for all of the backend's pools. Otherwise it is marked for the pools that pin
- * all. For the other pools, a mark is only renewed if it exists. Such a pool pins a sample of its
- * connections, and the data plane has then set the mark itself.
+ * Marks the range of a pin whose pool must be guessed. The backend's list lacks the connection,
+ * because that is younger than the list, or has ended.
  */
 static void mark_for_likely_pools(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
 	const bool is_open = !hf_pin_is_closed(pin);
 
+	/* No pool that pins all new connections explains this open pin. So it may be an exception
+	 * in any of the backend's pools. */
 	if (is_open && !may_be_from_pool_that_pins(homes, flow_hash, backend)) {
 		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
 		return;
 	}
+	/* Otherwise attribute it to the pools that pin all new connections. A pool that skips pins
+	 * still pins a sample, for passive health checks, and the data plane marks those ranges
+	 * itself. So for such a pool, only renew an existing mark. */
 	for (const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	     member; member = hf_memberships_next(homes->memberships, member))
 		if (homes->modes[member->pool] != HF_POOL_SKIPS_PINS ||
@@ -162,14 +165,15 @@ static void mark_for_likely_pools(struct hf_all_homes *homes, uint64_t flow_hash
 			mark_for_pool(homes, flow_hash, member->pool);
 }
 
-/* Marks the pin's range for its pool, or for all of its backend's pools if no connection list can
- * tell them apart. */
+/* Marks the pin's range for its pool, as far as that can be determined. */
 static void mark_range_of_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin)
 {
 	const uint16_t backend = hf_pin_backend(pin);
 	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
 	const struct hf_listed_conn *entry;
 
+	/* Mark for all of the backend's pools if there is no complete list, a service is changing
+	 * its pool, or there is only one pool anyway. */
 	if (!agent->sends_lists || agent->hidden_services || homes->old_services ||
 	    !hf_memberships_has_several(homes->memberships, backend)) {
 		mark_for_pools_of_services(homes, flow_hash, backend, UINT32_MAX);
@@ -204,22 +208,25 @@ void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[index]);
 	const struct hf_agent_state *agent = &homes->agents.by_backend[hf_pin_backend(pin)];
-	/* The backend's list has the connection, if it is still open. */
 	bool can_list_restore_pin = false;
 
 	if (may_need_mark(homes, pin)) {
 		const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, sharing->bucket_count);
 		const enum pin_kind kind = classify_pin(homes, flow_hash, hf_pin_backend(pin));
 
+		/* A redundant pin is marked, too, while it is open, so that its packets keep it up
+		 * to date. */
 		if (kind == PIN_IS_EXCEPTION ||
 		    (kind == PIN_IS_REDUNDANT && !hf_pin_is_closed(pin)))
 			mark_range_of_pin(homes, flow_hash, pin);
+		/* The next list will probably remove a redundant pin, so its export can wait. */
 		if (kind == PIN_IS_REDUNDANT && hf_sharing_postpone_export(sharing, bucket, index))
 			return;
 		can_list_restore_pin = agent->sends_lists && !agent->hidden_services &&
 				       all_pools_have_homes(homes, hf_pin_backend(pin));
 	}
-	/* Unless lists can restore the pin, keep its replicas alive if their node has left. */
+	/* If this pin is a replica from a node that has left, this node must refresh it from now
+	 * on. That is needless if any node can get the pin from the backend's list. */
 	if (!can_list_restore_pin)
 		hf_sharing_take_over_refresh(sharing, bucket, index);
 	/* The backend has stopped sending lists, so pins that came from them are replicated,

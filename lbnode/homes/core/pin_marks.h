@@ -2,19 +2,13 @@
 /*
  * Maintains the filter that lets most TCP packets skip the flow table. No I/O.
  *
- * Most connections are on the backend of their Maglev slot, and need no pin (flow table entry). A
- * pin for another backend is an **exception**. The filter (bpf/maps/pin_ranges.h) divides the flow
- * hashes into 65,536 ranges, and has a byte for each. Each pool is assigned one of the eight bits.
- * To **mark** a range is to set a pool's bit there. The fast path looks for an exception only if
- * the packet's range is marked for its pool, so the pins of one pool don't slow down the others.
- * Several pools may share a bit; a pool gets another bit if the others set it too often.
+ * Most connections are on the backend of their Maglev slot, and need no pin (flow table entry). To
+ * find the few pins, the filter (bpf/maps/pin_ranges.h) divides the flow hashes into 65,536 ranges.
+ * A packet looks for a pin only if its range is **marked** for its pool. A range has eight bits,
+ * which the pools share, so that the pins of one pool rarely slow down another.
  *
- * Marks expire. The sweeper, which scans the flow table in passes, renews them for the pins that
- * are still needed.
- *
- * A pin does not store its pool. If its backend is in several pools, the pool is found from the
- * backend's connection list: the TCP connections and their services, as the backend's agent reports
- * them.
+ * Marks expire. The sweeper, which scans the flow table in passes, renews them through
+ * hf_pin_marks_renew_and_export().
  */
 #ifndef HF_LBNODE_HOMES_PIN_MARKS_H
 #define HF_LBNODE_HOMES_PIN_MARKS_H
@@ -33,21 +27,20 @@ struct hf_pool_pin_marks {
 	uint8_t next_bit;
 };
 
-/* Handles the pin at `index` in a flow table bucket; the sweeper calls it for each pin. Marks the
- * pin's range if needed, and then calls hf_sharing_visit(), which replicates pins to other nodes.
- * Replication is postponed for a pin that only repeats what its slot says, since such a pin is
- * normally removed when the backend's next connection list arrives. */
+/* Renews the mark of the pin at `index` in a flow table bucket, and exports (replicates) the pin to
+ * other nodes if that is due. Both depend on whether the pin only repeats what its slot says. The
+ * sweeper calls this for each pin. */
 void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing *sharing,
 				   uint32_t bucket, uint32_t index, struct hf_ms now);
 /* Expires the marks that were not renewed, and moves pools to less used bits. Call it after each
  * pass of the sweeper. */
 void hf_pin_marks_end_pass(struct hf_all_homes *homes);
 
-/* Marks the range of a new pin at once if the pin may be an exception, without waiting for the
- * sweeper. */
+/* Marks the range of a new pin at once, without waiting for the sweeper, if its backend may differ
+ * from its slot's. */
 void hf_pin_marks_add_for_pin(struct hf_all_homes *homes, uint64_t flow_hash, uint64_t pin);
-/* Marks the range of a connection that was pinned because of `entry` in the backend's connection
- * list. */
+/* Marks the range of a connection that was pinned because of `entry` in the list of connections
+ * that the backend's agent has sent. */
 void hf_pin_marks_add_for_conn(struct hf_all_homes *homes, const struct hf_listed_conn *entry,
 			       uint16_t backend);
 
