@@ -36,16 +36,16 @@ static uint32_t add_subnet_interface(const struct ifaddrs *list, const struct hf
 	return count;
 }
 
-/* Writes the names of the interfaces with a default route to ifaces->name_storage. If the node
- * announces addresses by ARP or ND, packets also arrive on the subnets of its virtual next hops
- * (`steady`), VIPs and backends, so those interfaces are added. Returns the number of names, or a
- * negative errno. */
+/* Writes the names of the interfaces with a default route to ifaces->name_storage. Returns the
+ * number of names, or a negative errno. */
 static int find_interfaces(struct hf_interfaces *ifaces, const struct hf_config *config,
 			   struct hf_netlink *netlink)
 {
 	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
 	struct ifaddrs *list;
 
+	/* A node that announces addresses by ARP or ND also gets packets on the subnets of its
+	 * virtual next hops (`steady`), VIPs and backends. Add those interfaces. */
 	if (config->announces && getifaddrs(&list) == 0) {
 		count = add_subnet_interface(list, &config->bgp.steady.prefix_ipv4.address, ifindex,
 					     count);
@@ -139,7 +139,7 @@ void hf_auto_interfaces_add_uplink(struct hf_interfaces *ifaces, uint32_t ifinde
 	ifaces->declined[ifaces->declined_count++ % HF_INTERFACES_MAX] = device;
 }
 
-/* Offers the interface of each path of the IPv4 and IPv6 default routes. */
+/* Adds the interface of each path of the IPv4 and IPv6 default routes. */
 void hf_auto_interfaces_add_default_routes(struct hf_interfaces *ifaces)
 {
 	for (uint32_t family = 4; family <= 6 && !ifaces->are_names_configured; family += 2) {

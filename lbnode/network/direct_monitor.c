@@ -3,13 +3,13 @@
  * Sends ARP and neighbour discovery (ND) requests to direct backends (those reached by MAC address,
  * without a tunnel). In each round, a backend gets up to two requests:
  *
- * - One for its own address. The kernel learns from the reply, and so notices a changed MAC address
+ * - One for its own address. The kernel learns from the reply, and so detects a changed MAC address
  *   sooner than it would by itself.
  * - One for a VIP of its pool, which it must not answer. A backend that does draws the VIP's
  *   traffic away from the nodes, and `lbctl backends` reports it.
  *
- * The plan holds the current pools and their backends. `monitor->backend` and `forwarding->route`
- * are indexed by backend id, and the id 0 means no backend.
+ * `monitor->backend` and `forwarding->route` are indexed by backend id, and the id 0 means no
+ * backend.
  */
 #include "lbnode/network/direct_monitor.h"
 
@@ -106,8 +106,9 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 			const struct hf_pool_member *member = &plan->pools[i].backends[k].member;
 			uint16_t id;
 
-			/* Number the direct backends while counting them. A backend is due in one
-			 * tick of each round, according to its number. */
+			/* Spread the backends over the ticks of a round: the n-th direct backend is
+			 * due when n and the tick are equal modulo `ticks_per_round`. The same
+			 * counter gives the total for the next tick. */
 			if (member->encapsulation != HF_CONFIG_DIRECT ||
 			    monitor->direct_count++ % ticks_per_round !=
 				    monitor->ticks % ticks_per_round ||
@@ -136,8 +137,8 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 
 	/* If the address is no backend's, `address_owner` is 0, whose entry is unused. */
 	monitor->backend[address_owner].is_reply_pending = false;
-	/* Only if the address is no backend's: look for a backend that was queried for it as a VIP,
-	 * and that has this MAC address. */
+	/* Otherwise the address may be a VIP. Find the backend that was queried for it, and that
+	 * has the sender's MAC address. */
 	for (uint32_t id = 1;
 	     monitor->direct_count && !address_owner && id < forwarding->backends->id_end; id++) {
 		const bool was_queried = address->family == 4 &&

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Chooses between native XDP and tc as the data plane's hook, and remembers the choice across
- * restarts. The choice has two steps (lib/bpf/xdp_attempt.h): a precheck that disturbs no NIC, and
- * an attempt to attach in native mode.
+ * Chooses between native XDP and tc as the data plane's hook, in two steps (lib/bpf/xdp_attempt.h):
+ * a precheck that disturbs no NIC, and an attempt to attach in native mode. Either step may leave
+ * one of two texts in `xdp_attempt`:
  *
- * Either step may find an obstacle (a reason why native XDP can't be used) or a drawback (a problem
- * that is tolerated only on a node that already runs in native XDP). Both are texts, empty if there
- * is none. While a drawback is tolerated, the state file NATIVE_FILE lists the interfaces, so that
- * it is still tolerated after a reboot.
+ * - `obstacle`: why native XDP can't be used. The node uses tc.
+ * - `drawback`: a problem of native XDP that this node tolerates, because it already runs there and
+ *   may need the speed.
+ *
+ * A reboot detaches the program, and would make the node look new. So while a drawback is
+ * tolerated, the state file NATIVE_FILE lists the interfaces.
  */
 #include "lbnode/network/hook_choice.h"
 
@@ -63,9 +65,9 @@ static struct hf_xdp_request make_request(const struct hf_interfaces *ifaces)
 	};
 }
 
-/* Rules out native XDP if an earlier start of lbnode has turned LRO off. Drivers refuse native XDP
- * while LRO is on, so that start chose tc, and turned LRO off until the next boot. Native XDP would
- * work now, but the hook must not change from one start to the next. */
+/* Rules out native XDP if an earlier start of lbnode has turned LRO off. That start chose tc,
+ * because drivers refuse native XDP while LRO is on. LRO stays off until the next boot, so native
+ * XDP would work now. But the hook must not change from one start to the next. */
 static void check_lro(struct hf_interfaces *ifaces)
 {
 	for (uint32_t i = 0; i < ifaces->nic_count && !ifaces->xdp_attempt.obstacle[0]; i++)

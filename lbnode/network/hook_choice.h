@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Chooses the hook of the data plane, native XDP or tc, for `xdp_mode: auto`
- * (lib/bpf/xdp_attempt.h).
+ * Chooses the data plane's hook, native XDP or tc, for `xdp_mode: auto`. Trying native XDP restarts
+ * some NICs, so a precheck comes first (lib/bpf/xdp_attempt.h). Call the first two functions in
+ * order at lbnode's start.
  *
- * A NIC may have a drawback in native XDP: a problem that makes a new node choose tc. But a node
- * that already runs in native XDP may need its speed, so it stays there, even after a reboot. For
- * that, the state file INSTANCE.native lists the node's interfaces while a drawback is tolerated,
- * and is empty otherwise.
+ * On some NICs native XDP works, but has a drawback, for which a new node chooses tc. A node that
+ * already runs in native XDP may need its speed, so it stays there. The choice is saved, so that
+ * this holds after a reboot too.
  */
 #ifndef HF_LBNODE_HOOK_CHOICE_H
 #define HF_LBNODE_HOOK_CHOICE_H

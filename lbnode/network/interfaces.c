@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Attaches the data plane's program to the node's interfaces, in XDP or tc, and keeps it there:
- * reattaches it, restores its files in bpffs, and polls the drivers' loss counters. The program
- * stays attached when lbnode exits, and the next lbnode takes it over through those files.
+ * Attaches the data plane's program to the node's interfaces, in XDP or tc, and keeps it there. The
+ * program stays attached when lbnode exits, and the next lbnode takes it over through its files in
+ * bpffs. hf_interfaces_attach() does that at the start. Then hf_interfaces_repair() runs each
+ * second: it restores the program and its files, and polls the drivers' loss counters.
  *
- * The arrays of struct hf_interfaces have `count` entries: first `nic_count` NICs, and then, if it
- * is used, HF_NODE_LINK. That is this node's end of a veth pair, which is needed if the node is
- * also a backend, or runs in tc. `attached_ifindex` is 0 for an interface without the program, and
- * `bpf_link_fds` holds the BPF links of the XDP attachments.
+ * The list of interfaces has `nic_count` NICs. HF_NODE_LINK may follow at the index `nic_count`,
+ * which makes `count` one larger. That is this node's end of a veth pair, which is needed if the
+ * node is also a backend, or runs in tc.
  */
 #include "lbnode/network/interfaces.h"
 
@@ -155,9 +155,9 @@ static void warn_of_vlan_tags(void *mode, const char *name)
 		hf_warning("interface %s: %s; `%s`", name, problem, command);
 }
 
-/* Disables LRO on an interface in tc mode. That restarts most NICs, so it waits until the
- * attachment is committed, after which a failed start no longer returns to the previous lbnode's
- * program. */
+/* Disables LRO on an interface in tc mode. That restarts most NICs, so it waits for the commit in
+ * hf_interfaces_attach(). Before the commit, the start may still fail and return to the previous
+ * lbnode's program. */
 static void disable_lro(const struct hf_interfaces *ifaces, uint32_t i)
 {
 	if (ifaces->dataplane->attachment.is_committed && ifaces->attached_ifindex[i] &&
@@ -210,9 +210,8 @@ static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 	return 0;
 }
 
-/* Stages the program (pins it in bpffs beside the previous lbnode's), attaches it to all
- * interfaces, and then commits (replaces the previous lbnode's files). Returns -ERESTART if a
- * driver refuses native XDP, so that lbnode must start again in tc mode. */
+/* Replaces the previous lbnode's program on all interfaces. Returns -ERESTART if a driver refuses
+ * native XDP, so that lbnode must start again in tc mode. */
 int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *forwarding)
 {
 	uint32_t attach_order[HF_XDP_INTERFACES_MAX];
@@ -220,6 +219,7 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 
 	ifaces->forwarding = forwarding;
 	ifaces->dataplane = forwarding->dataplane;
+	/* Stage: put the new program's files into bpffs, beside those of the previous lbnode. */
 	err = hf_attachment_stage(&ifaces->dataplane->attachment);
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
@@ -232,6 +232,7 @@ int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *for
 		err = ensure_node_link(ifaces);
 	if (!err && ifaces->count > ifaces->nic_count)
 		err = attach_one(ifaces, ifaces->nic_count);
+	/* Commit: all interfaces have the new program, so its files replace the old ones. */
 	if (!err)
 		err = hf_attachment_commit(&ifaces->dataplane->attachment, ifaces->names,
 					   ifaces->count);
@@ -346,20 +347,23 @@ static int restore_program(struct hf_interfaces *ifaces, uint32_t i)
 	return err;
 }
 
-/* Restores the XDP program of the i-th interface, or else the bpffs file of its BPF link. Returns
- * true if that file was missing, and stores any error in *err. tc filters are restored
- * elsewhere. */
+/* Repairs the XDP attachment of the i-th interface, and stores any error in *err. Returns true if
+ * the bpffs file of its BPF link was missing. */
 static bool repair_xdp_attachment(struct hf_interfaces *ifaces, uint32_t i, int *err)
 {
 	const char *name = ifaces->names[i];
 	char bpffs_pin[HF_XDP_LINK_NAME_SIZE];
 
+	/* The interface is gone, or has a tc filter, which hf_interfaces_restore_filters()
+	 * repairs. */
 	if (!if_nametoindex(name) || ifaces->mode[i] == HF_CONFIG_XDP_TC)
 		return false;
 	if (!hf_interfaces_is_attached(ifaces, i)) {
 		*err = restore_program(ifaces, i);
 		return false;
 	}
+	/* The program is attached. Without the link's file, it would be detached when lbnode
+	 * exits. */
 	if (ifaces->bpf_link_fds[i] <= 0 ||
 	    is_in_bpffs(ifaces, hf_xdp_link_bpffs_pin(name, bpffs_pin)))
 		return false;

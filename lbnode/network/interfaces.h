@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The interfaces on which packets arrive, and the data plane's program on them. Both may disappear:
- * an interface is removed and returns, or someone detaches the program, deletes its files in bpffs
- * or unmounts bpffs. This module restores them.
+ * Attaches the data plane's program to the interfaces on which packets arrive, in XDP or tc (its
+ * hook), and keeps it there. An interface may be removed and return, or someone may detach the
+ * program or delete its files in bpffs; this module repairs that.
  *
- * The list has the NICs first. HF_NODE_LINK may follow: it is this node's end of a veth pair, which
- * is needed if the node is also a backend, or if the data plane runs in tc. The hook is the place
- * where the program runs: XDP or tc.
+ * At lbnode's start, call hf_interfaces_open(), _prepare() and _attach(), in this order.
  *
  * This folder manages the node's interfaces, its uplinks and the paths to backends. kernel/ queries
  * the kernel, and core/ draws conclusions from its answers and from probes. Start here.
@@ -56,7 +54,9 @@ struct hf_interfaces {
 	char name_storage[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* point into `name_storage` */
 	uint32_t count;
-	uint32_t nic_count; /* `count` without HF_NODE_LINK, which comes last */
+	/* The NICs come first in all arrays. One more entry may follow: HF_NODE_LINK, this node's
+	 * end of a veth pair. It is needed if the node is also a backend, or runs in tc. */
+	uint32_t nic_count;
 	/* Ifindex of each interface that has the program; 0: it is missing, or has no program. */
 	uint32_t attached_ifindex[HF_INTERFACES_MAX];
 	/* Descriptors of the BPF links. They keep the programs attached if the files in bpffs are

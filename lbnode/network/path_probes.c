@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Path MTU discovery for the tunnels to backends. Each backend has a search (core/pmtu_search.h): a
- * state machine that sends pings of decreasing sizes until one is answered. This file sends those
- * pings, and writes the results to `forwarding->path[id].mtu`, where 0 means that the path carries
- * the route's full MTU.
+ * state machine that sends pings of decreasing sizes until one is answered. on_tick() sends those
+ * pings. The results go to `forwarding->path[id].mtu`, where 0 means that the path carries the
+ * route's full MTU.
  *
- * A router's "too big" error about one of these pings is trusted, since the ping contains a secret.
- * An error about a tunnel packet (a report) only starts a search, since anybody could forge it.
+ * Routers send ICMP "too big" errors of two kinds. One about a ping is trusted, since it quotes a
+ * secret. One about a tunnel packet only starts a search, since anybody could forge it.
  */
 #include "lbnode/network/path_probes.h"
 
@@ -37,8 +37,8 @@
 #define PACKET_MAX	9216
 #define IPV4_HEADER	20
 #define IPV6_HEADER	40
-/* At most ERRORS_PER_WINDOW ICMP reports are processed in ERROR_WINDOW_MS, since each costs a
- * scan of all backends. The rest are dropped. */
+/* Rate limit for ICMP errors about tunnel packets, since each costs a scan of all backends. The
+ * rest are dropped. */
 #define ERROR_WINDOW_MS	  50
 #define ERRORS_PER_WINDOW 64
 
@@ -48,7 +48,7 @@ struct hf_path_probes {
 	 * receives their replies and errors. */
 	struct hf_icmp_listener tunnel_error_listener, ping_listener;
 	struct hf_ms window_start; /* start of the current rate limit window */
-	uint32_t window_errors;	   /* reports received in that window */
+	uint32_t window_errors;	   /* errors received in that window */
 	uv_timer_t timer;
 	/* Random key for the secrets in the pings. */
 	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
@@ -152,9 +152,9 @@ static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_pat
 	probes->last_reply[echo->backend] = hf_now();
 	if (!hf_pmtu_search_on_reply(search, echo->size, hf_now(), &limit))
 		return;
-	/* search->size is 0 once the search has finished. Until then `limit` is only a low first
-	 * estimate, which must not replace the result of an earlier search. `false`: no router has
-	 * reported this limit. */
+	/* While the search continues (`size` is not 0), `limit` is only a low first estimate. Use
+	 * it only if no earlier search has left a result. `false`: the limit is not from a router's
+	 * error. */
 	if (!search->size || !forwarding->path[echo->backend].mtu)
 		hf_forwarding_set_path_mtu(forwarding, echo->backend, limit, false, hf_now());
 }
@@ -178,9 +178,9 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 					   hf_now());
 }
 
-/* Returns the backend to which the flow's packets go, or HF_NO_BACKEND if it is unknown. Looks for
- * the flow's entry (pin) in the flow table first. A flow without one goes to the "home" backend of
- * its Maglev bucket. */
+/* Returns the backend to which the flow's packets go, or HF_NO_BACKEND if it is unknown. That is
+ * the backend in the flow's pin (flow table entry). Without a pin, it is the home of the flow's
+ * Maglev bucket: the backend that has the bucket's unpinned flows. */
 static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 				     const struct hf_packet *flow)
 {
@@ -191,7 +191,7 @@ static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }
 
-/* Handles a router's report that a tunnel packet was too big, by measuring that path soon. */
+/* Handles a router's error that a tunnel packet was too big, by measuring that path soon. */
 static void on_tunnel_too_big(void *context, const struct hf_address *receiver, const void *message,
 			      size_t length)
 {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tests whether each uplink (gateway towards backends) forwards. In a probe round, one backend is
- * probed over all ECMP paths of its route at once, each of which leads through one uplink. Each
- * path gets a ping. If the backend runs lbhost, Holdfast's agent, the path also gets a tunnel
- * packet that lbhost sends back. The probes are raw frames, since the kernel would choose a path by
- * itself.
+ * Tests whether each uplink (gateway towards backends) forwards. The idea is to probe one backend
+ * over all ECMP paths of its route at once, which is called a round. Each path leads through one
+ * uplink. If some paths answer and one does not, that uplink is at fault.
  *
- * In each interval, a timer evaluates the last rounds (core/uplinks.h), and starts new ones until
+ * Each path gets a ping. If the backend runs lbhost, Holdfast's agent, the path also gets a tunnel
+ * probe: a tunnel packet that lbhost sends back. Both are sent as raw frames, since the kernel
+ * would choose a path by itself.
+ *
+ * on_round_timer() evaluates the last interval's rounds (core/uplinks.h), and starts new ones until
  * every uplink is in one.
  */
 #include "lbnode/network/uplink_probes.h"
@@ -79,7 +81,8 @@ static const struct hf_probe_round *record_reply(struct hf_uplinks *uplinks, uin
 void hf_uplink_probes_on_return(struct hf_uplink_probes *probes,
 				const struct hf_return_probe *probe)
 {
-	/* A probe with any other secret gives an index that is out of range, and is ignored. */
+	/* A tunnel probe's secret is `secret` plus its path's index. Any other secret gives an
+	 * index that is out of range, and is ignored. */
 	const uint32_t path = (probe->secret & ~HF_SPARE_PROBE) - probes->secret;
 	const struct hf_probe_round *round =
 		record_reply(probes->uplinks, probe->backend, path, HF_UPLINK_BY_TUNNEL);
@@ -189,6 +192,7 @@ static void probe_backends(struct hf_uplink_probes *probes, bool select_down)
 		const uint16_t id = (first + i) % backends->id_end;
 		const struct hf_backend_info *backend_info = hf_backends_get(backends, id);
 
+		/* Remember that the backend has had an lbhost, until its id is freed. */
 		probes->has_had_lbhost[id] =
 			hf_backend_exists(backend_info) &&
 			(probes->has_had_lbhost[id] || backend_info->lbhost.return_support);
@@ -237,6 +241,7 @@ static void on_round_timer(uv_timer_t *timer)
 	/* Detours are host routes that lead the kernel's own packets around failed uplinks. */
 	hf_rerouting_update_detours(probes->forwarding);
 	randombytes_buf(probes->key, sizeof(probes->key));
+	/* Leave the bit HF_SPARE_PROBE clear, even after a path's index is added. */
 	probes->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
 	probes->is_round_table_full = false;
 	/* Choose the backends for the new rounds: first those that have just answered on all paths,

@@ -68,7 +68,7 @@ bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_
  * `ifindex`. */
 uint32_t hf_network_base_device(const struct hf_network *network, uint32_t ifindex);
 
-/* Writes the ifindexes of a bond's members, at most `capacity`. Returns their number, or 0 if the
+/* Writes the ifindexes of a bond's ports, at most `capacity`. Returns their number, or 0 if the
  * device is not a bond. */
 uint32_t hf_network_bond_ports(const struct hf_network *network, uint32_t bond, uint32_t *ports,
 			       uint32_t capacity);

@@ -106,9 +106,8 @@ static bool parse_inner_flow(const struct hf_packet *quoted, void *message, void
 	return hf_parse_quoted(&wrapper, start, end, flow) == HF_PARSED_FLOW;
 }
 
-/* Parses a report about a tunnel packet. Returns false unless it quotes a tunnel packet that the
- * report's receiver has sent, that is larger than the reported MTU, and whose inner flow can be
- * read. */
+/* Parses a report about a tunnel packet. Returns false if it is not plausible, or if the client's
+ * flow inside can't be read. */
 bool hf_path_mtu_parse_report(uint32_t family, const void *message, size_t length,
 			      const struct hf_address *receiver, struct hf_path_mtu_report *report)
 {
@@ -116,11 +115,14 @@ bool hf_path_mtu_parse_report(uint32_t family, const void *message, size_t lengt
 	struct hf_packet outer = { 0 }, quoted = { 0 }, flow = { 0 };
 	uint32_t mtu = parse_report_header(family, start, end, &outer);
 
+	/* The report must quote a tunnel packet whose source is the report's own destination: this
+	 * node. */
 	if (!mtu || !is_tunnel(hf_parse_quoted(&outer, start, end, &quoted), &quoted) ||
 	    memcmp(quoted.source, family == 4 ? outer.destination : receiver->word,
 		   sizeof(quoted.source)) != 0)
 		return false;
 	quoted.family = family;
+	/* The quoted packet must really exceed the reported MTU. */
 	if (quoted_packet_length(&quoted, start, end) <= mtu ||
 	    !parse_inner_flow(&quoted, start, end, &flow))
 		return false;

@@ -10,8 +10,7 @@
  *   search steps down.
  * - STEP_DOWN: the common MTUs below `upper_bound`, until one gets a reply.
  *
- * `size` is the current phase's ping size, and 0 between searches. `upper_bound` is the route's
- * MTU, or the reported one. `due_at` is the time of the next ping, or of the next search.
+ * hf_pmtu_search_tick() handles the timeouts, and hf_pmtu_search_on_reply() the replies.
  */
 #include "lbnode/network/core/pmtu_search.h"
 
@@ -52,8 +51,9 @@ static void try_size(struct hf_pmtu_search *search, int phase, uint16_t size)
  * Starts a search or handles a ping's timeout, if either is due. Returns the size of the ping to
  * send now, or 0. `mtu` is the route's MTU.
  *
- * A size is given up after TRIES unanswered pings. In the phases FULL and REPORTED, the last of
- * these pings is sent only after the first small reply.
+ * In the phases FULL and REPORTED, small pings test the backend before a size is given up. So the
+ * size gets its PINGS_PER_SIZE pings in two parts: all but one, and the last after the first small
+ * reply.
  */
 uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct hf_ms now)
 {
@@ -108,6 +108,7 @@ bool hf_pmtu_search_on_reply(struct hf_pmtu_search *search, uint16_t size, struc
 		*limit = MIN_PATH_MTU;
 		return search->upper_bound > MIN_PATH_MTU;
 	}
+	/* A large ping has got through, which ends the search. */
 	*limit = search->phase == HF_PMTU_FULL ? 0 : size;
 	finish_search(search, now);
 	return true;

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Finds the path MTU to a backend, by pings that must not be fragmented (RFC 4821, RFC 8899). This
- * is needed because routers do not always report that they drop packets for their size. A router's
- * report about a ping is trusted, since nobody else can quote the ping. No I/O.
+ * is needed because routers do not always report that they drop packets for their size. No I/O: the
+ * caller sends the pings that hf_pmtu_search_tick() requests, and passes in what comes back.
  *
  * Each phase sends pings of one size:
  *
  * - FULL: the route's MTU. Answered: the path has no limit. Unanswered: go to SMALL.
- * - SMALL: a size that every path carries. Answered: go to STEP_DOWN. Unanswered: the backend
- *   answers no pings, and nothing is known.
+ * - SMALL: a size that every path carries. Answered: try the large size once more, and the second
+ *   time go to STEP_DOWN. Unanswered: the backend answers no pings, and nothing is known.
  * - STEP_DOWN: the next smaller common MTU. Answered: that is the limit. Unanswered: step down
  *   again.
- * - REPORTED: the size that a router has reported, in any phase. That is a limit, but a later
- *   router may have a smaller one. Unanswered: go to SMALL.
+ * - REPORTED: the size that a router has reported, in any phase. A later router may have a smaller
+ *   one, so this size is tested like that of FULL.
  */
 #ifndef HF_LBNODE_NETWORK_PMTU_SEARCH_H
 #define HF_LBNODE_NETWORK_PMTU_SEARCH_H

@@ -6,8 +6,7 @@
  * path was answered, so no uplink is blamed for a dead backend. The rounds are evaluated once per
  * interval.
  *
- * `loss_history` has a bit for each of an uplink's last 16 answered rounds, set if its own probe
- * was lost; the lowest bit is the latest. An entry with ifindex 0 is free.
+ * hf_uplinks_evaluate() updates the uplinks, and hf_uplinks_choose() then picks a working one.
  */
 #include "lbnode/network/core/uplinks.h"
 
@@ -86,6 +85,8 @@ static void evaluate_round(struct hf_uplinks *uplinks, const struct hf_probe_rou
 		/* A reply is expected if the backend's agent, lbhost, has answered before. */
 		uplink->silent_rounds =
 			!answered && round->expects_answer ? uplink->silent_rounds + 1 : 0;
+		/* Shift a bit into the history of the last 16 rounds: 1 if this uplink's probe was
+		 * lost. A round without any reply says nothing about a single uplink. */
 		if (answered)
 			uplink->loss_history = uplink->loss_history << 1 | !(answered & 1U << i);
 	}
@@ -138,6 +139,7 @@ const struct hf_route *hf_uplinks_choose(const struct hf_uplinks *uplinks,
 
 		if (!uplink || !uplink->has_failed)
 			good[count++] = &match->path[i];
+		/* The lowest bit of the history is clear, so the latest probe was answered. */
 		else if (!(uplink->loss_history & 1))
 			recovering = &match->path[i];
 	}

@@ -7,8 +7,9 @@
  * of its route at once. A lost probe counts against an uplink only if another uplink's probe was
  * answered, so no uplink is blamed for a dead backend or a firewall.
  *
- * An uplink has *failed* if it has lost several rounds in a row. It is *silent* if its rounds get
- * no reply on any path, although they probe backends whose agent, lbhost, used to answer.
+ * An uplink has *failed* if it has lost several rounds in a row. That test is blind if all paths
+ * fail together. So an uplink is *silent* if its rounds get no reply on any path, although they
+ * probe backends whose agent, lbhost, used to answer.
  */
 #ifndef HF_LBNODE_UPLINKS_H
 #define HF_LBNODE_UPLINKS_H

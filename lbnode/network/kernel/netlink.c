@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbnode's rtnetlink client, with one socket for notifications and one for queries. It mirrors the
- * kernel's links and neighbours in a struct hf_network, and looks up routes. It also holds
- * addresses, such as VIPs: it adds them with a limited lifetime, so that they disappear unless they
- * are renewed. */
+/*
+ * lbnode's rtnetlink client, with one socket for notifications and one for queries. It mirrors the
+ * kernel's links and neighbours in a struct hf_network, and looks up routes.
+ *
+ * It also adds expiring addresses, such as VIPs. These have a limited lifetime, so that they
+ * disappear if lbnode dies and no longer renews them.
+ */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <arpa/inet.h>
@@ -22,7 +25,8 @@
 #define READ_BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
 #define EVENT_SOCKET_RCVBUF (4 << 20)
 #define EXPIRING_MAX	    512
-/* The IFA_PROTO value that marks held addresses ("h" in ASCII). No other program uses it. */
+/* The IFA_PROTO value that marks lbnode's expiring addresses ("h" in ASCII). No other program uses
+ * it. */
 #define EXPIRING_PROTO 104
 
 struct hf_netlink {
@@ -63,8 +67,8 @@ int hf_netlink_open(struct hf_netlink **netlink)
 		hf_netlink_close(nl);
 		return err;
 	}
-	/* The buffer should hold the changes of a full routing table. If it overflows, everything
-	 * is dumped again. */
+	/* The socket's buffer should hold the changes of a full routing table. If it overflows,
+	 * everything is dumped again. */
 	if (setsockopt(hf_netlink_fd(nl), SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size)) < 0)
 		setsockopt(hf_netlink_fd(nl), SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
 	*netlink = nl;
@@ -198,7 +202,7 @@ static int handle_event(const struct nlmsghdr *message, void *data)
 		break;
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
-		if (!is_expiring_address(message)) /* held addresses change no route */
+		if (!is_expiring_address(message)) /* expiring addresses change no route */
 			ctx->changes.routes = true;
 		else
 			ctx->changes.expiring_address_gone |= message->nlmsg_type == RTM_DELADDR;
@@ -300,20 +304,23 @@ int hf_netlink_read(struct hf_netlink *nl, struct hf_network *network,
 	return ctx.err;
 }
 
+/* Looks up the one path that the kernel would use for the destination. route->ifindex is 0 if there
+ * is none. */
 int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination,
 		     struct hf_route *route)
 {
 	return hf_route_find(nl->queries, destination, route);
 }
 
+/* Looks up the route that matches the destination, with all its ECMP paths. */
 int hf_netlink_route_paths(struct hf_netlink *nl, const struct hf_address *destination,
 			   struct hf_fib_match *match)
 {
 	return hf_route_match(nl->queries, destination, match);
 }
 
-/* Has the kernel keep the neighbour resolved. An existing entry is replaced only if the caller has
- * seen it (`known`), since it could be a permanent one, which would lose its MAC address. */
+/* Has the kernel keep the neighbour resolved. An existing entry is replaced only with
+ * `may_replace`, since a permanent one would lose its MAC address. */
 int hf_netlink_manage_neighbour(struct hf_netlink *nl, uint32_t ifindex,
 				const struct hf_address *address, bool may_replace)
 {
@@ -363,7 +370,7 @@ struct expiring_addresses {
 	uint32_t ifindex[EXPIRING_MAX], count;
 };
 
-/* Collects the held addresses, except those on HF_HOST_LINK, the veth of a backend on this
+/* Collects the expiring addresses, except those on HF_HOST_LINK, the veth of a backend on this
  * machine. */
 static int collect_expiring_address(const struct nlmsghdr *message, void *data)
 {
@@ -380,8 +387,8 @@ static int collect_expiring_address(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-/* Renews all held addresses for `seconds`, or removes them if that is 0. Returns their number, or a
- * negative errno. */
+/* Renews all expiring addresses for `seconds`, or removes them if that is 0. Returns their number,
+ * or a negative errno. */
 int hf_netlink_set_all_lifetimes(struct hf_netlink *nl, uint32_t seconds)
 {
 	struct expiring_addresses list = { .count = 0 };
@@ -419,6 +426,7 @@ static void add_interface(void *context, uint32_t ifindex)
 	memcpy(ctx->names[ctx->count++], name, sizeof(name));
 }
 
+/* Called for each route of a dump. Adds the interfaces of a default route to the list. */
 static int collect_default_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
@@ -428,8 +436,8 @@ static int collect_default_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-/* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
- * `extra`. Returns the number of names, or a negative errno. */
+/* Writes the names of the interfaces that default routes use, and of the `extra_count` interfaces
+ * in `extra`. Returns the number of names, or a negative errno. */
 int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *extra,
 				  uint32_t extra_count, char (*names)[IF_NAMESIZE],
 				  uint32_t capacity)

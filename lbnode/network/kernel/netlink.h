@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * lbnode's rtnetlink client. It fills a struct hf_network with links and neighbours, reports what
- * has changed, looks up routes, and has the kernel keep neighbours resolved. It also *holds*
- * addresses, such as VIPs: it adds them with a limited lifetime, so that they disappear unless they
- * are renewed.
+ * has changed, looks up routes, and has the kernel keep neighbours resolved. It also adds *expiring
+ * addresses*, such as VIPs. These have a limited lifetime, so that they disappear if lbnode dies
+ * and no longer renews them.
  *
  * Functions return 0 or a negative errno, which is logged only where the comment says so.
  *
@@ -61,27 +61,27 @@ int hf_netlink_route_paths(struct hf_netlink *netlink, const struct hf_address *
  * packets bypass the kernel's stack, which would otherwise consider the neighbour unused and forget
  * it.
  *
- * Replacing a permanent entry would remove its MAC address. So an existing entry is replaced only
- * if the caller has seen it (`known`), and knows that it is not permanent. Otherwise it is left
- * unchanged, and a notification about it will follow.
+ * Replacing a permanent entry would remove its MAC address. So set `may_replace` only for an entry
+ * that is known not to be permanent. Without it, an existing entry is left unchanged, and a
+ * notification about it will follow.
  */
 int hf_netlink_manage_neighbour(struct hf_netlink *netlink, uint32_t ifindex,
 				const struct hf_address *address, bool may_replace);
 
-/* Adds an address to an interface for `seconds` from now, or renews it for that long; 0 removes it.
- * The kernel answers ARP and ND for the address, never sends from it, and removes it when the time
- * is up. */
+/* Adds an expiring address to an interface for `seconds` from now, or renews it for that long. A
+ * lifetime of 0 removes it at once. The kernel answers ARP and ND for the address, but never sends
+ * from it. */
 int hf_netlink_set_address_lifetime(struct hf_netlink *netlink, uint32_t ifindex,
 				    const struct hf_address *address, uint32_t seconds);
 
-/* Renews all held addresses of the machine for `seconds`, or removes them if that is 0. Those on
- * the node's veth pair (hf_node_link_ensure()) are left alone. Returns how many there were, or a
- * negative errno. */
+/* Sets the lifetime of all expiring addresses that lbnode has added to this machine; 0 removes
+ * them. Those on the node's veth pair (hf_node_link_ensure()) are left alone. Returns how many
+ * there were, or a negative errno. */
 int hf_netlink_set_all_lifetimes(struct hf_netlink *netlink, uint32_t seconds);
 
-/* Writes the names of the interfaces that default routes use, and of the `count` interfaces in
- * `extra`, at most `capacity` in all. For a VLAN device it writes the device below, since only that
- * one runs XDP programs. Returns the number of names, or a negative errno. */
+/* Writes the names of the interfaces that default routes use, and of the `extra_count` interfaces
+ * in `extra`, at most `capacity` in all. For a VLAN device it writes the device below, since only
+ * that one runs XDP programs. Returns the number of names, or a negative errno. */
 int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *extra,
 				  uint32_t extra_count, char (*names)[IF_NAMESIZE],
 				  uint32_t capacity);

@@ -5,15 +5,15 @@
 /* Number of Internet addresses to look up. The kernel hashes destinations over a route's ECMP next
  * hops, so this many lookups are likely to find them all, whichever policy rules and tables lead
  * there. */
-#define LOOKUPS 32
-/* Limit on the members of a bond. */
+#define LOOKUPS	       32
 #define BOND_PORTS_MAX 16
 
-/* Whether one of `interfaces` carries the route's packets. That can be the route's own device, the
- * device below it if it is a VLAN device, or a member if that device is a bond. */
+/* Whether one of `interfaces` carries the route's packets. */
 static bool is_via_interfaces(const struct hf_network *network, const struct hf_route *route,
 			      char *const *interfaces, uint32_t interface_count)
 {
+	/* The candidates: the route's own device, the device below it if it is a VLAN device, and
+	 * then the ports of that device if it is a bond. */
 	uint32_t devices[2 + BOND_PORTS_MAX] = { route->ifindex,
 						 hf_network_base_device(network, route->ifindex) };
 	const uint32_t count =
