@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* On a node that is also a backend, adds the VIPs of DNS and NTP services to the interface
- * HF_HOST_LINK, because such servers bind only the addresses that interfaces have.
- * hf_netlink_set_address_lifetime() adds an address for a limited lifetime; a lifetime of 0 removes
- * it. */
+ * HF_HOST_LINK, because such servers bind only the addresses that interfaces have. The addresses
+ * have a limited lifetime, and are renewed periodically. */
 #include "lbnode/own_backend/interface_vips.h"
 
 #include <net/if.h>
@@ -57,11 +56,12 @@ void hf_interface_vips_update(struct hf_interface_vips *vips, struct hf_netlink 
 	if (!wanted.count && !vips->count)
 		return;
 	wanted.ifindex = if_nametoindex(HF_HOST_LINK);
-	/* A new `last_renewal` makes the second loop below renew all addresses, and not just add
-	 * the new ones. */
+	/* A new `last_renewal` makes the last loop renew all addresses, and not just add the new
+	 * ones. */
 	if (wanted.ifindex != vips->ifindex ||
 	    hf_now().ms - vips->last_renewal.ms >= RENEW_INTERVAL_MS)
 		wanted.last_renewal = hf_now();
+	/* Remove the addresses that are no longer wanted, by a lifetime of 0. */
 	for (uint32_t i = 0; i < vips->count; i++)
 		if (!contains_vip(&wanted, &vips->addresses[i]))
 			hf_netlink_set_address_lifetime(netlink, wanted.ifindex,

@@ -2,14 +2,13 @@
 /*
  * Supervises lbhost, the agent that every backend runs, as a child process on a load balancer node
  * that is also a backend (its "own backend"). Also drains that backend together with the node.
+ * hf_own_backend_tick() does both.
  *
  * lbhost gets its VIPs as command-line options, so it is restarted when they change.
- * `wanted_options` has the VIPs that the backend serves according to the plan (the current pools
- * and their members). `active_options` also has removed VIPs whose connections still drain.
- * lbhost's BPF programs stay attached when it exits, until `lbhost --detach` removes them;
- * `active_options` is then "".
- *
- * `forwarding->own_backend_ifindex` is 0 if no pool lists this machine.
+ * `wanted_options` has the VIPs that the backend serves now. lbhost runs with `active_options`,
+ * which also has removed VIPs whose connections still drain. lbhost's BPF programs stay attached
+ * when it exits, so a restart does not disturb traffic. When it is no longer needed, `lbhost
+ * --detach` removes them, and `active_options` becomes "".
  */
 #include "lbnode/own_backend/own_backend.h"
 
@@ -53,7 +52,8 @@ static bool is_own_member(const struct hf_own_backend *o, const struct hf_backen
 		o->deps.forwarding, hf_backends_id(o->deps.backends, backend->member.identity));
 }
 
-/* Returns the member of the pool that is this machine, or NULL. */
+/* Returns the member of the pool that is this machine, or NULL. `own_backend_ifindex` is 0 if no
+ * pool lists this machine. */
 static const struct hf_backend_status *find_own_member(const void *own_backend,
 						       const struct hf_plan_pool *pool)
 {
@@ -253,11 +253,11 @@ static bool may_have_connections(void *l2_announcer, const struct hf_prefix *vip
 	       !hf_l2_announcer_is_removed_and_foreign(l2_announcer, &vips->address);
 }
 
-/* Returns whether VIPs that are no longer wanted may still have connections. After a reboot they
- * have none. A reboot is recognized by lbhost's programs not being attached at the first tick, when
- * `command` is still NULL. */
+/* Returns whether VIPs that are no longer wanted may still have connections. */
 static bool are_removed_vips_draining(const struct hf_own_backend *o)
 {
+	/* A reboot has ended all connections. It shows at the first tick, when `command` is still
+	 * NULL: lbhost's programs are not attached. */
 	return !o->has_drained_all_vips &&
 	       hf_now().ms < o->options_changed_at.ms + o->deps.lbnode->config->timeouts.drain_ms &&
 	       (o->command || is_lbhost_attached(o->deps.lbnode->instance));
@@ -276,6 +276,8 @@ static void supervise_lbhost(struct hf_own_backend *o)
 	const struct hf_own_backend_deps *deps = &o->deps;
 	const bool is_external = has_external_lbhost(o),
 		   has_draining_vips = are_removed_vips_draining(o);
+	/* lbhost is needed while the backend serves a VIP, or while removed VIPs drain and a pool
+	 * still lists this machine. */
 	const bool is_unneeded = !o->wanted_options[0] &&
 				 (!has_draining_vips || !deps->forwarding->own_backend_ifindex);
 
@@ -284,6 +286,7 @@ static void supervise_lbhost(struct hf_own_backend *o)
 			o, hf_host_options_merge(o->wanted_options,
 						 has_draining_vips ? o->active_options : "",
 						 may_have_connections, deps->l2_announcer));
+	/* End a child that has outdated options, or that should not run at all. */
 	if (replace_text(&o->command, build_command(o)) || is_external || is_unneeded)
 		terminate_child(o);
 	/* A problem is over if no child is needed, or if the restarted child has kept running for a
@@ -322,9 +325,9 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 				    deps->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
 }
 
-/* Returns whether the backend's address has recently disappeared from this machine, as it does
- * while the network is restarted. The backend's connections survive that, so lbhost is left alone
- * for up to the drain timeout. Also remembers the address while it is present. */
+/* Returns whether lbhost should be left alone because the backend's address has disappeared from
+ * this machine, as it does while the network is restarted. The backend's connections survive that,
+ * so wait for up to the drain timeout. Remembers the address while it is present. */
 static bool wait_for_own_address(struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -346,13 +349,13 @@ static bool wait_for_own_address(struct hf_own_backend *o)
 	       hf_now().ms < o->address_last_seen.ms + deps->lbnode->config->timeouts.drain_ms;
 }
 
-/* Returns whether lbhost has set up the host. It has if it answered a probe, which sets
- * `list_port`. If the backend has no VIP that can be probed, assume so a moment after lbhost got
- * its options. */
+/* Returns whether lbhost has set up the host. */
 static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
 
+	/* It has if it has answered this node's probe, which sets `list_port`. If the backend has
+	 * no VIP that can be probed, assume so a moment after lbhost got its options. */
 	for (uint32_t id = 1; id < deps->backends->id_end; id++)
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_home_updater_agent(deps->home_updater, id)->list_port ||
@@ -457,8 +460,7 @@ static bool gets_new_flows(const struct hf_own_backend *o)
 	return false;
 }
 
-/* Returns whether the backend of a drained node may still have connections. Uses lbhost's count of
- * them if there is one, and otherwise the node's flow table. */
+/* Returns whether the backend of a drained node may still have connections, or gets new ones. */
 bool hf_own_backend_is_in_use(const struct hf_own_backend *o)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
@@ -466,6 +468,8 @@ bool hf_own_backend_is_in_use(const struct hf_own_backend *o)
 	for (uint32_t id = 1; id < deps->backends->id_end; id++) {
 		const struct hf_agent_state *host = hf_home_updater_agent(deps->home_updater, id);
 
+		/* Early in the drain, assume that it has connections. After that, use lbhost's
+		 * count if it reports one, and otherwise the node's flow table. */
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_wall_clock() - (int64_t)deps->readiness->drain.at_ms <
 			     FRESH_COUNT_WAIT_MS ||
@@ -476,7 +480,7 @@ bool hf_own_backend_is_in_use(const struct hf_own_backend *o)
 	return gets_new_flows(o);
 }
 
-/* Detaches lbhost, and removes the veth pair if `has_link`. Runs while no lbnode daemon does. */
+/* Detaches lbhost, and removes the veth pair if `has_veth`. Runs while no lbnode daemon does. */
 void hf_own_backend_tear_down(const char *instance, bool has_veth)
 {
 	size_t length = 0;

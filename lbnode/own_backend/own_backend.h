@@ -67,10 +67,10 @@ void hf_own_backend_restore_vips(const struct hf_own_backend *own);
 /* Terminates the lbhost process. Its BPF programs stay attached. */
 void hf_own_backend_stop(struct hf_own_backend *own);
 
-/* Returns whether the backend of a drained node may still have connections. */
+/* Returns whether the backend of a drained node may still have connections, or gets new ones. */
 bool hf_own_backend_is_in_use(const struct hf_own_backend *own);
 
-/* Removes lbhost's BPF programs, and the veth pair if `has_link`. Call it when the data plane is
+/* Removes lbhost's BPF programs, and the veth pair if `has_veth`. Call it when the data plane is
  * removed, while no lbnode daemon runs. */
 void hf_own_backend_tear_down(const char *instance, bool has_veth);
 
