@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Drives passive health checks, which rate backends by what happens to their real clients. lbhost,
- * the agent on each backend, counts that in a **report** for each service.
+ * the agent on each backend, counts that in a report.
  *
- * Each second, reports are requested from the **suspect** backends (is_suspect()), and for
- * comparison from a few **peers** (other backends of the same pool). A backend that fails its
- * clients gets a **penalty**: it is ejected from a service, and later tested with a small share of
- * new connections (half-open). Penalties are written to a map of the data plane.
+ * Fetching all reports would be expensive. So each second, hf_passive_tick() requests them only
+ * from the suspect backends (is_suspect()), and for comparison from a few peers (other backends of
+ * the same pool). A backend that fails its clients gets a penalty: it is ejected from a service,
+ * and later tested with a small share of new connections (half-open). Penalties are written to a
+ * map of the data plane.
  *
- * A member (struct hf_backend_status) is a backend of a pool with its current state. Its weight is
- * 0 if it gets no new connections. Most functions here work on the pool that
- * hf_passive_select_pool() has selected.
+ * A member (`u`) is a backend of a pool with its current state. Most functions here work on the
+ * pool that hf_passive_select_pool() has selected.
  */
 #include "lbnode/passive/passive.h"
 
@@ -216,9 +216,7 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 	return hf_penalties_summarise(&passive->penalties, &suspect);
 }
 
-/* Whether the member's report is needed. That is so if it is down, fails checks or has a penalty;
- * the report then also explains why. With passive health enabled, it is also so if its lbhost
- * signals failures, or none of its recent connections was answered. */
+/* Whether the member's report is needed. */
 static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_pool *pool,
 		       const struct hf_backend_status *u)
 {
@@ -229,9 +227,13 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 		hf_health_find_target(passive->deps.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
 
+	/* The member is down, fails checks or has a penalty. The report explains why, even without
+	 * passive health. */
 	if (u->state == HF_USABLE_DOWN || (t && t->is_checked_here && t->check.failures) ||
 	    hf_penalties_find(&passive->penalties, key_of_member(pool, u), &first))
 		return true;
+	/* The member gets new connections, and its lbhost signals failures, or none of the recent
+	 * ones was answered. */
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
 	       (host->has_report_pending || (last->begun && !last->answered));
 }
@@ -250,8 +252,7 @@ static struct hf_report_key key_of_service(const struct hf_config_service *servi
 }
 
 /* Requests reports from the member and its peers. A request can name only a few services, so the
- * most important come first: those with a penalty, the one that health checks go to, those that
- * seem to fail, and then the pool's other TCP services that have a single VIP and port. */
+ * most important come first. */
 static void request_member_reports(struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
@@ -265,6 +266,7 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_b
 	if (!e.had_lbhost)
 		return;
 	hf_reports_request(passive->reports, id, NULL);
+	/* The services with a penalty. */
 	for (uint32_t i = 0; i < penalty_count; i++) {
 		/* Family 0: the penalty is not about a particular service. */
 		if (!penalty[i].finding.key.vip.family)
@@ -272,11 +274,15 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_b
 		hf_reports_request(passive->reports, id, &penalty[i].finding.key);
 		request_from_peers(passive, &penalty[i].finding.key);
 	}
+	/* The service that health checks go to. */
 	if (hf_diagnosis_checked_service(passive->pool->config, &e, &key))
 		hf_reports_request(passive->reports, id, &key);
+	/* The services that seem to fail. The member reports those without being requested to, but
+	 * its peers don't. */
 	for (uint32_t i = 0; is_compared && e.report && i < e.report->count; i++)
 		if (hf_service_seems_failing(&e.report->service[i]))
 			request_from_peers(passive, &e.report->service[i].key);
+	/* The pool's other TCP services that have a single VIP and port. */
 	for (uint32_t i = 0;
 	     is_compared && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
 		const struct hf_config_service *service = passive->services[i];
@@ -401,6 +407,7 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 					  penalty);
 		return;
 	}
+	/* Look up the service as the data plane would for a packet to that VIP and port. */
 	service = hf_service_find_by_destination(pools->services, key->vip.word, key->vip.family,
 						 htons(key->port), IPPROTO_TCP);
 	if (service && service->pool == pool)

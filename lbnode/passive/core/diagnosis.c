@@ -7,8 +7,9 @@
  * The evidence (`e`) is mainly the report of lbhost, the agent on the backend. For each service
  * (`s`), the report has flags (`facts`) and the results of recent connections. It also has the
  * first fault that lbhost's self-test, the "doctor", has found. Separately, the node sends probes
- * through the backend's tunnel, which a working lbhost returns. A **finding** (`f`) is a fault that
- * was detected in real clients' connections.
+ * through the backend's tunnel, which a working lbhost returns. hf_diagnosis_explain() starts from
+ * a failed health check, or from a finding (`f`): a fault that was detected in real clients'
+ * connections.
  */
 #include "lbnode/passive/core/diagnosis.h"
 
@@ -245,8 +246,8 @@ static void explain_lbhost_of_node(struct hf_diagnosis *out, enum hf_presence no
 }
 
 /* Explains why tunnel probes don't return from a backend that once had a working lbhost. Uses the
- * error, if any, with which the fetch of its report has failed (`e->error`). Returns false if the
- * probes do return, or nothing more is known. */
+ * error, if any, with which the fetch of its report has failed (`e->report_error`). Returns false
+ * if the probes do return, or nothing more is known. */
 static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool *pool,
 			   const struct hf_evidence *e)
 {
@@ -369,8 +370,8 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 		return true;
 	if (!s)
 		return false;
-	/* A refusal is explained only if the report fits it. Without a listener it does, unless an
-	 * untunnelled check may have gone to another address on which the service listens. With a
+	/* Explain a refusal only if the report fits it. Without a listener on the VIP, it fits a
+	 * check through the tunnel, or any check if the service listens nowhere else. With a
 	 * listener, lbhost must have seen the tunnelled check being refused. */
 	if (strstr(cause, HF_CAUSE_REFUSED) &&
 	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->other_listen_address.family

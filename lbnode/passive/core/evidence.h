@@ -22,7 +22,8 @@ struct hf_evidence {
 	/* Reports of other backends of the pool, for comparison. */
 	const struct hf_host_report *peer[HF_PEERS_MAX];
 	uint32_t peer_count;
-	/* Seconds since the backend's state last changed; only connections since then count. */
+	/* The window of the evidence: seconds since the backend's state last changed. Older
+	 * connections don't count. */
 	uint32_t seconds;
 
 	bool is_direct;	 /* the backend is reached by direct routing, without a tunnel */
@@ -46,8 +47,8 @@ struct hf_evidence {
 	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
 	const bool *service_has_answered;
 
-	/* Limits for single services: for these, only the last `limit[i].seconds` count. This
-	 * excludes failures from before a service's ejection has ended. */
+	/* Shorter windows for single services. They exclude failures from before a service's
+	 * ejection has ended. */
 	uint32_t limit_count;
 	struct {
 		struct hf_report_key key;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Decides whether a backend fails its real clients, by comparing its connections with those of its
- * **peers** (other backends of the pool).
+ * Decides whether a backend fails its real clients. Some connections fail anywhere, because of bots
+ * and floods, so the backend is compared with its peers (other backends of the pool).
+ * hf_outlier_detect() returns a finding (`f`): a fault, and its harm to clients. The backend is
+ * ejected only for AVOIDABLE harm, which means that peers would serve those clients.
+ * hf_outlier_reevaluate() then decides when it has recovered.
  *
  * The evidence (`e`) has a report from lbhost, the agent on each backend. For each service (`s`), a
- * report counts new connections by result, in buckets of one second, newest first. It also has
- * flags called **facts**, such as a missing listener. A connection must pass three **steps**, which
- * are evaluated separately. The results that fail them are:
+ * report has flags (`facts`), such as a missing listener. It also counts new connections by result,
+ * in buckets of one second, newest first. A connection must pass three steps, which are evaluated
+ * separately. The results that fail them are:
  * - ACCEPT: REFUSED (reset) or DROPPED (the SYN got no reply).
  * - HANDSHAKE: UNCONFIRMED (the client did not complete it).
  * - ANSWER: IDLE (neither side sent data), CUT (closed without an answer), ABANDONED (the client
  *   gave up) or WAITING (it still waits).
- *
- * A **finding** (`f`) describes a fault and rates its harm to clients: NONE, POSSIBLE, CERTAIN, or
- * AVOIDABLE (certain, and peers would serve them). Only avoidable harm gets a backend ejected.
  */
 #include "lbnode/passive/core/outlier_detection.h"
 
@@ -39,8 +39,8 @@
 
 #define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)
 
-/* Returns the **blocking facts**: those of the service's facts that explain this result. A missing
- * listener counts only if there once was one, since lbhost can't see listeners in containers. */
+/* Returns those of the service's facts that are a cause of this result. A missing listener counts
+ * only if there once was one, since lbhost can't see listeners in containers. */
 static uint16_t find_cause_facts(const struct hf_service_report *s, enum hf_conn_result result)
 {
 	if (result == HF_RESULT_REFUSED)
@@ -101,13 +101,13 @@ static uint64_t expected_passes(const struct hf_step_counts *own, const struct p
 	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->total;
 }
 
-/* Whether far fewer connections pass at the backend than would pass at its peers. Usually that
- * means less than half as many. But many unanswered connections are merely idle, or are long polls.
- * So if the failure is a missing answer (IDLE, ABANDONED or WAITING), it means less than a
- * twentieth. */
+/* Whether far fewer connections pass at the backend than would pass at its peers. */
 static bool is_worse_than_peers(const struct hf_step_counts *own, const struct peer_counts *peers,
 				enum hf_conn_result failure)
 {
+	/* "Far fewer" usually means less than half. With IDLE, ABANDONED or WAITING it means less
+	 * than a twentieth, since many unanswered connections are merely idle, or are long
+	 * polls. */
 	const uint64_t factor =
 		failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
 	const uint64_t expected = expected_passes(own, peers);
@@ -148,8 +148,8 @@ static void add_failures(struct failure_sum *sum, const struct hf_second_stats *
 	}
 }
 
-/* Whether some peer lacks the facts that block this backend, and has passed connections. If lbhost
- * has seen no listener at that peer, its facts prove little, so it must also have no recent
+/* Whether some peer passes connections, and lacks the facts that cause this backend's fault. If
+ * lbhost has seen no listener at that peer, its facts prove little, so it must also have no recent
  * failures. */
 static bool has_peer_without_cause(const struct hf_evidence *e, const struct hf_outlier_finding *f)
 {
@@ -165,8 +165,8 @@ static bool has_peer_without_cause(const struct hf_evidence *e, const struct hf_
 	return false;
 }
 
-/* Returns the fraction of connections that fail at the peers which have served in the last
- * `seconds`. */
+/* Returns the fraction of connections that fail at the peers, over their whole reports. Only peers
+ * that have served in the last `seconds` count. */
 static double peer_usual_failure_rate(const struct hf_evidence *e,
 				      const struct hf_outlier_finding *f, uint32_t seconds)
 {
@@ -209,6 +209,7 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 				own_usual_close_rate(e, f, seconds + 1));
 	double p_value = 1;
 
+	/* More than a hundred failures are never a coincidence. */
 	if (own->failed > MIN_FAILURES * MIN_FAILURES)
 		return false;
 	/* An upper bound for the probability of k or more failures in n connections: C(n, k) *
@@ -264,8 +265,7 @@ static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 		__builtin_popcountll(failing) >= __builtin_popcountll(served));
 }
 
-/* Whether the failures count against the backend. Usually most clients must fail. But a missing
- * listener or VIP affects all clients, no matter which of them have run into it. */
+/* Whether the failures count against the backend. */
 static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf_service_report *s,
 				    const struct hf_outlier_finding *f, uint32_t seconds)
 {
@@ -274,6 +274,8 @@ static bool are_failures_meaningful(const struct hf_evidence *e, const struct hf
 	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
 	    !hf_service_wait_is_failure(s))
 		return false;
+	/* A missing listener or VIP affects all clients, no matter which of them have run into it.
+	 * Without such a cause, most clients must fail. */
 	return f->cause_facts & ~HF_NO_ROUTE ||
 	       is_majority_of_clients_failing(e, s, f->step, seconds);
 }
@@ -286,7 +288,7 @@ static bool is_outlier(const struct hf_evidence *e, const struct hf_outlier_find
 	const struct peer_counts until_now =
 		count_at_peers(e, &f->key, f->step, failures->oldest + 1);
 
-	/* A blocking fact is proof of the fault. A missing route is the exception, since it may
+	/* A known cause is proof of the fault. A missing route is the exception, since it may
 	 * affect only one client. */
 	if (f->cause_facts & ~HF_NO_ROUTE)
 		return has_peer_without_cause(e, f);
@@ -342,10 +344,9 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	}
 }
 
-/* Whether a missing answer (IDLE, ABANDONED or WAITING) counts as a fault. A service that has never
- * answered here may be one that is not meant to. If just one peer answers, that peer may be the
- * broken one, and be sending error messages. So at least two must answer. Always true for other
- * failures. */
+/* Whether the service is meant to answer, so that silence (IDLE, ABANDONED or WAITING) is a fault.
+ * It is if it has answered here before, or answers at two peers. One peer is not enough: it may be
+ * the broken one, and be sending error messages. Always true for other failures. */
 static bool is_answer_expected(const struct hf_service_report *s, enum hf_conn_result failure,
 			       const struct peer_counts *peers)
 {
@@ -389,8 +390,9 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 			continue;
 		f.pass_rate = f.cause_facts ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = count_at_peers(e, &s->key, step, ago + 1);
-		/* Either the peers do better, or they fail too: in the second branch, hardly more
-		 * than a tenth of their connections pass. */
+		/* If the peers do better, clients should go there. Otherwise test for a failure of
+		 * the whole pool: nothing passes here, and hardly more than a tenth at the
+		 * peers. */
 		if (is_outlier(e, &f, &own, &failures))
 			f.harm = is_answer_expected(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 									 : HF_HARM_POSSIBLE;
@@ -440,10 +442,6 @@ static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_ser
 /*
  * Detects faults that the counts of connections miss: a stuck service, a missing VIP, or stalled
  * TLS.
- *
- * lbhost counts no connections to a VIP that the backend lacks. So something else must show that
- * there are clients: connections at the peers, or unanswered connections at this node.
- * `gets_other_vips` means that packets for missing VIPs do reach the backend.
  */
 static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 						const struct hf_service_report *s)
@@ -456,6 +454,10 @@ static struct hf_outlier_finding evaluate_facts(const struct hf_evidence *e,
 		finding.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
 		finding.step = HF_CONN_STEP_ANSWER;
 		finding.result = HF_RESULT_WAITING;
+		/* The backend lacks the VIP, gets packets for VIPs that it lacks
+		 * (`gets_other_vips`), and has accepted nothing in the last 3 s. lbhost can't count
+		 * connections to such a VIP. So the sign of real clients is connections at the
+		 * peers, or unanswered ones at this node. */
 	} else if (s->facts & VIP_FACTS && e->report->gets_other_vips &&
 		   !count_step(s, HF_CONN_STEP_ACCEPT, MIN_CONNECTIONS).passed &&
 		   (peers.passed >= MIN_CONNECTIONS ||
@@ -509,9 +511,10 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 		if (hf_evidence_window_s(e, &s->key))
 			update_worst(&worst, evaluate_service(e, s, service->stateless));
 	}
-	/* This node's own connection counts distinguish neither services nor clients, so they are a
-	 * last resort. Skip them if they reach back to before the backend's last change of state.
-	 * Also skip them if the tunnel works, and the report shows clients or is still awaited. */
+	/* The last resort is this node's own connection counts, which distinguish neither services
+	 * nor clients. They are unfit if they reach back to before the backend's last change of
+	 * state. They are unnecessary if the tunnel works, and the report shows clients or is still
+	 * awaited. */
 	if (e->seconds < NODE_COUNTS_WINDOW_S ||
 	    (e->returns_tunnel_probes &&
 	     (sees_clients || (e->had_lbhost && !e->report && !e->report_error))))
@@ -537,9 +540,7 @@ static uint32_t count_waiting(const struct hf_service_report *s, uint32_t second
 	return count;
 }
 
-/* Whether a backend that was ejected for `f` fails again. At some step, failures must outnumber
- * passes: by one if at least 90 % pass at the peers, and by two if only most do. A slow answer
- * counts as a failure only if the earlier fault was a hang. */
+/* Whether a backend that was ejected for `f` fails again, at any step. */
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
 			const struct hf_outlier_finding *f)
 {
@@ -547,11 +548,14 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 
 	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++) {
 		const struct hf_step_counts own = count_step(s, step, e->seconds);
+		/* A slow answer counts as a failure only if the earlier fault was a hang. */
 		const uint32_t slow =
 			step == HF_CONN_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
 		const struct peer_counts peers = count_at_peers(e, &s->key, step, RECENT_S);
 		const bool is_failure_rare = peers.passed * 10 >= peers.total * 9;
 
+		/* Most connections must pass at the peers. Here, failures must outnumber passes: by
+		 * one if failures are rare at the peers, and otherwise by two. */
 		if (peers.passed * 2 > peers.total &&
 		    own.failed > own.passed + slow + !is_failure_rare)
 			return true;
@@ -582,7 +586,7 @@ static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_r
 
 /* Decides whether a backend has recovered from the fault `f`, for which it was ejected. It now gets
  * only a few test connections (half-open), or none. `e->seconds` is the time since that phase
- * began. HF_RECOVERY_CAUSE_PERSISTS means that the cause persists, so that a test is pointless. */
+ * began. */
 enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 				       const struct hf_evidence *e)
 {
@@ -591,8 +595,7 @@ enum hf_recovery hf_outlier_reevaluate(const struct hf_outlier_finding *f,
 
 	if (f->is_tunnel_broken)
 		return e->returns_tunnel_probes ? HF_RECOVERY_DONE : HF_RECOVERY_CAUSE_PERSISTS;
-	/* The facts that explained the fault are gone. Or there were none, and the peers are no
-	 * better. */
+	/* The known cause has gone. Or none was known, and the peers are no better. */
 	if (s && (f->cause_facts ? !(s->facts & f->cause_facts) : peers_fail_too(e, f)))
 		return HF_RECOVERY_DONE;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))

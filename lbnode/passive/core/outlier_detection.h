@@ -46,8 +46,7 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *evidence);
 enum hf_recovery {
 	HF_RECOVERY_UNKNOWN,
 	HF_RECOVERY_STILL_FAILS,
-	/* The cause persists, so test connections are certain to fail. */
-	HF_RECOVERY_CAUSE_PERSISTS,
+	HF_RECOVERY_CAUSE_PERSISTS, /* test connections are certain to fail */
 	HF_RECOVERY_DONE,
 };
 

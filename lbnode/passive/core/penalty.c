@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * The state machine of penalties (drawn in penalty.h), which work like a circuit breaker. A backend
- * that fails its clients, as described by a **finding**, gets a **penalty** for that service. The
- * states are:
+ * that fails its clients gets a penalty for that service. The states are:
  * - EJECTED: the backend gets no new connections of the service.
  * - HALF_OPEN: after a backoff, it gets a small share of them as a test.
  * - UNDONE: the penalty was lifted because the pool did worse without the backend.
  * - ENDED: the backend is back, with a slow start. The entry is retained for a while.
- * The first two states are **active**.
+ * The first two states are active.
  *
- * A suspect (`s`) is the pool member (backend) under evaluation, and its peers are the pool's other
- * backends. `stamp` is the current time, in tenths of a second. All penalties are in one array,
- * sorted by member.
+ * Once a second, hf_penalties_evaluate() runs for each suspect (`s`): a pool member (backend) that
+ * may be failing. It advances the suspect's penalties, and starts one for each new finding (a
+ * detected fault). The suspect's peers are the pool's other backends.
  */
 #include "lbnode/passive/core/penalty.h"
 
@@ -99,6 +98,7 @@ struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 {
 	const uint32_t backoff = MAX(seconds_since(p->started_at, p->changed_at), BACKOFF_MIN_S);
 
+	/* Stamps are times by the cluster's clock, in tenths of a second. */
 	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_PER_SECOND);
 }
 
@@ -332,8 +332,9 @@ void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspe
 	if (!is_eligible(s))
 		return;
 	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
-	/* Returns only the worst finding. A limit of 0 seconds then hides its service, so that the
-	 * next call finds another. AVOIDABLE means that peers would serve the failing clients. */
+	/* hf_outlier_detect() returns only the worst finding. A window of 0 seconds then hides its
+	 * service, so that the next call finds another. AVOIDABLE means that peers would serve the
+	 * failing clients. */
 	do
 		finding = hf_outlier_detect(&e);
 	while (finding.harm == HF_HARM_AVOIDABLE && start_penalty(penalties, s, &finding, stamp) &&
@@ -392,6 +393,7 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 			return sum;
 	}
 	sum.is_down = true;
+	/* Rounds up, so that a half-open member has a weight above 0. */
 	sum.weight = howmany(sum.weight * sum.example->share, HF_PENALTY_PARTS);
 	return sum;
 }
