@@ -5,7 +5,7 @@
  * client's, and balance it a second time.
  *
  * A member is a node if it has a node's address, or if a node has published "this member is me" in
- * the gossiped key-value store. The hf_self_checker functions build and read those entries.
+ * the gossiped key-value store.
  */
 #include "lbnode/plan/node_tunnels.h"
 
@@ -47,6 +47,7 @@ static bool is_this_host(struct known_nodes *nodes, const struct hf_pool_member 
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
 		    const struct hf_pool_member *m)
 {
+	/* The id of the node that has published that it is this member; 0: none has. */
 	const uint64_t node_id = hf_self_checker_read(hf_health_kv_store(nodes->health),
 						      hf_health_key(pool->name, m->identity));
 

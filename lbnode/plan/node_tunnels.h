@@ -20,9 +20,9 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
  * Returns whether the set of pool members that are nodes has changed, so that `members` must be
  * rebuilt.
  *
- * If `is_in_cluster`, also tells the other nodes which members are this host. They can't always see
- * that from the address, since a node may gossip from another one. They also use it to move a VIP
- * to the node that is the VIP's only active backend.
+ * If `is_in_cluster`, also publishes which members are this host. Other nodes can't always see that
+ * from the address, since a node may gossip from another one. They also use it to move a VIP to the
+ * node that is the VIP's only active backend.
  */
 bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health *health,
 			  const struct hf_cluster *cluster, bool is_in_cluster);

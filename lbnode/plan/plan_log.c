@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Logs the differences between two plans. A plan is a snapshot of all pools, in which a struct
- * hf_backend_status has each backend's state and weight. Logged are backends that go up or down or
- * are drained, and pools that fail open, panic, or switch to their backups.
- *
- * A **removed** backend is no longer listed by the configuration or by service discovery, but still
- * has flows. A **fallback** is a removed backend that serves again because no listed one is usable.
- * A **hold** is an operator's drain with a name.
+ * Logs the differences between two plans, which are snapshots of the states and weights of all
+ * pools' backends. Logged are backends that go up or down or are drained, and pools that fail open,
+ * panic, or switch to their backups.
  */
 #include "lbnode/plan/plan_log.h"
 
@@ -15,6 +11,8 @@
 
 #include "lib/base/log.h"
 
+/* Logs what happens to a backend that the configuration or service discovery no longer lists, but
+ * that still has flows. */
 static void log_removed_backend(const struct hf_config_pool *pool,
 				const struct hf_backend_status *old,
 				const struct hf_backend_status *next)
@@ -73,6 +71,7 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 		return;
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
+		/* A hold is an operator's drain that has a name. */
 		hf_notice("backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
 			  hf_usable_state_name(next->state),
 			  next->override.hold[0] ? " for hold " : "", next->override.hold,
@@ -129,8 +128,8 @@ static void log_serving_change(const struct hf_plan_pool *old, const struct hf_p
 			name);
 }
 
-/* Logs the changes of each backend. A backend's position in the array changes when it becomes a
- * fallback, so backends are matched by their stable `index`. */
+/* Logs the changes of each backend. A removed backend's position in the array changes when it
+ * serves again, so backends are matched by their stable `index`. */
 static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_pool *next)
 {
 	uint32_t *position = calloc(hf_plan_total_backends(old) + 1, sizeof(*position));
@@ -145,6 +144,8 @@ static void log_backends(const struct hf_plan_pool *old, const struct hf_plan_po
 	free(position);
 }
 
+/* Logs changes in the number of fallbacks: removed backends that serve again because no listed one
+ * is usable. */
 void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next)
 {
 	for (uint32_t p = 0; p < next->config->pool_count; p++) {

@@ -52,7 +52,7 @@ struct hf_planner {
 	struct hf_pool_keys *pool_keys; /* the secret keys of the pools of `config` */
 	struct hf_all_members *members; /* the members from which `plan` was built */
 	struct hf_plan *plan;		/* the active plan */
-	struct hf_plan *pending_plan;	/* the plan that is being prepared; NULL: none */
+	struct hf_plan *pending_plan;	/* waits for its Maglev tables; NULL: none does */
 	uint64_t generation;		/* number of plans applied so far */
 	struct hf_ms last_planned;	/* when the last plan was built */
 	bool members_changed;		/* members have changed since the last plan */
@@ -167,7 +167,7 @@ static int apply_discovery_with_retries(struct hf_planner *planner,
 	return err;
 }
 
-/* Applies planner->next, whose Maglev tables the worker has computed. On failure, the old plan
+/* Applies the pending plan, whose Maglev tables the worker has computed. On failure, the old plan
  * stays active, and the next change tries again. */
 static void on_maglev_tables_ready(void *context)
 {
@@ -272,8 +272,9 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	hf_pools_set_keys(planner->deps.forwarding->pools, config, keys);
 }
 
-/* Applies a configuration, and rolls back on failure. `old_sources` and `old_members` belong to the
- * previous configuration. */
+/* Applies a configuration, and rolls back on failure. The new one starts from the results of
+ * `inherited_discovery` and from `old_members`. Those are the planner's own at a reload, and the
+ * previous process's at lbnode's start. */
 static int configure(struct hf_planner *planner, const struct hf_config *config,
 		     const struct hf_discovery *inherited_discovery,
 		     const struct hf_all_members *old_members)

@@ -48,7 +48,8 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
  * its state has changed. */
 void hf_planner_schedule(void *planner);
 /* Checks which backends are also load balancer nodes (node_tunnels.h), which removed backends still
- * have flows, and which pools have other members on other nodes. Call it every second. */
+ * have flows, and in which pools this node's backends differ from the other nodes'. Call it every
+ * second. */
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context);
 
 /* hf_planner_plan() returns the active plan, which is valid until control returns to the event

@@ -21,8 +21,8 @@ struct hf_plan_worker;
 struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct hf_pools *pools);
 void hf_plan_worker_delete(struct hf_plan_worker *worker);
 
-/* Returns whether a change is in progress. If so, retry(context) is called once, when that change
- * has ended. */
+/* Returns false if no change is in progress. Otherwise returns true, and calls retry(context) once
+ * when that change has ended. */
 bool hf_plan_worker_defer_if_busy(struct hf_plan_worker *worker, void (*retry)(void *context),
 				  void *context);
 

@@ -69,11 +69,15 @@ static void to_decryption_keys(__u32 words[HF_AES_KEY_WORDS])
 
 	memcpy(encryption_keys, words, sizeof(encryption_keys));
 	for (int i = 0; i < HF_AES_KEY_WORDS; i++) {
+		/* The same word of the round key that is as far from the end as this one is from
+		 * the start. */
 		__u32 word = encryption_keys[HF_AES_KEY_WORDS - 4 - i / 4 * 4 + i % 4], unmixed = 0;
 
 		for (int row = 0; row < 4; row++) {
 			__u32 part = mix_column(word >> 8 * row, 14, 9, 13, 11);
 
+			/* A byte in a later row contributes the same column, rotated by that many
+			 * bytes. */
 			unmixed ^= row ? part << 8 * row | part >> (32 - 8 * row) : part;
 		}
 		words[i] = i < 4 || i >= HF_AES_KEY_WORDS - 4 ? word : unmixed;

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Assigns 16-bit ids to the backends of the plan (the pools' current members, each a struct
- * hf_backend_status). **Pins**, the entries of the flow table, refer to backends by these ids. No
- * I/O.
+ * Assigns 16-bit ids to the backends of the plan (the pools' current members). **Pins**, the
+ * entries of the flow table, refer to backends by these ids, so an id can be reused only when no
+ * pin has it. No I/O.
  *
- * An id goes from FREE to SERVING, and to DRAINING when its backend leaves the plan or is taken out
- * of service. When the drain ends the id is GONE, and it becomes FREE again once a **sweep** (a
- * pass over the whole flow table) finds no pin with it.
+ * hf_backends_apply() makes the plan's backends SERVING, and those that have left it or are out of
+ * service DRAINING. hf_backends_on_sweep_done() runs after each **sweep**, a pass over the whole
+ * flow table. It makes an id GONE when its drain has ended, and FREE once no pin has it.
  *
- * A backend's **identity** is a hash of its address and of its pool's kind of tunnel, and is the
- * same on all nodes. `index` is a hash table from identity to id, with linear probing.
- * HF_NO_BACKEND is id 0, which always stays FREE.
+ * Backends are looked up by their **identity**, a hash of the address and of the pool's kind of
+ * tunnel, which is the same on all nodes.
  */
 #include "lbnode/plan/core/backends.h"
 
@@ -33,7 +32,7 @@ void hf_backends_delete(struct hf_backends *backends)
 	free(backends);
 }
 
-/* Only SERVING and DRAINING backends are in the hash table `index`. */
+/* Only SERVING and DRAINING backends are in `id_by_identity`, a hash table with linear probing. */
 bool hf_backend_exists(const struct hf_backend_info *info)
 {
 	return info->state == HF_BACKEND_SERVING || info->state == HF_BACKEND_DRAINING;
@@ -130,10 +129,11 @@ static uint16_t change_identity(struct hf_backends *b, const struct hf_config_po
 {
 	const uint16_t id =
 		hf_backends_find_by_address(b, &m->address, pool->encapsulation, pool->gue_port);
+	/* If there is no such backend, this is the entry of HF_NO_BACKEND, which is always FREE. */
 	struct hf_backend_info *info = &b->info[id];
 
-	/* Don't change a backend that another pool still uses (it is not DRAINING), or one whose
-	 * packets would move from one kind of tunnel to the other. */
+	/* A backend that another pool uses is SERVING by now, and keeps its identity. So does one
+	 * whose packets would move from one kind of tunnel to the other. */
 	if (info->state != HF_BACKEND_DRAINING ||
 	    (info->encapsulation != m->encapsulation && info->encapsulation != HF_CONFIG_DIRECT &&
 	     m->encapsulation != HF_CONFIG_DIRECT))
@@ -304,8 +304,8 @@ uint16_t hf_backends_find_by_address(const struct hf_backends *b, const struct h
 uint16_t hf_backends_find_in_pool_of(const struct hf_backends *b, uint16_t sibling_id,
 				     const struct hf_address *address, uint16_t gue_port)
 {
-	/* Find out from the member's identity whether its pool uses GUE. The member's
-	 * `encapsulation` does not show that, since it may differ from the pool's. */
+	/* The sibling's identity shows whether its pool uses GUE. Its `encapsulation` does not,
+	 * since that may differ from the pool's. */
 	const struct hf_backend_info *sibling = &b->info[sibling_id];
 	const bool is_gue =
 		sibling->identity != hf_backend_identity(&sibling->address, HF_CONFIG_IPIP, 0);
@@ -342,8 +342,8 @@ void hf_backends_set_supports_claims(struct hf_backends *b, uint16_t id)
 }
 
 /* A drain ends at its timeout, or earlier if a whole sweep that began during the drain found no
- * pins. The lack of pins proves nothing if flows can do without one: if they may lack a pin on this
- * node, or are routed by TCP cookies. */
+ * pins. That proves the end only while every flow has a pin on this node. Flows that are routed by
+ * TCP cookies need none. */
 static bool has_drain_ended(const struct hf_backends *b, const struct hf_backend_info *info,
 			    uint32_t pin_count, struct hf_ms sweep_start, struct hf_ms now)
 {

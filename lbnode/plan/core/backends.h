@@ -48,10 +48,10 @@ struct hf_lbhost_flags {
 	/* Which packets lbhost sends back if the backend lacks their connection (enum
 	 * hf_returns). */
 	uint8_t return_support;
-	/* has_conn_list: lbhost sends lists of the backend's connections.
-	 * has_hidden_sockets: the backend has had sockets that lbhost can't see.
-	 * reports_health: lbhost monitors whether new connections succeed.
-	 * has_stopped: lbhost has exited. */
+	/* has_conn_list: lbhost sends lists of the backend's connections. has_hidden_sockets: the
+	 * backend has had sockets that lbhost can't see. reports_health: lbhost monitors whether
+	 * new connections succeed. has_stopped: lbhost has exited.
+	 * is_unresponsive: the backend is dead or unreachable, so it can't send a packet back. */
 	bool has_conn_list, has_hidden_sockets, reports_health, has_stopped, is_unresponsive;
 };
 
@@ -63,10 +63,11 @@ struct hf_backend_info {
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	/* DRAINING, but never becomes GONE: the backend serves again if its pool has no other
-	 * usable one, and health checks may need its tunnel. */
+	/* The backend was removed, but serves again if its pool has no other usable one. So it
+	 * stays DRAINING, and health checks can still use its tunnel. */
 	bool may_become_fallback;
-	/* A node can ask the backend's lbhost whether it has a given connection. */
+	/* On request, the backend's lbhost reports that it has a given connection. That report is a
+	 * claim. */
 	bool supports_claims;
 	bool has_per_pool_state; /* the backend's state differs between its pools */
 	struct hf_lbhost_flags lbhost;
@@ -111,7 +112,7 @@ void hf_backends_set_may_lack_pins(struct hf_backends *backends, bool may_lack_p
 /* Sets the flags of the backend's lbhost. */
 void hf_backends_set_lbhost_flags(struct hf_backends *backends, uint16_t id,
 				  struct hf_lbhost_flags flags);
-/* Records that the backend's lbhost can be asked whether it has a given connection. */
+/* Records that the backend's lbhost answers queries for a connection with claims. */
 void hf_backends_set_supports_claims(struct hf_backends *backends, uint16_t id);
 
 /* Returns the id of the backend with this identity, or HF_NO_BACKEND. */
@@ -123,8 +124,8 @@ uint16_t hf_backends_id(const struct hf_backends *backends, uint64_t identity);
 uint16_t hf_backends_find_by_address(const struct hf_backends *backends,
 				     const struct hf_address *address,
 				     enum hf_config_encapsulation encapsulation, uint16_t gue_port);
-/* Like hf_backends_find_by_address(), but prefers the kind of tunnel that the pool of the backend
- * `member_id` uses. */
+/* Like hf_backends_find_by_address(), for an address in the same pool as the backend `sibling_id`.
+ * Prefers the kind of tunnel that this pool uses. */
 uint16_t hf_backends_find_in_pool_of(const struct hf_backends *backends, uint16_t sibling_id,
 				     const struct hf_address *address, uint16_t gue_port);
 

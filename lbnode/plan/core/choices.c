@@ -47,8 +47,8 @@ static uint32_t scale_weight(const struct hf_backend_status *u, uint32_t scale)
 	return u->is_half_open && u->weight && scale > 1 ? u->full_weight : u->weight * scale;
 }
 
-/* Fills members[] with each slot's backend, as its position in the pool plus 1; 0 means none.
- * Returns 0 or -ENOMEM. */
+/* Fills positions[] with each slot's backend, as its position in the pool counted from 1; 0 means
+ * none. Returns 0 or -ENOMEM. */
 int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 {
 	struct hf_maglev_member *candidates = calloc(pool->backend_count + 1, sizeof(*candidates));

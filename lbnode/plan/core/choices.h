@@ -12,7 +12,7 @@
 
 #include "lbnode/plan/core/plan.h"
 
-/* Fills members[0..table_size-1] with each slot's backend: 1 for the pool's first backend, and so
+/* Fills positions[0..table_size-1] with each slot's backend: 1 for the pool's first backend, and so
  * on; 0 for none. Returns 0 or -ENOMEM. */
 int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool);
 

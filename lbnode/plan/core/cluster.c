@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Builds the data plane's table of the other nodes (its **peers**) from the gossip daemon's report
- * of the cluster's **members**. No I/O.
+ * Builds the data plane's table of the other nodes (its **peers**) from the gossip daemon's report.
+ * No I/O.
  *
- * Flows are divided into **shards** by their hash. A shard's **owners** store replicas of its flow
- * table entries; after a change, so do its previous owners for a while. For each shard the table
- * lists the **candidates**: the nodes to which the data plane forwards a packet whose flow it does
- * not know.
- *
- * Member i of the report is peer i + 1 of the table, so that 0 means none. A member is `ready`
- * unless it is suspected to be dead, and `gone` if it is dead or has left.
+ * When the data plane gets a packet of a flow that it does not know, it forwards the packet to
+ * nodes that may know it, the **candidates**. Flows are divided into **shards** by their hash, and
+ * a shard's **owners** store replicas of its flow table entries. After a change, so do its previous
+ * owners for a while. hf_cluster_build() lists each shard's candidates, the most promising first.
  */
 #include "lbnode/plan/core/cluster.h"
 
@@ -76,6 +73,8 @@ struct candidate_list {
 	uint32_t self;
 };
 
+/* Appends the node with this index in the report, unless it is this node or listed already. Node i
+ * of the report is peer i + 1 of the table, so that 0 means none. */
 static void add_candidate(struct candidate_list *list, uint16_t node)
 {
 	if (node == list->self || list->count == HF_CANDIDATES_MAX)
@@ -86,8 +85,8 @@ static void add_candidate(struct candidate_list *list, uint16_t node)
 	list->shard->candidate[list->count++] = node + 1;
 }
 
-/* Adds those owners that are not gone, and whose `ready` flag has this value. `owners` can be
- * NULL. */
+/* Adds the owners that are not gone (dead or left): the responsive ones if `ready`, and otherwise
+ * those suspected to be dead. `owners` can be NULL. */
 static void add_owners(struct candidate_list *list, const uint16_t *owners, bool ready)
 {
 	for (uint32_t i = 0; owners && i < list->report->replicas; i++)
@@ -138,8 +137,8 @@ static void fill_shard(struct candidate_list list, uint32_t shard_index, const s
 					: NULL;
 	bool is_owner = contains_node(current, report->replicas, list.self);
 
-	/* Ready nodes come before suspect ones. An owner tries the previous owners first, because
-	 * the other current owners probably know no more than it does. */
+	/* Responsive nodes come before suspect ones. An owner tries the previous owners first,
+	 * because the other current owners probably know no more than it does. */
 	for (int ready = 1; ready >= 0; ready--) {
 		add_owners(&list, is_owner ? previous : current, ready);
 		add_owners(&list, is_owner ? current : previous, ready);

@@ -41,7 +41,7 @@ struct hf_reported_node {
 	uint64_t missing_vips;
 };
 
-/* syncd's report of the nodes and the shards' owners. An owner is an index into `member`; an index
+/* syncd's report of the nodes and the shards' owners. An owner is an index into `node`; an index
  * beyond node_count means none. */
 struct hf_cluster_report {
 	/* This node's id. */
@@ -57,8 +57,8 @@ struct hf_cluster_report {
 };
 
 /* Fills the table, except for its secret keys and the nodes' next hops. `old` is the previous
- * table, or all 0. Returns 0, -ENOENT if this node is not among the members, or -ENOSPC if the
- * table's address index overflows. */
+ * table, or all 0. Returns 0, -ENOENT if this node is not in the report, or -ENOSPC if the table's
+ * address index overflows. */
 int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_report *report,
 		     const struct hf_cluster *old);
 
@@ -72,7 +72,8 @@ bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *cluster,
 bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report);
 
 void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned);
-/* Finds the shards whose first owner is another node. */
+/* Finds the shards whose first owner is another node. That node counts their flows, so that each
+ * flow is counted once. */
 void hf_cluster_find_first_owned_by_others(const struct hf_cluster_report *report,
 					   struct hf_shard_set *shards);
 

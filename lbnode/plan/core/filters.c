@@ -2,10 +2,9 @@
 /*
  * Builds the data plane's table for the services' allow and deny lists of clients. No I/O.
  *
- * The table is an array of cells. The first HF_MAX_SERVICES are indexed by service id, and point to
- * **runs** of cells further on. Each cell of a run is one range of addresses, and the data plane
- * does a binary search in the run. A service's allow rule and its deny rule have two lists each:
- * list[0] is inline in the configuration, and list[1] comes from a file. ids[i] is the id of the
+ * The table is one array, whose elements are called cells. The first HF_MAX_SERVICES are indexed by
+ * service id, and point to **runs** of cells further on. Each cell of a run is one range of
+ * addresses, and the data plane does a binary search in the run. service_ids[i] is the id of the
  * configuration's i-th service.
  */
 #include "lbnode/plan/core/filters.h"
@@ -31,6 +30,7 @@ static bool has_client_lists(const struct hf_config_service *s)
 
 static uint64_t mix_rule(uint64_t hash, const struct hf_client_rule *rule)
 {
+	/* A rule has two lists: one inline in the configuration, and one from a file. */
 	for (int i = 0; i < 2; i++)
 		hash = hf_hash_mix64(hash + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
 	return hash;
@@ -47,6 +47,7 @@ uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service
 		if (!has_client_lists(s))
 			continue;
 		hash = hf_hash_mix64(hash + (service_ids[i] << 8 | s->vips.address.family));
+		/* The lowest bit keeps the hash from being 0. */
 		hash = mix_rule(mix_rule(hash, &s->allow), &s->deny) | 1;
 	}
 	return hash;
@@ -105,6 +106,7 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 
+		/* List 0 is the inline one, and list 1 comes from a file. */
 		for (int k = 0; k < 2; k++) {
 			cells[service_ids[i]].allow[k] =
 				build_run(&b, s->allow.list[k], s->vips.address.family);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Builds the data plane's table of client address ranges for the services' allow and deny lists
- * (bpf/maps/filter_types.h). ids[i] is the id of the configuration's i-th service. No I/O. */
+/* Builds the data plane's table for the services' allow and deny lists of clients
+ * (bpf/maps/filter_types.h). The table is one array, whose elements are called cells: first one for
+ * each service id, which locates the service's lists, and then one for each address range.
+ * service_ids[i] is the id of the configuration's i-th service. No I/O. */
 #ifndef HF_LBNODE_PLAN_FILTERS_H
 #define HF_LBNODE_PLAN_FILTERS_H
 
@@ -12,6 +14,7 @@
  * needed. */
 uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service_ids);
 
+/* Returns the length of the table. */
 uint32_t hf_filters_count_cells(const struct hf_config *config);
 /* Fills the table. `cells` must have hf_filters_count_cells() elements, all 0. */
 void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,

@@ -21,7 +21,8 @@ typedef bool (*hf_vip_predicate)(void *context, const struct hf_prefix *vips);
 char *hf_host_options_build(const struct hf_plan *plan, hf_own_member_fn find_own_member,
 			    const void *context);
 /* Returns `wanted`, plus the lines of `old_options` for the VIPs that `wanted` lacks and for which
- * may_drain() returns true. That keeps removed VIPs configured while their connections drain. */
+ * should_retain() returns true. That keeps removed VIPs configured while their connections
+ * drain. */
 char *hf_host_options_merge(const char *wanted, const char *old_options,
 			    hf_vip_predicate should_retain, void *context);
 

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Tracks **memberships**: each backend's state in each pool that it is or was in. all[] has them
- * from index 1 on, in one linked list for each backend, which starts at first[backend]. No I/O.
+ * Tracks **memberships**: each backend's state in each pool that it is or was in. No I/O.
  *
- * The set is rebuilt from each **plan**, the snapshot of the pools' current backends (struct
- * hf_backend_status). Backends that a pool has lost are carried over as draining
- * (HF_IN_POOL_DRAINING), and are remembered for a while after that (HF_IN_POOL_REMOVED). They are
- * carried over into the pool's **successors**: the pools that now have its services, which normally
- * is just the pool itself.
+ * The flows of a backend that has left a pool should continue. So hf_memberships_apply() builds the
+ * memberships from the **plan**, the snapshot of the pools' current backends, and then carries over
+ * the old ones that the plan lacks. These drain (HF_IN_POOL_DRAINING), and are remembered for a
+ * while after that (HF_IN_POOL_REMOVED).
+ *
+ * The data plane finds a flow's pool through its service. So memberships are carried over into the
+ * pool's **successors**: the pools that now have its services, which normally is just the pool
+ * itself.
  */
 #include "lbnode/plan/core/memberships.h"
 
@@ -21,6 +23,7 @@
  * in time make every Kubernetes worker a past member of every pool. */
 #define RETENTION_MS 3600000
 
+/* Each backend's memberships are a linked list in all[]. Index 0 is unused, and ends a list. */
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *m, uint16_t backend)
 {
 	return m->first[backend] ? &m->all[m->first[backend]] : NULL;
@@ -75,9 +78,9 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
 	if (!membership)
 		return !hf_memberships_add(m, drain);
-	/* The same `until` means that another node's report has already extended this drain in this
-	 * round. The first report wins; otherwise two reports that disagree would count as a change
-	 * in every round. */
+	/* Each round of the other nodes' reports extends drains to one common time. So this drain
+	 * was already extended in this round, and the first report wins. Otherwise two reports that
+	 * disagree would count as a change in every round. */
 	if (!is_new && membership->drain_end.ms == drain->drain_end.ms)
 		return false;
 	has_changed = is_new || membership->is_down_elsewhere != drain->is_down_elsewhere;
@@ -290,6 +293,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		err = add_pool(&rebuilt, &plan->pools[i], pool_ids[i], backends, now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		first_successor[i] = successor_count;
+	/* Go backwards, so that each pool ends up with its lowest index. */
 	for (uint32_t j = successor_count; j-- > 0;)
 		first_successor[successors[j].pool] = j;
 	/* Carry each old membership over into all successors of its pool. */

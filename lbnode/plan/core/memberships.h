@@ -101,9 +101,9 @@ int hf_memberships_add(struct hf_memberships *memberships, const struct hf_membe
 bool hf_memberships_extend_drain(struct hf_memberships *memberships,
 				 const struct hf_membership *drain);
 
-/* Clears stale `is_down_elsewhere` flags. Call it after extending, to `until`, the drains of all
- * backends that other nodes still report. The remaining backends are no longer checked by any node.
- * Returns how many flags it has cleared. */
+/* Clears `is_down_elsewhere` for the backends that no node reports any more. Call it after
+ * extending the drains of all reported backends to `until`; the others are recognized by their
+ * different `drain_end`. Returns how many flags it has cleared. */
 uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *memberships,
 					      struct hf_ms until);
 

@@ -17,8 +17,8 @@ struct hf_plan_pool {
 	/* Each backend with its state and weight: `backend_count` current ones, and then
 	 * `removed_count` removed ones. */
 	struct hf_backend_status *backends;
-	/* Backends that the configuration or service discovery lists, plus fallbacks (see
-	 * below). */
+	/* Backends that the configuration or service discovery lists, plus removed ones that serve
+	 * again because no listed one is usable. */
 	uint32_t backend_count;
 	/* Backends that are no longer listed, and only keep the flows that they have. */
 	uint32_t removed_count;

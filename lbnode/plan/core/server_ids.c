@@ -89,6 +89,7 @@ static void retain_draining_ids(struct hf_server_ids *ids, const struct hf_plan 
 	for (uint32_t i = 0; i < current->count && ids->count < HF_MAX_SERVER_IDS; i++) {
 		const struct hf_server_id_entry *e = &current->entry[i];
 
+		/* A length of 0 marks a cookie ID. */
 		if (!e->id.length &&
 		    hf_backends_get(backends, e->backend)->state == HF_BACKEND_DRAINING &&
 		    is_in_plan(plan, pool_ids, e->id.pool) && !hf_server_ids_find(&new_ids, &e->id))
@@ -150,6 +151,8 @@ int hf_server_ids_apply_diff(const struct hf_server_ids *current, const struct h
 	int err = 0;
 
 	while (!err && (i < current->count || j < next->count)) {
+		/* Negative: the key is only in `current`. Positive: it is only in `next`. 0: it is
+		 * in both. */
 		int cmp = i == current->count ? 1
 			  : j == next->count  ? -1
 					      : compare_ids(&current->entry[i], &next->entry[j]);

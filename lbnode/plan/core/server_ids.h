@@ -18,11 +18,11 @@ struct hf_pool_keys {
 	struct hf_certificate certificate;
 };
 
-/* These two return how the data plane extracts the pool's server IDs from QUIC connection IDs, and
- * from cookies. */
+/* Returns how the data plane extracts the pool's server IDs from QUIC connection IDs. */
 struct hf_quic_formats hf_quic_formats(const struct hf_config_pool *pool,
 				       const struct hf_pool_keys *keys);
 
+/* Returns how the data plane extracts the pool's server IDs from TCP cookies. */
 struct hf_cookie_format hf_cookie_format(const struct hf_config_pool *pool,
 					 const struct hf_pool_keys *keys);
 

@@ -3,10 +3,11 @@
  * Builds the data plane's read-only tables from a plan (the pools' current backends and weights):
  * the hash table of services, the pools' Maglev tables, and the backends' entries. No I/O.
  *
- * The service table uses open addressing, with probe chains of a limited length. The data plane
- * finds a service by a series of hash lookups, each with the address masked differently: one for
- * single addresses, and further ones for each prefix length (`vip_bits`) and for draining services.
- * Each cell stores the number of the lookup that finds it; 0 means that the cell is empty.
+ * The service table uses open addressing, with probe chains of a limited length; its elements are
+ * called cells. A hash table can't match prefixes, so the data plane searches it in several
+ * **passes**, each with the address masked differently: one for single addresses, and further ones
+ * for each prefix length (`vip_bits`) and for draining services. A cell's `pass_id` is the pass
+ * that finds it; 0 means that the cell is empty.
  */
 #include "lbnode/plan/core/tables.h"
 
@@ -24,7 +25,7 @@
 /* How many hash seeds are tried, until all services fit into their probe chains. */
 #define MAX_SEEDS 1000
 
-/* Returns false if the table has no free cell for the service, or no lookup would find it. If a
+/* Returns false if the table has no free cell for the service, or no pass would find it. If a
  * service with the same key exists, that one stays. */
 static bool add_service(struct hf_service_table *table, const struct hf_service *service)
 {
@@ -39,8 +40,8 @@ static bool add_service(struct hf_service_table *table, const struct hf_service 
 	return true;
 }
 
-/* Adds the lookup for the service's prefix length and drain state to the table's list of lookups,
- * if it is missing. Returns false if the list is full. */
+/* Adds the pass for the service's prefix length and drain state, unless the table has it. Returns
+ * false if there are too many passes. */
 static bool add_pass(struct hf_service_table *table, const struct hf_service *service)
 {
 	struct hf_lookup_pass pass = { .family = service->family,
@@ -57,8 +58,8 @@ static bool add_pass(struct hf_service_table *table, const struct hf_service *se
 	for (uint32_t word = 0; word < 4; word++)
 		pass.mask[word] = hf_prefix_mask(pass.vip_bits, word);
 	table->passes[i] = pass;
-	/* Tell the data plane, at this lookup and all earlier ones, that a service that is not
-	 * draining can still be found. */
+	/* Mark this pass and all earlier ones, so that the data plane knows that going on can still
+	 * find a service that is not draining. */
 	for (uint32_t j = 0; j <= i && !pass.is_draining; j++)
 		table->passes[j].has_prefixes_from_here = true;
 	return true;
@@ -233,8 +234,8 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 	return done ? 0 : -ENOSPC;
 }
 
-/* Fills slots[] with backend ids. `members` is the Maglev table with positions in the pool, counted
- * from 1; if NULL, it is computed in place in slots[]. */
+/* Fills slots[] with backend ids. `positions` is the Maglev table with positions in the pool,
+ * counted from 1; if NULL, it is computed in place in slots[]. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 			const struct hf_backends *backends, const uint16_t *positions)
 {

@@ -39,7 +39,7 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service);
 
 /* Fills slots[0..table_size-1] with the backend id for each slot of the pool's Maglev table.
- * `members` is the precomputed result of hf_choices_compute(); if NULL, it is computed here.
+ * `positions` is the precomputed result of hf_choices_compute(); if NULL, it is computed here.
  * Returns 0 or -ENOMEM. */
 int hf_pool_table_build(uint16_t *slots, const struct hf_plan_pool *pool,
 			const struct hf_backends *backends, const uint16_t *positions);
