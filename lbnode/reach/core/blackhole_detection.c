@@ -32,7 +32,7 @@
 #define PROBES_IF_SUSPECT 8
 #define PROBES_NORMAL	  2 /* for other services; enough for a node to get one in most rounds */
 /* Routers spread probes over the nodes. A **hit** is a round in which a probe for a service reaches
- * this node. The node's share of hits is estimated once it has RATE_HITS_MIN of them. Beyond
+ * this node. The node's hit rate is estimated once it has RATE_HITS_MIN of them. Beyond
  * RATE_HITS_MAX, the counts are halved, so that old rounds fade. */
 #define RATE_HITS_MAX 64
 #define RATE_HITS_MIN 5
@@ -289,7 +289,7 @@ bool hf_hit_rate_is_known(const struct hf_hit_rate *hit_rate)
 	return hit_rate->hits >= RATE_HITS_MIN;
 }
 
-/* Returns how many hits were expected since the last one, or 0 if the share is not known. */
+/* Returns how many hits were expected since the last one, or 0 if the rate is not known. */
 uint32_t hf_hit_rate_missed_hits(const struct hf_hit_rate *hit_rate)
 {
 	return hf_hit_rate_is_known(hit_rate)
@@ -404,6 +404,8 @@ static void report_outages(struct hf_blackhole_detector *d,
 	uint32_t count = 0;
 
 	for (struct hf_watched_service *w = d->watched; w < d->watched + d->count; w++) {
+		/* Skip a service that was reported already, or whose state gives no reason to
+		 * report it. */
 		if (w->is_in_outage == is_lost ||
 		    !(is_lost ? w->reach == HF_REACH_LOST
 			      : w->reach == HF_REACH_ARRIVES || w->is_filtered))

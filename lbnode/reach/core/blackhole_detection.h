@@ -46,7 +46,7 @@ enum hf_reach {
 
 const char *hf_reach_name(enum hf_reach reach);
 
-/* Routers spread a service's probes over the nodes. This struct estimates the share of rounds in
+/* Routers spread a service's probes over the nodes. This struct estimates the fraction of rounds in
  * which one reaches this node (a **hit**): `hits` out of `rounds`, counted up to the last hit.
  * Rounds in which no node got a probe for the service are left out. */
 struct hf_hit_rate {
@@ -54,9 +54,9 @@ struct hf_hit_rate {
 	bool is_hit; /* a probe has arrived in this round */
 };
 
-/* Whether there have been enough hits to estimate the share. */
+/* Whether there have been enough hits to estimate the rate. */
 bool hf_hit_rate_is_known(const struct hf_hit_rate *hit_rate);
-/* Returns how many hits were expected since the last one, or 0 if the share is not known. */
+/* Returns how many hits were expected since the last one, or 0 if the rate is not known. */
 uint32_t hf_hit_rate_missed_hits(const struct hf_hit_rate *hit_rate);
 
 struct hf_watched_service {
