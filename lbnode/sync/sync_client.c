@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * lbnode's connection to syncd, the daemon that communicates with other nodes (proto/node.proto).
- * Sends this node's state, records, flow queries and key-value (KV) entries, and dispatches syncd's
- * messages.
+ * Sends this node's state, its records (copies of flow table entries), flow queries and key-value
+ * (KV) entries. If the socket is full, a `_due` flag makes hf_sync_client_flush() send the message
+ * later. handle_message() dispatches what syncd sends.
  *
- * A record is a copy of a flow table entry. Flows are divided into shards by their hash, and a
- * shard's owners are the nodes that store its records. A digest is a hash by which nodes compare
- * their configuration, their Maglev tables, or their homes: the backends of each Maglev slot's
- * existing connections.
+ * The protocol has its own names:
  *
- * If the socket is full, a `_due` flag makes hf_sync_client_flush() send the message later. The
- * protocol calls a KV entry a Notice, sent in a Post and received in a Board. Ask and Told are a
- * query and its reply, and Keep carries records.
+ *	Export, Keep   records, to and from syncd
+ *	Ask, Told      queries about flows, and their reply
+ *	Post, Board    KV entries (Notice), to and from syncd
+ *	Owners         the nodes, and which of them store the records of each shard of flows
  */
 #include "lbnode/sync/sync_client.h"
 
@@ -49,7 +48,8 @@ static bool send_hello(struct hf_sync_client *c, bool is_first)
 	hello.serving = !c->draining;
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->missing_vips;
-	/* Never 0, which would mean a release without homes. */
+	/* The digest of the backends that have each Maglev slot's existing connections. Never 0,
+	 * which would mean a release without homes. */
 	hello.homes = c->homes_digest ? c->homes_digest : 1;
 	/* Features of this release: it exports the ends of connections, and compares tables pool by
 	 * pool. */

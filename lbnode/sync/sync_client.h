@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * lbnode's connection to syncd, the daemon that communicates with other nodes (proto/node.proto).
- * It exports what the data plane knows, and receives what other nodes know. While syncd is away,
- * the data plane keeps using what it has received. flow_queries.h collects the queries about
- * unknown flows.
+ * Three things pass through it, in both directions:
  *
- * A record is a copy of a flow table entry, and a flow's owners are the nodes that store its
- * record. syncd also replicates a key-value (KV) store between nodes. A digest is a hash by which
- * nodes compare their state. A slot is an entry of a Maglev table, and its home is the backend of
- * its existing connections.
+ * - Records, which are copies of flow table entries, and queries for them. A flow's owners are the
+ *   nodes that store its record.
+ * - Entries of the key-value (KV) store that syncd replicates.
+ * - Each node's state, with digests (hashes) by which nodes compare their tables.
+ *
+ * Start with hf_sync_client_start(). Records and queries are queued until hf_sync_client_flush().
+ * While syncd is away, the data plane keeps using what it has received.
  */
 #ifndef HF_LBNODE_SYNC_CLIENT_H
 #define HF_LBNODE_SYNC_CLIENT_H
@@ -25,9 +26,8 @@
 #define HF_CLIENT_BATCH	   1024 /* records per packet */
 #define HF_CLIENT_KV_BATCH 64	/* KV entries per packet */
 
-/* Callbacks for what syncd reports, besides records. The first three report the state of the
- * connection, the nodes that run health checks, and other nodes' KV entries. `clock` is the
- * cluster's time. */
+/* Callbacks for what syncd reports, besides records. on_checking_nodes() gets the nodes that run
+ * health checks. `clock` is the cluster's time. */
 struct hf_sync_client_callbacks {
 	void (*on_connection)(void *context, bool connected);
 	void (*on_checking_nodes)(void *context, struct hf_stamp clock, uint64_t self,
@@ -51,16 +51,15 @@ struct hf_sync_status {
 	bool has_other_owners; /* other nodes own records */
 	bool ready;	       /* syncd has fetched what other nodes know at least once */
 	bool gave_up;	       /* the last hand-over of records took too long, and was abandoned */
-	/* The digests of the tables and of the homes, if all nodes have the same; 0: they differ,
-	 * or may differ. */
+	/* The digests of the Maglev tables and of their homes (the backends of each entry's
+	 * existing connections), if all nodes have the same; 0: they differ, or may differ. */
 	uint64_t common_tables, common_homes;
 	/* Ids of the other nodes that are alive, and whose lbnode has reported to its syncd at
 	 * least once. */
 	uint64_t live_peers[HF_MAX_PEERS];
 	uint32_t live_peer_count;
 	bool has_lost_node; /* a node is dead, or has left */
-	/* All nodes run a release with homes, in which most connections need no flow table
-	 * entry. */
+	/* All nodes run a release that has homes. */
 	bool all_support_homes;
 	/* All nodes can compare their tables pool by pool, and not only as a whole. */
 	bool all_compare_pools;
@@ -121,7 +120,7 @@ void hf_sync_client_publish(struct hf_sync_client *client, const struct hf_kv_en
 bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,
 			   struct hf_age age);
 
-/* Queries the owners about a flow. Their reply goes to `sharing`, or to calls->unknown(). */
+/* Queries the owners about a flow. Their reply goes to `sharing`, or to on_unknown_flow(). */
 void hf_sync_client_query(struct hf_sync_client *client, const struct hf_flow_query *query);
 
 /* Sends everything that is queued. Returns false if some records must wait for the next call. */
