@@ -327,7 +327,7 @@ target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core
 add_library(lbnode_control_core STATIC
     control/core/rate_history.c
     control/core/sampled_packet.c
-    control/core/service_verdict.c
+    control/core/service_probe_policy.c
     control/core/top_clients.c)
 target_link_libraries(lbnode_control_core PUBLIC lbnode_flows_core)
 
@@ -359,7 +359,7 @@ add_library(lbnode_control STATIC
     control/status_export.c
     control/test_run.c
     control/tracing.c
-    control/tunnel_probe.c
+    control/test_connection.c
     control/vip_drains.c)
 target_link_libraries(lbnode_control PUBLIC lbnode_passive lbnode_reach lbnode_config
                       lbnode_control_core m)
