@@ -56,8 +56,8 @@ _Static_assert(sizeof(current->noted) == sizeof(flow_history) &&
 
 #define hf_get_flow_table() ((struct hf_flow_table){ current->buckets, BUCKETS })
 #define pin_ranges	    (current->ranges)
-#define askable		    (current->askable_backends)
-#define senders		    current->noted
+#define returning_backends  (current->askable_backends)
+#define flow_history	    current->noted
 #include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
 
 static struct hf_nexthop *find_next_hop(uint16_t host)
