@@ -388,7 +388,7 @@ static uint32_t convert_mask(struct hf_import *import, const struct hf_persisten
 /*
  * Decides whether all connections of a client go to one backend. IPVS remembers clients for a while
  * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
- * them, too. The limits are those of check_affinity() in lib/config/validate_pools.c.
+ * them, too. The limits are those of validate_affinity() in lib/config/validate_pools.c.
  */
 static void convert_affinity(struct hf_import *import, struct hf_virtual_server *server)
 {

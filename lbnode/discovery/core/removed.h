@@ -20,8 +20,8 @@
 #define HF_FALLBACK_MS 300000
 
 /* Adds to `next` the members that `old` had and `next` lacks, as removed members. `next` must have
- * none yet. Also sets `has_just_changed` on the members that discovery has just added. Returns 0 or
- * -ENOMEM. */
+ * none yet. Also sets `is_just_added_or_removed` on the members that discovery has just added.
+ * Returns 0 or -ENOMEM. */
 int hf_removed_inherit(struct hf_all_members *next, const struct hf_all_members *old,
 		       struct hf_ms now);
 

@@ -83,7 +83,7 @@ void hf_all_homes_update_stability(struct hf_all_homes *homes, struct hf_ms now)
  * digest (hash) of all slots whose home still waits to move, for comparison between nodes. */
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now);
 /* Writes `modes`, which tells the data plane whether each pool's new connections need pins. Call it
- * after hf_all_homes_move(), once each pool's `do_homes_agree` is set. */
+ * after hf_all_homes_move(), once each pool's `do_pending_moves_agree` is set. */
 void hf_all_homes_write_modes(struct hf_all_homes *homes);
 
 /* Returns whether the backend may have flows of the pool: it is a member, or still drains there. */

@@ -83,7 +83,7 @@ static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
 }
 
 /* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
- * in use. `f` describes its fault, and `weight_share` is its fraction of the pool's weights. */
+ * in use. `f` describes its fault, and `weight_fraction` is its fraction of the pool's weights. */
 double hf_pool_estimate_failure_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, double weight_fraction)
 {

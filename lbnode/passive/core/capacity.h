@@ -17,7 +17,7 @@ bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
 			       const struct hf_service_report *own);
 
 /* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
- * in use. This is the baseline for hf_peers_fail_more_than(). `weight_share` is the backend's
+ * in use. This is the baseline for hf_peers_fail_more_than(). `weight_fraction` is the backend's
  * fraction of the pool's weights. */
 double hf_pool_estimate_failure_rate(const struct hf_evidence *evidence,
 				     const struct hf_outlier_finding *finding,
