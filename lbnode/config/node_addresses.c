@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Keeps service files from using the address of a node or of its gateway as a VIP, which would
- * capture that machine's traffic. A service file is a file with further services, besides the
- * configuration file, which other programs may write.
+ * capture that machine's traffic. A service file adds services to those of the configuration file.
+ * Other programs may write service files.
  *
  * Each node publishes its addresses in one entry of the gossiped key-value (KV) store, and collects
- * those of all nodes in a `struct hf_node_addresses`.
+ * those of all nodes in a `struct hf_node_addresses`. No health checks are involved: `struct
+ * hf_health` only supplies the KV store, this node's id and the cluster's clock.
  */
 #include "lbnode/config/node_addresses.h"
 
@@ -47,7 +48,8 @@ static bool is_primary(const struct ifaddrs *ifaddrs, const struct hf_address *a
 	char interface[IF_NAMESIZE];
 	struct hf_address first;
 
-	/* The lookup returns 0 only if the host's first address in that subnet is another one. */
+	/* The lookup finds the host's first address in the subnet. It fails with -EADDRINUSE if
+	 * that is `address` itself. So here a failure means that `address` is primary. */
 	return address->family == 6 || hf_subnet_find_in(ifaddrs, &host, interface, &first) != 0;
 }
 
@@ -73,8 +75,8 @@ static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 	if (getifaddrs(&ifaddrs) < 0)
 		return;
 	collect_host_addresses(&own, ifaddrs);
-	/* True if the entry must be published, since the stored one is missing, differs or is due
-	 * for renewal. */
+	/* hf_address_kv_finish() builds `entry`, and returns whether it must be published. That is
+	 * so if the stored entry is missing, differs or is due for renewal. */
 	if (hf_address_kv_finish(&own, hf_health_self_id(health), hf_health_kv_store(health),
 				 hf_health_stamp(health, now), &entry))
 		hf_health_publish(health, entry, now);
@@ -112,6 +114,7 @@ static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_
 		return;
 	memcpy(own.word, cluster->own_address, sizeof(own.word));
 	add_node_address(all, own);
+	/* Index 0 of `peer` is never used, and an entry without an encapsulation is empty. */
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
 			add_node_address(all, hf_backend_entry_address(&cluster->peer[i]));
@@ -144,8 +147,10 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *h
 	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;
 }
 
-/* Marks the nodes' addresses as forbidden for the VIPs of service files. This host's /32 and /128
- * addresses are left out, since VIPs themselves are configured that way. */
+/* Adds the nodes' addresses to the list of addresses that service files must not use as VIPs. That
+ * list is in `config`, which hf_config_reserve_address() changes although the pointer is const.
+ * This host's /32 and /128 addresses are left out, since VIPs themselves are configured that
+ * way. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
 	HF_AUTO_FREEIFADDRS struct ifaddrs *local = NULL;
@@ -163,8 +168,8 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 	return err;
 }
 
-/* Whether a service from a service file has a node's address as its VIP. Those services are the
- * last `learned.service_count` ones of the configuration. */
+/* Whether a service from a service file has a node's address as its VIP. `learned.service_count` is
+ * the number of services from service files. They are the last ones in `services`. */
 bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struct hf_config *c)
 {
 	for (uint32_t i = c->service_count - c->learned.service_count; i < c->service_count; i++)
@@ -198,6 +203,8 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS_STR(&vips.address));
 		hf_service_drains_end(&pools->service_drains, &vips, now);
+		/* If this node is also a backend (`own_backend`), the VIP must be removed from this
+		 * host, too. */
 		hf_own_backend_release_vips(own_backend, &vips);
 	}
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Collects the addresses of all nodes and of their gateways, so that no service file can use one as
- * a VIP. A service file is a file with further services, besides the configuration file, which
- * other programs may write. Each node publishes its addresses in a key-value (KV) store that all
- * nodes share by gossip. */
+ * a VIP. A service file adds services to those of the configuration file. Other programs may write
+ * service files. Each node publishes its addresses in a key-value (KV) store that all nodes share
+ * by gossip. */
 #ifndef HF_LBNODE_NODE_ADDRESSES_H
 #define HF_LBNODE_NODE_ADDRESSES_H
 

@@ -8,8 +8,8 @@
  * rename, and a confirmation is an unlink, so neither needs free disk space.
  *
  * While the change is unconfirmed, the state file INSTANCE.unconfirmed exists, and makes lbnode
- * roll back if it restarts. The file holds the confirmation timeout in seconds, and a second line
- * if .FILE.rollback was written.
+ * roll back if it restarts. The file's first line is the confirmation timeout in seconds. If
+ * .FILE.rollback was written, a second line follows, with the fixed text "beside the file".
  *
  * If FILE's folder is read-only, there is no .FILE.rollback. lbnode then rolls back by loading a
  * copy of the previous text from its state folder, such as INSTANCE.before.yaml, and leaves FILE

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Handlers of lbctl's commands that change the configuration. Each returns false if the connection
- * must be closed.
+ * Handlers of lbctl's commands that change the configuration. Each hf_*_answer() function handles
+ * one kind of request, and returns false if the connection must be closed.
  *
- * - Stage: uploads the cluster-wide sections of `lbctl apply`, in chunks. A later request refers to
- *   them by their hash, in its field `staged`.
+ * The shared sections of a configuration are the cluster-wide ones, which are the same on all
+ * nodes. The staged sections are new shared sections that were uploaded to this node.
+ *
+ * - Stage: uploads the shared sections of `lbctl apply`, in chunks. A later request refers to them
+ *   by their hash, in its field `staged`.
  * - Dry run: tests whether a reload would succeed.
  * - Reload: loads the configuration file, with the staged sections if there are any.
  * - Confirm: keeps a change that would otherwise be rolled back after `confirm_s` seconds.
  * - Rollback: returns to an earlier configuration.
  *
  * The last three are queued in config/changes.h, and answered when they have finished. A request's
- * `change` is the id that the change has on all nodes; 0: the request is for this node only.
+ * field `change` is an id, which the change has on all nodes; 0: the request is for this node only.
  */
 #include "lbnode/control/reload_answers.h"
 
@@ -28,6 +31,8 @@
 #include "lib/cluster/change_id.h"
 #include "lib/config/config.h"
 
+/* Replies with a Done message, which reports a failure as well as a success. `error` is "" for a
+ * success. Returns whether the message was sent. */
 static bool send_done(struct hf_connection *to, const char *error)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
@@ -42,8 +47,9 @@ bool hf_stage_answer(const struct hf_reload_answers_deps *deps, const Holdfast__
 	return send_done(to, hf_staging_add(hf_changes_staging(deps->changes), chunk));
 }
 
-/* Called when a queued change has finished. An error is sent at once, and a success when the change
- * is on disk. */
+/* Called when a queued change has finished. An error is sent at once. A success goes to
+ * hf_defer_done(), which replies after the cluster's key-value store, with its record of the
+ * change, has been written to disk, or after that write has failed or timed out. */
 static void send_change_result(const struct hf_requester *requester,
 			       const struct hf_outcome *result)
 {
@@ -66,9 +72,17 @@ static struct hf_requester make_requester(struct hf_reply_queue *replies,
 bool hf_reload_answer(const struct hf_reload_answers_deps *deps, const Holdfast__Reload *request,
 		      struct hf_connection *to)
 {
-	/* `announces` makes absent nodes catch up later, so it needs staged sections for them to
-	 * fetch. `is_canary` makes this node test the change before the others get it, so it needs
-	 * a confirmation timeout. */
+	/*
+	 * The flags:
+	 * - `announces` has nothing to do with BGP. It makes absent nodes catch up with the change
+	 *   later, so it needs staged sections for them to fetch.
+	 * - `is_canary` makes this node test the change before the others get it, so it needs a
+	 *   confirmation timeout.
+	 * - `reaches_others` says that lbctl sends the request to other nodes, too. This node then
+	 *   does not count as isolated.
+	 * - `is_fetched` says that this node has asked for the sections itself, to catch up. The
+	 *   reload is refused if the node no longer needs them.
+	 */
 	struct hf_reload_request reload = { request->change,
 					    request->confirm_s,
 					    .announces = request->announces && request->staged.len,
@@ -102,8 +116,8 @@ bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
 {
 	const struct hf_requester requester = make_requester(deps->replies, to);
 
-	/* A rollback to a given revision is a new change, so its id must exceed that of the latest
-	 * one (`parent`). */
+	/* `way` is the mode of the rollback. ROLLBACK_TO returns to a given revision. That is a new
+	 * change, so its id (`change`) must exceed the id of the latest one (`parent`). */
 	if (request->change > HF_CHANGE_ID_MAX ||
 	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
 	     request->parent >= request->change))
@@ -171,6 +185,8 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 	if (run->deps->lbnode->is_running) {
 		body.error = (char *)evaluate_dry_run(run);
 		if (run->staging) {
+			/* After a failure, HF_STAGING_OPEN frees the staging area for another
+			 * upload or dry run. A reload needs HF_STAGING_PASSED. */
 			run->staging->state = body.error[0] ? HF_STAGING_OPEN : HF_STAGING_PASSED;
 			run->staging->digest = run->digest;
 			run->staging->passed_at = hf_now();

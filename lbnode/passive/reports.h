@@ -10,23 +10,31 @@
 struct hf_reports;
 struct hf_home_updater;
 
-/* `home_updater` knows each backend's lbhost, and opens the connections to it. Returns NULL if out
- * of memory. */
+/* The fetches go through `home_updater`, because it already talks to each backend's lbhost for the
+ * lists of connections. It knows the lbhost's port and the cookie that a request must carry, and it
+ * opens the TCP connections. Returns NULL if out of memory. */
 struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater);
 /* The event loop must run between hf_reports_stop() and hf_reports_delete(). */
 void hf_reports_stop(struct hf_reports *reports);
 void hf_reports_delete(struct hf_reports *reports);
 
-/* Requests the next report of the backend with this ID. `key` names a service that the report is to
- * include, or is NULL. It is ignored if too many services are named already. */
+/*
+ * Requests the next report of the backend with this ID. By default, a report has the services that
+ * seem to lbhost to be failing. `key` adds one service, failing or not, or is NULL.
+ *
+ * A backend's keys are collected until its next fetch starts, and apply only to that fetch. If
+ * HF_REPORT_REQUESTED_MAX keys are waiting already, `key` is ignored, but the report is still
+ * requested.
+ */
 void hf_reports_request(struct hf_reports *reports, uint16_t backend,
 			const struct hf_report_key *key);
 
 /* Starts as many requested fetches as may run at once. Call it 20 times a second. */
 void hf_reports_tick(struct hf_reports *reports);
 
-/* Returns the backend's recent report, which is valid until the event loop continues. If there is
- * none, returns NULL, and *error is the last fetch's error or 0. */
+/* Returns the backend's last report if it arrived less than 5 s ago (REPORT_TTL_MS). The pointer is
+ * valid until the event loop continues. If there is no such report, or the last fetch has failed,
+ * returns NULL. *error is the last fetch's error, or 0. */
 const struct hf_host_report *hf_reports_get(const struct hf_reports *reports, uint16_t backend,
 					    int *error);
 

@@ -535,7 +535,13 @@ static bool is_urgent(const struct hf_l2_election *e, const struct hf_l2_addr *a
 	/* No host is known to hold the address. */
 	if (!addr->claimed_at.ms && may_be_primary(addr))
 		return true;
-	/* The holder may be dead, and this VIP is the one whose queries will show that. */
+	/*
+	 * The holder may be dead. A query for this VIP is urgent in three cases:
+	 * - This node is about to take the VIP over.
+	 * - The VIP is the sentinel, which this node polls in place of all VIPs of the same holder,
+	 *   and this node can't leave it to gossip to detect that holder's death.
+	 * - Gossip has lost the holder, and none of the holder's VIPs is a sentinel.
+	 */
 	return is_takeover_in_progress(e, addr) ||
 	       (addr->is_sentinel && !does_gossip_watch_holder(addr)) ||
 	       (is_holder_lost(addr) && !has_other_sentinel(e, addr));

@@ -8,7 +8,7 @@
  * may share a bit. Creating a pin marks its range, by setting the pool's bit.
  *
  * Marks expire, or all ranges would end up marked. lbnode sweeps the flow table regularly, and
- * marks the range of each pin that is still needed again (homes/core/pin_marks.h). ranges->renewed
+ * renews the mark of each pin that is still needed (homes/core/pin_marks.h). ranges->renewed
  * collects these marks, and replaces ranges->pools every HF_RANGE_SWEEPS sweeps.
  *
  * No lock is needed, since a lost mark does no harm: the packet goes to the Maglev table's backend,

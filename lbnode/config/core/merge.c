@@ -16,7 +16,9 @@
  */
 #include "lbnode/config/core/merge.h"
 
-/* Whether a revision is in effect for this node. */
+/* Whether a revision is effective, which means that this node may run it. A revision stops being
+ * effective if a rollback undoes it, if it is not confirmed in time, or if other nodes refuse
+ * it. */
 static bool is_effective(const struct hf_revisions *history, const struct hf_journal *journal,
 			 const struct hf_revision *r)
 {
@@ -27,9 +29,9 @@ static bool is_effective(const struct hf_revisions *history, const struct hf_jou
 	if (r->state == HF_REVISION_FINAL || r->id == journal->confirmed_locally ||
 	    hf_revisions_is_rollback_target(history, r->id))
 		return true;
-	/* A revision that still waits for its confirmation counts on the nodes that run its timer.
-	 * On other nodes it counts only while it is the latest. It never counts on a node that has
-	 * abandoned it, as by restarting. */
+	/* A revision that still waits for its confirmation is effective on the nodes that run its
+	 * timer. On other nodes it is effective only while it is the latest. It is never effective
+	 * on a node that has abandoned it, as by restarting. */
 	return r->state == HF_REVISION_UNCONFIRMED && r->id != journal->dropped_locally &&
 	       (r->id == journal->unconfirmed || r == history->list);
 }
@@ -45,7 +47,7 @@ static const struct hf_journal_entry *find_effective_entry(const struct hf_revis
 		const struct hf_revision *r = hf_revisions_find(history, e->revision);
 
 		/* Skip what is not effective. If the history lacks the revision, as after pruning,
-		 * it counts as effective unless its id is unknown, or a rollback covers that id. */
+		 * it is effective unless its id is unknown, or a rollback covers that id. */
 		if (r ? !is_effective(history, journal, r)
 		      : e->revision == HF_REVISION_UNKNOWN ||
 				    hf_revisions_is_undone(history, e->revision))
@@ -169,8 +171,8 @@ struct hf_goal hf_merge_goal(const struct hf_revisions *history, const struct hf
 }
 
 /* `found` is a text that lbnode found in its file when it started. Returns the earliest revision
- * that introduced its values, or NULL. A revision that only brought back earlier values does not
- * count, unless it is an apply that has been undone since. */
+ * that introduced its values, or NULL. A revision that only brought back earlier values is skipped,
+ * unless it is an apply that has been undone since. */
 const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *history,
 					       const struct hf_journal *journal,
 					       const struct hf_journal_entry *found)

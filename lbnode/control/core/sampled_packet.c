@@ -38,28 +38,38 @@ static uint32_t read_ip(const struct hf_sample *sample, struct hf_summary_parser
 
 	parser->packet.family = 0;
 	*has_l4 = hf_summary_parse_ip(sample, parser, is_ipv6);
+	/* `parser->at` is now the end of the IP header. `parser->rest` is the number of bytes that
+	 * follow it in the whole packet, of which the sample may have only a part. */
 	return parser->packet.family ? parser->at - start + parser->rest : 0;
 }
 
-/* Returns false unless the packet goes to a backend. */
+/* Fills *packet with the sampled packet's client, service, length and tunnel destination, and with
+ * whether it begins a connection. Returns true if the packet goes to a backend. Returns false if it
+ * goes to another node, or can't be parsed. */
 bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_table *services,
 		     struct hf_sampled_packet *packet)
 {
+	/* `is_tunnel` only makes hf_summary_unwrap() read UDP as a GUE tunnel on any port. It can
+	 * be set in advance, since that function is called only for a tunnel's packet. */
 	struct hf_summary_parser parser = { .is_tunnel = true };
 	const struct hf_packet *headers = &parser.packet;
 	const __be16 ethertype = hf_summary_ethertype(sample, &parser.at);
 	bool has_l4;
 
+	/* A packet that is passed to another node without a tunnel header has a private EtherType
+	 * (HF_BARE_ETHERTYPE). */
 	if (ethertype != bpf_htons(ETH_P_IP) && ethertype != bpf_htons(ETH_P_IPV6))
-		return false; /* a packet that is passed to another node without a tunnel header */
+		return false;
 	*packet = (struct hf_sampled_packet){ .is_new_connection = sample->is_new_flow };
 	packet->bytes = read_ip(sample, &parser, ethertype == bpf_htons(ETH_P_IPV6), &has_l4);
 	/* If the destination is not a VIP, this is a tunnel's outer header, and the client's packet
-	 * is inside. A "second chance" tunnel leads to another node, which samples the packet
-	 * again. */
+	 * is inside. */
 	if (packet->bytes && !hf_is_vip(services, headers->destination, headers->family)) {
 		const uint8_t inner_protocol = hf_summary_unwrap(sample, &parser);
 
+		/* `parser.summary` has what the parser found besides addresses and ports, such as
+		 * the kind of tunnel. A "second chance" tunnel passes a packet of an unknown flow
+		 * to another node, which may know the flow. That node samples the packet again. */
 		if (!inner_protocol || parser.summary.tunnel == HF_SUMMARY_SECOND_CHANCE)
 			return false;
 		packet->tunnel_end = address_of(headers->destination, headers->family);
@@ -67,6 +77,8 @@ bool hf_sample_parse(const struct hf_sample *sample, const struct hf_service_tab
 	}
 	if (!packet->bytes)
 		return false;
+	/* The argument `false` is `is_quoted`: the packet is not quoted in an ICMP error, so the
+	 * parser reads the TCP flags, too. */
 	if (has_l4)
 		hf_summary_parse_l4(sample, &parser, false);
 	if (headers->protocol == IPPROTO_TCP)

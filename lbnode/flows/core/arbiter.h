@@ -8,6 +8,10 @@
  * - A claim: a backend's report that it has one particular connection.
  * - This node's own guess, which makes a tentative pin.
  *
+ * Each flow belongs to a slot, an entry of the Maglev table. A slot has two backends. Its choice
+ * gets new connections. Its home has the existing connections that have no pin. The slot is settled
+ * if its choice is also its home.
+ *
  * Everything that lbnode writes into the flow table passes hf_arbitrate(), except for ageing
  * (sweeper.h). No I/O.
  */
@@ -16,8 +20,9 @@
 
 #include <stdbool.h>
 
-/* What kind of pin the flow has now. The order matters: from HF_EXISTING_SILENT on, no packet has
- * arrived here lately. */
+/* What kind of pin the flow has now. The order matters: hf_arbitrate() tests for `>=
+ * HF_EXISTING_SILENT`, which selects SILENT, RECORD and LISTED. For these three kinds, no packet
+ * has arrived at this node lately. */
 enum hf_existing_pin {
 	HF_EXISTING_NONE,
 	HF_EXISTING_TENTATIVE,
@@ -44,14 +49,18 @@ enum hf_offer_kind {
 	HF_OFFER_REPLY, /* an owner's reply to this node's query */
 	/* An owner's reply that comes after this node has guessed a UDP flow's backend. */
 	HF_OFFER_CORRECTION,
-	HF_OFFER_CLAIM, /* the claim of a backend that was sent a packet (flows/old_host.c) */
-	/* In the next four kinds, a backend's connection list has the connection. They differ in
-	 * the flow's slot (Maglev table entry). A slot has two backends: its choice gets new
-	 * connections, and its home has the existing ones that have no pin. The slot is settled if
-	 * both are the same. */
-	HF_OFFER_EXCEPTION, /* the slot leads to another backend, so a pin is needed */
-	/* The backend's future lists can't be relied on, so the pin is sent to other nodes as a
-	 * record. */
+	/* A claim. This node has guessed where to send a packet, and the backend that has the
+	 * packet's connection has replied. flows/old_host.c handles that reply. */
+	HF_OFFER_CLAIM,
+	/* In the next four kinds, a backend's connection list has the connection. */
+
+	/* The connection is an exception to the Maglev table: its slot leads to another backend. So
+	 * it needs a pin. */
+	HF_OFFER_EXCEPTION,
+	/* The pin must be exported: sent to other nodes as a record. Those nodes can't rely on the
+	 * backend's lists for it, for example because the backend has stopped sending lists, or its
+	 * pool has no homes. Also used if a list lacks the connection only because the backend's
+	 * agent may have lost sight of it in a restart. */
 	HF_OFFER_TO_EXPORT,
 	HF_OFFER_AT_HOME,   /* the slot is settled on this backend, so no pin is needed */
 	HF_OFFER_AT_CHOICE, /* this backend is the slot's choice, but not yet its home */
@@ -62,17 +71,20 @@ enum hf_offer_kind {
 	HF_OFFER_KINDS,
 };
 
-/* For an offer from one backend's connection list, when the pin has another backend: what the list
- * of the pin's backend shows. */
+/* Two backends may compete for a flow: the offered backend's connection list has the connection,
+ * but the pin names another backend, the pinned one. This enum says what the pinned backend's list
+ * shows. */
 enum hf_pinned_list {
-	/* The pin's backend has no list, or can't see the service's sockets. Also for all other
-	 * offers. */
+	/* The pinned backend has no list, or can't see the service's sockets. This value is also
+	 * passed if no two backends compete in this way. */
 	HF_PINNED_LIST_UNKNOWN,
-	/* The pin's backend does not have the connection. */
+	/* The pinned backend does not have the connection. */
 	HF_PINNED_LIST_LACKS,
-	/* Both backends have the connection. The client was last active at the offered one. */
+	/* Both backends have the connection, and the pinned backend's is older: the client was last
+	 * active at the offered backend. */
 	HF_PINNED_LIST_OLDER,
-	/* Both backends have the connection. The client was last active at the pin's. */
+	/* Both backends have the connection, and the pinned backend's is newer: the client was last
+	 * active at the pinned backend. */
 	HF_PINNED_LIST_NEWER,
 };
 
@@ -80,7 +92,8 @@ enum hf_pin_action {
 	HF_PIN_KEEP,
 	HF_PIN_REPLACE, /* the offer becomes the pin */
 	HF_PIN_RENEW,	/* restart the pin's timeout */
-	/* Mark the pin as idle. A packet undoes that, and so proves the pin in use. */
+	/* Mark the pin as silent (HF_EXISTING_SILENT), by raising its idle count. A packet resets
+	 * that count, and so proves that the pin is in use. */
 	HF_PIN_MARK_SILENT,
 	HF_PIN_REMOVE,
 };

@@ -13,8 +13,8 @@
 #define OFFSET_UNIT    8 /* bytes per unit of a fragment offset */
 
 #define HEADER_MAX 60
-/* Each fragment leaves space for this many bytes, in case it must be passed to another node. The
- * tunnel header between nodes, the envelope, is longer than that to a backend. */
+/* Each fragment leaves space for this many bytes, in case it must be passed to another node. A
+ * tunnel between nodes has a longer header (the envelope) than a tunnel to a backend has. */
 #define ENVELOPE_BYTES 72
 /* The minimum payload that a fragment must be able to carry. Splitting evenly may halve it, and the
  * first fragment must still hold the longest TCP header. */

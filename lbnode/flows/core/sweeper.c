@@ -174,8 +174,10 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 		return pin;
 	if (hf_pin_is_assured(pin) && kind != HF_SWEEP_REPLICA)
 		end = HF_PIN_IDLE_UNASSURED;
-	/* A replica uses the whole range, but skips HF_PIN_IDLE_UNASSURED, which would mean that a
-	 * packet has arrived. */
+	/* A replica (a pin stored for another node's flow) ages through all idle counts up to
+	 * HF_PIN_IDLE_EXPIRED, without the split into assured and unassured. But it skips the count
+	 * HF_PIN_IDLE_UNASSURED. A new pin jumps to that count in its first pass, so
+	 * hf_pin_is_silent() would take the replica for a pin with recent packets. */
 	if (kind == HF_SWEEP_REPLICA && idle < HF_PIN_IDLE_UNASSURED &&
 	    idle + steps >= HF_PIN_IDLE_UNASSURED)
 		steps++;

@@ -18,7 +18,9 @@
 
 #include "lbnode/health/core/health.h"
 
-/* Handles a failed probe. Its cause and duration must already be stored in the target. */
+/* Call this after a failed probe. Records whether the target is silent and since when, and whether
+ * it is now confirmed down. The probe's cause of failure and its duration must already be stored in
+ * the target. */
 void hf_failover_delay_on_failure(struct hf_health_target *target,
 				  struct hf_self_isolation *isolation, struct hf_ms now);
 

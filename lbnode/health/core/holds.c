@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Maintains a sorted array of the holds in force, so that they can be looked up by their target. An
- * override is a drain, disable or weight in the cluster's KV store, and a hold is a drain with a
- * name. A target names what is drained: "POOL/BACKEND", "+/BACKEND" for that backend in all pools,
- * or a node.
+ * Maintains a sorted array of the holds in force, so that they can be looked up by their target.
  *
- * A configuration edit may give a backend's name to another server. So an item has two overrides:
- * `current`, and `displaced` for the server that had the name before. `server`, a hash of the
- * backend's address, selects between them. An `action` of 0 means that an override has ended.
+ * A hold is a drain with a name. An operator or a script sets it with `lbctl drain --hold NAME`.
+ * The name lets several users drain the same target, and each end only their own drain. The target
+ * is what is drained: "POOL/BACKEND", "+/BACKEND" for that backend in all pools, or "node:NAME".
+ *
+ * A hold is one kind of override (override.h). The other kinds have no name: a plain drain, a
+ * disable and a weight. All overrides are in the cluster's key-value (KV) store. An `action` of 0
+ * means that an override has ended.
+ *
+ * A configuration edit may give a backend's name to another server. So each item of the array has
+ * two overrides: `current` for the server that has the name now, and `displaced` for the server
+ * that had it before.
  */
 #include "lbnode/health/core/holds.h"
 
@@ -60,12 +65,15 @@ int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, con
 	if (!items)
 		return -ENOMEM;
 	memmove(items + index + 1, items + index, (holds->count++ - index) * sizeof(*items));
+	/* `parts.decision` is what the operator has set, and becomes the item's `current`. */
 	items[index] = (struct hf_hold){ parts.decision, parts.displaced };
 	holds->items = items;
 	return 0;
 }
 
-/* Returns the hold that takes precedence: a forced one, or else the older. Either may be NULL. */
+/* Returns the hold that takes precedence: a forced one, or else the older. Either may be NULL. A
+ * hold is forced if it was set with `lbctl drain node --force`. It comes first so that an older
+ * hold can't hide that option from the caller. */
 static const struct hf_override *select_hold(const struct hf_override *a,
 					     const struct hf_override *b)
 {
@@ -76,6 +84,8 @@ static const struct hf_override *select_hold(const struct hf_override *a,
 	return a->set_at <= b->set_at ? a : b;
 }
 
+/* Returns the target's hold that takes precedence, or NULL if it has none. `server` is the hash of
+ * a backend's address, and selects between each item's `current` and `displaced`. */
 const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char *target,
 					uint64_t server)
 {
@@ -91,8 +101,12 @@ const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char
 	return found;
 }
 
-/* Returns the override that applies to the member: an operator's drain or disable, or else a hold,
- * or else any other override. */
+/*
+ * Returns the override that applies to the member. The order of precedence is:
+ * 1. A drain without a name, or a disable, that an operator has set.
+ * 2. A hold.
+ * 3. A weight, or a drain that a node has set by itself (`is_automatic`), as for a shutdown.
+ */
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_kv_store *store, const char *pool,
 					  const struct hf_pool_member *member)

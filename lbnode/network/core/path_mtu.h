@@ -35,7 +35,8 @@ struct hf_path_mtu_report {
 
 /*
  * Parses a message from a raw socket, aligned to 4 bytes. An ICMP message begins with its IPv4
- * header. An ICMPv6 message has no header, and `receiver` is the address that it was sent to.
+ * header. An ICMPv6 message comes without its IPv6 header, so the caller passes the message's
+ * destination address in `receiver`.
  *
  * Returns false if the message is no such report, or is damaged. A report must quote a tunnel
  * packet that its receiver sent, that was larger than the reported size, and whose flow can be

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Builds the Ethernet frame of a VIP probe: a test packet, addressed to a VIP, that a node sends to
- * a router to see whether it comes back (bpf/other/vip_probe_types.h). No I/O. */
+/* Builds the Ethernet frame of a VIP probe: a test packet that is addressed to a VIP. A node sends
+ * it to a router, to see whether the router delivers it to any node of the cluster
+ * (bpf/other/vip_probe_types.h). No I/O. */
 #ifndef HF_LBNODE_VIP_PROBE_FRAME_H
 #define HF_LBNODE_VIP_PROBE_FRAME_H
 
@@ -25,7 +26,8 @@ struct hf_vip_probe_packet {
 	struct hf_probe_destination destination;
 	/* A random number, which selects the source port and the IPv6 flow label. */
 	uint32_t entropy;
-	/* `tag` and `is_udp` are filled in when the frame is written. */
+	/* The caller need not set the payload's `tag` and `is_udp`. hf_vip_probe_write_frame()
+	 * computes both, and writes them only into the frame. */
 	struct hf_vip_probe payload;
 };
 
