@@ -135,9 +135,9 @@ static bool awaits_tls_reply(const struct hf_conn_sample *w, struct hf_ms now)
 		       STALLED_MS;
 }
 
-/* Whether a sampled connection has nothing more to show, so that its cell can be freed. A client
- * that retransmits its SYN keeps the cell for longer, or each SYN would count as a new
- * connection. */
+/* Whether a sampled connection's result is final, so that its entry in the sample table can be
+ * freed. A client that retransmits its SYN keeps the entry for longer. Otherwise each SYN would
+ * count as a new connection. */
 static bool is_sample_complete(const struct hf_conn_sample *w, enum hf_conn_result result,
 			       struct hf_ms now)
 {

@@ -51,7 +51,7 @@ HF_INLINE __u32 hf_cookie_id_offset(__u32 id, __u32 bits)
 
 /* Returns the backend's id from a timestamp that a client has echoed. `rest` is that timestamp
  * minus the connection's hash and the time of day in ms. That leaves the id in the top bits, minus
- * the timestamp's age, so it is rounded up. */
+ * the timestamp's age. So `rest` is rounded up, by 7/8 of the span that one id covers (`ages`). */
 HF_INLINE __u32 hf_cookie_id(__u32 rest, __u32 bits)
 {
 	__u32 ages = 1U << (32 - bits);
