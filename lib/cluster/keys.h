@@ -42,9 +42,9 @@ enum hf_key_use {
 	HF_KEY_ID = 3,
 	/* 16 bytes: the SipHash key that authenticates packets which one node forwards to
 	 * another. */
+	HF_KEY_HOP = 4,
 	/* 16 bytes; 10 of them are a secret by which the data plane marks the frames that it passes
 	 * to the kernel. */
-	HF_KEY_HOP = 4,
 	HF_KEY_MARK = 5,
 };
 
