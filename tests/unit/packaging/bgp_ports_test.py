@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-SCRIPT = os.path.join(HERE, "../../packaging/container/bgp-ports.sh")
+SCRIPT = os.path.join(HERE, "../../../packaging/container/bgp-ports.sh")
 
 # `run SECONDS` lets time pass, and prints the ports of the sessions a and b.
 WORLD = """

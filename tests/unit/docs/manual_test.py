@@ -12,7 +12,7 @@ import tempfile
 import unittest
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
-os.chdir(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../.."))
+os.chdir(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../.."))
 PAGES = glob.glob("*.md") + glob.glob("docs/**/*.md", recursive=True)
 # Packages of released versions have installed these, and their programs print some of them.
 FORMER = """architecture backends bgp connections contributing dependencies direct feed formats

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What the controller reports, in Events and to its node. */
 #include "feed/core/obstacles.h"
-#include "tests/unit/feed_objects.h"
+#include "tests/unit/feed/feed_objects.h"
 
 static void the_status_has_the_reason_of_each_service(void **state)
 {

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-TOP = pathlib.Path(__file__).resolve().parents[2]
+TOP = pathlib.Path(__file__).resolve().parents[3]
 BPFTOOL = "echo 'Usage: bpftool gen skeleton FILE' >&2"
 WRAPPER = "echo 'WARNING: bpftool not found for kernel 6.8.0-90' >&2; exit 2"
 

@@ -12,7 +12,7 @@ import unittest
 
 LBBGP = os.path.abspath(sys.argv.pop(1))
 HERE = os.path.dirname(os.path.realpath(__file__))
-FILTER = os.path.join(HERE, "../../packaging/container/worker.jq")
+FILTER = os.path.join(HERE, "../../../packaging/container/worker.jq")
 
 
 def session(name, *selectors, **more):

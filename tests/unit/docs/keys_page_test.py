@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, Iterator, Optional
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
-os.chdir(Path(__file__).resolve().parents[2])
+os.chdir(Path(__file__).resolve().parents[3])
 PAGE = "docs/reference/keys.md"
 SCHEMA = Path("lib/config/schema.c").read_text()
 HEADERS = "".join(Path(path).read_text() for path in glob.glob("lib/**/*.h", recursive=True))

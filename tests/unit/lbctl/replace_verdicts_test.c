@@ -2,7 +2,7 @@
 /* What `lbctl replace` and `lbctl join` conclude from their hosts, and from both files. */
 #include "lbctl/setup/dependents.h"
 #include "lbctl/setup/pair.h"
-#include "tests/unit/imported.h"
+#include "tests/unit/lbctl/imported.h"
 
 static struct hf_import_network make_network(const char *interface, const char *address)
 {

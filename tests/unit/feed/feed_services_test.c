@@ -3,7 +3,7 @@
  */
 #include <time.h>
 
-#include "tests/unit/feed_objects.h"
+#include "tests/unit/feed/feed_objects.h"
 
 #define SOURCES(ranges) HAS("192.0.2.255") ", 'spec': {'loadBalancerSourceRanges': [" ranges "]}"
 

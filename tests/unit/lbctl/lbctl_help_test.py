@@ -12,7 +12,7 @@ import unittest
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
 BUILD = os.path.dirname(os.path.dirname(LBCTL))
-TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../..")
+TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../..")
 sys.path.insert(0, f"{TOP}/tests/compat")
 import record  # noqa: E402
 

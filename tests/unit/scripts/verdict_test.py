@@ -7,7 +7,7 @@ import sys
 import tempfile
 import unittest
 
-TESTS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../..")
 FAULTS = """# A comment.
 test:    lab.old
 symptom: resets, which need

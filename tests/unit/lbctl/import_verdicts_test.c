@@ -2,7 +2,7 @@
 /* Which scripts and lines of a VRRP pair are lost, and which are not. */
 #include "lbctl/import/scripts.h"
 #include "lbctl/import/vrrp.h"
-#include "tests/unit/imported.h"
+#include "tests/unit/lbctl/imported.h"
 
 static const char *script_text;
 

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-SCRIPT = Path(__file__).resolve().parents[2] / "scripts/retired-words"
+SCRIPT = Path(__file__).resolve().parents[3] / "scripts/retired-words"
 
 
 def check(text, name="file.c"):

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 
-TOP = pathlib.Path(__file__).resolve().parents[2]
+TOP = pathlib.Path(__file__).resolve().parents[3]
 LBCTL = os.environ.get("LBCTL", TOP / "build/lbctl/lbctl")
 NAMES = "times", "checks", "globals", "vrrp", "failures"
 

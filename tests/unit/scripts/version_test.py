@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../..")
+TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../..")
 ME = ["-c", "user.name=test", "-c", "user.email=test@example.net"]
 
 
