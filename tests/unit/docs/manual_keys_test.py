@@ -2,7 +2,7 @@
 """docs/reference/keys.md has the keys, types and defaults of lib/config/schema.c, and its examples
 are valid. Defaults and ranges that check*.c computes are not compared.
 
-usage: keys_page_test.py LBCTL
+usage: manual_keys_test.py LBCTL
 """
 import glob
 import os
