@@ -8,6 +8,10 @@ bpf_object(sample_tc_bpf bpf/sample_tc.bpf.c)
 bpf_object(trace_bpf bpf/trace.bpf.c)
 bpf_object(trace_tc_bpf bpf/trace_tc.bpf.c)
 
+# What this node knows of its cluster: the replicated KV store and the clock. Without I/O.
+add_library(lbnode_cluster_core STATIC cluster/core/shared_state.c)
+target_link_libraries(lbnode_cluster_core PUBLIC holdfast)
+
 # Pools with their members. Without I/O.
 add_library(lbnode_discovery_core STATIC
     discovery/core/identity.c
@@ -94,7 +98,7 @@ add_library(lbnode_health_core STATIC
     health/core/verification.c
     health/core/voting.c
     health/core/reported_weight.c)
-target_link_libraries(lbnode_health_core PUBLIC lbnode_discovery_core messages)
+target_link_libraries(lbnode_health_core PUBLIC lbnode_cluster_core lbnode_discovery_core messages)
 
 # One check of a backend.
 add_library(lbnode_health_probes STATIC

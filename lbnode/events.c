@@ -136,7 +136,8 @@ static void on_tick(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
-	const struct hf_drainer drainer = { &p->checks.runner, p->lbnode.config->node.name };
+	const struct hf_drainer drainer = { &p->checks.runner, p->shared,
+					    p->lbnode.config->node.name };
 
 	hf_readiness_poll_shadow_mode(&p->readiness);
 	/* True if this node has just started or stopped draining. */
@@ -225,9 +226,10 @@ static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, co
 {
 	struct hf_parts *p = context;
 
-	hf_health_set_clock(p->health, clock, hf_now());
+	hf_shared_set_clock(p->shared, clock, hf_now());
 	hf_dataplane_set_node_count(p->dataplane, count);
-	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
+	hf_shared_set_self_id(p->shared, self);
+	hf_health_set_nodes(p->health, nodes, count, hf_now());
 	hf_home_updater_set_nodes(p->home_updater, self, nodes, count);
 	hf_check_runner_reschedule(&p->checks.runner);
 }
@@ -238,8 +240,8 @@ static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_
 {
 	struct hf_parts *p = context;
 
-	hf_health_set_clock(p->health, clock, hf_now());
-	hf_health_merge_entries(p->health, entries, count, hf_now());
+	hf_shared_set_clock(p->shared, clock, hf_now());
+	hf_shared_merge(p->shared, entries, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
 		hf_blackhole_handle_entry(&p->vip_probes.detector, &entries[i], hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);
@@ -286,7 +288,7 @@ int hf_events_start_syncd(struct hf_parts *p)
 	const struct hf_sync_client_callbacks calls = { on_syncd_connected,
 							on_node_list,
 							on_kv_entries,
-							hf_health_kv_store(p->health),
+							hf_shared_store(p->shared),
 							on_cluster_update,
 							on_flow_unknown,
 							p };
@@ -302,11 +304,11 @@ void hf_events_stop_syncd(struct hf_parts *p)
 
 /* Callbacks of lbnode's components. */
 
-void hf_on_health_changed(void *context)
+void hf_on_plan_input_changed(void *context)
 {
 	struct hf_parts *p = context;
 
-	/* At the start, loading the saved health state calls this before the planner exists.
+	/* At the start, loading the saved shared state calls this before the planner exists.
 	 * Nothing is missed, since the first plan is built from that state. */
 	if (p->planner)
 		hf_planner_schedule(p->planner);

@@ -21,7 +21,7 @@ void hf_events_stop_syncd(struct hf_parts *parts);
 /* Callbacks that are handed to components. Their context argument is the struct hf_parts. A plan is
  * the current set of pools, backends and weights; it is applied when the data plane's tables have
  * been built from it. */
-void hf_on_health_changed(void *parts);
+void hf_on_plan_input_changed(void *parts);
 void hf_on_plan_applied(void *parts, const struct hf_plan *plan);
 void hf_on_configured(void *parts);
 void hf_on_vips_changed(void *parts);

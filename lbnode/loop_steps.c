@@ -124,6 +124,7 @@ static int start_announcer(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.health = p->health,
+		.shared = p->shared,
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
 		.lease_client = &p->lease,
@@ -223,6 +224,7 @@ static struct hf_backend_answers_deps backend_answers_deps(struct hf_parts *p)
 		.backends = p->backends,
 		.dataplane = p->dataplane,
 		.health = p->health,
+		.shared = p->shared,
 		.flows = &p->flows,
 		.home_updater = p->home_updater,
 		.path_probes = p->path_probes,
@@ -320,6 +322,7 @@ static int start_control(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.reload = &p->reload,
+		.shared = p->shared,
 		.check_runner = &p->checks.runner,
 		.changes = p->changes,
 		.drain = drain_answers_deps(p),
@@ -392,6 +395,7 @@ static int start_own_backend(struct hf_parts *p)
 		.interfaces = &p->interfaces,
 		.l2_announcer = &p->l2_announcer,
 		.check_runner = &p->checks.runner,
+		.shared = p->shared,
 	};
 
 	hf_own_backend_init(&p->own_backend, &deps);

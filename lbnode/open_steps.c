@@ -23,6 +23,7 @@
 #include "lbnode/network/uplink_probes.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
+#include "lbnode/persist/kv_file.h"
 #include "lbnode/persist/state_file.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/planner.h"
@@ -107,6 +108,32 @@ static void delete_backends(struct hf_parts *p)
 	hf_backends_delete(p->backends);
 }
 
+static void send_entry(void *context, const struct hf_kv_entry *entry)
+{
+	struct hf_parts *p = context;
+
+	hf_sync_client_publish(&p->sync, entry);
+}
+
+static int open_shared_state(struct hf_parts *p)
+{
+	const struct hf_shared_callbacks callbacks = {
+		.send = send_entry,
+		.on_change = hf_on_plan_input_changed,
+		.context = p,
+	};
+	uint64_t seed;
+
+	randombytes_buf(&seed, sizeof(seed));
+	p->shared = hf_shared_new(&callbacks, seed, hf_stamp_from_wall_clock(), hf_now());
+	return p->shared ? 0 : -ENOMEM;
+}
+
+static void close_shared_state(struct hf_parts *p)
+{
+	hf_shared_delete(p->shared);
+}
+
 /* Returns the client certificate for the pool's health checks. */
 static struct hf_certificate find_certificate(void *context, const struct hf_config_pool *pool)
 {
@@ -119,8 +146,9 @@ static int open_checks(struct hf_parts *p)
 {
 	const struct hf_health_setup_deps deps = {
 		.lbnode = &p->lbnode,
+		.shared = p->shared,
 		.sync = &p->sync,
-		.on_change = hf_on_health_changed,
+		.on_change = hf_on_plan_input_changed,
 		.find_certificate = find_certificate,
 		.context = p,
 	};
@@ -133,6 +161,20 @@ static int open_checks(struct hf_parts *p)
 static void close_checks(struct hf_parts *p)
 {
 	hf_health_setup_free(&p->checks);
+}
+
+static void restore_entry(void *context, const struct hf_kv_entry *entry)
+{
+	struct hf_parts *p = context;
+
+	hf_shared_restore(p->shared, entry, p->lbnode.config, hf_now());
+}
+
+/* Loads the shared state from disk. Its subscriber, the health checker, must exist. */
+static int restore_shared_state(struct hf_parts *p)
+{
+	hf_kv_file_load(p->lbnode.instance, restore_entry, p);
+	return 0;
 }
 
 static int open_interfaces(struct hf_parts *p)
@@ -280,6 +322,7 @@ static int open_planner(struct hf_parts *p)
 	const struct hf_planner_deps deps = {
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
+		.shared = p->shared,
 		.check_runner = &p->checks.runner,
 		.worker = p->plan_worker,
 		.sync = &p->sync.status,
@@ -305,6 +348,7 @@ static int open_reload(struct hf_parts *p)
 		.plan_worker = p->plan_worker,
 		.forwarding = p->forwarding,
 		.health = p->health,
+		.shared = p->shared,
 		.own_backend = &p->own_backend,
 		.sync = &p->sync.status,
 		.on_configured = hf_on_configured,
@@ -327,6 +371,7 @@ static int open_changes(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.reload = &p->reload,
 		.health = p->health,
+		.shared = p->shared,
 		.readiness = &p->readiness,
 		.dataplane = p->dataplane,
 		.sync = &p->sync.status,
@@ -358,7 +403,7 @@ static int open_home_updater(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.flows = &p->flows,
 		.sync = &p->sync,
-		.health = p->health,
+		.shared = p->shared,
 		.readiness = &p->readiness,
 		.uplink_probes = p->uplink_probes,
 	};
@@ -378,6 +423,7 @@ static int open_passive_health(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.health = p->health,
+		.shared = p->shared,
 		.home_updater = p->home_updater,
 		.answer_rates = &p->flows.answer_rates,
 		.arrivals = p->flows.arrivals,
@@ -400,7 +446,7 @@ static int open_drain_sync(struct hf_parts *p)
 	p->drain_sync = (struct hf_drain_sync){
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
-		.health = p->health,
+		.shared = p->shared,
 		.sync = &p->sync,
 		.vips_changed = hf_on_vips_changed,
 		.vips_drained = hf_on_vips_drained,
@@ -418,7 +464,7 @@ static int open_vip_probes(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.netlink = p->netlink,
 		.interfaces = &p->interfaces,
-		.health = p->health,
+		.shared = p->shared,
 		.sync = &p->sync,
 	};
 
@@ -474,7 +520,9 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "netlink", open_netlink, close_netlink },
 	{ "former agent's addresses", begin_start_grace, hf_steps_end_grace },
 	{ "backends", create_backends, delete_backends },
+	{ "shared state", open_shared_state, close_shared_state },
 	{ "health", open_checks, close_checks },
+	{ "saved shared state", restore_shared_state, NULL },
 	{ "interfaces", open_interfaces, close_interfaces },
 	{ "path probes' sockets", open_path_probes, close_path_probes },
 	{ "segment's socket", open_l2_socket, close_l2_socket },

@@ -63,6 +63,8 @@ struct hf_parts {
 	struct hf_drain_sync drain_sync;
 	/* The connection to syncd, the gossip daemon. */
 	struct hf_sync_client sync;
+	/* The replicated key-value store, the cluster's clock, and this node's ID. */
+	struct hf_shared_state *shared;
 	/* Which other nodes are alive or missing. */
 	struct hf_presences presences;
 

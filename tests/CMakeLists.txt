@@ -9,6 +9,9 @@ add_library(frame STATIC frame.c)
 add_library(seed STATIC seed.c)
 target_link_libraries(seed PUBLIC PkgConfig::SODIUM)
 
+add_library(health_node STATIC health_node.c)
+target_link_libraries(health_node PUBLIC lbnode_health_core)
+
 add_library(xdp_harness STATIC xdp_harness.c)
 target_link_libraries(xdp_harness PUBLIC lbnode_homes_core lbnode_dataplane frame)
 
@@ -182,19 +185,19 @@ hf_test(unit slices feed_core)
 hf_test(unit watch feed_core)
 add_dependencies(serve_test lbctl)
 add_dependencies(api_test lbctl)
-hf_test(unit health/health lbnode_health_core sync_core)
-hf_test(unit health/override lbnode_health_core)
+hf_test(unit health/health health_node sync_core)
+hf_test(unit health/override health_node)
 add_library(health_cluster STATIC unit/health/cluster.c)
-target_link_libraries(health_cluster PUBLIC config_file lbnode_health_core)
+target_link_libraries(health_cluster PUBLIC config_file health_node)
 hf_test(unit health/hold health_cluster)
 hf_test(unit health/override_renames health_cluster)
 hf_test(unit health/pending_and_slow_start health_cluster)
 hf_test(unit health/verification health_cluster)
 hf_test(unit health/removed_members health_cluster)
-hf_test(unit health/replica lbnode_health_core sync_core)
+hf_test(unit health/replica health_node sync_core)
 hf_test(unit passive/penalty lbnode_passive_core)
 hf_test(unit passive/outlier_detection lbnode_flows_core lbnode_passive_core)
-hf_test(unit health/fast_fail lbnode_plan_core)
+hf_test(unit health/fast_fail health_node lbnode_plan_core)
 hf_test(unit health/usable lbnode_health_core)
 hf_test(unit flows/fragmenter lbnode_flows_core frame)
 hf_test(unit flows/held lbnode_flows_core)
@@ -208,7 +211,7 @@ add_test(NAME unit.import_oracle
 add_test(NAME unit.import_report COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/lbctl/import_report_test.py)
 set_tests_properties(unit.import_oracle unit.import_report PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77
                      ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
-hf_test(unit lateness lbnode_health_core bird_talk)
+hf_test(unit lateness health_node bird_talk)
 hf_test(unit network/uplinks lbnode_network_core)
 hf_test(unit announce/lease lbnode_announce_core)
 hf_test(unit announce/obstacles lbnode_announce_core)
@@ -216,7 +219,7 @@ hf_test(unit lib/pod holdfast)
 hf_test(unit discovery/members lbnode_discovery_core)
 hf_test(unit plan/memberships lbnode_plan_core)
 hf_test(unit forwarding/pool_kv config_file lbnode_forwarding)
-hf_test(unit plan/equivalent_files config_file lbnode_plan_core sync_core seed)
+hf_test(unit plan/equivalent_files health_node config_file lbnode_plan_core sync_core seed)
 hf_test(unit plan/pool_digests config_file lbnode_plan_core)
 hf_test(unit lbctl/table_doctor config_file lbctl_doctor)
 hf_test(unit text holdfast)
@@ -256,7 +259,7 @@ target_link_libraries(sim_soak PRIVATE sim)
 add_executable(sim_figures sim/figures.c sim/scale.c)
 target_link_libraries(sim_figures PRIVATE sim)
 add_executable(sim_health sim/health.c)
-target_link_libraries(sim_health PRIVATE sim lbnode_health_core)
+target_link_libraries(sim_health PRIVATE sim health_node)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
             sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
             sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c
@@ -272,14 +275,14 @@ target_link_libraries(sim_cases PRIVATE flow_world)
 set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-incompatible-pointer-types;-fno-strict-aliasing;-fno-sanitize=alignment")
 set(host_results ${PROJECT_SOURCE_DIR}/lbhost/report/baseline.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
 add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
-target_link_libraries(sim_passive PRIVATE sync_core lbnode_passive_core seed m)
+target_link_libraries(sim_passive PRIVATE health_node sync_core lbnode_passive_core seed m)
 add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c sim/state/faults.c
                sim/state/layout.c sim/state/main.c sim/state/node.c sim/state/verdict.c sim/state/world.c)
-target_link_libraries(sim_state PRIVATE sim lbnode_announce_core lbnode_config_core)
+target_link_libraries(sim_state PRIVATE health_node sim lbnode_announce_core lbnode_config_core)
 add_executable(sim_failover sim/failover/faults.c sim/failover/main.c sim/failover/node.c sim/failover/world.c)
-target_link_libraries(sim_failover PRIVATE sim lbnode_announce_core)
+target_link_libraries(sim_failover PRIVATE health_node sim lbnode_announce_core)
 add_executable(sim_lists sim/lists/events.c sim/lists/main.c sim/lists/node.c sim/lists/verdict.c)
-target_link_libraries(sim_lists PRIVATE sim lbnode_plan_core)
+target_link_libraries(sim_lists PRIVATE health_node sim lbnode_plan_core)
 add_executable(sim_vips sim/vips.c)
 target_link_libraries(sim_vips PRIVATE sim bgp_core)
 hf_test(unit member sync_core)
@@ -567,13 +570,11 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/diagnosis.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/outlier_detection.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
+    file(GLOB health_core ${health}/core/*.c)
     file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
     set(seeds ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained)
     hf_fuzz(kept ${seeds},${CMAKE_CURRENT_SOURCE_DIR}/fuzz/holds.notices,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/decisions.drained
-            ${health}/core/verdict.c ${health}/core/rise_fall.c ${health}/core/health.c ${health}/core/override.c ${health}/core/self_isolation.c ${health}/core/fast_fail.c ${health}/core/weights.c
-            ${health}/core/active.c ${health}/core/override_lifecycle.c ${health}/core/restore.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/reported_weight.c
-            ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/override_renames.c ${health}/core/split_brain.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/failover_delay.c
-            ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_kv.c ${health}/core/slow_start.c ${health}/core/verification.c
+            health_node.c ${health_core} ${PROJECT_SOURCE_DIR}/lbnode/cluster/core/shared_state.c
             ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
             ${PROJECT_SOURCE_DIR}/lbnode/persist/kv_file.c ${PROJECT_SOURCE_DIR}/lbnode/persist/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/journal_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c

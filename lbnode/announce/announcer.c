@@ -64,7 +64,7 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 				 !hf_health_keeps_failing_here(deps->health, target, hf_now()),
 		.is_silent = is_path_silent_here(deps, id, is_checked ? target : NULL),
 		.node_id = pool->has_one_active
-				   ? hf_self_checker_read(hf_health_kv_store(deps->health), key)
+				   ? hf_self_checker_read(hf_shared_store(deps->shared), key)
 				   : 0,
 	};
 }
@@ -103,7 +103,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	/* Whether an operator has drained the VIP on all nodes. */
 	for (uint32_t i = 0; i < lease->count; i++)
 		vips[i].operator_drain =
-			hf_vip_drain_read(hf_health_kv_store(deps->health), &vips[i].prefix);
+			hf_vip_drain_read(hf_shared_store(deps->shared), &vips[i].prefix);
 	/* In shadow mode the node runs beside keepalived, and must not answer ARP requests for any
 	 * VIP. */
 	hf_l2_announcer_set_vips(deps->l2_announcer, vips,

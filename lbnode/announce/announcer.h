@@ -19,6 +19,7 @@ struct hf_announcer_deps {
 	const struct hf_forwarding *forwarding;
 	const struct hf_backends *backends;
 	const struct hf_health *health;
+	const struct hf_shared_state *shared;
 	const struct hf_path_probes *path_probes;
 	struct hf_readiness *readiness;
 	/* Modules that get the result, or lbbgp's reply: */

@@ -107,7 +107,7 @@ static void publish_entry(void *changes, struct hf_kv_entry entry)
 {
 	const struct hf_changes *c = changes;
 
-	hf_health_publish(c->deps.health, entry, hf_now());
+	hf_shared_publish(c->deps.shared, entry, hf_now());
 }
 
 /* Saves the KV store first, since the journal on disk must not refer to revisions that the saved
@@ -117,7 +117,7 @@ static void save_journal(void *changes, const struct hf_journal *journal)
 	struct hf_changes *c = changes;
 	const struct hf_changes_deps *deps = &c->deps;
 
-	hf_kv_file_save(deps->lbnode->instance, hf_health_kv_store(deps->health));
+	hf_kv_file_save(deps->lbnode->instance, hf_shared_store(deps->shared));
 	hf_journal_file_save(deps->lbnode->instance, &c->rollout, &c->saved_journal);
 	c->saved_journal = *journal;
 }
@@ -517,11 +517,11 @@ static void update_peers(struct hf_changes *c, struct hf_ms now)
 	const bool has_clients =
 		c->last_traffic_at.ms && now.ms - c->last_traffic_at.ms < CLIENTS_IDLE_MS;
 
-	hf_node_membership_update(&c->rollout.peers, hf_health_self_id(deps->health),
+	hf_node_membership_update(&c->rollout.peers, hf_shared_self_id(deps->shared),
 				  sync->live_peers, sync->live_peer_count, now);
 	hf_node_membership_tick(&c->rollout.peers, deps->lbnode->config->node.name,
 				has_clients || !hf_health_has_lost_cluster(deps->health),
-				hf_health_stamp(deps->health, now), now);
+				hf_shared_stamp(deps->shared, now), now);
 }
 
 void hf_changes_tick(struct hf_changes *c)
@@ -578,15 +578,14 @@ void hf_changes_start(struct hf_changes *c)
 	const struct hf_changes_deps *deps = &c->deps;
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
 						export_revision, c };
-	const struct hf_publisher publisher = { hf_health_kv_store(deps->health), publish_entry,
-						c };
+	const struct hf_publisher publisher = { hf_shared_store(deps->shared), publish_entry, c };
 	const char *instance = deps->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
 
 	c->saved_journal = hf_journal_file_load(instance);
 	c->file_marker = hf_journal_file_load_marker(instance);
 	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
-			hf_health_stamp(deps->health, hf_now()), hf_now());
+			hf_shared_stamp(deps->shared, hf_now()), hf_now());
 	/* Without a journal, build one from the files that an older release may have left. */
 	if (!c->saved_journal.count)
 		hf_journal_file_migrate(instance, &c->rollout);

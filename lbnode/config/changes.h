@@ -27,7 +27,8 @@ struct hf_changes;
 struct hf_changes_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_reload *reload;
-	struct hf_health *health; /* owns the key-value (KV) store that the nodes share by gossip */
+	const struct hf_health *health;
+	struct hf_shared_state *shared;
 	struct hf_readiness *readiness;
 	const struct hf_dataplane *dataplane;
 	const struct hf_sync_status *sync;

@@ -15,7 +15,7 @@
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/core/health.h"
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/persist/kv_file.h"
 #include "lbnode/plan/core/address_kv.h"
@@ -66,7 +66,7 @@ static void collect_host_addresses(struct hf_address_kv *own, const struct ifadd
 			hf_address_kv_add(own, &address);
 }
 
-static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
+static void publish_own_addresses(struct hf_shared_state *shared, struct hf_ms now)
 {
 	struct hf_address_kv own = { .length = 0 };
 	HF_AUTO_FREEIFADDRS struct ifaddrs *ifaddrs = NULL;
@@ -77,9 +77,9 @@ static void publish_own_addresses(struct hf_health *health, struct hf_ms now)
 	collect_host_addresses(&own, ifaddrs);
 	/* hf_address_kv_finish() builds `entry`, and returns whether it must be published. That is
 	 * so if the stored entry is missing, differs or is due for renewal. */
-	if (hf_address_kv_finish(&own, hf_health_self_id(health), hf_health_kv_store(health),
-				 hf_health_stamp(health, now), &entry))
-		hf_health_publish(health, entry, now);
+	if (hf_address_kv_finish(&own, hf_shared_self_id(shared), hf_shared_store(shared),
+				 hf_shared_stamp(shared, now), &entry))
+		hf_shared_publish(shared, entry, now);
 }
 
 static bool is_node_address(const struct hf_node_addresses *all, const struct hf_address *address)
@@ -127,17 +127,17 @@ void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
 
 /* Publishes this host's addresses from time to time, and rebuilds the list. Returns whether the
  * list has changed. */
-bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
+bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_shared_state *shared,
 			      const struct hf_cluster *cluster, bool is_in_cluster)
 {
 	const struct hf_node_addresses before = *all;
-	const struct hf_kv_store *store = hf_health_kv_store(health);
+	const struct hf_kv_store *store = hf_shared_store(shared);
 	const struct hf_ms now = hf_now();
 	const struct hf_kv_entry *entry;
 
 	if (is_in_cluster && now.ms >= all->publish_at.ms) {
 		all->publish_at = HF_MS(now.ms + PUBLISH_INTERVAL_MS);
-		publish_own_addresses(health, now);
+		publish_own_addresses(shared, now);
 	}
 	all->count = 0;
 	for (uint64_t cursor = 0; (entry = hf_kv_next(store, &cursor));)

@@ -12,7 +12,7 @@
 #define HF_NODE_ADDRESSES_MAX 4096
 
 struct hf_cluster;
-struct hf_health;
+struct hf_shared_state;
 struct hf_own_backend;
 struct hf_pools;
 
@@ -28,7 +28,7 @@ struct hf_node_addresses {
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance);
 /* Publishes this host's addresses, and rebuilds the list from gossip. Returns whether the list has
  * changed. */
-bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
+bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_shared_state *shared,
 			      const struct hf_cluster *cluster, bool is_in_cluster);
 
 /* Marks the listed addresses, and this host's own, as forbidden for VIPs in `config`. Call this

@@ -319,10 +319,10 @@ static bool update_node_addresses(struct hf_reload *r)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
-	if (!hf_node_addresses_update(&r->node_addresses, r->deps.health,
+	if (!hf_node_addresses_update(&r->node_addresses, r->deps.shared,
 				      &r->deps.forwarding->cluster, r->deps.sync->ready))
 		return false;
-	hf_kv_file_save(lbnode->instance, hf_health_kv_store(r->deps.health));
+	hf_kv_file_save(lbnode->instance, hf_shared_store(r->deps.shared));
 	return true;
 }
 

@@ -77,14 +77,15 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 
 /* Fills in the backend's verdict and this node's own health check, in entry `row` of the page. Only
  * some nodes check each backend (`is_checked_here`). */
-static void fill_health_check(const struct hf_health *health, const struct hf_config_pool *pool,
+static void fill_health_check(const struct hf_backend_answers_deps *deps,
+			      const struct hf_config_pool *pool,
 			      const struct hf_backend_status *backend,
 			      const struct hf_evidence *evidence, uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
-	const struct hf_health_target *target =
-		hf_health_find_target(health, hf_health_key(pool->name, backend->member.identity));
-	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
+	const struct hf_health_target *target = hf_health_find_target(
+		deps->health, hf_health_key(pool->name, backend->member.identity));
+	struct hf_stamp stamp = hf_shared_stamp(deps->shared, hf_now());
 
 	to->checked = target != NULL;
 	to->tunnelled = target && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
@@ -165,7 +166,7 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 {
 	const struct hf_penalty_summary penalties =
 		hf_passive_penalty_summary(deps->passive, pool, backend);
-	const struct hf_stamp stamp = hf_health_stamp(deps->health, hf_now());
+	const struct hf_stamp stamp = hf_shared_stamp(deps->shared, hf_now());
 	const struct hf_penalty *penalty = penalties.example;
 	Holdfast__BackendState *to = &page.states[row];
 
@@ -256,7 +257,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->configured_weight = backend->member.weight;
 	to->one_active = pool->config->has_one_active;
 	to->preferred = backend->is_preferred &&
-			hf_active_is_explicit(hf_health_kv_store(deps->health), pool->config);
+			hf_active_is_explicit(hf_shared_store(deps->shared), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = backend->has_other_role;
 	to->fallback = backend->is_fallback;
@@ -290,7 +291,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 		to->list_error = (char *)hf_home_updater_list_error(deps->home_updater, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
-	fill_health_check(deps->health, pool->config, backend, &evidence, row);
+	fill_health_check(deps, pool->config, backend, &evidence, row);
 	/* Penalties matter only for a backend that can serve. A removed one serves only as a
 	 * fallback, when no current backend can. */
 	if (!backend->member.is_removed || backend->is_fallback)
@@ -299,7 +300,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	if (backend->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[row]);
-	hf_overrides_fill(hf_planner_plan(deps->planner), deps->health, &backend->override,
+	hf_overrides_fill(hf_planner_plan(deps->planner), deps->shared, &backend->override,
 			  &page.overrides[row]);
 	to->override = &page.overrides[row];
 }

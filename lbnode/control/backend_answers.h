@@ -11,6 +11,7 @@ struct hf_backend_answers_deps {
 	const struct hf_backends *backends;
 	const struct hf_dataplane *dataplane;
 	const struct hf_health *health;
+	const struct hf_shared_state *shared;
 	const struct hf_flows *flows;
 	const struct hf_home_updater *home_updater;
 	const struct hf_path_probes *path_probes;

@@ -76,8 +76,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
-		return hf_overrides_answer_list(hf_planner_plan(deps->planner),
-						deps->check_runner->health,
+		return hf_overrides_answer_list(hf_planner_plan(deps->planner), deps->shared,
 						message->overrides->from, from);
 	case HOLDFAST__TO_NODE__BODY_BACKENDS:
 		return hf_answer_backends(&deps->backends, message->backends->from, from);
@@ -148,7 +147,7 @@ void hf_control_start(struct hf_control *c, const struct hf_control_deps *deps)
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
 					      .live = deps->forwarding->dataplane->bpf,
 					      .loop = lbnode->loop };
-	hf_reply_queue_init(&c->deferred, lbnode, deps->check_runner);
+	hf_reply_queue_init(&c->deferred, lbnode, deps->shared, deps->check_runner);
 	hf_server_start(c->server, lbnode->loop);
 	hf_manual_probe_init(&c->manual_probe, lbnode->loop, &deps->manual_probe);
 	c->tap.data_plane = deps->forwarding->dataplane->bpf;

@@ -23,6 +23,7 @@ struct hf_control_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_reload *reload;
+	struct hf_shared_state *shared;
 	struct hf_check_runner *check_runner;
 	struct hf_changes *changes;
 	/* The remaining fields are the dependencies of the command handlers. control.c only passes

@@ -105,8 +105,7 @@ static bool defer_reply(struct hf_reply_queue *replies, const ProtobufCMessage *
 		free(reply);
 		return false;
 	}
-	hf_kv_file_save(replies->lbnode->instance,
-			hf_health_kv_store(replies->check_runner->health));
+	hf_kv_file_save(replies->lbnode->instance, hf_shared_store(replies->shared));
 	reply->to = to;
 	reply->save_sequence = hf_state_last_seq();
 	reply->deadline.ms = hf_now().ms + timeout_ms;
@@ -145,7 +144,6 @@ bool hf_defer_entries(struct hf_reply_queue *replies, const struct hf_kv_entry *
 bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *spread,
 		      struct hf_connection *to)
 {
-	struct hf_health *health = replies->check_runner->health;
 	Holdfast__Result refusal = HOLDFAST__RESULT__INIT;
 	struct hf_kv_entry entry;
 
@@ -154,8 +152,8 @@ bool hf_answer_spread(struct hf_reply_queue *replies, const Holdfast__Spread *sp
 
 		if (!hf_kv_entry_from_message(spread->notices[i], &entry))
 			return false;
-		hf_health_merge_entries(health, &entry, 1, hf_now());
-		stored = hf_kv_find(hf_health_kv_store(health), entry.key, entry.key_length);
+		hf_shared_merge(replies->shared, &entry, 1, hf_now());
+		stored = hf_kv_find(hf_shared_store(replies->shared), entry.key, entry.key_length);
 		/* If the store has neither this version nor a newer one now, it is full. */
 		if (!stored || stored->version < entry.version)
 			refusal.error = "it has no room for more notices";
@@ -179,9 +177,10 @@ void hf_defer_done(struct hf_reply_queue *replies, const char *remark, const cha
 }
 
 void hf_reply_queue_init(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
-			 struct hf_check_runner *check_runner)
+			 struct hf_shared_state *shared, struct hf_check_runner *check_runner)
 {
 	replies->lbnode = lbnode;
+	replies->shared = shared;
 	replies->check_runner = check_runner;
 	TAILQ_INIT(&replies->pending);
 	uv_timer_init(lbnode->loop, &replies->timer);

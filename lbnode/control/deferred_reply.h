@@ -18,14 +18,15 @@
 
 struct hf_reply_queue {
 	const struct hf_lbnode *lbnode;
-	struct hf_check_runner *check_runner; /* gives access to the KV store */
+	struct hf_shared_state *shared;
+	struct hf_check_runner *check_runner; /* merged entries can make health checks due */
 	TAILQ_HEAD(, hf_queued_reply) pending;
 	/* Polls the state of the write while replies are pending. */
 	uv_timer_t timer;
 };
 
 void hf_reply_queue_init(struct hf_reply_queue *replies, const struct hf_lbnode *lbnode,
-			 struct hf_check_runner *check_runner);
+			 struct hf_shared_state *shared, struct hf_check_runner *check_runner);
 void hf_reply_queue_stop(struct hf_reply_queue *replies);
 
 /* These two functions save the KV store, and then reply with a Result message that lists `entries`.

@@ -96,6 +96,7 @@ static bool parse_action(const char *name, enum hf_override_action *action)
 /* Makes the request's backend the preferred one in each of its pools that have `active: one`, where
  * only one backend serves at a time. Returns NULL on success, or an error message. */
 static const char *activate_backend(const struct hf_plan *plan, struct hf_health *health,
+				    const struct hf_shared_state *shared,
 				    const Holdfast__OverrideSet *request,
 				    struct request_effect *effect)
 {
@@ -116,7 +117,7 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 			return "it is not up; `lbctl backends` says why";
 		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
 		add_entry(effect,
-			  hf_active_find_entry(hf_health_kv_store(health), pool->config->name));
+			  hf_active_find_entry(hf_shared_store(shared), pool->config->name));
 		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s",
 			  backend->member.name, pool->config->name, request->author,
 			  request->reason[0] ? ": " : "", request->reason);
@@ -126,35 +127,34 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 }
 
 /* Records the target's override with this hold name as displaced, if it is in force. */
-static void add_displaced(struct request_effect *effect, const struct hf_health *health,
+static void add_displaced(struct request_effect *effect, const struct hf_shared_state *shared,
 			  const char *target, const char *hold)
 {
-	const struct hf_kv_entry *entry =
-		hf_hold_find_entry(hf_health_kv_store(health), target, hold);
+	const struct hf_kv_entry *entry = hf_hold_find_entry(hf_shared_store(shared), target, hold);
 	struct hf_override_parts parts;
 
 	if (entry && effect->displaced_count < DISPLACED_MAX &&
 	    hf_override_decode_parts(entry, &parts) &&
-	    hf_override_is_in_force(&parts.decision, hf_health_stamp(health, hf_now())))
+	    hf_override_is_in_force(&parts.decision, hf_shared_stamp(shared, hf_now())))
 		effect->displaced[effect->displaced_count++] = parts.decision;
 }
 
 /* Collects the overrides that the new one displaces, so that lbctl can show them. */
 static void find_displaced(struct request_effect *effect, const struct hf_plan *plan,
-			   const struct hf_health *health, const struct hf_override *override)
+			   const struct hf_shared_state *shared, const struct hf_override *override)
 {
 	const char *slash_and_backend = strchr(override->target, '/');
 
-	add_displaced(effect, health, override->target, override->hold);
+	add_displaced(effect, shared, override->target, override->hold);
 	/* A hold, or the end of an override, affects only the entry of the same target and name. */
 	if (override->hold[0] || override->action == HF_OVERRIDE_NONE)
 		return;
 	/* A backend's overrides for one pool and for all pools are separate entries, but only the
 	 * newer one takes effect. So each kind also displaces the other. */
 	if (override->target[0] != '+')
-		add_displaced(effect, health, HF_FORMAT("+%s", slash_and_backend), "");
+		add_displaced(effect, shared, HF_FORMAT("+%s", slash_and_backend), "");
 	for (uint32_t i = 0; override->target[0] == '+' && i < plan->config->pool_count; i++)
-		add_displaced(effect, health,
+		add_displaced(effect, shared,
 			      HF_FORMAT("%s%s", plan->config->pools[i].name, slash_and_backend),
 			      "");
 }
@@ -197,11 +197,11 @@ static void log_override(const struct hf_override *override)
 
 /* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error
  * message. */
-static const char *check_unknown_target(const struct hf_health *health,
+static const char *check_unknown_target(const struct hf_shared_state *shared,
 					const struct hf_override *override)
 {
 	const struct hf_kv_entry *entry =
-		hf_hold_find_entry(hf_health_kv_store(health), override->target, override->hold);
+		hf_hold_find_entry(hf_shared_store(shared), override->target, override->hold);
 	struct hf_override existing;
 
 	/* Such a request may only end an override. If it ends a hold, that hold must have an entry,
@@ -218,20 +218,21 @@ static const char *check_unknown_target(const struct hf_health *health,
 
 /* Sets the override. Returns NULL on success, or an error message. */
 static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
+				const struct hf_shared_state *shared,
 				const Holdfast__OverrideSet *request, struct request_effect *effect)
 {
 	struct hf_override override;
-	const char *error = parse_override(request, hf_health_stamp(health, hf_now()), &override);
+	const char *error = parse_override(request, hf_shared_stamp(shared, hf_now()), &override);
 	int err;
 
 	/* `is_known_elsewhere`: lbctl has found the backend on another node, so this node need not
 	 * have it. */
 	if (!error && !request->is_known_elsewhere &&
 	    !target_exists(plan, override.target, override.action != HF_OVERRIDE_NONE))
-		error = check_unknown_target(health, &override);
+		error = check_unknown_target(shared, &override);
 	if (error)
 		return error;
-	find_displaced(effect, plan, health, &override);
+	find_displaced(effect, plan, shared, &override);
 	err = hf_health_set_override(health, &override, hf_now());
 	if (err == -EINVAL)
 		return "weights are 1 to 65535";
@@ -240,12 +241,13 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 		       "overrides that you can end";
 	log_override(&override);
 	add_entry(effect,
-		  hf_hold_find_entry(hf_health_kv_store(health), override.target, override.hold));
+		  hf_hold_find_entry(hf_shared_store(shared), override.target, override.hold));
 	return NULL;
 }
 
 /* Returns NULL on success, or an error message. */
 static const char *execute_request(const struct hf_plan *plan, struct hf_health *health,
+				   const struct hf_shared_state *shared,
 				   const Holdfast__OverrideSet *request,
 				   struct request_effect *effect)
 {
@@ -253,14 +255,14 @@ static const char *execute_request(const struct hf_plan *plan, struct hf_health 
 	    !(request->hold[0] && hf_hold_node_of(request->target)))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
 	if (strcmp(request->action, "activate") == 0)
-		return activate_backend(plan, health, request, effect);
-	return set_override(plan, health, request, effect);
+		return activate_backend(plan, health, shared, request, effect);
+	return set_override(plan, health, shared, request, effect);
 }
 
-void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
+void hf_overrides_fill(const struct hf_plan *plan, const struct hf_shared_state *shared,
 		       const struct hf_override *override, Holdfast__OverrideState *to)
 {
-	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
+	struct hf_stamp stamp = hf_shared_stamp(shared, hf_now());
 
 	to->target = (char *) override->target;
 	to->action = (char *)hf_override_action_name(override->action);
@@ -283,12 +285,13 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
 	struct request_effect effect = { .count = 0 };
-	const char *error = execute_request(plan, check_runner->health, request, &effect);
+	const char *error =
+		execute_request(plan, check_runner->health, replies->shared, request, &effect);
 
 	/* The override may have changed which health checks are due. */
 	hf_check_runner_reschedule(check_runner);
 	for (uint32_t i = 0; !error && i < effect.displaced_count; i++)
-		hf_overrides_fill(plan, check_runner->health, &effect.displaced[i],
+		hf_overrides_fill(plan, replies->shared, &effect.displaced[i],
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
 	if (!error)
 		return hf_defer_result(replies, body, effect.entries, effect.count, to);
@@ -305,7 +308,7 @@ static bool should_list(const struct hf_plan *plan, const struct hf_override *ov
 	       (!override->is_moved || is_target_current(plan, override->target));
 }
 
-bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
+bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
 			      uint32_t start, struct hf_connection *to)
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
@@ -317,10 +320,10 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 	/* Count the listable overrides, and skip those of earlier pages. An override that is not
 	 * used is overwritten by the next one. */
 	while (body.n_overrides < PAGE_ENTRIES &&
-	       (entry = hf_kv_next(hf_health_kv_store(health), &cursor)))
+	       (entry = hf_kv_next(hf_shared_store(shared), &cursor)))
 		if (hf_override_decode(entry, next_free) && should_list(plan, next_free) &&
 		    index++ >= start)
-			hf_overrides_fill(plan, health, next_free++,
+			hf_overrides_fill(plan, shared, next_free++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
 	body.next = body.n_overrides == PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;

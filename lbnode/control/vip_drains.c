@@ -7,8 +7,9 @@
 #include <string.h>
 
 #include "lbnode/announce/core/vip_drain.h"
-#include "lbnode/health/runner.h"
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/lbnode.h"
+#include "lib/config/config.h"
 
 static bool parse_vips(const Holdfast__DecideVip *request, struct hf_prefix *vips)
 {
@@ -34,8 +35,7 @@ static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_
 bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__DecideVip *request,
 			  struct hf_connection *to)
 {
-	struct hf_health *health = replies->check_runner->health;
-	const struct hf_kv_store *store = hf_health_kv_store(health);
+	const struct hf_kv_store *store = hf_shared_store(replies->shared);
 	struct hf_vip_drain_entry drain;
 	const struct hf_kv_entry *entry;
 	struct hf_prefix vips;
@@ -49,7 +49,7 @@ bool hf_vip_drains_answer(struct hf_reply_queue *replies, const Holdfast__Decide
 	    (request->drained || !hf_vip_drain_find_entry(store, &vips)))
 		return hf_defer_entries(replies, NULL, 0, to);
 	hf_vip_drain_encode(&drain, &vips, request->drained);
-	hf_health_publish(health, drain.entry, hf_now());
+	hf_shared_publish(replies->shared, drain.entry, hf_now());
 	entry = hf_vip_drain_find_entry(store, &vips);
 	return hf_defer_entries(replies, &entry, entry ? 1 : 0, to);
 }

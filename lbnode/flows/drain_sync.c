@@ -26,11 +26,6 @@
 /* How often the KV store is compared with the pools while nodes have different tables. */
 #define SHARE_BACKENDS_MS 200
 
-static void publish_entry(void *health, struct hf_kv_entry entry)
-{
-	hf_health_publish(health, entry, hf_now());
-}
-
 static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access *access)
 {
 	struct hf_forwarding *f = drains->forwarding;
@@ -55,22 +50,12 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 		  backends);
 }
 
-struct hf_kv_access hf_kv_access_of(struct hf_health *health)
-{
-	return (struct hf_kv_access){ .store = hf_health_kv_store(health),
-				      .self_id = hf_health_self_id(health),
-				      .stamp = hf_health_stamp(health, hf_now()),
-				      .now = hf_now(),
-				      .publish = publish_entry,
-				      .context = health };
-}
-
 /* Learns drains from the KV store whenever its digest has changed, during the first LEARNING_MS.
  * `ready_at` is 0 until syncd is ready. */
 void hf_drain_sync_learn(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("learning drains from other nodes");
-	const struct hf_kv_access access = hf_kv_access_of(drains->health);
+	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
 
 	if (!drains->sync->status.ready)
 		return;
@@ -88,7 +73,7 @@ void hf_drain_sync_learn(struct hf_drain_sync *drains)
 void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing backends that only some nodes have");
-	const struct hf_kv_access access = hf_kv_access_of(drains->health);
+	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
 	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
 
@@ -140,7 +125,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 void hf_drain_sync_publish(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing drains and exceptions");
-	const struct hf_kv_access access = hf_kv_access_of(drains->health);
+	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
 	struct hf_pools *pools = drains->forwarding->pools;
 
 	if (!drains->ready_at.ms)

@@ -21,8 +21,7 @@ struct hf_drain_sync {
 	/* The caller sets the fields up to `context`, and zeroes the rest. */
 	struct hf_forwarding *forwarding;
 	struct hf_flows *flows;
-	/* Owns the KV store. */
-	struct hf_health *health;
+	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
 	/* Called when the set of VIPs that this node serves has changed. */
 	void (*vips_changed)(void *context);
@@ -44,9 +43,5 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains);
 /* Publishes this node's drains and UDP slots, and reads the other nodes' UDP slots. Call this after
  * each pass over the flow table. */
 void hf_drain_sync_publish(struct hf_drain_sync *drains);
-
-/* Returns a handle for reading and publishing KV entries, as the functions of forwarding/pool_kv.h
- * need it. */
-struct hf_kv_access hf_kv_access_of(struct hf_health *health);
 
 #endif

@@ -10,24 +10,13 @@
 #ifndef HF_LBNODE_FORWARDING_POOL_KV_H
 #define HF_LBNODE_FORWARDING_POOL_KV_H
 
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/core/drain_kv.h"
-#include "lib/cluster/kv_store.h"
 
 /* Entries about pools are added only while the store has fewer entries than this. The rest is
  * reserved for health verdicts and operators' overrides. */
 #define HF_POOL_KV_ENTRIES_MAX (HF_KV_ENTRIES_MAX / 4)
-
-/* A handle for reading the KV store and publishing entries, with the current time. */
-struct hf_kv_access {
-	const struct hf_kv_store *store;
-	uint64_t self_id;
-	struct hf_stamp stamp; /* current time by the cluster's clock */
-	struct hf_ms now;      /* current time by this node's clock */
-	/* Sets the entry's version and author, and publishes it. */
-	void (*publish)(void *context, struct hf_kv_entry entry);
-	void *context;
-};
 
 /* table_digests.c */
 

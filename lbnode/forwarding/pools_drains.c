@@ -54,7 +54,7 @@ bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
 	    is_already_published(hf_kv_find(kv->store, key, sizeof(key)), drain, entry.expires, kv))
 		return false;
 	entry.body_length = hf_drain_encode(drain, body);
-	kv->publish(kv->context, entry);
+	kv->publish(kv->context, entry, kv->now);
 	return true;
 }
 
@@ -155,8 +155,10 @@ void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_kv_acces
 		memcpy(key, entry->key, sizeof(key));
 		/* The body's length is 0, so its pointer (the second `key`) is only a
 		 * placeholder. */
-		kv->publish(kv->context, (struct hf_kv_entry){ key, key, sizeof(key),
-							       .expires = entry->expires });
+		kv->publish(
+			kv->context,
+			(struct hf_kv_entry){ key, key, sizeof(key), .expires = entry->expires },
+			kv->now);
 	}
 }
 

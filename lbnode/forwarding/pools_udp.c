@@ -119,7 +119,7 @@ static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_ac
 			add_slot(&pool->udp.found_here, i);
 	if (needs_publishing(&pool->udp.found_here, published, kv->stamp) &&
 	    (published || hf_kv_count(kv->store) < 2 * HF_POOL_KV_ENTRIES_MAX))
-		kv->publish(kv->context, entry);
+		kv->publish(kv->context, entry, kv->now);
 }
 
 static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *entry)

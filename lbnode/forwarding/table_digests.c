@@ -96,7 +96,8 @@ static void publish_digests(struct hf_pools *p, uint32_t other_count, const stru
 	kv->publish(kv->context,
 		    (struct hf_kv_entry){
 			    (const uint8_t *)&key, body, sizeof(key), 1 + tables_size + homes_size,
-			    .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS) });
+			    .expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS) },
+		    kv->now);
 }
 
 /* Truncates a digest to 32 bits. The result is 0, which means "no digest", only if the input is

@@ -15,7 +15,7 @@ static struct hf_override find_override(const struct hf_drainer *drainer,
 					const struct hf_plan_pool *pool,
 					const struct hf_backend_status *backend)
 {
-	return hf_override_find(hf_health_kv_store(drainer->runner->health), pool->config->name,
+	return hf_override_find(hf_shared_store(drainer->shared), pool->config->name,
 				backend->member.name);
 }
 
@@ -26,7 +26,7 @@ static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan
 			  uint32_t ttl)
 {
 	if (ttl)
-		o.expires.tenths = hf_health_stamp(drainer->runner->health, hf_now()).tenths + ttl;
+		o.expires.tenths = hf_shared_stamp(drainer->shared, hf_now()).tenths + ttl;
 	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, backend->member.name);
 	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
 	if (hf_health_set_override(drainer->runner->health, &o, hf_now()) < 0)

@@ -17,6 +17,7 @@ struct hf_forwarding;
 
 struct hf_drainer {
 	struct hf_check_runner *runner;
+	const struct hf_shared_state *shared;
 	const char *node; /* this node's name, as the author of its drains */
 };
 

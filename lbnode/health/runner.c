@@ -18,7 +18,6 @@
 #include "lbnode/health/core/failure.h"
 #include "lib/base/step.h"
 #include "lib/base/time.h"
-#include "lib/cluster/stamp.h"
 
 /* The minimum time between two ticks, so that many targets don't cause many ticks. */
 #define MIN_TICK_INTERVAL_MS 5
@@ -160,13 +159,6 @@ static struct hf_probe_progress cancel_probe(void *context, uint32_t target)
 	return progress;
 }
 
-static void forward_publish(void *context, const struct hf_kv_entry *entry)
-{
-	struct hf_check_runner *runner = context;
-
-	runner->callbacks.publish(runner->callbacks.context, entry);
-}
-
 static void forward_change(void *context)
 {
 	struct hf_check_runner *runner = context;
@@ -175,17 +167,18 @@ static void forward_change(void *context)
 }
 
 int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
+			 struct hf_shared_state *shared,
 			 const struct hf_check_runner_callbacks *callbacks)
 {
 	static const struct hf_health_callbacks output = { start_probe, cancel_probe,
-							   forward_publish, forward_change };
+							   forward_change };
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof(seed));
 	runner->callbacks = *callbacks;
 	runner->loop = loop;
 	runner->prober = hf_prober_new(loop, "/proc/self/exe");
-	runner->health = hf_health_new(&output, runner, seed, hf_stamp_from_wall_clock(), hf_now());
+	runner->health = hf_health_new(shared, &output, runner, seed, hf_now());
 	runner->probes = calloc(MAX_PROBES, sizeof(*runner->probes));
 	return runner->prober && runner->health && runner->probes ? 0 : -ENOMEM;
 }

@@ -37,8 +37,6 @@ enum hf_lbhost_state {
 };
 
 struct hf_check_runner_callbacks {
-	/* Sends an entry of the cluster's key-value store to the other nodes. */
-	void (*publish)(void *context, const struct hf_kv_entry *entry);
 	/* Called when backends' states or weights have changed. */
 	void (*on_change)(void *context);
 	/* Returns the socket mark that sends a probe's packets into the backend's tunnel, or 0 if
@@ -71,6 +69,7 @@ struct hf_check_runner {
  * be initialised until hf_check_runner_start(). Returns 0 or -ENOMEM; in both cases
  * hf_check_runner_free() frees everything. */
 int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
+			 struct hf_shared_state *shared,
 			 const struct hf_check_runner_callbacks *callbacks);
 void hf_check_runner_free(struct hf_check_runner *runner);
 
@@ -84,7 +83,7 @@ void hf_check_runner_stop(struct hf_check_runner *runner);
 int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_all_members *members);
 
 /* Sets the timer for the next hf_health_tick(). Call it after any function of health.h that has a
- * `now` parameter, since those can change when the tick is due. */
+ * `now` parameter, and after hf_shared_merge(), since those can change when the tick is due. */
 void hf_check_runner_reschedule(struct hf_check_runner *runner);
 
 #endif

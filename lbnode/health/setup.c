@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Connects health checking to the rest of lbnode. It gives the check runner its callbacks into the
- * forwarding state and into syncd, the daemon that shares a key-value (KV) store between the nodes.
+ * forwarding state.
  *
  * A probe is a single health check. It can go through the backend's tunnel, as clients' packets do.
  * BPF programs then redirect it by its socket mark; this file attaches them while they are needed.
@@ -13,18 +13,10 @@
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/persist/kv_file.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/time.h"
-
-static void publish_entry(void *context, const struct hf_kv_entry *entry)
-{
-	const struct hf_health_setup *setup = context;
-
-	hf_sync_client_publish(setup->deps.sync, entry);
-}
 
 static void on_health_changed(void *context)
 {
@@ -84,27 +76,19 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 	return setup->deps.find_certificate(setup->deps.context, pool);
 }
 
-static void restore_stored_entry(void *context, const struct hf_kv_entry *entry)
-{
-	const struct hf_health_setup *setup = context;
-
-	hf_health_restore_entry(setup->runner.health, entry, setup->deps.lbnode->config, hf_now());
-}
-
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps)
 {
 	const struct hf_check_runner_callbacks callbacks = {
-		publish_entry,	on_health_changed, get_tunnel_mark,
-		locate_backend, get_lbhost_state,  find_certificate,
-		setup
+		.on_change = on_health_changed,
+		.get_tunnel_mark = get_tunnel_mark,
+		.locate_backend = locate_backend,
+		.get_lbhost_state = get_lbhost_state,
+		.find_certificate = find_certificate,
+		.context = setup,
 	};
-	int err;
 
 	setup->deps = *deps;
-	err = hf_check_runner_init(&setup->runner, deps->lbnode->loop, &callbacks);
-	if (!err)
-		hf_kv_file_load(deps->lbnode->instance, restore_stored_entry, setup);
-	return err;
+	return hf_check_runner_init(&setup->runner, deps->lbnode->loop, deps->shared, &callbacks);
 }
 
 void hf_health_setup_free(struct hf_health_setup *setup)

@@ -4,10 +4,8 @@
  * the results mean, runner.h runs it on the event loop, and probe.h makes a single check (a probe).
  * Start with core/health.h.
  *
- * This file connects them to the rest of lbnode. It sends verdicts (the health results that the
- * nodes agree on) to syncd, which shares them with the other nodes, and to the planner, which
- * computes the forwarding tables. It also routes probes through tunnels if so configured, and
- * restores the state from before a restart.
+ * This file connects them to the rest of lbnode. It reports changes to the planner, which computes
+ * the forwarding tables, and routes probes through tunnels if so configured.
  */
 #ifndef HF_LBNODE_HEALTH_SETUP_H
 #define HF_LBNODE_HEALTH_SETUP_H
@@ -19,6 +17,7 @@ struct hf_plan;
 
 struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
+	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
 	/* Called when backends' health, administrative state or weights have changed. */
 	void (*on_change)(void *context);
@@ -38,8 +37,7 @@ struct hf_health_setup {
 	uint32_t tunnel_users; /* number of users of `tunnel` other than health checks */
 };
 
-/* Initialises health checking, and restores the verdicts and other entries of the cluster's KV
- * store from disk. Returns 0 or -ENOMEM; call hf_health_setup_free() in both cases. */
+/* Returns 0 or -ENOMEM; call hf_health_setup_free() in both cases. */
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps);
 void hf_health_setup_free(struct hf_health_setup *setup);
 /* Start and stop checking backends. */

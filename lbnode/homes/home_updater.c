@@ -19,7 +19,6 @@
 #include <string.h>
 
 #include "lbnode/announce/readiness.h"
-#include "lbnode/flows/drain_sync.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
@@ -136,7 +135,7 @@ static void move_homes(struct hf_home_updater *u, struct hf_ms now)
 {
 	const uint64_t tables_digest = hf_planner_plan(u->deps.planner)->digest;
 	const struct hf_other_nodes others = describe_other_nodes(u->sync, tables_digest);
-	const struct hf_kv_access kv = hf_kv_access_of(u->deps.health);
+	const struct hf_kv_access kv = hf_shared_access(u->deps.shared, hf_now());
 	const uint64_t homes_digest = tables_digest ^ hf_pools_update_homes(u->pools, &others, &kv);
 
 	if (homes_digest == u->gossiped_digest || now.ms - u->gossiped_at.ms < GOSSIP_INTERVAL_MS)

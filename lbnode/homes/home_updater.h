@@ -26,7 +26,7 @@ struct hf_home_updater_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_flows *flows;
 	struct hf_sync_client *sync;
-	struct hf_health *health;		/* owns the key-value store that nodes share */
+	struct hf_shared_state *shared;
 	struct hf_readiness *readiness;		/* is notified when the first lists have arrived */
 	struct hf_uplink_probes *uplink_probes; /* gets every probe that comes back */
 };

@@ -316,7 +316,8 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 				 const struct hf_backend_status *backend)
 {
 	const struct hf_own_backend_deps *deps = &o->deps;
-	const struct hf_drainer drainer = { deps->check_runner, deps->lbnode->config->node.name };
+	const struct hf_drainer drainer = { deps->check_runner, deps->shared,
+					    deps->lbnode->config->node.name };
 
 	if (!deps->readiness->draining)
 		hf_auto_drain_end(&drainer, pool, backend, HF_DRAIN_WITH_NODE);

@@ -28,6 +28,7 @@ struct hf_own_backend_deps {
 	struct hf_interfaces *interfaces;
 	struct hf_l2_announcer *l2_announcer;
 	struct hf_check_runner *check_runner;
+	const struct hf_shared_state *shared;
 };
 
 /* The `char *` fields are NULL or allocated. */

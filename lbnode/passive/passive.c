@@ -156,7 +156,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 	const uint16_t id = id_of_member(passive, u);
 	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
 	const struct hf_answer_rate *counts = &passive->deps.answer_rates->backend[id];
-	const struct hf_stamp stamp = hf_health_stamp(passive->deps.health, hf_now());
+	const struct hf_stamp stamp = hf_shared_stamp(passive->deps.shared, hf_now());
 	struct hf_evidence e = {
 		.services = passive->services,
 		.service_count = passive->service_count,
@@ -197,7 +197,7 @@ static struct hf_suspect describe_suspect(const struct hf_passive *passive,
 		.member = u,
 		.member_count = pool->backend_count,
 		.evidence = hf_passive_evidence(passive, u),
-		.undrained_at = hf_override_last_ended(hf_health_kv_store(passive->deps.health),
+		.undrained_at = hf_override_last_ended(hf_shared_store(passive->deps.shared),
 						       pool->config->name, u->member.name),
 	};
 }
@@ -424,7 +424,7 @@ static void evaluate_member(struct hf_passive *passive, const struct hf_backend_
 	if (passive->pool->config->passive == HF_CONFIG_PASSIVE_OFF)
 		return;
 	hf_penalties_evaluate(&passive->penalties, &suspect,
-			      hf_health_stamp(passive->deps.health, hf_now()));
+			      hf_shared_stamp(passive->deps.shared, hf_now()));
 	for (uint32_t n = hf_penalties_find(&passive->penalties, key_of_member(passive->pool, u),
 					    &penalty);
 	     n; n--)

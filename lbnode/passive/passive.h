@@ -23,6 +23,7 @@ struct hf_passive_deps {
 	struct hf_forwarding *forwarding;
 	/* The sources of evidence. This one has the results of active health checks. */
 	struct hf_health *health;
+	const struct hf_shared_state *shared;
 	/* Knows the state of each backend's lbhost, and connects to it. */
 	struct hf_home_updater *home_updater;
 	/* How many recent connections to each backend got an answer, as seen by this node. */

@@ -11,13 +11,14 @@
 
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/core/health.h"
+#include "lbnode/cluster/core/shared_state.h"
+#include "lbnode/health/core/verdict.h"
 #include "lib/kernel/subnet.h"
 
 /* The addresses of this host and of the other nodes. They are loaded on first use, since most
  * clusters have no direct routing. */
 struct known_nodes {
-	struct hf_health *health;
+	struct hf_shared_state *shared;
 	const struct hf_cluster *cluster;
 	bool is_loaded;
 	struct ifaddrs *own_addresses;
@@ -48,7 +49,7 @@ static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool
 		    const struct hf_pool_member *m)
 {
 	/* The id of the node that has published that it is this member; 0: none has. */
-	const uint64_t node_id = hf_self_checker_read(hf_health_kv_store(nodes->health),
+	const uint64_t node_id = hf_self_checker_read(hf_shared_store(nodes->shared),
 						      hf_health_key(pool->name, m->identity));
 
 	if (is_this_host(nodes, m))
@@ -63,10 +64,10 @@ static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool
 	return false;
 }
 
-void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *health,
+void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_shared_state *shared,
 			    const struct hf_cluster *cluster)
 {
-	struct known_nodes nodes = { .health = health, .cluster = cluster };
+	struct known_nodes nodes = { .shared = shared, .cluster = cluster };
 
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
 		const struct hf_pool_members *pool = &members->pools[i];
@@ -85,24 +86,24 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
 
 /* Publishes in the key-value store that the member is this node, unless the store says so
  * already. */
-static void publish_own_member(struct hf_health *health, const struct hf_config_pool *pool,
+static void publish_own_member(struct hf_shared_state *shared, const struct hf_config_pool *pool,
 			       const struct hf_pool_member *m)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	struct hf_health_kv_buf entry;
 
-	if (hf_self_checker_read(hf_health_kv_store(health), key) == hf_health_self_id(health))
+	if (hf_self_checker_read(hf_shared_store(shared), key) == hf_shared_self_id(shared))
 		return;
 	hf_self_checker_build(&entry, key);
-	hf_health_publish(health, entry.entry, hf_now());
+	hf_shared_publish(shared, entry.entry, hf_now());
 }
 
 /* Returns whether the set of members that are nodes has changed. Also publishes which members are
  * this node. */
-bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health *health,
+bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_shared_state *shared,
 			  const struct hf_cluster *cluster, bool is_in_cluster)
 {
-	struct known_nodes nodes = { .health = health, .cluster = cluster };
+	struct known_nodes nodes = { .shared = shared, .cluster = cluster };
 	bool has_changed = false;
 
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
@@ -118,7 +119,7 @@ bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health
 			if (is_in_cluster &&
 			    (m->is_tunnel_forced || pool->config->has_one_active) &&
 			    is_this_host(&nodes, m))
-				publish_own_member(health, pool->config, m);
+				publish_own_member(shared, pool->config, m);
 		}
 	}
 	freeifaddrs(nodes.own_addresses);

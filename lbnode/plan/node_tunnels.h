@@ -9,11 +9,11 @@
 #include "lbnode/discovery/core/members.h"
 
 struct hf_cluster;
-struct hf_health;
+struct hf_shared_state;
 
 /* Switches the pool members that are nodes from direct routing to a tunnel. Call it whenever
  * `members` has been rebuilt. */
-void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *health,
+void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_shared_state *shared,
 			    const struct hf_cluster *cluster);
 
 /*
@@ -24,7 +24,7 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_health *he
  * from the address, since a node may gossip from another one. They also use it to move a VIP to the
  * node that is the VIP's only active backend.
  */
-bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_health *health,
+bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_shared_state *shared,
 			  const struct hf_cluster *cluster, bool is_in_cluster);
 
 #endif

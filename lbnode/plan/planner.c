@@ -106,7 +106,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 		err = hf_health_add_removed(planner->health, members, hf_now());
 	if (err)
 		return err;
-	hf_node_tunnels_assign(members, planner->health, &planner->deps.forwarding->cluster);
+	hf_node_tunnels_assign(members, planner->deps.shared, &planner->deps.forwarding->cluster);
 	err = hf_check_runner_configure(planner->deps.check_runner, members);
 	if (err)
 		return err;
@@ -220,7 +220,7 @@ static void on_plan_timer(uv_timer_t *timer)
 	planner->members_changed = false;
 	/* Save the gossiped key-value store, which has the health verdicts, for the next lbnode
 	 * process. */
-	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
+	hf_kv_file_save(planner->deps.lbnode->instance, hf_shared_store(planner->deps.shared));
 	hf_check_runner_reschedule(planner->deps.check_runner);
 }
 
@@ -256,7 +256,7 @@ static void update_differing_pools(struct hf_planner *planner)
 
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
-	if (hf_node_tunnels_tick(planner->members, planner->health,
+	if (hf_node_tunnels_tick(planner->members, planner->deps.shared,
 				 &planner->deps.forwarding->cluster, planner->deps.sync->ready))
 		on_members_changed(planner);
 	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
@@ -340,7 +340,7 @@ void hf_planner_stop(struct hf_planner *planner)
 {
 	/* The gossiped key-value store is normally saved after each plan. Save it now, since its
 	 * latest entries may not have led to a plan yet. */
-	hf_kv_file_save(planner->deps.lbnode->instance, hf_health_kv_store(planner->health));
+	hf_kv_file_save(planner->deps.lbnode->instance, hf_shared_store(planner->deps.shared));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);
 	/* Delete discovery now, while the event loop still runs and can close its libuv handles. */

@@ -20,6 +20,7 @@ struct hf_planner;
 struct hf_planner_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_forwarding *forwarding;
+	struct hf_shared_state *shared;
 	struct hf_check_runner *check_runner;
 	struct hf_plan_worker *worker;
 	const struct hf_sync_status *sync;

@@ -301,7 +301,7 @@ void hf_vip_probes_tick(struct hf_vip_probes *v)
 		v->are_routers_current = true;
 		v->last_router_lookup = now;
 	}
-	hf_blackhole_run_round(&v->detector, &callbacks, hf_health_stamp(v->deps.health, now), now);
+	hf_blackhole_run_round(&v->detector, &callbacks, hf_shared_stamp(v->deps.shared, now), now);
 	send_needed_controls(v);
 }
 

@@ -23,7 +23,7 @@ struct hf_vip_probes_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	const struct hf_interfaces *interfaces;
-	const struct hf_health *health; /* for the cluster's clock */
+	const struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
 };
 

@@ -43,6 +43,7 @@
 #ifndef HF_CLUSTER_KV_KINDS_H
 #define HF_CLUSTER_KV_KINDS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/cluster/stamp.h"
@@ -99,6 +100,12 @@ enum hf_kv_kind {
 	/* Probes that are filtered on their way: lbnode/reach/core/blackhole_detection.h. */
 	HF_KV_PROBES_FILTERED = 'F',
 };
+
+/* Whether entries of this kind are overrides, with or without a name. */
+static inline bool hf_kv_is_override(uint8_t kind)
+{
+	return kind == HF_KV_OVERRIDE || kind == HF_KV_HOLD;
+}
 
 enum hf_kv_class {
 	HF_KV_DECISION,

@@ -8,8 +8,7 @@
 #define CHAINS	64 /* hash chains per group */
 #define AUTHORS 8192
 
-#define DAY	 (86400 * HF_STAMPS_PER_SECOND)
-#define STAMP_MS (1000 / HF_STAMPS_PER_SECOND)
+#define DAY (86400 * HF_STAMPS_PER_SECOND)
 /* The counter in the upper half of a health verdict's version grows at most once in this time, in
  * tenths of a second. */
 #define COUNTER_INTERVAL (HF_STAMPS_PER_SECOND / 2)
@@ -23,7 +22,7 @@ bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_st
 	if (entry->key[0] == HF_KV_VERDICT)
 		return entry->version >> 32 <= latest / COUNTER_INTERVAL &&
 		       (entry->version & UINT32_MAX) <= latest;
-	return entry->version <= HF_STAMP_EPOCH_MS + latest * STAMP_MS;
+	return entry->version <= HF_STAMP_EPOCH_MS + latest * HF_STAMP_MS;
 }
 
 bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now)

@@ -11,6 +11,7 @@
 
 #define HF_STAMP_EPOCH	     1767225600 /* 2026-01-01 00:00 UTC, in seconds since 1970 */
 #define HF_STAMPS_PER_SECOND 10
+#define HF_STAMP_MS	     (1000 / HF_STAMPS_PER_SECOND) /* the length of a stamp's unit */
 #define HF_STAMP_EPOCH_MS    (HF_STAMP_EPOCH * UINT64_C(1000))
 
 struct hf_stamp {
@@ -40,7 +41,7 @@ static inline struct hf_stamp hf_stamp_before(struct hf_stamp now, struct hf_age
 /* Returns the stamp in ms since 1970. */
 static inline uint64_t hf_stamp_to_ms(struct hf_stamp stamp)
 {
-	return HF_STAMP_EPOCH_MS + (uint64_t)stamp.tenths * (1000 / HF_STAMPS_PER_SECOND);
+	return HF_STAMP_EPOCH_MS + (uint64_t)stamp.tenths * HF_STAMP_MS;
 }
 
 /* Returns the time of day as a stamp, at least 1. A node uses it as the cluster's clock until it

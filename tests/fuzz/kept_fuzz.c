@@ -22,6 +22,7 @@
 #include "lib/cluster/change_id.h"
 #include "lib/socket/last_error.h"
 #include "lib/socket/program.h"
+#include "tests/health_node.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int __real_open(const char *path, int flags, ...);
@@ -95,19 +96,19 @@ static void take_notice(void *health, const struct hf_kv_entry *notice)
 {
 	static const struct hf_config config;
 
-	hf_health_restore_entry(health, notice, &config, HF_MS(1000));
-	hf_health_merge_entries(health, notice, 1, HF_MS(1000));
+	hf_shared_restore(shared_of(health), notice, &config, HF_MS(1000));
+	hf_shared_merge(shared_of(health), notice, 1, HF_MS(1000));
 }
 
 static void read_notices(void)
 {
-	static const struct hf_health_callbacks output = { begin_no_probe, end_no_probe,
-							   post_nothing, note_change };
-	struct hf_health *health = hf_health_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(1000));
+	static const struct node_callbacks output = { begin_no_probe, end_no_probe, post_nothing,
+						      note_change };
+	struct hf_health *health = health_node_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(1000));
 
 	hf_kv_file_load("fuzz", take_notice, health);
 	hf_health_tick(health, HF_MS(5000));
-	hf_health_delete(health);
+	health_node_delete(health);
 }
 
 static void read_drains(void)

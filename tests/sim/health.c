@@ -17,6 +17,7 @@
 
 #include "lbnode/discovery/core/identity.h"
 #include "lbnode/health/core/health.h"
+#include "tests/health_node.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/sim.h"
 
@@ -128,12 +129,12 @@ static void note(struct sim_node *node, const struct hf_kv_entry *notice)
 
 static void begin(struct checker *c)
 {
-	static const struct hf_health_callbacks output = { start_probe, give_up, post, changed };
+	static const struct node_callbacks output = { start_probe, give_up, post, changed };
 
-	hf_health_delete(c->health);
+	health_node_delete(c->health);
 	memset(c->pending, 0, sizeof(c->pending));
-	c->health = hf_health_new(&output, c, hf_random_next(&world.sim->random), HF_STAMP(1000000),
-				  HF_MS(ms()));
+	c->health = health_node_new(&output, c, hf_random_next(&world.sim->random),
+				    HF_STAMP(1000000), HF_MS(ms()));
 	if (!c->health)
 		abort();
 	hf_health_configure(c->health, &all_members, HF_MS(ms()));
@@ -153,15 +154,15 @@ static void follow_members(struct checker *c)
 	for (uint32_t i = 0; i < members->count; i++)
 		if (hf_member_is_live(members->all[i]) && members->all[i]->facts.ready)
 			nodes[count++] = members->all[i]->identity.id;
-	hf_health_set_clock(c->health,
+	hf_shared_set_clock(shared_of(c->health),
 			    hf_sync_clock(c->node->sync, sim_local(c->node, world.sim->now)),
 			    HF_MS(ms()));
 	if (count == c->node_count && memcmp(nodes, c->nodes, count * sizeof(nodes[0])) == 0)
 		return;
 	memcpy(c->nodes, nodes, count * sizeof(nodes[0]));
 	c->node_count = count;
-	hf_health_set_nodes(c->health, hf_sync_self(c->node->sync)->identity.id, nodes, count,
-			    HF_MS(ms()));
+	health_node_set_nodes(c->health, hf_sync_self(c->node->sync)->identity.id, nodes, count,
+			      HF_MS(ms()));
 }
 
 /* A copy: what health makes of a notice is posted while they are read. */
@@ -193,7 +194,7 @@ static void follow_board(struct checker *c)
 	while (count < 256 && (notice = hf_kv_next(board, &cursor)))
 		copy_notice(&copies[count++], notice);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_merge_entries(c->health, &copies[i].notice, 1, HF_MS(ms()));
+		hf_shared_merge(shared_of(c->health), &copies[i].notice, 1, HF_MS(ms()));
 }
 
 /* Each answer reports another. */
@@ -226,7 +227,7 @@ static void tick(struct checker *c)
 static bool is_up_at(const struct checker *c, uint32_t backend)
 {
 	uint64_t key = hf_health_key(pool.name, backends[backend].identity);
-	struct hf_verdict v = hf_verdict_read(hf_health_kv_store(c->health), key);
+	struct hf_verdict v = hf_verdict_read(store_of(c->health), key);
 
 	return hf_verdict_is_up(&v);
 }
@@ -239,7 +240,7 @@ static bool weights_agree(uint32_t backend)
 	for (const struct checker *c = world.checkers; c < world.checkers + world.sim->count; c++) {
 		if (c->node->condition != SIM_UP || !c->health)
 			continue;
-		weight = hf_reported_weight_read(hf_health_kv_store(c->health), key).value;
+		weight = hf_reported_weight_read(store_of(c->health), key).value;
 		least = weight < least ? weight : least;
 		most = weight > most ? weight : most;
 	}
@@ -410,7 +411,7 @@ static void simulate(unsigned long seed, uint32_t nodes, double minutes)
 	       nodes, sim->now.us / 1e6, (unsigned long)world.flips,
 	       sim->broken[0] ? "BROKEN: " : "good", sim->broken);
 	for (uint32_t i = 0; i < nodes; i++)
-		hf_health_delete(world.checkers[i].health);
+		health_node_delete(world.checkers[i].health);
 }
 
 static void make_backends(void)

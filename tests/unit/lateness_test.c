@@ -6,6 +6,7 @@
 #include "bgp/core/driver.h"
 #include "lbnode/health/core/health.h"
 #include "lib/base/lateness.h"
+#include "tests/health_node.h"
 #include "tests/unit/bird_talk.h"
 
 static int64_t moved(int64_t until, int64_t at)
@@ -72,8 +73,8 @@ static void changed(void *context)
 
 static struct hf_health *probe_begins(void)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
-	struct hf_health *h = hf_health_new(&calls, NULL, 1, HF_STAMP(1000000), now);
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
+	struct hf_health *h = health_node_new(&calls, NULL, 1, HF_STAMP(1000000), now);
 
 	assert_non_null(h);
 	assert_int_equal(hf_health_configure(h, &members, now), 0);
@@ -104,7 +105,7 @@ static void an_answer_that_lies_unread(void **state)
 		assert_true(probing);
 		hf_health_on_probe_result(h, 0, true, NULL, now);
 		assert_true(is_up(h));
-		hf_health_delete(h);
+		health_node_delete(h);
 	}
 }
 
@@ -120,7 +121,7 @@ static void a_silence_that_lasts(void **state)
 	now.ms = hf_health_deadline(h).ms;
 	hf_health_tick(h, now);
 	assert_false(is_up(h));
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 #define LEASE 10000

@@ -47,7 +47,8 @@ uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 	if (!h->has_checker_requests || !hf_checkers_are_requested(h, member_key))
 		return hf_checkers_by_score(h->nodes, h->node_count, member_key, checkers);
 	for (uint32_t i = 0; i < h->node_count; i++)
-		if (h->nodes[i] == h->self || !find_refusal(h, member_key, h->nodes[i]))
+		if (h->nodes[i] == hf_shared_self_id(h->shared) ||
+		    !find_refusal(h, member_key, h->nodes[i]))
 			nodes[count++] = h->nodes[i];
 	return hf_checkers_by_score(nodes, count, member_key, checkers);
 }
@@ -57,7 +58,7 @@ static bool is_checker(const struct hf_health *h, uint64_t member_key)
 	uint64_t checkers[HF_CHECKERS_MAX];
 
 	for (uint32_t i = hf_checkers_select(h, member_key, checkers); i-- > 0;)
-		if (checkers[i] == h->self)
+		if (checkers[i] == hf_shared_self_id(h->shared))
 			return true;
 	return false;
 }
@@ -66,15 +67,17 @@ static bool is_checker(const struct hf_health *h, uint64_t member_key)
  * Withdraws the refusal once it has the member. */
 static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_ms now)
 {
-	const struct hf_member_kv_key key = { HF_KV_LACKS_BACKEND, member_key, h->self };
-	const struct hf_kv_entry *refusal = find_refusal(h, member_key, h->self);
+	const struct hf_member_kv_key key = { HF_KV_LACKS_BACKEND, member_key,
+					      hf_shared_self_id(h->shared) };
+	const struct hf_kv_entry *refusal =
+		find_refusal(h, member_key, hf_shared_self_id(h->shared));
 
 	/* This node has the member if it has a target (health check state) for it. */
 	if (hf_targets_find(h, member_key)) {
 		if (refusal)
 			hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);
 	} else if (h->is_configured &&
-		   !hf_health_is_entry_fresh(refusal, hf_health_stamp(h, now)) &&
+		   !hf_health_is_entry_fresh(refusal, hf_shared_stamp(h->shared, now)) &&
 		   is_checker(h, member_key)) {
 		hf_health_publish_member_entry(h, key, "\1", 1, MEMBER_ENTRY_TTL, now);
 	}
@@ -122,7 +125,7 @@ static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms n
 			continue;
 		existing = hf_member_kv_find(h->store, key);
 		/* Skip a request that needs no refresh yet, and a new one beyond the limit. */
-		if (hf_health_is_entry_fresh(existing, hf_health_stamp(h, now)) ||
+		if (hf_health_is_entry_fresh(existing, hf_shared_stamp(h->shared, now)) ||
 		    (!existing && count++ >= MEMBER_ENTRIES_MAX))
 			continue;
 		hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);

@@ -17,31 +17,89 @@
 #include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
 
-struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, void *context,
-				uint64_t seed, struct hf_stamp stamp, struct hf_ms now)
+/* Handles an entry from another node. Returns whether it can affect weights. */
+static bool on_entry_merged(void *context, const struct hf_kv_entry *entry, bool is_new_key,
+			    struct hf_ms now)
+{
+	struct hf_health *h = context;
+	struct hf_health_target *t;
+	uint64_t key;
+
+	hf_checkers_handle_entry(h, entry, now);
+	if (hf_kv_is_override(entry->key[0]) || hf_is_active_entry(entry))
+		h->last_override_time = now;
+	/* Only verdicts, and the votes from which they result, have a member's key. */
+	if (!hf_health_kv_member_key(entry, &key))
+		return hf_is_reported_weight_entry(entry) || hf_is_half_open_entry(entry) ||
+		       entry->key[0] == HF_KV_SLOW_START ||
+		       (entry->key[0] == HF_KV_REMOVED_BACKEND && is_new_key);
+	t = hf_targets_find(h, key);
+	if (t)
+		hf_voting_update(h, t, now);
+	return true;
+}
+
+static bool merge_override(void *health, const struct hf_kv_entry *entry, struct hf_ms now)
+{
+	return hf_overrides_merge(health, entry, now);
+}
+
+/* Handles an entry from disk. One kind of decision yields to any live entry: the preferred backend
+ * of a pool without preemption, where a failover may have happened meanwhile. */
+static bool on_entry_restored(void *health, const struct hf_kv_entry *entry,
+			      const struct hf_config *config)
+{
+	if (entry->key[0] == HF_KV_VERDICT)
+		hf_restore_add_verdict(health, entry);
+	return hf_active_yields_to_live_entry(entry, config);
+}
+
+/* Shifts the times in overrides and verdicts with the clock. */
+static void on_clock_jump(void *context, struct hf_stamp from, bool is_first, struct hf_ms now)
+{
+	struct hf_health *h = context;
+
+	/* No override was dated by this node's own wall clock, so when the cluster's clock first
+	 * replaces that one, they are shifted by zero. */
+	hf_overrides_on_clock_jump(h, is_first ? hf_shared_stamp(h->shared, now) : from, now);
+	hf_voting_on_clock_jump(h, from, now);
+}
+
+static const struct hf_shared_subscriber subscriber = {
+	.merge_override = merge_override,
+	.on_merged = on_entry_merged,
+	.on_restore = on_entry_restored,
+	.on_clock_jump = on_clock_jump,
+};
+
+struct hf_health *hf_health_new(struct hf_shared_state *shared,
+				const struct hf_health_callbacks *callbacks, void *context,
+				uint64_t seed, struct hf_ms now)
 {
 	struct hf_health *h = calloc(1, sizeof(*h));
 
 	if (!h)
 		return NULL;
-	h->store = hf_kv_store_new(seed);
 	h->restored_verdicts = hf_kv_store_new(seed);
-	if (!h->store || !h->restored_verdicts) {
-		hf_health_delete(h);
+	if (!h->restored_verdicts) {
+		free(h);
 		return NULL;
 	}
+	h->shared = shared;
+	h->store = hf_shared_store(shared);
 	h->callbacks = *callbacks;
 	h->context = context;
 	h->rand_state = seed;
-	h->stamp_base = h->overrides_reviewed_at = stamp;
-	h->stamp_base_at = h->started_at = h->clock_jumped_at = now;
+	h->overrides_reviewed_at = hf_shared_stamp(shared, now);
+	h->started_at = now;
 	h->next_weight_change.tenths = UINT32_MAX;
-	h->self = h->nodes[0] = HF_KV_UNKNOWN_AUTHOR;
+	h->nodes[0] = hf_shared_self_id(shared);
 	h->node_count = 1;
 	h->isolation = hf_self_isolation_init(now);
 	h->withheld_review_at.ms = HF_NEVER;
 	h->alone_at.ms = HF_NEVER;
 	h->last_housekeeping = h->deadline = now;
+	hf_shared_subscribe(shared, &subscriber, h);
 	return h;
 }
 
@@ -49,7 +107,6 @@ void hf_health_delete(struct hf_health *h)
 {
 	if (!h)
 		return;
-	hf_kv_store_free(h->store);
 	hf_kv_store_free(h->restored_verdicts);
 	free(h->targets);
 	free(h->pools);
@@ -64,28 +121,6 @@ uint32_t hf_health_random(struct hf_health *h)
 	return h->rand_state >> 33;
 }
 
-/* Returns the time on the cluster's shared clock, in tenths of a second. It is extrapolated from
- * when that clock was last set. */
-struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
-{
-	return HF_STAMP(h->stamp_base.tenths + (now.ms - h->stamp_base_at.ms) / STAMP_MS);
-}
-
-/* Returns the version for a KV entry created now: ms since 1970 on the cluster's clock. */
-uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
-{
-	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_base_at.ms) % STAMP_MS;
-}
-
-enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry)
-{
-	enum hf_kv_put_result result = hf_kv_put(h->store, entry);
-
-	if (result == HF_KV_PUT_STORED)
-		h->callbacks.publish(h->context, entry);
-	return result;
-}
-
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
 				    const void *body, uint16_t length, uint32_t ttl,
 				    struct hf_ms now)
@@ -95,10 +130,10 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key
 		.key_length = hf_member_kv_key_length(&key),
 		.body = body,
 		.body_length = length,
-		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + ttl),
+		.expires = HF_STAMP(hf_shared_stamp(h->shared, now).tenths + ttl),
 	};
 
-	hf_health_publish(h, entry, now);
+	hf_shared_publish(h->shared, entry, now);
 }
 
 /* Whether the entry exists and has more than half of its TTL left, so that it needs no refresh. */
@@ -125,7 +160,7 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
 	const uint32_t grace =
-		checks * hf_rise_fall_max_period(&t->rules) / STAMP_MS + HF_STAMPS_PER_SECOND;
+		checks * hf_rise_fall_max_period(&t->rules) / HF_STAMP_MS + HF_STAMPS_PER_SECOND;
 
 	return hf_health_is_locally_up(t) != hf_verdict_is_up(verdict) &&
 	       hf_stamp_age(t->result_since, stamp).tenths > grace &&
@@ -148,98 +183,7 @@ bool hf_health_keeps_failing_here(const struct hf_health *h, const struct hf_hea
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return hf_verdict_is_up(&verdict) && !hf_health_is_locally_up(t) &&
-	       !has_just_failed(t, hf_health_stamp(h, now));
-}
-
-/* Sets the cluster's clock as syncd, the cluster daemon, reports it; 0 means unknown. If the clock
- * jumps, the times in overrides and verdicts are shifted with it. */
-void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_ms now)
-{
-	const struct hf_stamp old = hf_health_stamp(h, now);
-	const bool is_first = !h->has_cluster_clock;
-
-	if (!clock.tenths)
-		return;
-	h->stamp_base = clock;
-	h->stamp_base_at = now;
-	h->has_cluster_clock = true;
-	if (llabs((int64_t)clock.tenths - old.tenths) <= HF_HEALTH_CLOCK_JUMP)
-		return;
-	h->clock_jumped_at = now;
-	/* The first report only replaces this node's own wall clock. No override was dated by that
-	 * clock, so they are shifted by zero. */
-	hf_overrides_on_clock_jump(h, is_first ? clock : old, now);
-	hf_voting_on_clock_jump(h, old, now);
-	h->callbacks.on_change(h->context);
-}
-
-/* Merges a received entry into the store, and returns whether it is new. Expired entries are
- * ignored, except overrides: an expired override must still replace older ones. */
-static bool merge_entry(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
-{
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
-
-	if (hf_is_override_entry(entry))
-		return hf_kv_entry_has_valid_version(entry, stamp) &&
-		       hf_overrides_merge(h, entry, now);
-	return hf_kv_entry_is_current(entry, stamp) &&
-	       hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
-}
-
-/* Merges entries from other nodes, and calls on_change() if any of them can affect weights. */
-void hf_health_merge_entries(struct hf_health *h, const struct hf_kv_entry *entries, uint32_t count,
-			     struct hf_ms now)
-{
-	struct hf_health_target *t;
-	bool changed = false;
-	uint64_t key;
-
-	for (const struct hf_kv_entry *entry = entries; entry < entries + count; entry++) {
-		const bool is_new_removal = entry->key_length &&
-					    entry->key[0] == HF_KV_REMOVED_BACKEND &&
-					    !hf_kv_find(h->store, entry->key, entry->key_length);
-
-		if (!merge_entry(h, entry, now))
-			continue;
-		/* These entries affect weights directly. Decisions are what operators set, such as
-		 * overrides. */
-		changed |= hf_kv_class_of(entry->key[0]) == HF_KV_DECISION ||
-			   hf_is_reported_weight_entry(entry) || hf_is_half_open_entry(entry) ||
-			   entry->key[0] == HF_KV_SLOW_START || is_new_removal;
-		hf_checkers_handle_entry(h, entry, now);
-		if (hf_is_override_entry(entry) || hf_is_active_entry(entry))
-			h->last_override_time = now;
-		/* The rest applies only to verdicts, and to the votes from which they result. */
-		if (!hf_health_kv_member_key(entry, &key))
-			continue;
-		changed = true;
-		t = hf_targets_find(h, key);
-		if (t)
-			hf_voting_update(h, t, now);
-	}
-	if (changed)
-		h->callbacks.on_change(h->context);
-}
-
-uint64_t hf_health_self_id(const struct hf_health *h)
-{
-	return h->self;
-}
-
-/* Publishes an entry to all nodes. If its version is 0, it gets one that supersedes the stored
- * entry. The class HF_KV_DECISION comprises what operators decide, such as overrides. */
-void hf_health_publish(struct hf_health *h, struct hf_kv_entry entry, struct hf_ms now)
-{
-	const struct hf_kv_entry *old = hf_kv_find(h->store, entry.key, entry.key_length);
-
-	if (!entry.version) {
-		entry.author = h->self;
-		entry.version =
-			hf_kv_version_after(old ? old->version : 0, hf_health_version_now(h, now));
-	}
-	if (hf_health_put_and_send(h, &entry) == HF_KV_PUT_STORED &&
-	    hf_kv_class_of(entry.key[0]) == HF_KV_DECISION)
-		h->callbacks.on_change(h->context);
+	       !has_just_failed(t, hf_shared_stamp(h->shared, now));
 }
 
 void hf_health_set_preferred(struct hf_health *h, const char *pool,
@@ -248,7 +192,7 @@ void hf_health_set_preferred(struct hf_health *h, const char *pool,
 	struct hf_health_kv_buf buf;
 
 	hf_active_build_entry(&buf, pool, member);
-	hf_health_publish(h, buf.entry, now);
+	hf_shared_publish(h->shared, buf.entry, now);
 	h->last_override_time = now;
 }
 
@@ -266,7 +210,7 @@ void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool
 	if (successor)
 		hf_health_set_preferred(h, pool->name, &successor->member, now);
 	else if (has_clients && hf_active_build_renewal(&buf, h->store, pool))
-		hf_health_publish(h, buf.entry, now);
+		hf_shared_publish(h->shared, buf.entry, now);
 }
 
 /* Publishes the active backend as the preferred one, if the KV store does not describe it yet. */
@@ -277,7 +221,7 @@ void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *p
 	struct hf_health_kv_buf buf;
 
 	if (hf_active_build_for_current(&buf, h->store, pool, statuses, count))
-		hf_health_publish(h, buf.entry, now);
+		hf_shared_publish(h->shared, buf.entry, now);
 }
 
 struct hf_ms hf_health_last_override_time(const struct hf_health *h)
@@ -370,19 +314,14 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 		statuses[i].is_preferred = &pool->member[i] == preferred;
 	}
 	state = hf_pool_compute_weights(statuses, pool, members->config->timeouts.drain_ms,
-					hf_health_stamp(h, now), &h->next_weight_change);
+					hf_shared_stamp(h->shared, now), &h->next_weight_change);
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
 		statuses[i].fails_only_locally = fails_only_locally(
 			h, hf_health_key(pool->config->name, statuses[i].member.identity),
 			&statuses[i]);
 	hf_removed_on_weights_computed(h, pool, statuses, now);
-	hf_schedule_wake_for_weights(h, hf_health_stamp(h, now), now);
+	hf_schedule_wake_for_weights(h, hf_shared_stamp(h->shared, now), now);
 	return state;
-}
-
-const struct hf_kv_store *hf_health_kv_store(const struct hf_health *h)
-{
-	return h->store;
 }
 
 uint32_t hf_health_target_count(const struct hf_health *h)

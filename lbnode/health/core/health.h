@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Decides which backends are healthy, together with the other nodes, and computes their weights. No
- * I/O: times, probe results and KV entries come in; probe requests, KV entries and change
- * notifications go out. KV entries belong to the key-value store that syncd, the cluster daemon,
- * replicates to all nodes.
+ * I/O: times and probe results come in; probe requests and change notifications go out. The nodes
+ * exchange their results as entries of the key-value (KV) store that they all replicate
+ * (cluster/core/shared_state.h).
  *
  * A **member** is a backend in a pool, and a **target** is a member that has a health check. Up to
  * three nodes, its **checkers**, send it **probes** (single checks) and publish their **votes**. A
@@ -11,29 +11,24 @@
  * **override**: a drain, disable or weight (override.h).
  *
  * The caller sets the members with hf_health_configure(), and calls hf_health_tick() by
- * hf_health_deadline(), which any call with a `now` parameter may move. After each on_change(), it
+ * hf_health_deadline(), which any call with a `now` parameter may move, also one that merges
+ * entries into the shared state. After each on_change(), it
  * gets the new weights from hf_health_compute_weights().
  */
 #ifndef HF_LBNODE_HEALTH_HEALTH_H
 #define HF_LBNODE_HEALTH_HEALTH_H
 
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/health/core/node_presence.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/verdict.h"
 #include "lbnode/health/core/weights.h"
 #include "lib/base/time.h"
-#include "lib/cluster/kv_store.h"
 
 #define HF_HEALTH_NODES_MAX 256
 /* If syncd is disconnected for this long, this node counts as alone in its cluster. */
 #define HF_HEALTH_SYNCD_TIMEOUT_MS 10000
-/* If the cluster's clock is adjusted by more than this many tenths of a second, it has jumped, and
- * stored times are corrected. */
-#define HF_HEALTH_CLOCK_JUMP (10 * HF_STAMPS_PER_SECOND)
-/* For this long after this node's start or a jump of the cluster's clock, the clock is not trusted,
- * since it may still be corrected. */
-#define HF_HEALTH_CLOCK_TRUST_MS 600000
 
 struct hf_health;
 
@@ -186,9 +181,7 @@ struct hf_health_callbacks {
 	uint32_t (*start_probe)(void *context, uint32_t target);
 	/* Cancels the target's running probe. */
 	struct hf_probe_progress (*cancel_probe)(void *context, uint32_t target);
-	/* Sends a KV entry to all nodes. */
-	void (*publish)(void *context, const struct hf_kv_entry *entry);
-	/* Called when a verdict, a weight or an operator's decision has changed. */
+	/* Called when a verdict, a weight or an override has changed. */
 	void (*on_change)(void *context);
 };
 
@@ -197,11 +190,11 @@ struct hf_health_counters {
 	uint64_t probes, failures, not_run, verdicts, votes;
 };
 
-/* Creates the state. `seed` is any random number. A stamp is a time on the cluster's shared clock,
- * in tenths of a second; the first one comes from the wall clock. The caller frees the result with
- * hf_health_delete(). Returns NULL if out of memory. */
-struct hf_health *hf_health_new(const struct hf_health_callbacks *callbacks, void *context,
-				uint64_t seed, struct hf_stamp stamp, struct hf_ms now);
+/* Creates the state, and subscribes it to `shared`, which is borrowed. `seed` is any random number.
+ * The caller frees the result with hf_health_delete(). Returns NULL if out of memory. */
+struct hf_health *hf_health_new(struct hf_shared_state *shared,
+				const struct hf_health_callbacks *callbacks, void *context,
+				uint64_t seed, struct hf_ms now);
 void hf_health_delete(struct hf_health *health);
 
 /*
@@ -241,9 +234,9 @@ bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
  * has returned. */
 void hf_health_restore_members(struct hf_health *health, const struct hf_all_members *members);
 
-/* Sets the IDs of the nodes that run checks, including this one (`self`), as syncd reports them. */
-void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
-			 uint32_t count, struct hf_ms now);
+/* Sets the IDs of the nodes that run checks, including this one, as syncd reports them. */
+void hf_health_set_nodes(struct hf_health *health, const uint64_t *nodes, uint32_t count,
+			 struct hf_ms now);
 /* Handles the loss or return of the node with this address. A backend on the same machine is then
  * checked at once (fast_fail.h). */
 void hf_health_on_node_presence(struct hf_health *health, const struct hf_address *host,
@@ -266,18 +259,6 @@ bool hf_health_needs_neighbour_probes(const struct hf_health *health);
 void hf_health_on_neighbour_reply(struct hf_health *health, struct hf_ms now);
 /* Sets whether this node is connected to its syncd. */
 void hf_health_set_syncd_connected(struct hf_health *health, bool connected, struct hf_ms now);
-
-/* Sets the time of the cluster's clock, by which KV entries expire and slow starts begin. A `clock`
- * of 0 means unknown, and is ignored. */
-void hf_health_set_clock(struct hf_health *health, struct hf_stamp clock, struct hf_ms now);
-
-/* Merges KV entries from other nodes. */
-void hf_health_merge_entries(struct hf_health *health, const struct hf_kv_entry *entries,
-			     uint32_t count, struct hf_ms now);
-
-/* Restores a KV entry that this node had stored on disk before it started. */
-void hf_health_restore_entry(struct hf_health *health, const struct hf_kv_entry *stored,
-			     const struct hf_config *config, struct hf_ms now);
 
 /* Handles the result of a probe. `cause` says why it failed, and may be NULL if it passed. */
 void hf_health_on_probe_result(struct hf_health *health, uint32_t target, bool passed,
@@ -350,14 +331,7 @@ struct hf_ms hf_health_last_override_time(const struct hf_health *health);
 void hf_health_tick(struct hf_health *health, struct hf_ms now);
 struct hf_ms hf_health_deadline(const struct hf_health *health);
 
-/* Publishes a KV entry for another part of lbnode. An entry without a version becomes the newest
- * one of its key, with this node as its author. */
-void hf_health_publish(struct hf_health *health, struct hf_kv_entry entry, struct hf_ms now);
-uint64_t hf_health_self_id(const struct hf_health *health);
-
 /* Accessors. Targets are indexed from 0. */
-const struct hf_kv_store *hf_health_kv_store(const struct hf_health *health);
-struct hf_stamp hf_health_stamp(const struct hf_health *health, struct hf_ms now);
 uint32_t hf_health_target_count(const struct hf_health *health);
 const struct hf_health_target *hf_health_target(const struct hf_health *health, uint32_t target);
 const struct hf_health_counters *hf_health_counters(const struct hf_health *health);

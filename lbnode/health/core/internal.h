@@ -28,8 +28,6 @@
 #include "lbnode/health/core/member_kv.h"
 #include "lib/config/edit.h"
 
-/* Milliseconds per unit of a stamp, which is a time on the cluster's shared clock. */
-#define STAMP_MS       (1000 / HF_STAMPS_PER_SECOND)
 #define DEPARTURES_MAX 1024
 /* How many targets this node probes to test its own connectivity, after it has lost other nodes. */
 #define CONNECTIVITY_TARGETS_MAX 16
@@ -48,15 +46,14 @@ struct departure {
 struct hf_health {
 	struct hf_health_callbacks callbacks;
 	void *context;
-	struct hf_kv_store *store;
+	struct hf_shared_state *shared;
+	const struct hf_kv_store *store; /* the store of `shared` */
 	/* Verdicts loaded from disk; they are not shared with other nodes. */
 	struct hf_kv_store *restored_verdicts;
 	struct hf_holds holds;
 	/* How many tombstones of ended holds (named drains) the store had at the last count. */
 	uint32_t ended_holds;
 	uint64_t latest_version; /* highest version of all overrides and holds */
-	/* This node's ID. */
-	uint64_t self;
 	/* The IDs of all nodes that run checks. */
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
@@ -82,11 +79,7 @@ struct hf_health {
 	uint32_t next_target; /* index of the target at which the next tick starts */
 	struct departure departures[DEPARTURES_MAX]; /* ring of the most recent departures */
 	uint32_t next_departure;
-	struct hf_stamp stamp_base; /* the cluster's clock at the local time stamp_base_at */
-	struct hf_ms stamp_base_at;
-	bool has_cluster_clock; /* false: stamps come from this node's own wall clock */
-	/* When this node started, and when the cluster's clock last jumped. */
-	struct hf_ms started_at, clock_jumped_at;
+	struct hf_ms started_at; /* when this node started */
 	/* When overrides were last checked for expiry and wrong dates. */
 	struct hf_stamp overrides_reviewed_at;
 	/* When a slow start next changes a weight; UINT32_MAX: never. */
@@ -101,9 +94,6 @@ struct hf_health {
 
 /* health.c */
 uint32_t hf_health_random(struct hf_health *h);
-uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
-/* Puts an entry into the local store and, if that accepts it, sends it to all nodes. */
-enum hf_kv_put_result hf_health_put_and_send(struct hf_health *h, const struct hf_kv_entry *entry);
 /* Publishes a KV entry about a member, which expires after `ttl` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
 				    const void *body, uint16_t length, uint32_t ttl,
@@ -194,6 +184,7 @@ void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_memb
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* restore.c */
+void hf_restore_add_verdict(struct hf_health *h, const struct hf_kv_entry *stored);
 /* Whether the target was down before the restart, and the KV store has no verdict yet. If so, sets
  * *restored to the old verdict. */
 bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,

@@ -112,11 +112,6 @@ bool hf_override_has_priority(const struct hf_override *a, const struct hf_overr
 	return a->version > b->version;
 }
 
-bool hf_is_override_entry(const struct hf_kv_entry *entry)
-{
-	return entry->key[0] == HF_KV_OVERRIDE || entry->key[0] == HF_KV_HOLD;
-}
-
 /* Returns the offset of the target in a KV key of this kind. */
 static uint16_t target_offset(uint8_t kind)
 {
@@ -340,7 +335,8 @@ static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 {
 	Holdfast__Override *body;
 
-	if (!hf_is_override_entry(entry) || entry->key_length <= target_offset(entry->key[0]) ||
+	if (!hf_kv_is_override(entry->key[0]) ||
+	    entry->key_length <= target_offset(entry->key[0]) ||
 	    entry->key_length > target_offset(entry->key[0]) + HF_OVERRIDE_TARGET_MAX)
 		return NULL;
 	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);

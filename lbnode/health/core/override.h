@@ -107,8 +107,6 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_override_parts *parts);
 bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *override);
 
-bool hf_is_override_entry(const struct hf_kv_entry *entry);
-
 /* Both functions return the KV entry of a target's override, or of its hold with the name `hold`;
  * or NULL. With a `hold` of "", both do the same. */
 const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,

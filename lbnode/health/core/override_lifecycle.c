@@ -33,14 +33,14 @@
 #define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_PER_SECOND)
 #define TOMBSTONE_GRACE (3600 * HF_STAMPS_PER_SECOND)
 
-#define CLOCK_JUMP_MS ((uint64_t)HF_HEALTH_CLOCK_JUMP * STAMP_MS)
+#define CLOCK_JUMP_MS ((uint64_t)HF_CLOCK_JUMP * HF_STAMP_MS)
 
 /* Returns when the override expired or, if it has not, when it was set. */
 static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_stamp stamp)
 {
 	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
 		return o->expires;
-	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
+	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / HF_STAMP_MS);
 }
 
 /* Updates the index of holds, and makes backends whose drain has ended wait for a new health check.
@@ -48,7 +48,7 @@ static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_s
 static int on_override_changed(struct hf_health *h, const struct hf_override_parts *parts,
 			       struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	const struct hf_stamp changed =
 		HF_STAMP(MAX(last_change_time(&parts->decision, stamp).tenths,
 			     last_change_time(&parts->auto_drain, stamp).tenths));
@@ -67,7 +67,7 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
  * has missed those events. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_override_parts parts;
 	const struct hf_kv_entry *entry;
 
@@ -87,12 +87,12 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 {
 	struct hf_override_kv_buf buf;
 
-	if (!hf_override_encode(&buf, parts, hf_health_stamp(h, now)))
+	if (!hf_override_encode(&buf, parts, hf_shared_stamp(h->shared, now)))
 		return -EINVAL;
 	buf.entry.author = author;
 	buf.entry.version = MAX(MAX(parts->decision.version, parts->auto_drain.version),
 				old ? old->version + 1 : 0);
-	if (hf_health_put_and_send(h, &buf.entry) == HF_KV_PUT_FULL)
+	if (hf_shared_put_and_send(h->shared, &buf.entry) == HF_KV_PUT_FULL)
 		return -ENOSPC;
 	h->last_override_time = now;
 	h->callbacks.on_change(h->context);
@@ -159,12 +159,12 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	dated.server =
 		h->members ? hf_config_target_address_hash(h->members->config, dated.target) : 0;
 	dated.is_moved = false;
-	dated.set_at = hf_health_version_now(h, now);
+	dated.set_at = hf_shared_version_now(h->shared, now);
 	dated.version = hf_kv_version_after(find_version_to_supersede(h, &dated), dated.set_at);
 	/* Setting a hold that is already in force keeps its start time, so the backend's flows get
 	 * no extra drain time. */
 	if (dated.hold[0] && dated.action &&
-	    hf_override_is_in_force(&parts.decision, hf_health_stamp(h, now))) {
+	    hf_override_is_in_force(&parts.decision, hf_shared_stamp(h->shared, now))) {
 		dated.set_at = parts.decision.set_at;
 		dated.is_forced |= parts.decision.is_forced;
 	}
@@ -181,7 +181,7 @@ int hf_health_set_override(struct hf_health *h, const struct hf_override *overri
 	else
 		parts = (struct hf_override_parts){ .decision = dated,
 						    .displaced = parts.displaced };
-	return hf_overrides_publish(h, &parts, old, h->self, now);
+	return hf_overrides_publish(h, &parts, old, hf_shared_self_id(h->shared), now);
 }
 
 /* Whether the entry would be encoded differently at `stamp`: another part is in force, or the entry
@@ -217,20 +217,20 @@ static bool is_conflicting_write(const struct hf_override *own, const struct hf_
  */
 bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	const struct hf_kv_entry *stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	struct hf_override_parts local, received, *newer, *older;
 	bool is_new;
 
 	if (!hf_override_decode_parts(entry, &received))
-		return hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
+		return hf_shared_put(h->shared, entry) == HF_KV_PUT_STORED;
 	if (!stored || !hf_override_decode_parts(stored, &local))
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
 	    is_conflicting_write(&local.decision, &received.decision))
 		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
 							     received.decision };
-	is_new = hf_kv_put(h->store, entry) == HF_KV_PUT_STORED;
+	is_new = hf_shared_put(h->shared, entry) == HF_KV_PUT_STORED;
 	stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	newer = is_new ? &received : &local;
 	older = is_new ? &local : &received;
@@ -275,7 +275,7 @@ static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stam
 /* Shifts the override's times by `by_stamps` tenths of a second. */
 static void redate(struct hf_override *o, int64_t by_stamps)
 {
-	o->set_at = MAX((int64_t)o->set_at + by_stamps * STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
+	o->set_at = MAX((int64_t)o->set_at + by_stamps * HF_STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
 	if (o->expires.tenths)
 		o->expires.tenths = MIN(MAX(o->expires.tenths + by_stamps, 1), UINT32_MAX);
 	o->version += VERSION_BUMP_REDATED;
@@ -310,7 +310,7 @@ static bool adjust_for_jump(struct hf_override *o, const struct clock_change *cl
 static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_change *clock_change)
 {
 	if (clock_change->is_clock_trusted && is_dated_in_future(o, clock_change->to)) {
-		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(clock_change->to)) / STAMP_MS);
+		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(clock_change->to)) / HF_STAMP_MS);
 		return true;
 	}
 	/* A tombstone is final. So with an untrusted clock, only an override that this node has
@@ -376,8 +376,8 @@ void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
 {
 	const struct clock_change clock_change = {
 		.from = h->overrides_reviewed_at,
-		.to = hf_health_stamp(h, now),
-		.is_clock_trusted = now.ms - h->clock_jumped_at.ms >= HF_HEALTH_CLOCK_TRUST_MS &&
+		.to = hf_shared_stamp(h->shared, now),
+		.is_clock_trusted = hf_shared_is_clock_trusted(h->shared, now) &&
 				    !hf_health_has_lost_cluster(h),
 	};
 
@@ -387,5 +387,6 @@ void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
 	review_overrides(
-		h, &(struct clock_change){ from, hf_health_stamp(h, now), .is_jump = true }, now);
+		h, &(struct clock_change){ from, hf_shared_stamp(h->shared, now), .is_jump = true },
+		now);
 }

@@ -238,7 +238,7 @@ static int publish_update(const struct rename_context *r, const struct override_
 	save_displaced(r, update, &parts);
 	*current = *o;
 	current->version = version;
-	return hf_overrides_publish(h, &parts, old_entry, h->self, now);
+	return hf_overrides_publish(h, &parts, old_entry, hf_shared_self_id(h->shared), now);
 }
 
 /* Plans all updates for the edit, and publishes them, copies first. Returns 0 or a negative

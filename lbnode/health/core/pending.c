@@ -42,15 +42,14 @@ static bool is_verdict_recent(const struct hf_verdict *verdict, struct hf_stamp 
 			      struct hf_stamp stamp)
 {
 	return hf_verdict_is_published_since(verdict, since) &&
-	       !hf_verdict_is_published_since(verdict,
-					      HF_STAMP(stamp.tenths + 2 * HF_HEALTH_CLOCK_JUMP));
+	       !hf_verdict_is_published_since(verdict, HF_STAMP(stamp.tenths + 2 * HF_CLOCK_JUMP));
 }
 
 /* Makes a backend that was just added to its pool wait for its first passed check. */
 void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 			struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
 	/* Only a verdict from the last few minutes counts, and only if it is from after the backend
 	 * last left the pool (`departed`; 0: it has not). */
@@ -74,7 +73,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	if (hf_verdict_is_up(&verdict) ? is_checker
 				       : departed.tenths || t->has_new_key || t->is_relisted) {
 		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
-		hf_health_put_and_send(h, &buf.entry);
+		hf_shared_put_and_send(h->shared, &buf.entry);
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
 	}
@@ -90,7 +89,7 @@ static void update_out_of_service(struct hf_health *h, struct hf_health_target *
 
 	t->is_out_of_service = hf_backend_is_drained_or_disabled(t->member, &override);
 	if (t->is_out_of_service && !was_out_of_service)
-		t->out_of_service_since = hf_health_stamp(h, now);
+		t->out_of_service_since = hf_shared_stamp(h->shared, now);
 	if (t->is_out_of_service || !was_out_of_service)
 		return;
 	t->pending = (struct hf_pending){ HF_REASON_RETURNED, since };
@@ -102,7 +101,7 @@ static void update_out_of_service(struct hf_health *h, struct hf_health_target *
  * the end of a drain. */
 static bool is_just_before_start(const struct hf_health *h, struct hf_stamp changed)
 {
-	const struct hf_stamp start = hf_health_stamp(h, h->started_at);
+	const struct hf_stamp start = hf_shared_stamp(h->shared, h->started_at);
 
 	return changed.tenths <= start.tenths &&
 	       hf_stamp_age(changed, start).tenths < HF_JOINED_VERDICT_TTL;
@@ -113,7 +112,7 @@ static bool is_just_before_start(const struct hf_health *h, struct hf_stamp chan
 void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
 				struct hf_stamp changed, struct hf_ms now)
 {
-	const uint32_t latest = hf_health_stamp(h, now).tenths + HF_HEALTH_CLOCK_JUMP;
+	const uint32_t latest = hf_shared_stamp(h->shared, now).tenths + HF_CLOCK_JUMP;
 	const bool was_end_missed = !o->action && is_just_before_start(h, changed);
 	const char *backend = strchr(o->target, '/') + 1;
 
@@ -133,7 +132,7 @@ void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o
 void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp since =
-		hf_stamp_before(hf_health_stamp(h, now), HF_AGE(LIST_LOAD_SKEW));
+		hf_stamp_before(hf_shared_stamp(h->shared, now), HF_AGE(LIST_LOAD_SKEW));
 
 	update_out_of_service(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
 			      now);
@@ -147,13 +146,14 @@ static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);
 
 	return hf_stamp_age(t->pending.since, stamp).tenths >
-	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LIST_LOAD_SKEW + VERDICT_DELAY;
+	       (checks_ms + t->pool->failover_delay_ms) / HF_STAMP_MS + LIST_LOAD_SKEW +
+		       VERDICT_DELAY;
 }
 
 /* Ends the pending state, unless the target must still wait for a pass. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_verdict verdict;
 
 	if (!t->pending.reason)
@@ -173,14 +173,14 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
  * the backend's kernel, and not its service, does not. */
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_health_kv_buf buf;
 
 	if (!t->pending.reason || hf_health_probes_host_only(t))
 		return false;
 	hf_verdict_build_refresh(&buf, h->store, t->key,
 				 HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
-	hf_health_put_and_send(h, &buf.entry);
+	hf_shared_put_and_send(h->shared, &buf.entry);
 	t->pending.reason = HF_REASON_NONE;
 	return true;
 }

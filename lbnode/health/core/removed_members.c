@@ -114,9 +114,9 @@ static struct hf_ms read_fallback_until(const struct hf_health *h,
 {
 	/* hf_stamp_age(a, b) is b - a in tenths of a second, but at least 0. */
 	const int64_t remaining =
-		hf_stamp_age(hf_health_stamp(h, now), body->fallback_until_stamp).tenths;
+		hf_stamp_age(hf_shared_stamp(h->shared, now), body->fallback_until_stamp).tenths;
 
-	return HF_MS(remaining ? now.ms + MIN(remaining * STAMP_MS, HF_FALLBACK_MS) : 0);
+	return HF_MS(remaining ? now.ms + MIN(remaining * HF_STAMP_MS, HF_FALLBACK_MS) : 0);
 }
 
 /* Extends the time for which the member is a fallback candidate. */
@@ -144,7 +144,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 					      hf_health_key(pool, m->identity), 0 };
 	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key);
 	struct hf_health_target *t = hf_targets_find(h, key.member);
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_removed_kv_body published, body;
 	struct hf_stamp until_stamp = HF_STAMP(0);
 
@@ -159,7 +159,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 	if (!is_needed_here(t, m, now) || (!entry && !*quota))
 		return;
 	if (t && hf_removed_is_fallback_candidate(t, now))
-		until_stamp.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
+		until_stamp.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / HF_STAMP_MS;
 	/* The published entry is good enough if it does not expire soon, and its time limit is
 	 * about right. */
 	if (hf_health_is_entry_fresh(entry, stamp) &&

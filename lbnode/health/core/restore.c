@@ -1,40 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Restores the entries of the cluster's KV store that this node had saved to disk before a restart.
- * What happens to an entry depends on its class (lib/cluster/kv_kinds.h):
+ * Keeps the verdicts that this node had saved to disk before a restart.
  *
- *     decision               such as an operator's drain; restored even if it has expired
- *     observation            restored with a lowered version, so that running nodes' entries win
- *     transient observation  not restored
- *
- * Verdicts (the health results that the nodes agree on) are transient. A verdict's version is a
- * change counter, so a stale one could overrule that of the running cluster. Saved verdicts
- * therefore go into a private store, `restored_verdicts`. This node assumes that a backend which
- * was down is still down, until its own check passes or the shared store has a verdict.
+ * Verdicts (the health results that the nodes agree on) are not restored into the shared store. A
+ * verdict's version is a change counter, so a stale one could overrule that of the running cluster.
+ * Saved verdicts therefore go into a private store, `restored_verdicts`. This node assumes that a
+ * backend which was down is still down, until its own check passes or the shared store has a
+ * verdict.
  */
-#include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
 /* For how long after the start saved verdicts apply. Health checks have new results by then. */
 #define RESTORED_VERDICT_MS 60000
 
-void hf_health_restore_entry(struct hf_health *h, const struct hf_kv_entry *stored,
-			     const struct hf_config *config, struct hf_ms now)
+void hf_restore_add_verdict(struct hf_health *h, const struct hf_kv_entry *stored)
 {
-	const enum hf_kv_class class = hf_kv_class_of(stored->key[0]);
-	struct hf_kv_entry entry = *stored;
-
-	if (class != HF_KV_DECISION && !hf_kv_entry_is_current(stored, hf_health_stamp(h, now)))
-		return;
-	if (stored->key[0] == HF_KV_VERDICT)
-		hf_kv_put(h->restored_verdicts, stored);
-	if (class == HF_KV_TRANSIENT_OBSERVATION)
-		return;
-	/* One kind of decision is lowered too: the preferred backend of a pool without preemption,
-	 * where a failover may have happened meanwhile. */
-	if (class == HF_KV_OBSERVATION || hf_active_yields_to_live_entry(stored, config))
-		entry.version = hf_kv_version_outranked(entry.version);
-	hf_health_merge_entries(h, &entry, 1, now);
+	hf_kv_put(h->restored_verdicts, stored);
 }
 
 /* Whether the target (a checked backend) was down before the restart, and the shared store has no

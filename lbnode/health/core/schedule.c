@@ -52,7 +52,7 @@ void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, st
 	if (h->next_weight_change.tenths != UINT32_MAX)
 		hf_schedule_wake_at(
 			h, HF_MS(now.ms + (int64_t)(h->next_weight_change.tenths - stamp.tenths) *
-						  STAMP_MS));
+						  HF_STAMP_MS));
 }
 
 /* Whether one passed probe is enough instead of `rise`: the backend is new and has never passed, or
@@ -72,7 +72,7 @@ static struct hf_stamp result_start_time(const struct hf_health *h,
 {
 	if (hf_voting_withhold_reason(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
 		now.ms = t->check.failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
-	return hf_health_stamp(h, now);
+	return hf_shared_stamp(h->shared, now);
 }
 
 /* Whether the backend has answered, which shows that this node's network works. A wrong HTTP
@@ -336,7 +336,7 @@ static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 /* Refreshes votes and verdicts, and removes expired KV entries. */
 static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 {
-	struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 
 	if (now.ms - h->last_housekeeping.ms >= HOUSEKEEPING_MS ||
 	    now.ms >= h->withheld_review_at.ms) {
@@ -344,7 +344,7 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		h->withheld_review_at.ms = HF_NEVER;
 		hf_restore_expire_verdicts(h, now);
 		hf_overrides_tick(h, now);
-		if (hf_kv_expire(h->store, stamp))
+		if (hf_shared_expire(h->shared, now))
 			h->callbacks.on_change(h->context);
 		hf_checkers_tick(h, now);
 		hf_voting_update_all(h, now);

@@ -42,11 +42,11 @@ struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_co
 static void publish_start(struct hf_health *h, const struct hf_config_pool *pool, uint64_t member,
 			  bool is_removed, struct hf_ms now)
 {
-	const struct hf_stamp start = hf_health_stamp(h, now);
+	const struct hf_stamp start = hf_shared_stamp(h->shared, now);
 
 	hf_health_publish_member_entry(h, (struct hf_member_kv_key){ HF_KV_SLOW_START, member, 0 },
 				       &start, is_removed ? 0 : sizeof(start),
-				       pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
+				       pool->slow_start_ms / HF_STAMP_MS + LAG_MAX, now);
 }
 
 /* Whether the member has recently served although the registry did not list it, as happens while

@@ -238,7 +238,8 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 	const uint32_t i = t->member - pool->member;
 
 	if (is_added_at_start(h, pool->config, old_pool, i)) {
-		t->pending = (struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
+		t->pending =
+			(struct hf_pending){ HF_REASON_ADDED, hf_shared_stamp(h->shared, now) };
 		return;
 	}
 	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);
@@ -292,7 +293,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
 				     struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_health_kv_buf buf;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
@@ -301,10 +302,10 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 		if (hf_targets_is_checked(pool, i))
 			continue;
 		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
-			hf_health_put_and_send(h, &buf.entry);
-		if (hf_vote_build(&buf, h->store, key, h->self, true, "", stamp,
-				  hf_health_version_now(h, now)))
-			hf_health_put_and_send(h, &buf.entry);
+			hf_shared_put_and_send(h->shared, &buf.entry);
+		if (hf_vote_build(&buf, h->store, key, hf_shared_self_id(h->shared), true, "",
+				  stamp, hf_shared_version_now(h->shared, now)))
+			hf_shared_put_and_send(h->shared, &buf.entry);
 	}
 }
 
@@ -356,7 +357,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	if (count)
 		qsort(targets, count, sizeof(*targets), compare_targets);
 	select_connectivity_targets(targets, count);
-	record_departures(h, targets, count, hf_health_stamp(h, now));
+	record_departures(h, targets, count, hf_shared_stamp(h->shared, now));
 	free(h->targets);
 	free(h->pools);
 	h->targets = targets;
@@ -380,7 +381,7 @@ static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_memb
 		if (old && hf_active_build_after_edit(&buf, h->store,
 						      &h->members->pools[old - edit->old->pools],
 						      &members->pools[p]))
-			hf_health_publish(h, buf.entry, now);
+			hf_shared_publish(h->shared, buf.entry, now);
 	}
 	return hf_override_renames_apply(h, edit, now);
 }

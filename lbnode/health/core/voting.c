@@ -80,7 +80,7 @@ static void stop_checking(struct hf_health *h, struct hf_health_target *t)
 static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_target *t,
 				     const struct hf_verdict *verdict, struct hf_ms now)
 {
-	t->result_since = hf_health_stamp(h, now);
+	t->result_since = hf_shared_stamp(h->shared, now);
 	if (verdict->since.tenths)
 		return;
 	hf_targets_cancel_probe(h, t);
@@ -147,7 +147,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 			      uint64_t checkers[HF_CHECKERS_MAX])
 {
 	if (is_self_checked(t)) {
-		checkers[0] = h->self;
+		checkers[0] = hf_shared_self_id(h->shared);
 		return 1;
 	}
 	checkers[0] = hf_health_probes_host_only(t) ? hf_self_checker_read(h->store, t->key) : 0;
@@ -164,10 +164,10 @@ static void publish_self_checker(struct hf_health *h, const struct hf_health_tar
 	struct hf_health_kv_buf buf;
 
 	if (!is_self_checked(t) || !h->is_syncd_connected ||
-	    hf_self_checker_read(h->store, t->key) == h->self)
+	    hf_self_checker_read(h->store, t->key) == hf_shared_self_id(h->shared))
 		return;
 	hf_self_checker_build(&buf, t->key);
-	hf_health_publish(h, buf.entry, now);
+	hf_shared_publish(h->shared, buf.entry, now);
 }
 
 /* Whether this node has confirmed the target as down, and another checker already votes "down".
@@ -184,7 +184,7 @@ static bool is_confirmed_by_other_checker(const struct hf_health *h,
 	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
 		const struct hf_vote vote = hf_vote_read(h->store, t->key, checkers[i]);
 
-		if (checkers[i] != h->self && vote.exists && !vote.up)
+		if (checkers[i] != hf_shared_self_id(h->shared) && vote.exists && !vote.up)
 			return true;
 	}
 	return false;
@@ -221,20 +221,21 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
  * cause of its first failure. */
 static void publish_vote(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_health_kv_buf buf;
 
 	if (!t->is_result_stale &&
-	    hf_vote_build(&buf, h->store, t->key, h->self, hf_health_is_locally_up(t), t->cause,
-			  stamp, hf_health_version_now(h, now))) {
+	    hf_vote_build(&buf, h->store, t->key, hf_shared_self_id(h->shared),
+			  hf_health_is_locally_up(t), t->cause, stamp,
+			  hf_shared_version_now(h->shared, now))) {
 		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
 			hf_health_kv_mark_tentative(&buf);
 		h->counters.votes++;
-		hf_health_put_and_send(h, &buf.entry);
+		hf_shared_put_and_send(h->shared, &buf.entry);
 	}
 	if (!hf_health_is_locally_up(t) &&
 	    hf_verdict_build_first_failure(&buf, h->store, t->key, t->cause, stamp)) {
-		hf_health_put_and_send(h, &buf.entry);
+		hf_shared_put_and_send(h->shared, &buf.entry);
 		h->callbacks.on_change(h->context);
 	}
 }
@@ -273,7 +274,7 @@ static void publish_verdict(struct hf_health *h, struct hf_health_target *t,
 			    const struct hf_kv_entry *verdict, struct hf_ms now)
 {
 	h->counters.verdicts++;
-	hf_health_put_and_send(h, verdict);
+	hf_shared_put_and_send(h->shared, verdict);
 	align_with_verdict(h, t, now);
 	h->callbacks.on_change(h->context);
 }
@@ -281,7 +282,7 @@ static void publish_verdict(struct hf_health *h, struct hf_health_target *t,
 static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 			   const uint64_t *checkers, uint32_t count, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	/* In an active/standby pool a verdict need not be tentative, since the votes have already
 	 * waited for `failover_delay`. */
 	const bool is_tentative = !t->pool->has_one_active && hf_failover_delay_is_unconfirmed(t);
@@ -290,7 +291,7 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 	if (hf_verdict_build_from_votes(&buf, h->store, t->key, checkers, count, is_tentative,
 					stamp))
 		publish_verdict(h, t, &buf.entry, now);
-	if (should_update_down_verdict(h, t, checkers[0] == h->self) &&
+	if (should_update_down_verdict(h, t, checkers[0] == hf_shared_self_id(h->shared)) &&
 	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
 		publish_verdict(h, t, &buf.entry, now);
 }
@@ -302,7 +303,7 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 static void vote_on_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
 			  uint32_t count, struct hf_ms now)
 {
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_health_kv_buf buf;
 
 	if (!is_confirmed_down(t) || t->pool->role != HF_CONFIG_ROLE_ANY ||
@@ -310,9 +311,9 @@ static void vote_on_cause(struct hf_health *h, struct hf_health_target *t, const
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
-	if (hf_vote_build_for_cause(&buf, h->store, t->key, h->self, t->cause, stamp,
-				    hf_health_version_now(h, now)))
-		hf_health_put_and_send(h, &buf.entry);
+	if (hf_vote_build_for_cause(&buf, h->store, t->key, hf_shared_self_id(h->shared), t->cause,
+				    stamp, hf_shared_version_now(h->shared, now)))
+		hf_shared_put_and_send(h->shared, &buf.entry);
 	if (hf_verdict_needs_new_cause(h->store, t->key, checkers, count, t->cause) &&
 	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
 		publish_verdict(h, t, &buf.entry, now);
@@ -331,8 +332,8 @@ static bool update_unneeded(struct hf_health *h, struct hf_health_target *t, str
 	if (!t->is_unneeded || was_unneeded)
 		return t->is_unneeded;
 	stop_checking(h, t);
-	if (hf_verdict_build_expiring(&buf, h->store, t->key, hf_health_stamp(h, now)))
-		hf_health_put_and_send(h, &buf.entry);
+	if (hf_verdict_build_expiring(&buf, h->store, t->key, hf_shared_stamp(h->shared, now)))
+		hf_shared_put_and_send(h->shared, &buf.entry);
 	return true;
 }
 
@@ -349,7 +350,7 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	count = find_checkers(h, t, checkers);
 	publish_self_checker(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
-		is_checker |= checkers[i] == h->self;
+		is_checker |= checkers[i] == hf_shared_self_id(h->shared);
 	if (t->has_just_joined)
 		hf_pending_on_join(h, t, is_checker, now);
 	t->has_just_joined = false;
@@ -391,7 +392,7 @@ void hf_voting_update_all(struct hf_health *h, struct hf_ms now)
  * clock, so by the new one they may have expired, or lie too far in the future. */
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
 {
-	const struct hf_stamp to = hf_health_stamp(h, now);
+	const struct hf_stamp to = hf_shared_stamp(h->shared, now);
 	struct hf_health_kv_buf *redated = calloc(h->target_count + 1, sizeof(*redated));
 	uint32_t count = 0;
 
@@ -403,9 +404,9 @@ void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct h
 			count++;
 	}
 	/* The redated entries were built first, since this call may remove the old ones. */
-	hf_kv_expire(h->store, to);
+	hf_shared_expire(h->shared, now);
 	for (uint32_t i = 0; i < count; i++)
-		hf_health_put_and_send(h, &redated[i].entry);
+		hf_shared_put_and_send(h->shared, &redated[i].entry);
 	free(redated);
 }
 
@@ -436,15 +437,14 @@ static void on_node_count_change(struct hf_health *h, struct hf_ms now)
 void hf_voting_set_alone(struct hf_health *h, struct hf_ms now)
 {
 	h->alone_at.ms = HF_NEVER;
-	h->nodes[0] = h->self;
+	h->nodes[0] = hf_shared_self_id(h->shared);
 	h->node_count = 1;
 	on_node_count_change(h, now);
 }
 
-void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nodes, uint32_t count,
+void hf_health_set_nodes(struct hf_health *h, const uint64_t *nodes, uint32_t count,
 			 struct hf_ms now)
 {
-	h->self = self;
 	h->node_count = count < HF_HEALTH_NODES_MAX ? count : HF_HEALTH_NODES_MAX;
 	memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
 	if (h->node_count)
@@ -624,9 +624,11 @@ void hf_health_on_reported_weight(struct hf_health *h, uint32_t target,
 	if (!t || !t->probe_id || !t->pool->check.reads_weight)
 		return;
 	count = find_checkers(h, t, checkers);
-	if (hf_reported_weight_publisher(h->store, t->key, checkers, count) == h->self &&
-	    hf_reported_weight_build(&buf, h->store, t->key, h->self, weight,
-				     hf_health_stamp(h, now), hf_health_version_now(h, now)) &&
-	    hf_health_put_and_send(h, &buf.entry) == HF_KV_PUT_STORED)
+	if (hf_reported_weight_publisher(h->store, t->key, checkers, count) ==
+		    hf_shared_self_id(h->shared) &&
+	    hf_reported_weight_build(&buf, h->store, t->key, hf_shared_self_id(h->shared), weight,
+				     hf_shared_stamp(h->shared, now),
+				     hf_shared_version_now(h->shared, now)) &&
+	    hf_shared_put_and_send(h->shared, &buf.entry) == HF_KV_PUT_STORED)
 		h->callbacks.on_change(h->context);
 }

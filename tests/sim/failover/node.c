@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lbnode/announce/core/lease.h"
+#include "tests/health_node.h"
 #include "tests/sim/failover/world.h"
 
 #define SYN_AGAIN_MS 1000
@@ -70,12 +71,12 @@ void node_reload(struct node *n, const struct file *file)
 
 void node_boot(struct node *n)
 {
-	static const struct hf_health_callbacks checks = { start_probe, give_up_probe,
-							   post_to_syncd, note_change };
+	static const struct node_callbacks checks = { start_probe, give_up_probe, post_to_syncd,
+						      note_change };
 	static const struct hf_l2_election_ops segment = { hold_vip, release_vip, send_frame };
 
 	sim_start(world.sim, n->gossip->index);
-	n->health = hf_health_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
+	n->health = health_node_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
 	if (!n->health)
 		abort();
 	hf_health_set_syncd_connected(n->health, true, now_ms());
@@ -164,7 +165,7 @@ static void follow_members(struct node *n)
 	for (uint32_t i = 0; i < n->speakers.count; i++)
 		ids[i] = n->speakers.speaker[i].id;
 	if (has_changed || n->speakers.count != before)
-		hf_health_set_nodes(n->health, news->self, ids, n->speakers.count, now_ms());
+		health_node_set_nodes(n->health, news->self, ids, n->speakers.count, now_ms());
 }
 
 /* Health posts while it reads, so it gets a copy. */
@@ -177,7 +178,7 @@ static void follow_board(struct node *n)
 	for (uint64_t at = 0; (notice = hf_kv_next(hf_sync_board(n->gossip->sync), &at));)
 		hf_kv_put(copy, notice);
 	for (uint64_t at = 0; (notice = hf_kv_next(copy, &at));)
-		hf_health_merge_entries(n->health, notice, 1, now_ms());
+		hf_shared_merge(shared_of(n->health), notice, 1, now_ms());
 	hf_kv_store_free(copy);
 }
 
@@ -229,7 +230,7 @@ void node_tick(struct node *n)
 
 	if (now_ms().ms >= hf_health_deadline(n->health).ms)
 		hf_health_tick(n->health, now_ms());
-	hf_health_set_clock(n->health,
+	hf_shared_set_clock(shared_of(n->health),
 			    hf_sync_clock(n->gossip->sync, sim_local(n->gossip, world.sim->now)),
 			    now_ms());
 	if (world.gets_clients == n && !n->host->is_deaf)

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "tests/health_node.h"
+
 struct world world;
 const struct hf_address vip = { { 100 }, 4 }, router = { { 101 }, 4 };
 
@@ -189,7 +191,7 @@ void world_begin(uint64_t seed, uint32_t nodes)
 void world_end(void)
 {
 	EACH_NODE (n) {
-		hf_health_delete(n->health);
+		health_node_delete(n->health);
 		hf_speakers_free(&n->speakers);
 	}
 	hf_all_members_delete(world.files[0].members);

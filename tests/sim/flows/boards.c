@@ -2,11 +2,12 @@
 /* Each node has a board. Those that reach each other merge theirs once in GOSSIP turns. */
 #include "tests/sim/flows/world.h"
 
-static void post_notice(void *context, struct hf_kv_entry notice)
+static void post_notice(void *context, struct hf_kv_entry notice, struct hf_ms at)
 {
 	static uint64_t version;
 	struct node *n = context;
 
+	(void)at;
 	notice.author = host_of_node(n);
 	notice.version = ++version;
 	hf_kv_put(n->board, &notice);

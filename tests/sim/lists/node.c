@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "lbnode/discovery/core/removed.h"
+#include "tests/health_node.h"
 #include "tests/sim/lists/world.h"
 
 #define DIFFER_MS 3000
@@ -134,7 +135,7 @@ static void follow_board(struct node *n)
 	for (uint64_t at = 0; (notice = hf_kv_next(hf_sync_board(n->gossip->sync), &at));)
 		hf_kv_put(copy, notice);
 	for (uint64_t at = 0; (notice = hf_kv_next(copy, &at));)
-		hf_health_merge_entries(n->health, notice, 1, now_ms());
+		hf_shared_merge(shared_of(n->health), notice, 1, now_ms());
 	hf_kv_store_free(copy);
 }
 
@@ -145,7 +146,7 @@ static struct hf_stamp read_clock(const struct node *n)
 
 void node_stop(struct node *n)
 {
-	hf_health_delete(n->health);
+	health_node_delete(n->health);
 	hf_plan_delete(n->plan);
 	hf_all_members_delete(n->members);
 	n->plan = NULL;
@@ -154,19 +155,19 @@ void node_stop(struct node *n)
 
 void node_start(struct node *n)
 {
-	static const struct hf_health_callbacks output = { start_probe, cancel_probe, post_to_syncd,
-							   note_change };
+	static const struct node_callbacks output = { start_probe, cancel_probe, post_to_syncd,
+						      note_change };
 	uint64_t ids[NODES_MAX];
 
 	node_stop(n);
-	n->health = hf_health_new(&output, n, draw(UINT32_MAX), read_clock(n), now_ms());
+	n->health = health_node_new(&output, n, draw(UINT32_MAX), read_clock(n), now_ms());
 	if (!n->health)
 		abort();
 	for (uint32_t i = 0; i < world.sim->count; i++)
 		ids[i] = world.sim->nodes[i].id;
 	make_members(n, true);
 	hf_health_set_syncd_connected(n->health, true, now_ms());
-	hf_health_set_nodes(n->health, n->gossip->id, ids, world.sim->count, now_ms());
+	health_node_set_nodes(n->health, n->gossip->id, ids, world.sim->count, now_ms());
 	n->has_news = true;
 }
 
@@ -203,7 +204,7 @@ static void run_turns(struct node *n)
 void node_tick(struct node *n)
 {
 	run_turns(n);
-	hf_health_set_clock(n->health, read_clock(n), now_ms());
+	hf_shared_set_clock(shared_of(n->health), read_clock(n), now_ms());
 	if (n->answer_at && !n->is_stale && now_ms().ms >= n->answer_at)
 		take_answer(n);
 	if (n->has_news)

@@ -3,6 +3,7 @@
 #include <sys/param.h>
 
 #include "lbnode/discovery/core/removed.h"
+#include "tests/health_node.h"
 #include "tests/sim/lists/world.h"
 
 #define RECOVERED_MS 30000  /* until all nodes know that a server answers again */
@@ -117,7 +118,7 @@ void check_settled(void)
 void check_forgotten(void)
 {
 	EACH_NODE (n) {
-		const struct hf_kv_store *board = hf_health_kv_store(n->health);
+		const struct hf_kv_store *board = store_of(n->health);
 
 		for (uint32_t i = 1; i < SERVERS; i++) {
 			const struct hf_backend_status *u = node_backend(n, i);
@@ -130,7 +131,8 @@ void check_forgotten(void)
 			require(!u || hf_verdict_read(board,
 						      hf_health_key("web", u->member.identity))
 							.expires.tenths <=
-						hf_health_stamp(n->health, now_ms()).tenths +
+						hf_shared_stamp(shared_of(n->health), now_ms())
+								.tenths +
 							HF_JOINED_VERDICT_TTL,
 				n, i, "has no flows, but its verdict stays for days");
 		}

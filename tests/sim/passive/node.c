@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 
 #include "lbnode/health/core/health.h"
+#include "tests/health_node.h"
 #include "tests/sim/passive/cell.h"
 
 /* The longest pause, a trial that fails for what was left of the fault, and the longest trial. */
@@ -172,7 +173,7 @@ static void turn_node(void)
 	if (run.now.ms % 1000 != 900)
 		return;
 	for (uint32_t b = 0; b < members.count; b++)
-		judge_backend(b, hf_health_stamp(health, run.now));
+		judge_backend(b, hf_shared_stamp(shared_of(health), run.now));
 	hf_penalties_end_round(&penalties);
 	run.outcome.keeps_penalty = false;
 	for (uint32_t i = 0; i < penalties.count; i++)
@@ -181,9 +182,9 @@ static void turn_node(void)
 
 struct outcome simulate(const struct cell *cell, enum hf_config_passive passive, uint64_t seed)
 {
-	static const struct hf_health_callbacks calls = { .start_probe = begin_probe,
-							  .publish = ignore_notice,
-							  .on_change = ignore_change };
+	static const struct node_callbacks calls = { .start_probe = begin_probe,
+						     .publish = ignore_notice,
+						     .on_change = ignore_change };
 
 	run = (struct run){ *cell, .now.ms = START_MS };
 	hf_random_seed(&run.random, seed);
@@ -197,7 +198,7 @@ struct outcome simulate(const struct cell *cell, enum hf_config_passive passive,
 	penalties.count = 0;
 	penalties.on_change = note_penalty;
 	reset_servers();
-	health = hf_health_new(&calls, NULL, seed, HF_STAMP(10000), run.now);
+	health = health_node_new(&calls, NULL, seed, HF_STAMP(10000), run.now);
 	hf_health_configure(health, &all, run.now);
 	for (; run.now.ms < (run.outcome.keeps_penalty ? BACK_MS : END_MS); run.now.ms += STEP_MS) {
 		for (uint32_t b = 0; b < members.count && run.now.ms % 500 == 0; b++)
@@ -205,6 +206,6 @@ struct outcome simulate(const struct cell *cell, enum hf_config_passive passive,
 		turn_node();
 		send_clients();
 	}
-	hf_health_delete(health);
+	health_node_delete(health);
 	return run.outcome;
 }

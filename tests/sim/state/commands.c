@@ -2,6 +2,7 @@
 /* Operators' commands, in the steps that lbctl takes (lbctl/changes), and the record of what they
  * have decided. */
 #include "lbnode/health/core/active.h"
+#include "tests/health_node.h"
 #include "tests/sim/state/world.h"
 
 static void add_decisions(struct decisions *to, const struct decisions *more)
@@ -33,7 +34,7 @@ static void spread(struct node *at, const struct hf_kv_entry *made, struct decis
 {
 	EACH_ASKED (n, at) {
 		if (n != at)
-			hf_health_merge_entries(n->health, made, 1, now_at(n));
+			hf_shared_merge(shared_of(n->health), made, 1, now_at(n));
 		if (d)
 			learn_decision(n, d);
 		if (node_flush(n) && d && (n->text == at->text || !names_backend(d)))
@@ -49,7 +50,7 @@ static void post_override(struct node *at, struct decision *d)
 	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
 	d->replaces = at->saved.known;
 	hf_health_set_override(at->health, o, now_at(at));
-	spread(at, hf_hold_find_entry(hf_health_kv_store(at->health), o->target, o->hold), d);
+	spread(at, hf_hold_find_entry(store_of(at->health), o->target, o->hold), d);
 	sim_note(world.sim, "%s: decision %s: %s %s %s for %u s", at->host->name, o->reason,
 		 hf_override_action_name(o->action), o->target, o->hold, d->seconds);
 }
@@ -63,8 +64,8 @@ void command_override(struct node *at, uint32_t backend, enum hf_override_action
 	*o = (struct hf_override){ action, .weight = 1 + draw(99) };
 	write_target(at->layout, backend, o->target);
 	if (seconds && action != HF_OVERRIDE_NONE)
-		o->expires.tenths =
-			hf_health_stamp(at->health, now_at(at)).tenths + seconds * SECOND;
+		o->expires.tenths = hf_shared_stamp(shared_of(at->health), now_at(at)).tenths +
+				    seconds * SECOND;
 	d->seconds = seconds;
 	post_override(at, d);
 }
@@ -82,13 +83,13 @@ void command_hold(struct node *at, enum subject subject, bool drains)
 
 void command_drain_vip(struct node *at, bool drains)
 {
-	const struct hf_kv_store *board = hf_health_kv_store(at->health);
+	const struct hf_kv_store *board = store_of(at->health);
 	struct decision *d = record_decision(VIP_DRAIN);
 	struct hf_vip_drain_entry written;
 
 	d->replaces = at->saved.known;
 	hf_vip_drain_encode(&written, &vip, drains);
-	hf_health_publish(at->health, written.entry, now_at(at));
+	hf_shared_publish(shared_of(at->health), written.entry, now_at(at));
 	d->vip_drain = hf_vip_drain_read(board, &vip);
 	spread(at, hf_vip_drain_find_entry(board, &vip), d);
 	sim_note(world.sim, "%s: decision %td: %s the VIP", at->host->name, d - world.decision,
@@ -102,7 +103,7 @@ bool command_activate(struct node *at, uint32_t server)
 	if (!hf_backend_is_up(&at->usable[server]))
 		return false;
 	hf_health_set_preferred(at->health, pool, &at->usable[server].member, now_at(at));
-	spread(at, hf_active_find_entry(hf_health_kv_store(at->health), pool), NULL);
+	spread(at, hf_active_find_entry(store_of(at->health), pool), NULL);
 	sim_note(world.sim, "%s: activate backend %u", at->host->name, server);
 	return true;
 }

@@ -223,6 +223,6 @@ void calm_down(void)
 		node_boot(n);
 	}
 	run_for(15000);
-	skip_time(HF_HEALTH_CLOCK_TRUST_MS / 1000 * SECOND);
+	skip_time(HF_CLOCK_TRUST_MS / 1000 * SECOND);
 	run_for(45000);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/base/mix.h"
+#include "tests/health_node.h"
 #include "tests/sim/state/world.h"
 
 #define SYNCED_MS 300 /* after syncd is ready: backends list their connections */
@@ -63,7 +64,7 @@ static struct hf_kv_store *copy_board(const struct hf_kv_store *from)
 static void write_board(struct node *n)
 {
 	hf_kv_store_free(n->disk.board);
-	n->disk.board = copy_board(hf_health_kv_store(n->health));
+	n->disk.board = copy_board(store_of(n->health));
 	n->disk.known = n->saved.known;
 }
 
@@ -129,7 +130,7 @@ static void post_to_board(void *node, struct hf_kv_entry notice)
 {
 	struct node *n = node;
 
-	hf_health_publish(n->health, notice, now_at(n));
+	hf_shared_publish(shared_of(n->health), notice, now_at(n));
 }
 
 static void save_journal(void *node, const struct hf_journal *journal)
@@ -188,21 +189,21 @@ static struct hf_text_digest put_in_force(struct node *n, struct file file)
 
 static void start_health(struct node *n, struct file file)
 {
-	static const struct hf_health_callbacks output = { start_probe, give_up_probe,
-							   post_to_syncd, note_change };
+	static const struct node_callbacks output = { start_probe, give_up_probe, post_to_syncd,
+						      note_change };
 	struct layout *next = layout_new(file.text);
 	const struct hf_kv_entry *notice;
 
-	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
+	n->health = health_node_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
 	for (uint64_t cursor = 0; n->disk.board && (notice = hf_kv_next(n->disk.board, &cursor));)
-		hf_health_restore_entry(n->health, notice, &next->config, now_at(n));
+		hf_shared_restore(shared_of(n->health), notice, &next->config, now_at(n));
 	layout_delete(next);
 	layout_delete(n->layout);
 	n->layout = n->disk.in_force.text ? layout_new(n->disk.in_force.text) : NULL;
 	hf_health_restore_members(n->health, n->layout ? n->layout->members : NULL);
 	put_in_force(n, file);
 	hf_health_set_syncd_connected(n->health, true, now_at(n));
-	for (uint64_t cursor = 0; (notice = hf_kv_next(hf_health_kv_store(n->health), &cursor));)
+	for (uint64_t cursor = 0; (notice = hf_kv_next(store_of(n->health), &cursor));)
 		post_to_syncd(n, notice);
 }
 
@@ -210,12 +211,12 @@ static void start_rollout(struct node *n)
 {
 	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event,
 						export_revision, n };
-	const struct hf_publisher poster = { hf_health_kv_store(n->health), post_to_board, n };
+	const struct hf_publisher poster = { store_of(n->health), post_to_board, n };
 	const struct hf_text_digest text = digest_file(n->saved.in_force);
 
 	n->compat = (struct hf_compat){ .digest = 0 };
 	hf_rollout_init(&n->rollout, &calls, poster, &n->disk.journal,
-			hf_health_stamp(n->health, now_at(n)), now_at(n));
+			hf_shared_stamp(shared_of(n->health), now_at(n)), now_at(n));
 	hf_rollout_start(&n->rollout, &text, "", n->disk.unrecorded);
 }
 
@@ -251,7 +252,7 @@ void node_cut_power(struct node *n)
 	if (n->is_dirty && !n->is_full)
 		write_files(n, draw(5));
 	sim_crash(world.sim, n->host->index, true);
-	hf_health_delete(n->health);
+	health_node_delete(n->health);
 	n->health = NULL;
 }
 
@@ -264,14 +265,15 @@ static void follow_drain(struct node *n)
 
 	if (backend >= WEB_BACKENDS)
 		return;
-	own = hf_override_find(hf_health_kv_store(n->health), n->layout->pools[0].name,
+	own = hf_override_find(store_of(n->health), n->layout->pools[0].name,
 			       n->layout->names[backend]);
 	if (n->is_draining ? hf_override_is_drain_or_disable(&own) : !own.is_automatic)
 		return;
 	write_target(n->layout, backend, drain.target);
 	if (n->is_draining) {
 		drain.action = HF_OVERRIDE_DRAIN;
-		drain.expires.tenths = hf_health_stamp(n->health, now_at(n)).tenths + 60 * SECOND;
+		drain.expires.tenths =
+			hf_shared_stamp(shared_of(n->health), now_at(n)).tenths + 60 * SECOND;
 	}
 	hf_health_set_override(n->health, &drain, now_at(n));
 }
@@ -384,9 +386,9 @@ static void follow_members(struct node *n)
 	    memcmp(checkers, n->checkers, count * sizeof(*checkers)) != 0) {
 		memcpy(n->checkers, checkers, sizeof(checkers));
 		n->checker_count = count;
-		hf_health_set_nodes(n->health, n->host->id, checkers, count, now_at(n));
+		health_node_set_nodes(n->health, n->host->id, checkers, count, now_at(n));
 	}
-	hf_node_membership_update(&n->rollout.peers, hf_health_self_id(n->health), heard,
+	hf_node_membership_update(&n->rollout.peers, hf_shared_self_id(shared_of(n->health)), heard,
 				  sync->members.live_count, now_at(n));
 	if (!n->ready_at && sync->self->facts.ready)
 		n->ready_at = now_at(n).ms;
@@ -400,7 +402,7 @@ static void follow_board(struct node *n)
 
 	n->has_news = false;
 	for (uint64_t cursor = 0; (notice = hf_kv_next(copy, &cursor));)
-		hf_health_merge_entries(n->health, notice, 1, now_at(n));
+		hf_shared_merge(shared_of(n->health), notice, 1, now_at(n));
 	hf_kv_store_free(copy);
 }
 
@@ -452,7 +454,7 @@ void node_tick(struct node *n)
 
 	hf_sync_set_wall_clock(n->host->sync, wall_of(n), local);
 	sim_schedule(n->host);
-	hf_health_set_clock(n->health, hf_sync_clock(n->host->sync, local), now_at(n));
+	hf_shared_set_clock(shared_of(n->health), hf_sync_clock(n->host->sync, local), now_at(n));
 	follow_members(n);
 	if (n->has_news)
 		follow_board(n);
@@ -460,7 +462,7 @@ void node_tick(struct node *n)
 	plan(n);
 	hf_node_membership_tick(&n->rollout.peers, n->host->name,
 				!hf_health_has_lost_cluster(n->health),
-				hf_health_stamp(n->health, now_at(n)), now_at(n));
+				hf_shared_stamp(shared_of(n->health), now_at(n)), now_at(n));
 	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
 		end_fetch(n);
 	hf_compat_tick(&n->compat, &n->rollout, now_at(n));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tests/health_node.h"
 #include "tests/sim/state/world.h"
 
 #define SHORT_S 60 /* an override of up to so long has ended when things have calmed */
@@ -18,7 +19,7 @@ void expect_text(const struct node *n, uint64_t text)
 void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action)
 {
 	const enum hf_override_action found =
-		hf_override_find(hf_health_kv_store(n->health), n->layout->pools[0].name,
+		hf_override_find(store_of(n->health), n->layout->pools[0].name,
 				 n->layout->names[backend])
 			.action;
 
@@ -56,7 +57,7 @@ static const struct decision *find_replacement(const struct decision *d)
 
 static const struct decision *find_vip_drain(const struct node *n)
 {
-	const struct hf_vip_drain found = hf_vip_drain_read(hf_health_kv_store(n->health), &vip);
+	const struct hf_vip_drain found = hf_vip_drain_read(store_of(n->health), &vip);
 
 	for (uint32_t i = world.decision_count; found.version && i-- > 0;)
 		if (world.decision[i].vip_drain.version == found.version &&
@@ -76,7 +77,7 @@ static const struct decision *find_decision(const struct node *n, uint32_t subje
 		return find_vip_drain(n);
 	if (subject != NODE_HOLD)
 		write_target(n->layout, subject == BACKEND_HOLD ? HELD_BACKEND : subject, target);
-	notice = hf_hold_find_entry(hf_health_kv_store(n->health), target,
+	notice = hf_hold_find_entry(store_of(n->health), target,
 				    subject < WEB_BACKENDS ? "" : "deploy");
 	if (!notice || !hf_override_decode_parts(notice, &parts) || !parts.decision.version)
 		return &world.decision[subject];

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tests/health_node.h"
+
 #define TICK_MS 20
 #define BEGIN	(400 * DAY) /* so that a clock can be behind */
 /* Nodes that have reached each other for so long must have told each other all. */
@@ -47,7 +49,7 @@ void world_begin(uint64_t seed, uint32_t nodes)
 void world_end(void)
 {
 	EACH_NODE (n) {
-		hf_health_delete(n->health);
+		health_node_delete(n->health);
 		layout_delete(n->layout);
 		hf_kv_store_free(n->disk.board);
 	}

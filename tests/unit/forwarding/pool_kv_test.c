@@ -24,8 +24,9 @@ static struct hf_kv_store *board;
 static struct hf_ms now;
 static uint64_t posts;
 
-static void post(void *context, struct hf_kv_entry notice)
+static void post(void *context, struct hf_kv_entry notice, struct hf_ms at)
 {
+	(void)at;
 	notice.author = 1 + ((struct node *)context - nodes);
 	notice.version = ++posts;
 	hf_kv_put(board, &notice);

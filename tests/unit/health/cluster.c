@@ -7,6 +7,7 @@
 
 #include "lbnode/discovery/core/removed.h"
 #include "lib/base/format.h"
+#include "tests/health_node.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
@@ -64,7 +65,7 @@ static void deliver(const struct hf_kv_store *from, int to)
 	const struct hf_kv_entry *notice;
 
 	for (uint64_t cursor = 0; (notice = hf_kv_next(from, &cursor));)
-		hf_health_merge_entries(nodes[to].health, notice, 1, now);
+		hf_shared_merge(shared_of(nodes[to].health), notice, 1, now);
 }
 
 static void send_notices(int from)
@@ -210,24 +211,24 @@ void node_return(int node)
 	is_away[node] = false;
 	for (int other = 0; other < NODES; other++)
 		if (other != node) {
-			deliver(hf_health_kv_store(nodes[other].health), node);
-			deliver(hf_health_kv_store(nodes[node].health), other);
+			deliver(store_of(nodes[other].health), node);
+			deliver(store_of(nodes[node].health), other);
 		}
 }
 
 static void create_health(int i)
 {
-	static const struct hf_health_callbacks output = { start_probe, cancel_probe, post_notice,
-							   ignore_change };
+	static const struct node_callbacks output = { start_probe, cancel_probe, post_notice,
+						      ignore_change };
 
-	nodes[i].health = hf_health_new(&output, &nodes[i], i,
-					HF_STAMP(1000000 + (now.ms - 1000) / 100), now);
+	nodes[i].health = health_node_new(&output, &nodes[i], i,
+					  HF_STAMP(1000000 + (now.ms - 1000) / 100), now);
 }
 
 static void join_cluster(int i)
 {
 	hf_health_set_syncd_connected(nodes[i].health, true, now);
-	hf_health_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
+	health_node_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
 }
 
 void node_restart(int node)
@@ -237,9 +238,9 @@ void node_restart(int node)
 	const struct hf_kv_entry *notice;
 
 	create_health(node);
-	for (uint64_t cursor = 0; (notice = hf_kv_next(hf_health_kv_store(former), &cursor));)
-		hf_health_restore_entry(n->health, notice, n->config, now);
-	hf_health_delete(former);
+	for (uint64_t cursor = 0; (notice = hf_kv_next(store_of(former), &cursor));)
+		hf_shared_restore(shared_of(n->health), notice, n->config, now);
+	health_node_delete(former);
 	make_members(n, false);
 	join_cluster(node);
 	node_return(node);
@@ -261,7 +262,7 @@ int cluster_stop(void **state)
 {
 	(void)state;
 	for (struct node *n = nodes; n < nodes + NODES; n++) {
-		hf_health_delete(n->health);
+		health_node_delete(n->health);
 		hf_kv_store_free(n->outbox);
 		hf_all_members_delete(n->members);
 		hf_config_free(n->config);

@@ -3,6 +3,7 @@
 #include "lbnode/health/core/health.h"
 #include "lbnode/plan/core/cluster.h"
 #include "lbnode/plan/core/presence.h"
+#include "tests/health_node.h"
 #include "tests/unit/unit.h"
 
 static struct hf_config_pool pool = {
@@ -71,13 +72,13 @@ static void tell(enum hf_presence presence)
 
 static int begin(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 
 	(void)state;
 	now = HF_MS(0);
 	is_accepted = pool.has_one_active = false;
 	pool.check.through = 0;
-	health = hf_health_new(&calls, NULL, 1, HF_STAMP(100), now);
+	health = health_node_new(&calls, NULL, 1, HF_STAMP(100), now);
 	assert_int_equal(hf_health_configure(health, &all, now), 0);
 	answer(NULL);
 	return 0;
@@ -86,7 +87,7 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	hf_health_delete(health);
+	health_node_delete(health);
 	return 0;
 }
 
@@ -155,7 +156,7 @@ static void a_node_that_loses_its_port_a_moment_later_gets_no_proof(void **state
 
 	(void)state;
 	pool.has_one_active = true;
-	hf_health_set_nodes(health, 1, nodes, 3, now);
+	health_node_set_nodes(health, 1, nodes, 3, now);
 	tell(HF_PRESENCE_DEAD);
 	run_for(500);
 	hf_health_on_client_traffic(health, true, now);

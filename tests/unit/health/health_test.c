@@ -9,6 +9,7 @@
 #include "lbnode/health/core/verdict.h"
 #include "lib/cluster/record.h"
 #include "syncd/core/random.h"
+#include "tests/health_node.h"
 #include "tests/unit/unit.h"
 
 static const struct hf_rise_fall_rules rules = { 2000, 1000, 3, 2 };
@@ -266,7 +267,7 @@ static void changed(void *context)
  * again. */
 static void verdicts_end_with_the_check(void **state)
 {
-	static const struct hf_health_callbacks calls = { .publish = post, .on_change = changed };
+	static const struct node_callbacks calls = { .publish = post, .on_change = changed };
 	struct hf_config_pool checked = { .name = "web",
 					  .check = { HF_CONFIG_CHECK_TCP, .interval_ms = 1000 } };
 	const struct hf_config config = { .pools = &checked, .pool_count = 1 };
@@ -275,7 +276,7 @@ static void verdicts_end_with_the_check(void **state)
 	const struct hf_all_members all = { &config, &in_pool };
 	const uint64_t key = hf_health_key("web", 5);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
 	struct hf_health_kv_buf n;
 	struct hf_verdict v;
 
@@ -284,19 +285,19 @@ static void verdicts_end_with_the_check(void **state)
 	assert_true(hf_vote_build(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
 	hf_kv_put(board, &n.entry);
 	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
-	hf_health_merge_entries(h, &n.entry, 1, HF_MS(0));
+	hf_shared_merge(shared_of(h), &n.entry, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
-	v = hf_verdict_read(hf_health_kv_store(h), key);
+	v = hf_verdict_read(store_of(h), key);
 	assert_false(hf_verdict_is_up(&v));
 	checked.check.type = HF_CONFIG_CHECK_NONE;
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(hf_health_configure(h, &all, HF_MS(1000)), 0);
-		v = hf_verdict_read(hf_health_kv_store(h), key);
+		v = hf_verdict_read(store_of(h), key);
 		assert_int_equal(v.incarnation, 2);
 		assert_int_equal(posted, 1);
 	}
 	hf_kv_store_free(board);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static uint32_t probe(void *context, uint32_t target)
@@ -316,7 +317,7 @@ static bool is_up_after(struct hf_health *h, struct hf_ms *now, int seconds)
 		hf_health_tick(h, *now);
 		hf_health_on_probe_result(h, 0, true, NULL, *now);
 	}
-	v = hf_verdict_read(hf_health_kv_store(h), hf_health_key("web", 5));
+	v = hf_verdict_read(store_of(h), hf_health_key("web", 5));
 	return hf_verdict_is_up(&v);
 }
 
@@ -348,10 +349,10 @@ static const struct hf_all_members all = { &one_pool, &in_pool };
 
 static void checks_are_timed(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
@@ -362,7 +363,7 @@ static void checks_are_timed(void **state)
 	run_for(h, &now, 1100);
 	run_for(h, &now, 500);
 	assert_int_equal(hf_health_target(h, 0)->probe_duration.ms, 500);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, const char *cause)
@@ -375,8 +376,7 @@ static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, cons
 
 static bool is_verdict_up(const struct hf_health *h)
 {
-	const struct hf_verdict verdict =
-		hf_verdict_read(hf_health_kv_store(h), hf_health_target(h, 0)->key);
+	const struct hf_verdict verdict = hf_verdict_read(store_of(h), hf_health_target(h, 0)->key);
 
 	return hf_verdict_is_up(&verdict);
 }
@@ -386,24 +386,24 @@ static void copy_board(const struct hf_health *from, struct hf_health *to, struc
 	const struct hf_kv_entry *notice;
 	uint64_t cursor = 0;
 
-	while ((notice = hf_kv_next(hf_health_kv_store(from), &cursor)))
-		hf_health_merge_entries(to, notice, 1, now);
+	while ((notice = hf_kv_next(store_of(from), &cursor)))
+		hf_shared_merge(shared_of(to), notice, 1, now);
 }
 
 static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t nodes[] = { 10, 20 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *own = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
-	struct hf_health *other = hf_health_new(&calls, &posted, 2, HF_STAMP(100), now);
+	struct hf_health *own = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *other = health_node_new(&calls, &posted, 2, HF_STAMP(100), now);
 
 	(void)state;
 	checked.check.through = HF_CONFIG_THROUGH_LOCAL;
 	for (int i = 0; i < 2; i++) {
 		hf_health_set_syncd_connected(i ? other : own, true, now);
-		hf_health_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
+		health_node_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
 		assert_int_equal(hf_health_configure(i ? other : own, &all, now), 0);
 	}
 	hf_health_set_own_host(own, 0, true, now);
@@ -413,23 +413,23 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 	run_for(other, &now, 1000);
 	assert_false(hf_health_target(other, 0)->is_checked_here);
 
-	hf_health_set_nodes(other, nodes[1], &nodes[1], 1, now);
+	health_node_set_nodes(other, nodes[1], &nodes[1], 1, now);
 	pass_or_fail(other, &now, 5, HF_CAUSE_REFUSED); /* so its kernel answers */
 	assert_false(is_verdict_up(other));
 	pass_or_fail(own, &now, 2, NULL);
 	assert_true(is_verdict_up(own));
 	checked.check.through = HF_CONFIG_THROUGH_ADDRESS;
-	hf_health_delete(own);
-	hf_health_delete(other);
+	health_node_delete(own);
+	health_node_delete(other);
 }
 
 /* In a busy cluster, the members change more often than a probe times out. */
 static void probes_outlast_changes(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	for (int i = 0; i < 50; i++) {
@@ -439,45 +439,47 @@ static void probes_outlast_changes(void **state)
 	}
 	assert_false(hf_health_is_locally_up(hf_health_target(h, 0)));
 	assert_in_range(hf_health_counters(h)->probes, 4, 7);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* Another node checks the backend, too, and finds it up. It may only be slower. */
 static void a_node_dissents_once_others_had_their_time(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	static const struct hf_verdict verdict = { 0 };
 	const uint64_t nodes[] = { 7, 8 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 	const struct hf_health_target *t;
 
 	(void)state;
-	hf_health_set_nodes(h, 7, nodes, 2, now);
+	health_node_set_nodes(h, 7, nodes, 2, now);
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	t = hf_health_target(h, 0);
 	while (hf_health_is_locally_up(t) && now.ms < 10000)
 		run_for(h, &now, 100);
 	assert_string_equal(t->cause, "no answer within 500 ms");
-	assert_false(hf_health_disagrees_with_verdict(t, &verdict, hf_health_stamp(h, now)));
+	assert_false(
+		hf_health_disagrees_with_verdict(t, &verdict, hf_shared_stamp(shared_of(h), now)));
 	is_accepted = true;
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
-	assert_true(hf_health_disagrees_with_verdict(t, &verdict, hf_health_stamp(h, now)));
+	assert_true(
+		hf_health_disagrees_with_verdict(t, &verdict, hf_shared_stamp(shared_of(h), now)));
 	assert_true(hf_health_keeps_failing_here(h, t, now));
 	assert_string_equal(t->cause, "accepts connections, but does not answer within 500 ms");
 	is_accepted = false;
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* What this node lost by its own fault is no failure of the backend, however often. */
 static void lost_probes_say_nothing(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
@@ -488,7 +490,7 @@ static void lost_probes_say_nothing(void **state)
 	assert_in_range(hf_health_counters(h)->not_run, 10, 20);
 	assert_int_equal(hf_health_counters(h)->failures, 0);
 	assert_true(hf_health_is_locally_up(hf_health_target(h, 0)));
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void an_older_nodes_trial_is_followed(void **state)
@@ -530,11 +532,11 @@ static bool is_down(struct hf_health *h, struct hf_ms now)
 /* A node that lacks sockets knows nothing; a command that is not there is a failure. */
 static void what_can_not_be_run_fails(void **state)
 {
-	static const struct hf_health_callbacks calls = { can_not_probe, give_up, post, changed };
+	static const struct node_callbacks calls = { can_not_probe, give_up, post, changed };
 	static char *command[] = { "/missing" };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
@@ -548,13 +550,13 @@ static void what_can_not_be_run_fails(void **state)
 	assert_true(is_down(h, now));
 	assert_string_equal(hf_health_target(h, 0)->cause, "can't run /missing");
 	checked.check.type = HF_CONFIG_CHECK_TCP;
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* In a pool that serves it waits for its first passed check; `rise` is for those that went down. */
 static void a_backend_that_joins_is_checked_first(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_pool_member two[] = { { .name = "be1", .identity = 5 },
 					{ .name = "be2", .identity = 6 } };
 	struct hf_pool_members both = { &checked, two, .count = 2 };
@@ -563,7 +565,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	struct hf_backend_status usable[2];
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	/* All are new. */
@@ -590,34 +592,34 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
 	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* It acts on what it finds, but tells nobody; and all is forgotten when the other node is back. */
 static void a_node_that_is_cut_off_keeps_its_findings(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t both[] = { 1, 2 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	hf_health_set_nodes(h, 1, both, 2, now);
+	health_node_set_nodes(h, 1, both, 2, now);
 	assert_true(is_up_after(h, &now, 3));
-	hf_health_set_nodes(h, 1, both, 1, now);
+	health_node_set_nodes(h, 1, both, 1, now);
 	for (int i = 0; i < 100; i++)
 		run_for(h, &now, 100);
 	assert_true(is_down(h, now));
-	hf_health_set_nodes(h, 1, both, 2, now);
+	health_node_set_nodes(h, 1, both, 2, now);
 	assert_false(is_down(h, now));
 	assert_int_equal(posted, 0);
 	/* Now the other node is a witness. */
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
 	assert_true(posted > 0);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static uint32_t count_probe(void *context, uint32_t target)
@@ -635,14 +637,13 @@ static void ignore_notice(void *context, const struct hf_kv_entry *notice)
 /* Turns come so seldom that the first backends are due again before the last ones had theirs. */
 static void an_overloaded_node_checks_backends_in_turn(void **state)
 {
-	static const struct hf_health_callbacks calls = { count_probe, give_up, ignore_notice,
-							  changed };
+	static const struct node_callbacks calls = { count_probe, give_up, ignore_notice, changed };
 	static struct hf_pool_member many[1000];
 	struct hf_pool_members pool = { &checked, many, .count = 1000 };
 	const struct hf_all_members members = { &one_pool, &pool };
 	struct hf_ms now = HF_MS(0);
 	int probes = 0;
-	struct hf_health *h = hf_health_new(&calls, &probes, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &probes, 1, HF_STAMP(100), now);
 
 	(void)state;
 	for (int i = 0; i < 1000; i++)
@@ -656,31 +657,30 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 	}
 	for (int i = 0; i < 1000; i++)
 		assert_true(hf_health_target(h, i)->check.probe_started.ms);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 {
-	static const struct hf_health_callbacks calls = { count_probe, give_up, ignore_notice,
-							  changed };
+	static const struct node_callbacks calls = { count_probe, give_up, ignore_notice, changed };
 	uint64_t nodes[] = { 1, 2, 3, 4, 5 }, checkers[HF_CHECKERS_MAX], self = 1 + 2 + 3 + 4;
 	struct hf_ms now = HF_MS(0);
 	int probes = 0;
-	struct hf_health *h = hf_health_new(&calls, &probes, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &probes, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_checkers_by_score(nodes, 4, hf_health_key("web", 5), checkers), 3);
 	self -= checkers[0] + checkers[1] + checkers[2];
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	hf_health_set_nodes(h, self, nodes, 5, now);
+	health_node_set_nodes(h, self, nodes, 5, now);
 	run_for(h, &now, 2000);
 	assert_int_equal(probes, 0);
-	hf_health_set_nodes(h, self, nodes, 4, now);
+	health_node_set_nodes(h, self, nodes, 4, now);
 	run_for(h, &now, 2000);
 	assert_int_equal(probes, 1);
 	assert_true(is_up_after(h, &now, 5));
 	assert_in_range(probes, 1, 2);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void post_health(const struct hf_health_kv_buf *n)
@@ -722,11 +722,11 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 /* After a reload; at its start a node must not take down what serves on the others. */
 static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	static const struct hf_config no_pools;
 	const struct hf_all_members nobody = { .config = &no_pools };
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
 
 	(void)state;
 	checked.fails_closed = true;
@@ -744,26 +744,26 @@ static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 	assert_false(is_down(h, HF_MS(0)));
 	one_member.is_unchecked = checked.fails_closed = false;
 	checked.backend_count = 0;
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* Otherwise this node would withdraw its VIPs until its plan has followed. */
 static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), HF_MS(0));
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(1000), HF_MS(0));
 	const struct hf_health_target *t;
 	struct hf_health_kv_buf down;
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	hf_verdict_build_initial(&down, hf_health_kv_store(h), t->key, HF_STAMP(1000));
-	hf_health_merge_entries(h, &down.entry, 1, HF_MS(0));
+	hf_verdict_build_initial(&down, store_of(h), t->key, HF_STAMP(1000));
+	hf_shared_merge(shared_of(h), &down.entry, 1, HF_MS(0));
 	assert_false(hf_health_is_locally_up(t));
 	assert_false(hf_health_keeps_failing_here(h, t, HF_MS(0)));
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void reported_weights_are_rounded(void **state)
@@ -803,10 +803,10 @@ static uint32_t weight_after(struct hf_health *h, struct hf_ms *now, const char 
 
 static void reported_weights_change_seldom(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	one_member.weight = 100;
@@ -824,7 +824,7 @@ static void reported_weights_change_seldom(void **state)
 	assert_int_equal(weight_after(h, &now, "30", 12), 30);
 	checked.check.reads_weight = false;
 	assert_int_equal(weight_after(h, &now, "30", 0), 100);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
@@ -850,10 +850,10 @@ static void fail_for(struct hf_health *h, struct hf_ms *now, const char *cause, 
 
 static void an_answer_with_a_bad_status_is_a_witness(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
@@ -861,43 +861,43 @@ static void an_answer_with_a_bad_status_is_a_witness(void **state)
 	assert_int_equal(posted, 0);
 	fail_for(h, &now, "status 503", 6000);
 	assert_true(posted > 0);
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 /* A node that disagrees for long withdraws the VIPs, if this is the only backend that serves. */
 static void a_checker_has_time_to_follow_the_others(void **state)
 {
-	static const struct hf_health_callbacks calls = { probe, give_up, post, changed };
+	static const struct node_callbacks calls = { probe, give_up, post, changed };
 	static const uint64_t both[] = { 1, 2 };
 	const uint64_t key = hf_health_key("web", 5);
 	const struct hf_health_target *t;
 	struct hf_health_kv_buf n;
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = health_node_new(&calls, &posted, 1, HF_STAMP(100), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	hf_health_set_nodes(h, 1, both, 2, now);
+	health_node_set_nodes(h, 1, both, 2, now);
 	t = hf_health_target(h, 0);
 	while (!posted)
 		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
-	assert_in_range(hf_stamp_age(t->result_since, hf_health_stamp(h, now)).tenths, 0, 1);
-	assert_true(
-		hf_vote_build(&n, hf_health_kv_store(h), key, 2, false, "", t->result_since, 1));
-	hf_health_merge_entries(h, &n.entry, 1, now);
+	assert_in_range(hf_stamp_age(t->result_since, hf_shared_stamp(shared_of(h), now)).tenths, 0,
+			1);
+	assert_true(hf_vote_build(&n, store_of(h), key, 2, false, "", t->result_since, 1));
+	hf_shared_merge(shared_of(h), &n.entry, 1, now);
 	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
-	assert_true(hf_vote_build(&n, hf_health_kv_store(h), key, 2, true, "",
-				  hf_health_stamp(h, now), 2));
-	hf_health_merge_entries(h, &n.entry, 1, now);
-	assert_true(hf_verdict_build_forced_up(&n, hf_health_kv_store(h), key,
-					       hf_health_stamp(h, now)));
-	hf_health_merge_entries(h, &n.entry, 1, now);
-	assert_int_equal(t->result_since.tenths, hf_health_stamp(h, now).tenths);
+	assert_true(hf_vote_build(&n, store_of(h), key, 2, true, "",
+				  hf_shared_stamp(shared_of(h), now), 2));
+	hf_shared_merge(shared_of(h), &n.entry, 1, now);
+	assert_true(hf_verdict_build_forced_up(&n, store_of(h), key,
+					       hf_shared_stamp(shared_of(h), now)));
+	hf_shared_merge(shared_of(h), &n.entry, 1, now);
+	assert_int_equal(t->result_since.tenths, hf_shared_stamp(shared_of(h), now).tenths);
 	run_for(h, &now, 1000);
 	hf_health_on_probe_result(h, 0, true, NULL, now);
 	assert_true(hf_health_is_locally_up(t));
-	hf_health_delete(h);
+	health_node_delete(h);
 }
 
 static void a_timeout_may_be_longer_than_the_interval(void **state)

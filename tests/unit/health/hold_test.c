@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "lib/base/format.h"
+#include "tests/health_node.h"
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
@@ -69,7 +70,7 @@ static void a_hold_with_a_time_ends_by_itself(void **state)
 
 	(void)state;
 	cluster_start(POOL);
-	hold.expires.tenths = hf_health_stamp(node_health(0), cluster_now()).tenths + 20;
+	hold.expires.tenths = hf_shared_stamp(shared_of(node_health(0)), cluster_now()).tenths + 20;
 	node_override(0, "node:lb2", hold);
 	assert_string_equal(hf_health_find_node_hold(node_health(1), "lb2")->hold, "deploy");
 	assert_null(hf_health_find_node_hold(node_health(1), "lb"));
@@ -90,7 +91,7 @@ static uint32_t count_tombstones(uint32_t holds)
 	now = cluster_now();
 	for (int day = 0; day < 30; day++, now.ms += DAY * 100LL)
 		hf_health_tick(node_health(0), now);
-	count = hf_kv_count(hf_health_kv_store(node_health(0)));
+	count = hf_kv_count(store_of(node_health(0)));
 	cluster_stop(NULL);
 	return count;
 }

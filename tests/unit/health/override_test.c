@@ -6,6 +6,7 @@
 
 #include "lbnode/health/core/health.h"
 #include "proto/override.pb-c.h"
+#include "tests/health_node.h"
 #include "tests/unit/unit.h"
 
 #define SECOND HF_STAMPS_PER_SECOND
@@ -31,11 +32,10 @@ static void ignore(void *context)
 
 static struct hf_health *start_node(uint32_t clock)
 {
-	static const struct hf_health_callbacks output = { .publish = count_post,
-							   .on_change = ignore };
-	struct hf_health *h = hf_health_new(&output, NULL, 1, HF_STAMP(clock), now);
+	static const struct node_callbacks output = { .publish = count_post, .on_change = ignore };
+	struct hf_health *h = health_node_new(&output, NULL, 1, HF_STAMP(clock), now);
 
-	hf_health_set_clock(h, HF_STAMP(clock), now);
+	hf_shared_set_clock(shared_of(h), HF_STAMP(clock), now);
 	return h;
 }
 
@@ -51,8 +51,8 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	hf_health_delete(a);
-	hf_health_delete(b);
+	health_node_delete(a);
+	health_node_delete(b);
 	return 0;
 }
 
@@ -67,15 +67,16 @@ static void pass(uint32_t seconds)
 
 static void leap(struct hf_health *h, int32_t by)
 {
-	hf_health_set_clock(h, HF_STAMP(hf_health_stamp(h, now).tenths + by), now);
+	hf_shared_set_clock(shared_of(h), HF_STAMP(hf_shared_stamp(shared_of(h), now).tenths + by),
+			    now);
 }
 
 static void tell(const struct hf_health *from, struct hf_health *to)
 {
 	const struct hf_kv_entry *n;
 
-	for (uint64_t cursor = 0; (n = hf_kv_next(hf_health_kv_store(from), &cursor));)
-		hf_health_merge_entries(to, n, 1, now);
+	for (uint64_t cursor = 0; (n = hf_kv_next(store_of(from), &cursor));)
+		hf_shared_merge(shared_of(to), n, 1, now);
 }
 
 static void gossip(void)
@@ -83,13 +84,14 @@ static void gossip(void)
 	tell(a, b);
 	tell(b, a);
 	tell(a, b);
-	assert_int_equal(hf_kv_digest(hf_health_kv_store(a)), hf_kv_digest(hf_health_kv_store(b)));
+	assert_int_equal(hf_kv_digest(store_of(a)), hf_kv_digest(store_of(b)));
 }
 
 static void set(struct hf_health *h, const char *target, struct hf_override o, uint32_t seconds)
 {
 	snprintf(o.target, sizeof(o.target), "%s", target);
-	o.expires.tenths = seconds ? hf_health_stamp(h, now).tenths + seconds * SECOND : 0;
+	o.expires.tenths =
+		seconds ? hf_shared_stamp(shared_of(h), now).tenths + seconds * SECOND : 0;
 	assert_int_equal(hf_health_set_override(h, &o, now), 0);
 }
 
@@ -100,7 +102,7 @@ static const struct hf_override none, drain = { .action = HF_OVERRIDE_DRAIN },
 
 static enum hf_override_action action_in(const struct hf_health *h, const char *pool)
 {
-	return hf_override_find(hf_health_kv_store(h), pool, "be1").action;
+	return hf_override_find(store_of(h), pool, "be1").action;
 }
 
 static void assert_both_have(enum hf_override_action action)
@@ -115,7 +117,7 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	leap(a, 3 * DAY);
 	set(a, "web/be1", weight, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").author, "ann");
+	assert_string_equal(hf_override_find(store_of(b), "web", "be1").author, "ann");
 	set(b, "+/be1", drain, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_DRAIN);
@@ -134,9 +136,9 @@ static void a_reason_in_any_language_has_a_form_for_older_releases(void **state)
 	(void)state;
 	set(a, "web/be1", o, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
-	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").author, o.author);
-	assert_string_equal(hf_override_find(hf_health_kv_store(b), "web", "be1").reason, o.reason);
-	n = hf_override_find_entry(hf_health_kv_store(b), "web/be1");
+	assert_string_equal(hf_override_find(store_of(b), "web", "be1").author, o.author);
+	assert_string_equal(hf_override_find(store_of(b), "web", "be1").reason, o.reason);
+	n = hf_override_find_entry(store_of(b), "web/be1");
 	body = holdfast__override__unpack(NULL, n->body_length, n->body);
 	assert_string_equal(body->author, "??");
 	assert_string_equal(body->reason, "f?r M?rz");
@@ -158,7 +160,7 @@ static void the_longest_texts_fit_behind_an_automatic_drain(void **state)
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	set(b, "web/be1", (struct hf_override){ .is_automatic = true }, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(hf_health_kv_store(a), "web", "be1").reason, o.reason);
+	assert_string_equal(hf_override_find(store_of(a), "web", "be1").reason, o.reason);
 }
 
 static void one_that_expires_leaves_a_tombstone(void **state)
@@ -196,12 +198,12 @@ static void take_from_0_3(struct hf_health *h, Holdfast__OverrideAction action, 
 	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT;
 	uint8_t bytes[HF_KV_BODY_MAX];
 	struct hf_kv_entry n = { (const uint8_t *)"wweb/be1", bytes, 8, .expires = { expires },
-				 .version = hf_stamp_to_ms(hf_health_stamp(h, now)) };
+				 .version = hf_stamp_to_ms(hf_shared_stamp(shared_of(h), now)) };
 
 	body.action = action;
 	body.reason = (char *)reason;
 	n.body_length = holdfast__override__pack(&body, bytes);
-	hf_health_merge_entries(h, &n, 1, now);
+	hf_shared_merge(shared_of(h), &n, 1, now);
 }
 
 static void an_older_node_that_reboots_erases_no_weight(void **state)
@@ -218,8 +220,7 @@ static void an_older_node_that_reboots_erases_no_weight(void **state)
 	take_from_0_3(a, HOLDFAST__OVERRIDE_ACTION__OVERRIDE_NONE, "an operator's", START + DAY);
 	pass(1);
 	assert_both_have(HF_OVERRIDE_NONE);
-	assert_int_equal(hf_override_find_entry(hf_health_kv_store(a), "web/be1")->expires.tenths,
-			 0);
+	assert_int_equal(hf_override_find_entry(store_of(a), "web/be1")->expires.tenths, 0);
 }
 
 static void one_keeps_its_age_when_the_clock_jumps(void **state)
@@ -245,10 +246,9 @@ static void a_start_with_a_wrong_clock_ends_none(void **state)
 {
 	(void)state;
 	set(a, "web/be1", drain, 3600);
-	hf_health_delete(b);
+	health_node_delete(b);
 	b = start_node(START + 3 * DAY);
-	hf_health_restore_entry(b, hf_override_find_entry(hf_health_kv_store(a), "web/be1"), NULL,
-				now);
+	hf_shared_restore(shared_of(b), hf_override_find_entry(store_of(a), "web/be1"), NULL, now);
 	pass(60);
 	assert_int_equal(action_in(b, "web"), HF_OVERRIDE_NONE);
 	leap(b, -3 * DAY);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* A backend that is added, or back from a drain, gets clients after a new check has passed. */
+#include "tests/health_node.h"
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
@@ -55,7 +56,8 @@ static void a_healthy_server_is_back_at_once_however_its_drain_ends(void **state
 	cluster_reload(POOL(CHECK, B));
 	assert_serves_at_once("b");
 
-	brief.expires.tenths = hf_health_stamp(node_health(0), cluster_now()).tenths + 10;
+	brief.expires.tenths =
+		hf_shared_stamp(shared_of(node_health(0)), cluster_now()).tenths + 10;
 	node_override(0, "web/b", brief);
 	servers[2] = REFUSING;
 	assert_never_serves("b", 4000);

@@ -5,6 +5,7 @@
 
 #include "lbnode/health/core/health.h"
 #include "syncd/core/random.h"
+#include "tests/health_node.h"
 #include "tests/unit/unit.h"
 
 #define NODES	 3
@@ -82,7 +83,7 @@ static void step(void)
 	w.now.ms += STEP_MS;
 	for (struct letter *l = w.letters; l < w.letters + sizeof(w.letters) / sizeof(*l); l++)
 		if (l->due && l->due <= w.now.ms) {
-			hf_health_merge_entries(w.node[l->to], &l->copy.entry, 1, w.now);
+			hf_shared_merge(shared_of(w.node[l->to]), &l->copy.entry, 1, w.now);
 			l->due = 0;
 		}
 	for (struct hf_health **h = w.node; h < w.node + NODES; h++) {
@@ -106,13 +107,13 @@ static void run_for(uint32_t ms)
 /* It has no stored verdicts. The nodes' clocks are a tenth of a second apart. */
 static void start_node(int n, const struct hf_all_members *all)
 {
-	static const struct hf_health_callbacks output = { probe, NULL, post, changed };
+	static const struct node_callbacks output = { probe, NULL, post, changed };
 
-	hf_health_delete(w.node[n]);
-	w.node[n] = hf_health_new(&output, &w.node[n], hf_random_next(&w.random),
-				  HF_STAMP(w.now.ms / 100 + n), w.now);
+	health_node_delete(w.node[n]);
+	w.node[n] = health_node_new(&output, &w.node[n], hf_random_next(&w.random),
+				    HF_STAMP(w.now.ms / 100 + n), w.now);
 	assert_int_equal(hf_health_configure(w.node[n], all, w.now), 0);
-	hf_health_set_nodes(w.node[n], ids[n], ids, NODES, w.now);
+	health_node_set_nodes(w.node[n], ids[n], ids, NODES, w.now);
 }
 
 static void reload_in_turn(const struct hf_all_members *all)
@@ -159,7 +160,7 @@ static void holds_for_all_seeds(bool (*story)(void))
 		run_for(3000);
 		failed += !story();
 		for (int n = 0; n < NODES; n++)
-			hf_health_delete(w.node[n]);
+			health_node_delete(w.node[n]);
 	}
 	if (failed)
 		fail_msg("with %d of %d seeds, a node does not follow the checks", failed, SEEDS);
@@ -176,7 +177,7 @@ static bool add_check_again(void)
 
 static bool replace_node(void)
 {
-	const struct hf_kv_store *board = hf_health_kv_store(w.node[0]);
+	const struct hf_kv_store *board = store_of(w.node[0]);
 	const struct hf_kv_entry *notice;
 
 	start_node(2, &checked);
@@ -218,8 +219,7 @@ static bool remove_check(void)
 	reload_in_turn(&unchecked);
 	run_for(1000);
 	for (int n = 0; n < NODES; n++) {
-		const struct hf_vote opinion =
-			hf_vote_read(hf_health_kv_store(w.node[0]), key, ids[n]);
+		const struct hf_vote opinion = hf_vote_read(store_of(w.node[0]), key, ids[n]);
 
 		if (opinion.exists && !opinion.up)
 			return false;

@@ -9,6 +9,7 @@
 #include "lbnode/plan/core/choices.h"
 #include "lib/base/mix.h"
 #include "syncd/core/random.h"
+#include "tests/health_node.h"
 #include "tests/seed.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
@@ -163,9 +164,9 @@ static void ignore_change(void *context)
 
 static void try_spellings(void)
 {
-	static const struct hf_health_callbacks output = { .publish = ignore_notice,
-							   .on_change = ignore_change };
-	struct hf_health *health = hf_health_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(0));
+	static const struct node_callbacks output = { .publish = ignore_notice,
+						      .on_change = ignore_change };
+	struct hf_health *health = health_node_new(&output, NULL, 1, HF_STAMP(1000), HF_MS(0));
 	struct hf_all_members *members = load_any_spelling();
 	struct outcome first, other;
 
@@ -181,7 +182,7 @@ static void try_spellings(void)
 		find_outcome(&other, members, health);
 		assert_memory_equal(&first, &other, sizeof(first));
 	}
-	hf_health_delete(health);
+	health_node_delete(health);
 	free_file(members);
 }
 

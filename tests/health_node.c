@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* A node's health checker together with its shared state. */
+#include "tests/health_node.h"
+
+#include <stdlib.h>
+
+#include "lbnode/health/core/internal.h"
+
+struct hf_health *health_node_new(const struct node_callbacks *callbacks, void *context,
+				  uint64_t seed, struct hf_stamp stamp, struct hf_ms now)
+{
+	const struct hf_shared_callbacks of_shared = { callbacks->publish, callbacks->on_change,
+						       context };
+	const struct hf_health_callbacks of_health = { callbacks->start_probe,
+						       callbacks->cancel_probe,
+						       callbacks->on_change };
+	struct hf_shared_state *shared = hf_shared_new(&of_shared, seed, stamp, now);
+	struct hf_health *health =
+		shared ? hf_health_new(shared, &of_health, context, seed, now) : NULL;
+
+	if (!health)
+		abort();
+	return health;
+}
+
+void health_node_delete(struct hf_health *health)
+{
+	struct hf_shared_state *shared = health ? health->shared : NULL;
+
+	hf_health_delete(health);
+	hf_shared_delete(shared);
+}
+
+struct hf_shared_state *shared_of(const struct hf_health *health)
+{
+	return health->shared;
+}
+
+const struct hf_kv_store *store_of(const struct hf_health *health)
+{
+	return hf_shared_store(health->shared);
+}
+
+void health_node_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
+			   uint32_t count, struct hf_ms now)
+{
+	hf_shared_set_self_id(health->shared, self);
+	hf_health_set_nodes(health, nodes, count, now);
+}
