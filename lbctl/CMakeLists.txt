@@ -135,6 +135,7 @@ add_library(lbctl_doctor STATIC
     doctor/nics.c
     doctor/cluster.c
     doctor/doctor.c
+    doctor/findings.c
     doctor/host.c
     doctor/keys.c
     doctor/network.c

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks BIRD and its sessions, and says what bird.conf should change. */
+#include "lbctl/doctor/bird.h"
+
 #include <linux/rtnetlink.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/doctor/doctor.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"

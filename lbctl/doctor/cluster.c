@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the daemons, and their connections to other nodes. */
+#include "lbctl/doctor/cluster.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -7,7 +9,6 @@
 #include <unistd.h>
 
 #include "lbctl/client/large_pools.h"
-#include "lbctl/doctor/doctor.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"

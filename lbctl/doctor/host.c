@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the host: its kernel, the user's rights, the BPF file system, and the clock. */
+#include "lbctl/doctor/host.h"
+
 #include <linux/magic.h>
 #include <stdio.h>
 #include <sys/timex.h>
@@ -7,7 +9,6 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "lbctl/doctor/doctor.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/kernel/networkd.h"
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks whether key files are valid, and who can read them. */
+#include "lbctl/doctor/keys.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lbctl/doctor/doctor.h"
+#include "lbctl/each.h"
 #include "lib/cluster/keys.h"
 #include "lib/system/groups.h"
 

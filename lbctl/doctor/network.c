@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the node's interfaces and addresses, and the MTU of the paths to backends. */
+#include "lbctl/doctor/network.h"
+
 #include <linux/ethtool.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/doctor/doctor.h"
 #include "lbctl/problems/find.h"
 #include "lib/base/format.h"
 #include "lib/kernel/ipv4_setting.h"

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the node's NICs, even if lbnode does not run: settings with which drivers refuse XDP
  * programs or drop packets that no counter of Holdfast shows, and limits of the cloud. */
+#include "lbctl/doctor/nics.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/doctor/doctor.h"
 #include "lib/base/format.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/nic/nic.h"

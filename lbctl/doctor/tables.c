@@ -4,9 +4,11 @@
  * the CPU's caches, but they work, and the default size is such a size. So the findings count as
  * good, and only give advice.
  */
+#include "lbctl/doctor/tables.h"
+
 #include <sys/param.h>
 
-#include "lbctl/doctor/doctor.h"
+#include "lbctl/each.h"
 #include "lbctl/message.h"
 #include "lib/base/format.h"
 #include "lib/cluster/maglev.h"

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "lbctl/doctor/doctor.h"
+#include "lbctl/doctor/keys.h"
 #include "lib/cluster/keys.h"
 #include "lib/system/groups.h"
 #include "syncd/keygen.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/doctor/doctor.h"
+#include "lbctl/doctor/tables.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 

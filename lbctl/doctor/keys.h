@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The doctor's checks of key files. */
+#ifndef HF_LBCTL_DOCTOR_KEYS_H
+#define HF_LBCTL_DOCTOR_KEYS_H
+
+#include "lbctl/doctor/findings.h"
+#include "lib/config/config.h"
+
+/* `config` is NULL if there is no valid configuration. */
+void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config);
+
+#endif
