@@ -8,7 +8,6 @@
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/scripts.h"
-#include "lbctl/import/vrrp.h"
 
 /* Milliseconds. keepalived's defaults, and the limits of lib/config/validate_health.c. */
 #define DELAY_LOOP	60000

@@ -101,6 +101,15 @@ bool hf_import_has_word(const struct hf_statement *s, const char *word);
 /* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
 const char *hf_import_find_address(const char *text, const char *address);
 
+/* Returns the first statement of the block with this keyword and, unless that is NULL, this value.
+ */
+const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
+					  const char *value);
+
+/* Returns the first statement of global_defs with this keyword, or NULL. */
+const struct hf_statement *hf_import_find_global(const struct hf_import *import,
+						 const char *keyword);
+
 /* Returns the location of the block's first statement with one of these keywords and this value, or
  * else the block's own. */
 struct hf_location hf_import_locate(struct hf_location block, const char *keywords,

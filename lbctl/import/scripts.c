@@ -8,7 +8,6 @@
 #include "lbctl/import/programs.h"
 #include "lbctl/import/shell.h"
 #include "lbctl/import/vips.h"
-#include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

@@ -34,25 +34,6 @@ struct group_parser {
 	bool holds_vip; /* this host has one of the group's VIPs now */
 };
 
-const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
-					  const char *value)
-{
-	for (const struct hf_statement *s = block->first; s; s = s->next)
-		if (strcmp(s->words[0], keyword) == 0 &&
-		    (!value || strcmp(hf_import_value(s), value) == 0))
-			return s;
-	return NULL;
-}
-
-const struct hf_statement *hf_import_find_global(const struct hf_import *import,
-						 const char *keyword)
-{
-	for (const struct hf_statement *s = import->root->first; s; s = s->next)
-		if (hf_import_is_keyword(s, "global_defs") && hf_import_find(s, keyword, NULL))
-			return hf_import_find(s, keyword, NULL);
-	return NULL;
-}
-
 bool hf_import_vrrp_address(const char *word, struct hf_address *address)
 {
 	return hf_address_parse(HF_FORMAT("%.*s", (int)strcspn(word, "/"), word), address) == 0;

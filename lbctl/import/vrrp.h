@@ -72,13 +72,4 @@ void hf_import_add_tracked(struct hf_import *import, const struct hf_statement *
 /* Joins the group's scripts into one command. Call it when the whole group is read. */
 void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *group);
 
-/* Returns the first statement of global_defs with this keyword, or NULL. */
-const struct hf_statement *hf_import_find_global(const struct hf_import *import,
-						 const char *keyword);
-
-/* Returns the first statement of the block with this keyword and, unless that is NULL, this value.
- */
-const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
-					  const char *value);
-
 #endif
