@@ -156,6 +156,70 @@ static const struct hf_comparison instance_comparisons[] = {
 	{ 0 },
 };
 
+/* Whether the servers have no address of their own in a VIP's subnet, so that only the VIP gives
+ * them a route to it. If the import does not run on keepalived's host, the known servers' addresses
+ * decide. */
+static bool lacks_subnet(const struct hf_import *import, const struct hf_vrrp_group *g,
+			 const struct hf_prefix *subnet)
+{
+	const uint32_t known = g ? g->server_count - g->placeholder_count : 0;
+
+	HF_EACH_IN (n, import->networks, import->network_count)
+		if (n->subnet.length <= subnet->length &&
+		    hf_prefix_contains(&n->subnet, &subnet->address) &&
+		    !hf_vips_find(import, &n->address))
+			return false;
+	if (import->is_replacing)
+		return true;
+	for (uint32_t i = 0; i < known; i++)
+		if (g->servers[i].family != subnet->address.family ||
+		    hf_prefix_contains(subnet, &g->servers[i]))
+			return false;
+	return known;
+}
+
+static void audit_options(struct hf_import *import, const struct hf_statement *line)
+{
+	for (uint32_t i = 1; i < line->word_count; i++) {
+		const char *option = line->words[i], *value = "";
+
+		if (hf_import_is_choice("dev label brd broadcast scope peer preferred_lft",
+					option) &&
+		    i + 1 < line->word_count)
+			value = line->words[++i];
+		if (strcmp(option, "dev") == 0 || strcmp(value, "global") == 0)
+			continue;
+		if (hf_import_is_choice("label brd broadcast preferred_lft noprefixroute", option))
+			HF_REPORT_CHANGED(import, line->place,
+					  "%s: `%s` is left out; clients do not see it",
+					  line->words[0], option);
+		else
+			HF_REPORT_LOST(
+				import, line->place,
+				"%s: a VIP has no option `%s`; remove it if you can do without it",
+				line->words[0], option);
+	}
+}
+
+/* Reports the parts of a line of virtual_ipaddress that are not carried over. `group` may be
+ * NULL. */
+static void audit_vip_line(struct hf_import *import, const struct hf_vrrp_group *group,
+			   const struct hf_statement *line)
+{
+	char text[HF_ADDRESS_TEXT];
+	struct hf_prefix subnet;
+
+	hf_audit_mark_carried(import, line, HF_ANY_VALUES);
+	audit_options(import, line);
+	if (hf_prefix_parse(line->words[0], &subnet) == 0 && !hf_prefix_is_host(&subnet) &&
+	    !hf_import_has_word(line, "noprefixroute") && lacks_subnet(import, group, &subnet))
+		HF_REPORT_LOST(
+			import, line->place,
+			"%s brings the route to %s, and Holdfast adds none; give each server its "
+			"own address in that subnet",
+			line->words[0], hf_prefix_format(&subnet, text));
+}
+
 static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 {
 	const struct hf_statement *members = hf_import_find(g->place.statement, "group", NULL);
@@ -174,7 +238,7 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 		hf_audit_block(&r, instance_comparisons, s);
 	}
 	for (const struct hf_vrrp_vip *vip = g->vips; vip; vip = vip->next)
-		hf_vips_audit(import, g, vip->place.statement);
+		audit_vip_line(import, g, vip->place.statement);
 	for (const struct hf_vrrp_script *script = g->check.scripts; script;
 	     script = script->next) {
 		hf_audit_mark_carried(import, script->use, HF_ANY_VALUES);
@@ -199,7 +263,7 @@ static bool audit_served_vips(const struct hf_audit_context *r, const struct hf_
 		if (!hf_import_vrrp_address(line->words[0], &vip))
 			hf_import_skip(r->import, line, "this is not an address");
 		else if (has_service(r->import, &vip))
-			hf_vips_audit(r->import, NULL, line);
+			audit_vip_line(r->import, NULL, line);
 		else
 			HF_REPORT_LOST(r->import, line->place,
 				       "%s has no virtual server, so no node will answer for it",

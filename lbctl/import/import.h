@@ -5,7 +5,7 @@
  *   lexer.c       keepalived's lines: statements with blocks
  *   keepalived.c  statements -> virtual servers; checks.c: their checkers
  *   vrrp.c        statements -> groups of VRRP; vrrp_checks.c: their track scripts
- *   vips.c        the addresses of VRRP, and their options
+ *   vips.c        the addresses of VRRP
  *   scripts.c     whether a script works as a check; shell.c, programs.c: its commands
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services

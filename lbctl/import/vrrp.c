@@ -8,7 +8,6 @@
 
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/vips.h"
-#include "lib/base/format.h"
 #include "lib/config/config.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
@@ -33,11 +32,6 @@ struct group_parser {
 	uint32_t peer_count;
 	bool holds_vip; /* this host has one of the group's VIPs now */
 };
-
-bool hf_import_vrrp_address(const char *word, struct hf_address *address)
-{
-	return hf_address_parse(HF_FORMAT("%.*s", (int)strcspn(word, "/"), word), address) == 0;
-}
 
 /* Returns how many VIPs there are, or UINT32_MAX if the address is one of them. */
 static uint32_t count_other_vips(const struct hf_import *import, const struct hf_address *address)

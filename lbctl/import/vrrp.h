@@ -10,8 +10,7 @@
 #define HF_VRRP_SERVERS_MAX 16
 #define HF_VRRP_DELAY_MS    3000 /* the default failover delay, in VRRP and in Holdfast */
 
-/* Lists of keywords, separated by blanks. */
-#define HF_VRRP_VIPS "virtual_ipaddress virtual_ipaddress_excluded"
+/* A list of keywords, separated by blanks. */
 #define HF_VRRP_NOTIFY                                                                \
 	"notify notify_master notify_backup notify_fault notify_stop notify_deleted " \
 	"notify_master_rx_lower_pri"
@@ -61,9 +60,6 @@ struct hf_vrrp_group {
 
 /* Reads the instances of a file without virtual servers into import->groups. */
 void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root);
-
-/* Parses ADDRESS or ADDRESS/LENGTH. */
-bool hf_import_vrrp_address(const char *word, struct hf_address *address);
 
 /* Adds the scripts or processes of a block such as track_script to the check (vrrp_checks.c). */
 void hf_import_add_tracked(struct hf_import *import, const struct hf_statement *root,
