@@ -12,7 +12,8 @@
  *   convert.c     their other settings, as far as Holdfast supports them; health.c: their checkers
  *   audit.c       reports each statement that the result does not have
  *   write.c       virtual servers -> holdfast.yaml
- *   model.h       virtual servers; diagnostics.h: diagnostics for the operator
+ *   model.h       virtual servers; vrrp_group.h: groups of VRRP
+ *   diagnostics.h diagnostics for the operator
  *
  * Only files.c, this_host.c, script_host.c and import.c do I/O.
  */

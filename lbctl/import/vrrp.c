@@ -8,6 +8,7 @@
 
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/vips.h"
+#include "lbctl/import/vrrp_checks.h"
 #include "lib/config/config.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"

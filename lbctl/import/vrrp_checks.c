@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts what an instance of VRRP tracks to a check. The limits are those of
  * lib/config/schema.c. */
+#include "lbctl/import/vrrp_checks.h"
+
 #include <string.h>
 #include <sys/param.h>
 
@@ -8,7 +10,6 @@
 #include "lbctl/import/programs.h"
 #include "lbctl/import/scripts.h"
 #include "lbctl/import/shell.h"
-#include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 
 #define INTERVAL_MIN   100

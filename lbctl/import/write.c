@@ -6,7 +6,7 @@
 #include <sodium.h>
 
 #include "lbctl/import/import.h"
-#include "lbctl/import/vrrp.h"
+#include "lbctl/import/vrrp_group.h"
 #include "lbctl/memory.h"
 #include "lib/cluster/maglev.h"
 #include "lib/config/config.h"
