@@ -145,6 +145,7 @@ target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
 # Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c, script_host.c and files.c do I/O: the fuzzer has another files.c.
 add_library(lbctl_import STATIC
     import/audit.c
+    import/audit_marks.c
     import/audit_servers.c
     import/audit_vrrp.c
     import/checks.c

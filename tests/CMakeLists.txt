@@ -534,7 +534,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
-    set(keepalived audit.c audit_servers.c audit_vrrp.c checks.c convert.c group.c health.c keepalived.c keywords.c lexer.c
+    set(keepalived audit.c audit_marks.c audit_servers.c audit_vrrp.c checks.c convert.c group.c health.c keepalived.c keywords.c lexer.c
         model.c diagnostics.c programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
     list(TRANSFORM keepalived PREPEND ${import}/)
     list(APPEND keepalived ${config} ${PROJECT_SOURCE_DIR}/lbctl/memory.c)

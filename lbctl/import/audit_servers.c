@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks which statements of keepalived's virtual servers have made it into the generated Holdfast
  * configuration, so that all others can be reported (audit.h). */
+#include "lbctl/import/audit_servers.h"
+
 #include <string.h>
 
-#include "lbctl/import/audit.h"
+#include "lbctl/import/audit_marks.h"
+#include "lbctl/import/keywords.h"
 #include "lib/base/format.h"
 
 static bool value_is_text(const struct hf_statement *s, const char *text)

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks which of keepalived's VRRP statements have made it into the generated Holdfast
  * configuration, so that all others can be reported (audit.h). */
+#include "lbctl/import/audit_vrrp.h"
+
 #include <string.h>
 
-#include "lbctl/import/audit.h"
+#include "lbctl/import/audit_marks.h"
+#include "lbctl/import/keywords.h"
 #include "lbctl/import/vips.h"
 
 static bool has_script_interval(const struct hf_audit_context *r, const struct hf_statement *s)

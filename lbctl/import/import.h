@@ -10,7 +10,8 @@
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
  *   convert.c     their other settings, as far as Holdfast supports them; health.c: their checkers
- *   audit.c       reports each statement that the result does not have
+ *   audit.c       reports each statement that the result does not have; audit_servers.c and
+ *                 audit_vrrp.c find those that it has, and audit_marks.c marks them
  *   write.c       virtual servers -> holdfast.yaml
  *   model.h       virtual servers; vrrp_group.h: groups of VRRP
  *   diagnostics.h diagnostics for the operator
