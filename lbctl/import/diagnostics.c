@@ -5,8 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/import/lexer.h"
-#include "lbctl/import/model.h"
+#include "lbctl/each.h"
 #include "lbctl/memory.h"
 
 void *hf_import_grow(void *list, size_t count, size_t size)
@@ -97,19 +96,4 @@ void hf_import_print_diagnostics(const struct hf_import *import, FILE *out)
 {
 	HF_EACH_IN (n, import->diagnostics, import->diagnostic_count)
 		hf_diagnostic_print(n, out);
-}
-
-void hf_import_free(struct hf_import *import)
-{
-	for (uint32_t i = 0; i < import->diagnostic_count; i++)
-		free(import->diagnostics[i].text);
-	for (uint32_t i = 0; i < import->server_count; i++) {
-		free(import->servers[i].addresses);
-		free(import->servers[i].reals);
-	}
-	for (size_t i = 0; i < import->memory_count; i++)
-		free(import->memory[i]);
-	free(import->diagnostics);
-	free(import->servers);
-	free(import->memory);
 }

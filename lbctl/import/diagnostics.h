@@ -8,16 +8,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "lbctl/import/statement.h"
 #include "lib/net/address.h"
-
-/* A location in a configuration file. Line 0 means the whole file. */
-struct hf_location {
-	const char *file;
-	uint32_t line;
-	/* The statement (lexer.h) that is meant, since a line may have several; NULL: none in
-	 * particular. */
-	struct hf_statement *statement;
-};
 
 enum hf_import_verdict {
 	HF_IMPORT_SKIPPED, /* the line is invalid, and keepalived ignores it, too */
@@ -79,8 +71,6 @@ struct hf_import {
 	void **memory;
 	size_t memory_count;
 };
-
-void hf_import_free(struct hf_import *import);
 
 /* Makes space for one more entry in an array of `count` entries, which must be NULL or come from
  * this function. The capacity doubles whenever `count` is a power of 2. Returns the array, which

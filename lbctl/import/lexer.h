@@ -3,21 +3,7 @@
 #ifndef HF_LBCTL_IMPORT_LEXER_H
 #define HF_LBCTL_IMPORT_LEXER_H
 
-#include <stdbool.h>
-
 #include "lbctl/import/diagnostics.h"
-
-struct hf_statement {
-	struct hf_location place;
-	const char **words; /* the keyword first */
-	uint32_t word_count;
-	bool has_block;
-	/* `is_carried`: the generated configuration has this setting. `is_reported`: a diagnostic
-	 * mentions it. A statement with neither is reported as dropped (audit.h). */
-	bool is_carried, is_reported;
-	struct hf_statement *first, *last; /* first and last statement of this statement's block */
-	struct hf_statement *next, *parent;
-};
 
 /* Reads the text and all files that it includes. Returns a statement without words, whose block is
  * the file. Errors become diagnostics of the import. */

@@ -62,6 +62,21 @@ void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server 
 	memmove(server, server + 1, following * sizeof(*server));
 }
 
+void hf_import_free(struct hf_import *import)
+{
+	for (uint32_t i = 0; i < import->diagnostic_count; i++)
+		free(import->diagnostics[i].text);
+	for (uint32_t i = 0; i < import->server_count; i++) {
+		free(import->servers[i].addresses);
+		free(import->servers[i].reals);
+	}
+	for (size_t i = 0; i < import->memory_count; i++)
+		free(import->memory[i]);
+	free(import->diagnostics);
+	free(import->servers);
+	free(import->memory);
+}
+
 uint32_t *hf_import_timeout(struct hf_import *import, const char *name)
 {
 	if (strcmp(name, "tcp") == 0)

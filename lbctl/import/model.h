@@ -153,6 +153,9 @@ struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *serve
 /* Removes a virtual server from the array, and moves the following ones up. */
 void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server);
 
+/* Frees all that the import owns: virtual servers, diagnostics and other memory. */
+void hf_import_free(struct hf_import *import);
+
 /* Returns the timeout that has this name in lvs_timeouts, or NULL. */
 uint32_t *hf_import_timeout(struct hf_import *import, const char *name);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lbctl/import/metallb.h"
+#include "lbctl/import/model.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

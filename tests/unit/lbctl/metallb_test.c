@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What MetalLB's resources become. integration/kubernetes/racks installs such values. */
 #include "lbctl/import/metallb.h"
+#include "lbctl/import/model.h"
 
 #include <stdlib.h>
 #include <string.h>
