@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Parses keepalived's checkers of a real server. */
+#include "lbctl/import/checks.h"
+
 #include <string.h>
 
 #include "lbctl/import/keywords.h"

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reduces virtual servers to what Holdfast supports, with a diagnostic for everything that is left
  * out. The limits are those of lib/config/validate_pools.c, so that the result is valid. */
+#include "lbctl/import/convert.h"
+
 #include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/import/audit.h"
-#include "lbctl/import/import.h"
+#include "lbctl/import/health.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/services.h"
 #include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* keepalived's virtual_server_group: addresses, ranges and firewall marks that share servers. */
+#include "lbctl/import/group.h"
+
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* keepalived has checkers for each real server, and Holdfast has one check for a pool: the first
  * checker that it supports. */
+#include "lbctl/import/health.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/scripts.h"
 

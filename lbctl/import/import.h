@@ -21,24 +21,10 @@
 #ifndef HF_LBCTL_IMPORT_H
 #define HF_LBCTL_IMPORT_H
 
+#include "lbctl/import/convert.h"
+#include "lbctl/import/ipvsadm.h"
+#include "lbctl/import/keepalived.h"
 #include "lbctl/import/model.h"
-
-/* Both parse `text`, the contents of the file `name`. `id` is that of `keepalived -i`, or NULL. */
-void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,
-			  const char *id);
-void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text);
-
-/* Removes what Holdfast does not support, and adds diagnostics. Returns how many services
- * remain. */
-uint32_t hf_import_convert(struct hf_import *import);
-
-/* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */
-void hf_import_convert_services(struct hf_import *import);
-
-/* Chooses the check of a pool, and fills in its times. */
-void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server);
-
-/* Writes the result of hf_import_convert() as a configuration that `lbctl check` accepts. */
-void hf_import_write(const struct hf_import *import, const char *source, FILE *out);
+#include "lbctl/import/write.h"
 
 #endif

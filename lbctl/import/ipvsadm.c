@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts the output of `ipvsadm -S`, or files written by hand for `ipvsadm -R`, to virtual
  * servers. Each line is a command that adds, changes or deletes a service or server. */
+#include "lbctl/import/ipvsadm.h"
+
 #include <ctype.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/import/import.h"
 #include "lbctl/import/files.h"
 #include "lbctl/import/keywords.h"
 

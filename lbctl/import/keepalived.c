@@ -4,10 +4,13 @@
  * as a missing protocol, is filled in here, too. Invalid values, which it logs and skips, are
  * skipped with a diagnostic. Errors that change the meaning of the rest are refused.
  */
+#include "lbctl/import/keepalived.h"
+
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbctl/import/import.h"
+#include "lbctl/import/checks.h"
+#include "lbctl/import/group.h"
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/vips.h"
 #include "lbctl/import/vrrp.h"

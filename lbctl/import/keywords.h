@@ -122,14 +122,4 @@ bool hf_import_time(const char *text, uint32_t min, uint32_t *ms);
 /* Returns the statement's second word, or "". */
 const char *hf_import_value(const struct hf_statement *s);
 
-/* Reads a checker of the target, which is a struct hf_real_server (checks.c). */
-void hf_import_checker(struct hf_import *import, void *target, const struct hf_statement *s);
-
-/* Checks a virtual_server_group, and refuses invalid entries (group.c). */
-void hf_import_group_check(struct hf_import *import, const struct hf_statement *group);
-
-/* Adds the addresses of the server's group, which may be anywhere in the file, to the server. */
-void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *server,
-			 const struct hf_statement *root);
-
 #endif

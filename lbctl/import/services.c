@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts virtual servers to services. The limits are those of lib/config/validate_services.c. */
+#include "lbctl/import/services.h"
+
 #include <search.h>
 #include <string.h>
 
-#include "lbctl/import/import.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/config/config.h"

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Writes holdfast.yaml: services, pools, and FILL IN where the operator has to add something. */
+#include "lbctl/import/write.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include <sodium.h>
 
-#include "lbctl/import/import.h"
 #include "lbctl/import/vrrp_group.h"
 #include "lbctl/memory.h"
 #include "lib/cluster/maglev.h"

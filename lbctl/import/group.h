@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The parser of keepalived's virtual_server_group. */
+#ifndef HF_LBCTL_IMPORT_GROUP_H
+#define HF_LBCTL_IMPORT_GROUP_H
+
+#include "lbctl/import/model.h"
+
+/* Checks a virtual_server_group, and refuses invalid entries. */
+void hf_import_group_check(struct hf_import *import, const struct hf_statement *group);
+
+/* Adds the addresses of the server's group, which may be anywhere in the file, to the server. */
+void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *server,
+			 const struct hf_statement *root);
+
+#endif
