@@ -86,6 +86,7 @@ target_link_libraries(lbctl_views PUBLIC lbctl_problems)
 
 # Configurations: checked, compared, and what backends must know of them.
 add_library(lbctl_config STATIC
+    config/change_list.c
     config/check.c
     config/comparison.c
     config/diff.c

@@ -6,7 +6,8 @@
 #ifndef HF_LBCTL_CONFIG_COMPARISON_H
 #define HF_LBCTL_CONFIG_COMPARISON_H
 
-#include "lbctl/config/diff.h"
+#include "lbctl/client/cluster.h"
+#include "lbctl/config/change_list.h"
 #include "lib/config/edit.h"
 #include "lib/config/values.h"
 

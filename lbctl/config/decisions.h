@@ -4,7 +4,9 @@
 #ifndef HF_LBCTL_CONFIG_DECISIONS_H
 #define HF_LBCTL_CONFIG_DECISIONS_H
 
-#include "lbctl/config/diff.h"
+#include "lbctl/client/cluster.h"
+#include "lbctl/config/change_list.h"
+#include "lib/config/config.h"
 
 #define HF_DECISIONS_PARTS \
 	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_OVERRIDES | HF_PART_BACKENDS)

@@ -4,25 +4,12 @@
 #define HF_LBCTL_DIFF_H
 
 #include "lbctl/client/cluster.h"
+#include "lbctl/config/change_list.h"
 #include "lib/config/config.h"
 
 #define HF_DIFF_PARTS                                                                \
 	(HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_SERVICES | HF_PART_BACKENDS | \
 	 HF_PART_OVERRIDES)
-
-#define HF_FLOWS_UNKNOWN UINT64_MAX /* for the `flows` argument of hf_change_add() */
-
-struct hf_change {
-	const char *category; /* "service", "pool", "backend", "key", "check", "vip", "decision" */
-	uint64_t flows;	      /* affected flows, on all nodes; 0 if they are not known */
-	bool are_flows_known;
-	char *text;
-};
-
-struct hf_changes {
-	struct hf_change *list;
-	uint32_t count;
-};
 
 /* The following functions append to `changes`, which must be zeroed at first. */
 
@@ -36,10 +23,5 @@ bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *c
 /* Adds a change for each configuration key whose value differs between the nodes that have
  * answered. Ignores keys that are meant to differ, such as the section `node`. */
 void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
-
-__attribute__((format(printf, 4, 5))) void hf_change_add(struct hf_changes *changes,
-							 const char *category, uint64_t flows,
-							 const char *format, ...);
-void hf_changes_free(struct hf_changes *changes);
 
 #endif

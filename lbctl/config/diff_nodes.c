@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lbctl/config/comparison.h"
+#include "lbctl/config/diff.h"
 #include "lbctl/memory.h"
 #include "lib/config/effective.h"
 
