@@ -3,6 +3,13 @@
 
 #include "lbctl/config/comparison.h"
 #include "lbctl/config/decisions.h"
+#include "lbctl/config/diff_active.h"
+#include "lbctl/config/diff_checks.h"
+#include "lbctl/config/diff_overrides.h"
+#include "lbctl/config/diff_pools.h"
+#include "lbctl/config/diff_services.h"
+#include "lbctl/config/diff_values.h"
+#include "lbctl/config/diff_vips.h"
 
 static void diff_decisions(const struct hf_comparison *c)
 {

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports which server would be active in pools with `active: one`. The rules are those of
  * lbnode/health/core/active.h. */
+#include "lbctl/config/diff_active.h"
+
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
+#include "lbctl/config/diff_services.h"
+#include "lbctl/config/running_pool.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

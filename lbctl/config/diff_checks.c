@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports health checks whose target or test a new configuration changes, because backends may fail
  * the new check. */
+#include "lbctl/config/diff_checks.h"
+
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/config/digest.h"

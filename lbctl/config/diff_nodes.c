@@ -4,6 +4,7 @@
 
 #include "lbctl/config/comparison.h"
 #include "lbctl/config/diff.h"
+#include "lbctl/config/diff_values.h"
 #include "lbctl/memory.h"
 #include "lib/config/effective.h"
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports what a new configuration does to operators' overrides (drains, weights): they may move to
  * another name, no longer apply, or be missing in a new pool with the same servers. */
+#include "lbctl/config/diff_overrides.h"
+
 #include <string.h>
 
 #include "lbctl/client/override_text.h"
-#include "lbctl/config/comparison.h"
+#include "lbctl/config/running_pool.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

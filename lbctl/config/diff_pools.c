@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports pools and backends that a new configuration adds, removes or changes, and the share of
  * Maglev table slots that would get another backend. */
+#include "lbctl/config/diff_pools.h"
+
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
+#include "lbctl/config/running_pool.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/cluster/maglev.h"

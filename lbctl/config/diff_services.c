@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports services that are added, removed, or get another pool. */
+#include "lbctl/config/diff_services.h"
+
 #include <stdio.h>
 #include <string.h>
 
 #include "lbctl/client/sums.h"
-#include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 
 static char *format_service(const char *vips, const char *protocol, const char *ports,

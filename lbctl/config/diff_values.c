@@ -6,10 +6,11 @@
  * If this version can't load a node's file, which may have newer keys, texts are compared as
  * written.
  */
+#include "lbctl/config/diff_values.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 #include "lib/config/effective.h"

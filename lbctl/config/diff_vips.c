@@ -2,9 +2,11 @@
 /* Reports VIPs that still have a service in a new configuration, but would no longer be announced,
  * or would lack usable backends. The rules for withdrawing a VIP are those of
  * lbnode/announce/core/lease.c and bgp/core/announce.c. */
+#include "lbctl/config/diff_vips.h"
+
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
+#include "lbctl/config/running_pool.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 

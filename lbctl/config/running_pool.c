@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Matches the backends that a node has now with those of the next configuration. */
+#include "lbctl/config/running_pool.h"
+
 #include <string.h>
 
-#include "lbctl/config/comparison.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 
