@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/setup/hook.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
-#include "lbctl/setup/host.h"
+#include "lbctl/setup/node_section.h"
 #include "lib/base/log.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/nic/nic.h"

@@ -8,9 +8,6 @@
 
 #define HF_INVITATION_S 3600 /* how long a token is valid by default */
 
-/* The section `node` of a new node. More keys may follow. */
-#define HF_NODE_SECTION "node:\n    set_up: true\n"
-
 /* Writes the first lines of a new node's file, with the section `cluster`. */
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 
@@ -25,9 +22,6 @@ bool hf_host_can_become_node(const char *config);
 /* In the reply to `lbctl join`, this word tells the new node that it is to replace its keepalived,
  * too. */
 #define HF_JOIN_REPLACE "replace"
-/* A line for the section `node` while keepalived still runs. Attaching native XDP may take the link
- * down, which would make VRRP fail over. */
-#define HF_NODE_BESIDE_KEEPALIVED "    xdp_mode: tc\n"
 
 /* Whether other users can't read the file. A configuration may have secrets, so its copies get the
  * same protection. */

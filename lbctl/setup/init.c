@@ -9,6 +9,7 @@
 #include "lbctl/config/file.h"
 #include "lbctl/import/model.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/node_section.h"
 #include "lbctl/setup/verify.h"
 #include "lib/base/log.h"
 #include "lib/cluster/maglev.h"

@@ -18,6 +18,7 @@
 #include "lbctl/setup/firewall.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/node_section.h"
 #include "lbctl/setup/takeover.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"

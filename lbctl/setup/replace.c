@@ -9,6 +9,7 @@
 #include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/node_section.h"
 #include "lbctl/setup/pair.h"
 #include "lbctl/setup/survey.h"
 #include "lbctl/setup/takeover.h"
