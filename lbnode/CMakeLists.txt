@@ -78,7 +78,12 @@ add_library(lbnode_health_core STATIC
     health/core/excerpt.c
     health/core/failure.c
     health/core/fallback.c
-    health/core/health.c
+    health/core/internal.c
+    health/core/init.c
+    health/core/connectivity.c
+    health/core/pool_status.c
+    health/core/preferred.c
+    health/core/undrain.c
     health/core/holds.c
     health/core/split_brain.c
     health/core/override.c

@@ -73,7 +73,7 @@ static void answer_request(struct hf_health *h, uint64_t member_key, struct hf_m
 		find_refusal(h, member_key, hf_shared_self_id(h->shared));
 
 	/* This node has the member if it has a target (health check state) for it. */
-	if (hf_targets_find(h, member_key)) {
+	if (hf_health_lookup_target(h, member_key)) {
 		if (refusal)
 			hf_health_publish_member_entry(h, key, "", 0, MEMBER_ENTRY_TTL, now);
 	} else if (h->is_configured &&

@@ -16,7 +16,8 @@
 #ifndef HF_LBNODE_HEALTH_FAILOVER_DELAY_H
 #define HF_LBNODE_HEALTH_FAILOVER_DELAY_H
 
-#include "lbnode/health/core/health.h"
+#include "lbnode/health/core/self_isolation.h"
+#include "lbnode/health/core/target.h"
 
 /* Call this after a failed probe. Records whether the target is silent and since when, and whether
  * it is now confirmed down. The probe's cause of failure and its duration must already be stored in

@@ -18,7 +18,7 @@
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H
 
-#include "lbnode/health/core/weights.h"
+#include "lbnode/health/core/backend_status.h"
 
 /* Whether this removed member would serve if its pool needed fallbacks. */
 bool hf_fallback_can_serve(const struct hf_backend_status *statuses);

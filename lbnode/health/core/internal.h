@@ -5,20 +5,27 @@
  * **checkers**, publish their votes in the key-value (KV) store that all nodes replicate. The
  * majority sets the **verdict**, up or down.
  *
- *   health.c              the clock, the KV store, and the weights that result
- *   override_lifecycle.c  how overrides (drains, disables, weights) are created, merged and ended
- *   override_renames.c    how overrides move with servers that are renamed
- *   restore.c             what happens to KV entries from before a restart
+ * Each file calls only files that are listed after it:
+ *
+ *   init.c                creates the state, and handles entries and the clock of the cluster
+ *   pool_status.c         collects the inputs of a pool's weights
+ *   preferred.c           publishes the preferred backend of an active/standby pool
+ *   schedule.c            when probes start and time out, and how their results count
  *   targets.c             which backends have checks, and what they retain when members change
- *   checkers.c            which nodes check a backend
- *   voting.c              when this node checks a backend, and publishes a vote or a verdict
- *   pool_silence.c        why no failover happens while a whole pool gives no answer
+ *   override_renames.c    how overrides move with servers that are renamed
+ *   override_lifecycle.c  how overrides (drains, disables, weights) are created, merged and ended
+ *   undrain.c             detects that a backend's drain has ended
+ *   connectivity.c        which failures are discarded because this node was cut off
  *   split_brain.c         when a standby machine may declare the active one down
+ *   pool_silence.c        why no failover happens while a whole pool gives no answer
+ *   voting.c              when this node checks a backend, and publishes a vote or a verdict
  *   pending.c             when a backend that is new, or back from a drain, gets clients
- *   removed_members.c     which removed backends are still needed
  *   slow_start.c          when a discovered backend's slow start begins
  *   verification.c        whether a new or changed check passes on this node
- *   schedule.c            when probes start and time out, and how their results count
+ *   restore.c             the verdicts from before a restart
+ *   removed_members.c     which removed backends are still needed
+ *   checkers.c            which nodes check a backend
+ *   internal.c            what all of them use
  */
 #ifndef HF_LBNODE_HEALTH_INTERNAL_H
 #define HF_LBNODE_HEALTH_INTERNAL_H
@@ -36,6 +43,13 @@
  * second, and the maximum number of each kind. */
 #define MEMBER_ENTRY_TTL   (30 * HF_STAMPS_PER_SECOND)
 #define MEMBER_ENTRIES_MAX 1024
+
+/* In tenths of a second: how much earlier than this node another node may have loaded the same list
+ * of backends. */
+#define LIST_LOAD_SKEW (5 * HF_STAMPS_PER_SECOND)
+/* For how long a first probe that can't start is retried quickly. The tunnel to the backend may not
+ * be set up yet. */
+#define FAST_RETRY_MS 3000
 
 /* Records when a member left its pool. */
 struct departure {
@@ -92,8 +106,18 @@ struct hf_health {
 	struct hf_health_counters counters;
 };
 
-/* health.c */
+/* internal.c */
 uint32_t hf_health_random(struct hf_health *h);
+/* Compares two targets by their keys, for qsort() and bsearch(). */
+int hf_health_compare_targets(const void *a, const void *b);
+struct hf_health_target *hf_health_lookup_target(const struct hf_health *h, uint64_t key);
+/* Whether the pool's i-th member has a health check. */
+bool hf_health_is_member_checked(const struct hf_pool_members *pool, uint32_t i);
+/* Returns when the member with this key last left its pool; 0: not recently. */
+struct hf_stamp hf_health_departure_time(const struct hf_health *h, uint64_t key);
+void hf_health_cancel_probe(struct hf_health *h, struct hf_health_target *t);
+void hf_health_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
+void hf_health_wake_at(struct hf_health *h, struct hf_ms at);
 /* Publishes a KV entry about a member, which expires after `ttl` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
 				    const void *body, uint16_t length, uint32_t ttl,
@@ -134,22 +158,12 @@ void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now);
  * waits like this is pending. */
 void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 			struct hf_ms now);
-/* Makes a backend pending if this override has ended its drain. `changed` is when the override was
- * set or ended. */
-void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
-				struct hf_stamp changed, struct hf_ms now);
-/* Makes the target pending if a new list of members has ended its drain. Call it for each target
- * after the members have been set. */
-void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Ends the target's pending state if another node has seen it pass, or if its verdict is down. */
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Handles a passed probe. Returns whether that ends the target's pending state. */
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* pool_silence.c */
-/* Whether the target is silent (gives no answer), and all other members of its pool may be silent
- * too. */
-bool hf_pool_silence_is_suspected(const struct hf_health_target *t);
 /* If the target is silent, schedules probes of other members of its pool, to learn whether they
  * answer. Call it when a probe of the target starts. */
 void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_health_target *t,
@@ -191,14 +205,6 @@ bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_targe
 			 struct hf_verdict *restored);
 void hf_restore_expire_verdicts(struct hf_health *h, struct hf_ms now);
 
-/* targets.c */
-void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t);
-/* Returns when the member with this key last left its pool; 0: not recently. */
-struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key);
-struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key);
-/* Whether the pool's i-th member has a health check. */
-bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
-
 /* verification.c */
 /* Call it for each new target, after it has inherited the state of `old`, the same backend's
  * previous target. `old` may be NULL. */
@@ -235,15 +241,24 @@ enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
 /* Withholds this node's "down" vote until a probe fails `wait_ms` from now, or later. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now);
+/* Starts or restarts checking a target, with a result that equals the verdict. */
+void hf_voting_start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_update_all(struct hf_health *h, struct hf_ms now);
 void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
-/* Makes this node the only one that runs checks. */
-void hf_voting_set_alone(struct hf_health *h, struct hf_ms now);
-void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now);
 
-/* schedule.c */
-void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at);
-void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
+/* undrain.c */
+/* Makes a backend pending if this override has ended its drain. `changed` is when the override was
+ * set or ended. */
+void hf_undrain_handle_override(struct hf_health *h, const struct hf_override *o,
+				struct hf_stamp changed, struct hf_ms now);
+/* Makes the target pending if a new list of members has ended its drain. Call it for each target
+ * after the members have been set. */
+void hf_undrain_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+
+/* connectivity.c */
+/* Makes this node the only one that runs checks. */
+void hf_connectivity_set_alone(struct hf_health *h, struct hf_ms now);
+void hf_connectivity_confirm(struct hf_health *h, struct hf_ms now);
 
 #endif

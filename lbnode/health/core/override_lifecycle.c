@@ -59,7 +59,7 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 	h->latest_version =
 		MAX(h->latest_version, MAX(parts->decision.version, parts->auto_drain.version));
 	if (!hf_hold_node_of(any->target))
-		hf_pending_handle_override(h, any, changed, now);
+		hf_undrain_handle_override(h, any, changed, now);
 	return err;
 }
 
@@ -254,17 +254,6 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 const struct hf_override_conflict *hf_health_last_conflict(const struct hf_health *h)
 {
 	return &h->conflict;
-}
-
-const struct hf_override *hf_health_find_node_hold(const struct hf_health *h, const char *node)
-{
-	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node), 0);
-}
-
-struct hf_override hf_health_find_override(const struct hf_health *h, const char *pool,
-					   const struct hf_pool_member *member)
-{
-	return hf_holds_find_override(&h->holds, h->store, pool, member);
 }
 
 static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stamp)

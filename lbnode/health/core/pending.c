@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Keeps a backend **pending**, without new clients, after it was added to its pool or its drain has
- * ended. That lasts until a health check passes that started after this change.
+ * ended (undrain.c). That lasts until a health check passes that started after this change.
  *
  * Normally a few nodes, the **checkers**, probe each **target** (a backend with a health check),
  * and publish a **verdict**, up or down, in the cluster's KV store. The pending state, however, is
@@ -12,28 +12,13 @@
  * verdict again; its new date tells nodes that can't probe the backend to stop waiting. For an
  * added backend, the checkers also publish an **initial** verdict: down until the first pass.
  */
-#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
 
-/* In tenths of a second: how much earlier than this node another node may have loaded the same list
- * of backends. */
-#define LIST_LOAD_SKEW (5 * HF_STAMPS_PER_SECOND)
 /* In tenths of a second: the time that checkers need to confirm their own connectivity, and to
  * spread a verdict to all nodes. */
 #define VERDICT_DELAY (3 * HF_STAMPS_PER_SECOND)
-/* For how long a first probe that can't start is retried quickly. The tunnel to the backend may not
- * be set up yet. */
-#define FAST_RETRY_MS 3000
-
-static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
-{
-	hf_targets_cancel_probe(h, t);
-	t->check.next_probe = now;
-	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
-	hf_schedule_wake_at(h, now);
-}
 
 /* Whether the verdict was published at `since` or later. `stamp` is the current time on the
  * cluster's clock. A verdict from the future does not count: it was dated by a wrong clock, and may
@@ -50,7 +35,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 			struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
-	const struct hf_stamp departed = hf_targets_departure_time(h, t->key);
+	const struct hf_stamp departed = hf_health_departure_time(h, t->key);
 	/* Only a verdict from the last few minutes counts, and only if it is from after the backend
 	 * last left the pool (`departed`; 0: it has not). */
 	const struct hf_stamp since = HF_STAMP(MAX(
@@ -77,65 +62,6 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	} else {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
 	}
-}
-
-/* Updates whether the target is drained or disabled. If that has just ended, makes the target
- * pending until a check passes at `since` or later. */
-static void update_out_of_service(struct hf_health *h, struct hf_health_target *t,
-				  struct hf_stamp since, struct hf_ms now)
-{
-	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
-	const bool was_out_of_service = t->is_out_of_service;
-
-	t->is_out_of_service = hf_backend_is_drained_or_disabled(t->member, &override);
-	if (t->is_out_of_service && !was_out_of_service)
-		t->out_of_service_since = hf_shared_stamp(h->shared, now);
-	if (t->is_out_of_service || !was_out_of_service)
-		return;
-	t->pending = (struct hf_pending){ HF_REASON_RETURNED, since };
-	probe_at_once(h, t, now);
-	hf_voting_update(h, t, now);
-}
-
-/* Whether an override changed shortly before this node started, so that this node may have missed
- * the end of a drain. */
-static bool is_just_before_start(const struct hf_health *h, struct hf_stamp changed)
-{
-	const struct hf_stamp start = hf_shared_stamp(h->shared, h->started_at);
-
-	return changed.tenths <= start.tenths &&
-	       hf_stamp_age(changed, start).tenths < HF_JOINED_VERDICT_TTL;
-}
-
-/* Handles an override (a drain, disable or weight) that was set or ended at `changed`. Its `target`
- * is the text "POOL/BACKEND", and an `action` of 0 means that it has ended. */
-void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
-				struct hf_stamp changed, struct hf_ms now)
-{
-	const uint32_t latest = hf_shared_stamp(h->shared, now).tenths + HF_CLOCK_JUMP;
-	const bool was_end_missed = !o->action && is_just_before_start(h, changed);
-	const char *backend = strchr(o->target, '/') + 1;
-
-	for (uint32_t i = 0; i < h->target_count; i++) {
-		struct hf_health_target *t = &h->targets[i];
-
-		if (strcmp(t->member->name, backend) != 0)
-			continue;
-		/* Pretend that the backend was drained until now, so that the next call makes it
-		 * pending. */
-		t->is_out_of_service |= was_end_missed && !t->has_passed;
-		update_out_of_service(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
-	}
-}
-
-/* Makes the target pending if the pool's new list no longer marks it as drained. */
-void hf_pending_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
-{
-	const struct hf_stamp since =
-		hf_stamp_before(hf_shared_stamp(h->shared, now), HF_AGE(LIST_LOAD_SKEW));
-
-	update_out_of_service(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
-			      now);
 }
 
 /* Whether the target has been pending for so long that its checkers would have found it down by

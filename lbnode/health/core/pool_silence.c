@@ -30,16 +30,11 @@
  * is spread over all racks of a long list. */
 #define SAMPLE_STRIDE 65537
 
-bool hf_pool_silence_is_suspected(const struct hf_health_target *t)
-{
-	return hf_config_pool_fails_over(t->pool) && t->failover.is_silent &&
-	       !t->failover.is_pool_outage_ruled_out;
-}
-
 static struct hf_health_target *find_member_target(const struct hf_health *h,
 						   const struct hf_pool_members *pool, uint32_t i)
 {
-	return hf_targets_find(h, hf_health_key(pool->config->name, pool->member[i].identity));
+	return hf_health_lookup_target(h,
+				       hf_health_key(pool->config->name, pool->member[i].identity));
 }
 
 /* Whether the backend may answer a probe: it is not down for certain because of silence. A backend
@@ -84,7 +79,7 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 {
 	struct hf_health_target *references[REFERENCES_MAX];
 
-	if (!hf_pool_silence_is_suspected(t) || now.ms < t->pool_health->next_reference_probe.ms)
+	if (!hf_health_suspects_pool_outage(t) || now.ms < t->pool_health->next_reference_probe.ms)
 		return;
 	t->pool_health->next_reference_probe.ms = now.ms + REFERENCE_INTERVAL_MS;
 	for (uint32_t i = find_references(h, t, references); i-- > 0;) {
@@ -99,7 +94,7 @@ void hf_pool_silence_probe_references(struct hf_health *h, const struct hf_healt
 		else if (may_probe_early(reference))
 			reference->check.next_probe = now;
 	}
-	hf_schedule_wake_at(h, now);
+	hf_health_wake_at(h, now);
 }
 
 /*
@@ -126,7 +121,7 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 	struct hf_health_target *references[REFERENCES_MAX];
 	struct hf_pool_health *pool = t->pool_health;
 
-	if (!hf_pool_silence_is_suspected(t))
+	if (!hf_health_suspects_pool_outage(t))
 		return;
 	t->failover.last_unanswered_probe = t->check.probe_started;
 	/* The target must have been silent for `failover_delay` (is_confirmed). Then the failover
@@ -146,7 +141,7 @@ static void restart_failover_delay(struct hf_health *h, struct hf_health_target 
 {
 	t->failover.is_confirmed = false;
 	t->failover.silent_since = t->check.next_probe = now;
-	hf_schedule_wake_at(h, now);
+	hf_health_wake_at(h, now);
 }
 
 /* Handles any answer from a backend, and decides about the silent backends that were waiting for
@@ -164,7 +159,7 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 	for (uint32_t i = 0; i < hf_members_total(pool->members); i++) {
 		struct hf_health_target *t = find_member_target(h, pool->members, i);
 
-		if (!t || !t->is_checked_here || !hf_pool_silence_is_suspected(t) ||
+		if (!t || !t->is_checked_here || !hf_health_suspects_pool_outage(t) ||
 		    last_answer.ms >= t->failover.last_unanswered_probe.ms)
 			continue;
 		/* If the answering backend was silent too, the pool is returning from an outage,

@@ -67,7 +67,8 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 
 		if (!s->member.is_removed)
 			continue;
-		t = hf_targets_find(h, hf_health_key(pool->config->name, s->member.identity));
+		t = hf_health_lookup_target(h,
+					    hf_health_key(pool->config->name, s->member.identity));
 		if (!t)
 			continue;
 		t->was_fallback_candidate = s->is_fallback_candidate;
@@ -104,7 +105,8 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 {
 	const uint64_t key = hf_health_key(pool, m->identity);
 
-	return is_needed_here(hf_targets_find(h, key), m, now) || hf_checkers_are_requested(h, key);
+	return is_needed_here(hf_health_lookup_target(h, key), m, now) ||
+	       hf_checkers_are_requested(h, key);
 }
 
 /* Converts the published time limit for a fallback from the cluster's clock to local time. Returns
@@ -143,7 +145,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 	const struct hf_member_kv_key key = { HF_KV_REMOVED_BACKEND,
 					      hf_health_key(pool, m->identity), 0 };
 	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key);
-	struct hf_health_target *t = hf_targets_find(h, key.member);
+	struct hf_health_target *t = hf_health_lookup_target(h, key.member);
 	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_removed_kv_body published, body;
 	struct hf_stamp until_stamp = HF_STAMP(0);
@@ -239,7 +241,7 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (hf_member_kv_key_parse(entry, HF_KV_REMOVED_BACKEND, &key) &&
-		    !hf_targets_find(h, key.member) &&
+		    !hf_health_lookup_target(h, key.member) &&
 		    read_unknown_member(h, members, entry, &m, now))
 			return true;
 	return false;

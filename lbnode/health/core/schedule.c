@@ -38,23 +38,6 @@
  * regular ones. */
 #define EXTRA_PROBES_MAX 128
 
-/* Makes the next tick happen at `at` or earlier. */
-void hf_schedule_wake_at(struct hf_health *h, struct hf_ms at)
-{
-	if (at.ms < h->deadline.ms)
-		h->deadline = at;
-}
-
-/* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). `stamp` is
- * the time on the cluster's clock, in tenths of a second. */
-void hf_schedule_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)
-{
-	if (h->next_weight_change.tenths != UINT32_MAX)
-		hf_schedule_wake_at(
-			h, HF_MS(now.ms + (int64_t)(h->next_weight_change.tenths - stamp.tenths) *
-						  HF_STAMP_MS));
-}
-
 /* Whether one passed probe is enough instead of `rise`: the backend is new and has never passed, or
  * the cluster's verdict is already up. */
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
@@ -119,7 +102,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 			  struct hf_ms now)
 {
 	const bool was_withheld = t->recheck_at.ms || hf_failover_delay_is_running(t);
-	const bool was_pool_silent = hf_pool_silence_is_suspected(t);
+	const bool was_pool_silent = hf_health_suspects_pool_outage(t);
 	struct hf_rise_fall_rules rules;
 	bool has_flipped, has_reached_fall;
 
@@ -150,7 +133,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	else if (has_reached_fall)
 		t->check.next_probe.ms = MIN(t->check.next_probe.ms, t->recheck_at.ms);
 	return has_flipped || (was_withheld && !hf_failover_delay_is_running(t)) ||
-	       (was_pool_silent && !hf_pool_silence_is_suspected(t));
+	       (was_pool_silent && !hf_health_suspects_pool_outage(t));
 }
 
 /* Counts the result of the target's probe, and updates everything that depends on it. */
@@ -173,11 +156,11 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 		h->callbacks.on_change(h->context);
 	}
 	if (has_answered(passed, cause) && !t->is_own_host)
-		hf_voting_confirm_connectivity(h, now);
+		hf_connectivity_confirm(h, now);
 	/* Any answer shows that the pool as a whole is reachable, even if the check has failed. */
 	if (!t->failover.is_silent && (passed || hf_failure_classify(cause) != HF_FAILURE_NOT_RUN))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
-	hf_schedule_wake_at(h, t->check.next_probe);
+	hf_health_wake_at(h, t->check.next_probe);
 }
 
 /* Handles a probe which showed only that the backend's kernel answers. Such probes replace a check
@@ -194,7 +177,7 @@ static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, s
 		return;
 	}
 	finish_probe(h, t, false, HF_CAUSE_NODE_AWAY, now);
-	hf_voting_confirm_connectivity(h, now);
+	hf_connectivity_confirm(h, now);
 }
 
 void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed, const char *cause,
@@ -226,7 +209,7 @@ static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, s
 		h->counters.not_run++;
 		t->check.next_probe.ms = now.ms + RETRY_MS + hf_health_random(h) % RETRY_MS;
 	}
-	hf_schedule_wake_at(h, t->check.next_probe);
+	hf_health_wake_at(h, t->check.next_probe);
 }
 
 void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
@@ -295,16 +278,16 @@ static void tick_target(struct hf_health *h, struct hf_health_target *t, bool ma
 		time_out_probe(h, t, now);
 	/* An extra probe yields to a regular one. */
 	if (may_start && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
-		hf_targets_cancel_probe(h, t);
+		hf_health_cancel_probe(h, t);
 	if (may_start && !t->probe_id && now.ms >= t->check.next_probe.ms) {
 		t->check.probe_started = now;
 		start_probe(h, t, false, now);
 		hf_pool_silence_probe_references(h, t, now);
 	}
 	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
-	hf_schedule_wake_at(h, t->probe_id && !has_extra_probe(t)
-				       ? t->probe_deadline
-				       : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
+	hf_health_wake_at(h, t->probe_id && !has_extra_probe(t)
+				     ? t->probe_deadline
+				     : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
 }
 
 static void run_extra_probes(struct hf_health *h, struct hf_ms now)
@@ -323,13 +306,13 @@ static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 		const struct hf_ms due = hf_verification_next_probe(t);
 
 		if (now.ms < due.ms) {
-			hf_schedule_wake_at(h, due);
+			hf_health_wake_at(h, due);
 		} else if (!t->probe_id && running < EXTRA_PROBES_MAX) {
 			start_probe(h, t, true, now);
 			running++;
 		}
 		if (has_extra_probe(t))
-			hf_schedule_wake_at(h, t->probe_deadline);
+			hf_health_wake_at(h, t->probe_deadline);
 	}
 }
 
@@ -349,15 +332,15 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		hf_checkers_tick(h, now);
 		hf_voting_update_all(h, now);
 	}
-	hf_schedule_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
-	hf_schedule_wake_at(h, h->withheld_review_at);
+	hf_health_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
+	hf_health_wake_at(h, h->withheld_review_at);
 	/* A slow start has reached its next step. on_change() makes lbnode compute the weights
 	 * again. */
 	if (stamp.tenths >= h->next_weight_change.tenths) {
 		h->next_weight_change.tenths = UINT32_MAX;
 		h->callbacks.on_change(h->context);
 	}
-	hf_schedule_wake_for_weights(h, stamp, now);
+	hf_health_wake_for_weights(h, stamp, now);
 }
 
 /* If this tick is late, answers may be waiting unread through this node's own fault. So running
@@ -392,8 +375,8 @@ void hf_health_tick(struct hf_health *h, struct hf_ms now)
 	/* syncd, the cluster daemon, has been disconnected for too long, so this node decides
 	 * alone. */
 	if (now.ms >= h->alone_at.ms)
-		hf_voting_set_alone(h, now);
-	hf_schedule_wake_at(h, h->alone_at);
+		hf_connectivity_set_alone(h, now);
+	hf_health_wake_at(h, h->alone_at);
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		const uint32_t index = (first + i) % h->target_count;
 		const bool may_start = h->counters.probes < probe_limit;

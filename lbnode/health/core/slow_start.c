@@ -66,7 +66,7 @@ static void on_member_added_or_removed(struct hf_health *h, const struct hf_conf
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	const bool is_published = hf_slow_start_read(h, pool, key).tenths;
-	struct hf_health_target *t = hf_targets_find(h, key);
+	struct hf_health_target *t = hf_health_lookup_target(h, key);
 
 	/* A removed member needs an update only if it has a start time to clear. An added member
 	 * needs one only if it has no start time yet, and has not served recently. */

@@ -22,40 +22,6 @@
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
-void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t)
-{
-	if (t->probe_id)
-		h->callbacks.cancel_probe(h->context, t - h->targets);
-	t->probe_id = 0;
-}
-
-/* Returns when the member with this key last left its pool, or 0 if it has not done so recently. */
-struct hf_stamp hf_targets_departure_time(const struct hf_health *h, uint64_t key)
-{
-	struct hf_stamp last = HF_STAMP(0);
-
-	for (uint32_t i = 0; i < DEPARTURES_MAX; i++)
-		if (h->departures[i].key == key && h->departures[i].at.tenths > last.tenths)
-			last = h->departures[i].at;
-	return last;
-}
-
-static int compare_targets(const void *a, const void *b)
-{
-	const struct hf_health_target *left = a, *right = b;
-
-	return (left->key > right->key) - (left->key < right->key);
-}
-
-struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key)
-{
-	const struct hf_health_target needle = { .key = key };
-
-	return h->target_count ? bsearch(&needle, h->targets, h->target_count, sizeof(needle),
-					 compare_targets)
-			       : NULL;
-}
-
 /* Returns the same backend's target from before the change, or NULL. `old_pool` is the pool before
  * a configuration edit, which may have changed its name or tunnel; it may be NULL. */
 static struct hf_health_target *find_old_target(const struct hf_health *h,
@@ -64,14 +30,14 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 						const struct hf_pool_member *member)
 {
 	struct hf_health_target *same =
-		hf_targets_find(h, hf_health_key(pool->name, member->identity));
+		hf_health_lookup_target(h, hf_health_key(pool->name, member->identity));
 	uint64_t identity;
 
 	if (same || !old_pool)
 		return same;
 	identity =
 		hf_backend_identity(&member->address, old_pool->encapsulation, old_pool->gue_port);
-	return hf_targets_find(h, hf_health_key(old_pool->name, identity));
+	return hf_health_lookup_target(h, hf_health_key(old_pool->name, identity));
 }
 
 /* Copies the state that belongs to the backend itself, and so stays valid under a new key. */
@@ -130,11 +96,6 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 	t->probe_deadline = old->probe_deadline;
 	t->probe_timeout_ms = old->probe_timeout_ms;
 	old->probe_id = 0;
-}
-
-bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i)
-{
-	return pool->config->check.type && !pool->member[i].is_unchecked;
 }
 
 static bool is_verdict_up(const struct hf_health *h, uint64_t key)
@@ -263,7 +224,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 		const struct hf_pool_member *member = &pool->member[i];
 
 		pool_health->has_unchecked |= member->is_unchecked && !member->is_removed;
-		if (!hf_targets_is_checked(pool, i))
+		if (!hf_health_is_member_checked(pool, i))
 			continue;
 		*t = (struct hf_health_target){
 			.key = hf_health_key(pool->config->name, member->identity),
@@ -299,7 +260,7 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 
-		if (hf_targets_is_checked(pool, i))
+		if (hf_health_is_member_checked(pool, i))
 			continue;
 		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
 			hf_shared_put_and_send(h->shared, &buf.entry);
@@ -316,7 +277,8 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 {
 	for (const struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
 		const struct hf_health_target *next =
-			count ? bsearch(t, targets, count, sizeof(*targets), compare_targets)
+			count ? bsearch(t, targets, count, sizeof(*targets),
+					hf_health_compare_targets)
 			      : NULL;
 
 		if (!t->member->is_removed && (!next || next->member->is_removed))
@@ -353,9 +315,9 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 				      targets + count, now);
 	}
 	for (uint32_t i = 0; i < h->target_count; i++)
-		hf_targets_cancel_probe(h, &h->targets[i]);
+		hf_health_cancel_probe(h, &h->targets[i]);
 	if (count)
-		qsort(targets, count, sizeof(*targets), compare_targets);
+		qsort(targets, count, sizeof(*targets), hf_health_compare_targets);
 	select_connectivity_targets(targets, count);
 	record_departures(h, targets, count, hf_shared_stamp(h->shared, now));
 	free(h->targets);
@@ -403,7 +365,7 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	h->members = members;
 	h->deadline = now;
 	for (uint32_t i = 0; i < h->target_count; i++)
-		hf_pending_on_members_set(h, &h->targets[i], now);
+		hf_undrain_on_members_set(h, &h->targets[i], now);
 	if (is_first)
 		hf_overrides_replay_ended(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)

@@ -83,7 +83,7 @@ void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, s
 {
 	t->verification.next_probe.ms = now.ms + RETRY_INTERVAL_MS;
 	/* Another target's extra probe may be waiting for this one to finish. */
-	hf_schedule_wake_at(h, now);
+	hf_health_wake_at(h, now);
 }
 
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,

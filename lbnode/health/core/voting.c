@@ -10,17 +10,15 @@
  *
  * A node that has lost its network must not blame the backends. It is **cut off** if it has lost
  * other nodes and no backend has answered since (`isolation.nodes_before_loss` is not 0). It then
- * **withholds** "down" votes, and probes a few more backends to get an answer (self_isolation.h).
+ * **withholds** "down" votes, and probes a few more backends to get an answer (connectivity.c).
  *
  * A **silent** target, which gives no answer at all, is **confirmed** down only after the pool's
  * `failover_delay`. Until then a "down" verdict is **tentative**, and resets no connections.
  */
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/failover_delay.h"
-#include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
 
 /* A checker that starts checking a new backend, which has never passed, sends its first probe
@@ -43,7 +41,7 @@ static void notify_if_locally_down(struct hf_health *h, const struct hf_health_t
 }
 
 /* Starts or restarts checking a target. This node's own result starts out equal to the verdict. */
-static void start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+void hf_voting_start_checking(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->store, t->key), restored;
 
@@ -64,13 +62,13 @@ static void start_checking(struct hf_health *h, struct hf_health_target *t, stru
 	t->failover = (struct hf_failover_delay){ 0 };
 	t->recheck_at.ms = 0;
 	t->awaits_clients = false;
-	hf_schedule_wake_at(h, t->check.next_probe);
+	hf_health_wake_at(h, t->check.next_probe);
 }
 
 static void stop_checking(struct hf_health *h, struct hf_health_target *t)
 {
 	notify_if_locally_down(h, t);
-	hf_targets_cancel_probe(h, t);
+	hf_health_cancel_probe(h, t);
 	t->is_checked_here = false;
 }
 
@@ -83,10 +81,10 @@ static void recheck_after_up_verdict(struct hf_health *h, struct hf_health_targe
 	t->result_since = hf_shared_stamp(h->shared, now);
 	if (verdict->since.tenths)
 		return;
-	hf_targets_cancel_probe(h, t);
+	hf_health_cancel_probe(h, t);
 	t->is_result_stale = true;
 	t->check.next_probe = now;
-	hf_schedule_wake_at(h, now);
+	hf_health_wake_at(h, now);
 }
 
 /* Aligns this node's own result with the verdict. */
@@ -99,7 +97,7 @@ static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, 
 	 * again. */
 	if (!hf_rise_fall_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
 		if (!t->check.failures)
-			start_checking(h, t, now);
+			hf_voting_start_checking(h, t, now);
 		else if (t->incarnation != verdict.incarnation)
 			recheck_after_up_verdict(h, t, &verdict, now);
 	}
@@ -108,7 +106,7 @@ static void align_with_verdict(struct hf_health *h, struct hf_health_target *t, 
 	 * again. */
 	if (hf_rise_fall_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
 	    (!t->has_passed || (is_self_checked(t) && t->incarnation != verdict.incarnation)))
-		start_checking(h, t, now);
+		hf_voting_start_checking(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
@@ -121,7 +119,7 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 
 	if (deadline > now.ms && deadline < h->withheld_review_at.ms)
 		h->withheld_review_at.ms = deadline;
-	hf_schedule_wake_at(h, h->withheld_review_at);
+	hf_health_wake_at(h, h->withheld_review_at);
 }
 
 /*
@@ -228,7 +226,7 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 	    hf_vote_build(&buf, h->store, t->key, hf_shared_self_id(h->shared),
 			  hf_health_is_locally_up(t), t->cause, stamp,
 			  hf_shared_version_now(h->shared, now))) {
-		if (!hf_health_is_locally_up(t) && hf_pool_silence_is_suspected(t))
+		if (!hf_health_is_locally_up(t) && hf_health_suspects_pool_outage(t))
 			hf_health_kv_mark_tentative(&buf);
 		h->counters.votes++;
 		hf_shared_put_and_send(h->shared, &buf.entry);
@@ -251,7 +249,7 @@ static bool is_alive_despite_failure(const char *cause, const struct hf_config_p
 static bool is_confirmed_down(const struct hf_health_target *t)
 {
 	return !hf_health_is_locally_up(t) && t->failover.is_confirmed &&
-	       !hf_pool_silence_is_suspected(t);
+	       !hf_health_suspects_pool_outage(t);
 }
 
 /* Whether this node should publish a "down" verdict again, as final and with its own cause. */
@@ -358,12 +356,12 @@ void hf_voting_update(struct hf_health *h, struct hf_health_target *t, struct hf
 	hf_slow_start_update(h, t, now);
 	should_check = is_checker || needs_probe_as_non_checker(h, t, now);
 	if (should_check && !t->is_checked_here)
-		start_checking(h, t, now);
+		hf_voting_start_checking(h, t, now);
 	/* A node that starts checking without being a checker probes at once, since a withheld vote
 	 * or a new backend is waiting for the answer. */
 	if (should_check && !t->is_checked_here && !is_checker) {
 		t->check.next_probe = now;
-		hf_schedule_wake_at(h, now);
+		hf_health_wake_at(h, now);
 	}
 	if (!should_check && t->is_checked_here)
 		stop_checking(h, t);
@@ -410,85 +408,6 @@ void hf_voting_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct h
 	free(redated);
 }
 
-/* Restarts the checks that began to fail at `since` or later. This node was cut off then, so those
- * failures say nothing about backends. */
-static void discard_failures_since(struct hf_health *h, struct hf_ms since, struct hf_ms now)
-{
-	for (uint32_t i = 0; i < h->target_count; i++) {
-		struct hf_health_target *t = &h->targets[i];
-
-		if (!t->is_checked_here || t->check.state == HF_RISE_FALL_UP ||
-		    t->check.failing_since.ms < since.ms)
-			continue;
-		hf_targets_cancel_probe(h, t);
-		start_checking(h, t, now);
-	}
-	h->callbacks.on_change(h->context);
-}
-
-static void on_node_count_change(struct hf_health *h, struct hf_ms now)
-{
-	if (hf_self_isolation_set_node_count(&h->isolation, h->node_count, now))
-		discard_failures_since(h, h->isolation.last_backend_reply, now);
-	hf_voting_update_all(h, now);
-}
-
-/* Makes this node the only checker of all targets, because syncd is away or reports no nodes. */
-void hf_voting_set_alone(struct hf_health *h, struct hf_ms now)
-{
-	h->alone_at.ms = HF_NEVER;
-	h->nodes[0] = hf_shared_self_id(h->shared);
-	h->node_count = 1;
-	on_node_count_change(h, now);
-}
-
-void hf_health_set_nodes(struct hf_health *h, const uint64_t *nodes, uint32_t count,
-			 struct hf_ms now)
-{
-	h->node_count = count < HF_HEALTH_NODES_MAX ? count : HF_HEALTH_NODES_MAX;
-	memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
-	if (h->node_count)
-		on_node_count_change(h, now);
-	else
-		hf_voting_set_alone(h, now);
-}
-
-/* Restarts the check of a silent target when the node on the same machine is back, since the
- * silence may have been a partition. If this node was cut off itself, discard_failures_since()
- * handles all targets together instead. */
-static void discard_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
-{
-	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
-	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
-		return;
-	hf_targets_cancel_probe(h, t);
-	start_checking(h, t, now);
-	t->check.next_probe = now;
-}
-
-/* Handles the loss or return of the node at `host`, for backends on the same machine. After a loss,
- * the connectivity targets are probed at once too: the backend's failure counts only when another
- * answer has confirmed this node's connectivity. */
-void hf_health_on_node_presence(struct hf_health *h, const struct hf_address *host,
-				enum hf_presence presence, struct hf_ms now)
-{
-	bool needs_connectivity_test = false;
-
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
-		if (!hf_address_equal(&t->member->address, host))
-			continue;
-		if (presence == HF_PRESENCE_ALIVE)
-			discard_silence(h, t, now);
-		hf_fast_fail_on_node_presence(t, presence, now);
-		needs_connectivity_test =
-			presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
-		hf_schedule_wake_at(h, now);
-	}
-	for (uint32_t i = 0; needs_connectivity_test && i < h->target_count; i++)
-		if (h->targets[i].is_connectivity_target)
-			h->targets[i].check.next_probe = now;
-}
-
 /* Sets whether the target with this index is this machine. */
 void hf_health_set_own_host(struct hf_health *h, uint32_t target, bool is_own_host,
 			    struct hf_ms now)
@@ -503,112 +422,16 @@ void hf_health_set_own_host(struct hf_health *h, uint32_t target, bool is_own_ho
 	hf_voting_update(h, t, now);
 }
 
-/* Whether this node's probes of the target fail, while the cluster has no final "down" verdict. */
-static bool fails_without_verdict(const struct hf_health *h, const struct hf_health_target *t)
-{
-	struct hf_verdict verdict;
-
-	if (!t->is_checked_here || !t->check.failures)
-		return false;
-	verdict = hf_verdict_read(h->store, t->key);
-	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
-}
-
 /* Requires new evidence that the target is down. This node withholds its "down" vote until a probe
  * fails `wait_ms` from now, or later. If it has already marked the target down, its new connections
  * still avoid the target. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now)
 {
-	hf_targets_cancel_probe(h, t);
+	hf_health_cancel_probe(h, t);
 	t->recheck_at.ms = MAX(t->recheck_at.ms, now.ms + wait_ms);
 	t->check.next_probe = now;
-	hf_schedule_wake_at(h, now);
-}
-
-/* Records a packet from another host; `is_neighbour` means a reply to a probe of a host on this
- * link. If this node has received nothing at all until now, silent targets must fail again before
- * they count. */
-static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
-{
-	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
-		return;
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++)
-		if (t->failover.is_silent && !hf_rise_fall_is_up(&t->check) &&
-		    fails_without_verdict(h, t))
-			hf_voting_require_recheck(h, t, 0, now);
-}
-
-bool hf_health_needs_neighbour_probes(const struct hf_health *h)
-{
-	return h->is_failover_delay_running && hf_self_isolation_is_alone(&h->isolation);
-}
-
-void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, struct hf_ms now)
-{
-	hf_self_isolation_set_all_suspect(&h->isolation, are_suspect, now);
-}
-
-void hf_health_on_neighbour_reply(struct hf_health *h, struct hf_ms now)
-{
-	on_packet_from_host(h, true, now);
-}
-
-/* Records that this node's network works. If the node was cut off until now, discards the failures
- * from that time. */
-void hf_voting_confirm_connectivity(struct hf_health *h, struct hf_ms now)
-{
-	const struct hf_ms last_reply = h->isolation.last_backend_reply;
-
-	on_packet_from_host(h, false, now);
-	if (!hf_self_isolation_on_backend_reply(&h->isolation, now))
-		return;
-	discard_failures_since(h, last_reply, now);
-	hf_voting_update_all(h, now);
-}
-
-/* Requires a recheck of all failing targets, once clients' packets show that this node is no longer
- * cut off. Unlike discard_failures_since(), this does not reset the targets to up. A node that
- * takes over the VIP from a dead peer gets clients at once, and must not send them to the backend
- * on that peer. */
-static void recheck_failures(struct hf_health *h, struct hf_ms now)
-{
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++) {
-		if (t->is_own_host || !fails_without_verdict(h, t))
-			continue;
-		t->check.streak = 0;
-		hf_voting_require_recheck(
-			h, t, hf_config_pool_fails_over(t->pool) ? t->pool->failover_delay_ms : 0,
-			now);
-	}
-}
-
-/* Records that clients' packets have arrived. If this node is itself a backend, they confirm its
- * connectivity as a backend's answer would, since no other backend may be left. */
-void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf_ms now)
-{
-	bool was_cut_off;
-
-	hf_split_brain_on_client_traffic(h, now);
-	if (!is_backend)
-		return;
-	was_cut_off = hf_self_isolation_on_backend_reply(&h->isolation, now);
-	on_packet_from_host(h, false, now);
-	if (was_cut_off) {
-		recheck_failures(h, now);
-		h->callbacks.on_change(h->context);
-	}
-	if (was_cut_off || h->withheld_review_at.ms != HF_NEVER)
-		hf_voting_update_all(h, now);
-}
-
-void hf_health_set_syncd_connected(struct hf_health *h, bool connected, struct hf_ms now)
-{
-	if (connected == h->is_syncd_connected)
-		return;
-	h->is_syncd_connected = connected;
-	h->alone_at.ms = connected ? HF_NEVER : now.ms + HF_HEALTH_SYNCD_TIMEOUT_MS;
-	hf_schedule_wake_at(h, h->alone_at);
+	hf_health_wake_at(h, now);
 }
 
 /* Publishes the weight that a backend has reported in a check, if this node is the one checker that

@@ -30,17 +30,6 @@
  * overflow. */
 #define DRAIN_UNLIMITED HF_MS(HF_NEVER / 2)
 
-bool hf_backend_is_out_of_service(const struct hf_backend_status *s)
-{
-	return s->state == HF_USABLE_DRAINED || s->state == HF_USABLE_DISABLED ||
-	       s->state == HF_USABLE_REMOVED;
-}
-
-bool hf_backend_is_up(const struct hf_backend_status *s)
-{
-	return s->state == HF_USABLE_UP || s->state == HF_USABLE_STARTING;
-}
-
 bool hf_backend_is_unused(const struct hf_backend_status *s)
 {
 	return !s->weight && !s->is_spare && s->state != HF_USABLE_PENDING;

@@ -19,58 +19,11 @@
 #ifndef HF_LBNODE_HEALTH_WEIGHTS_H
 #define HF_LBNODE_HEALTH_WEIGHTS_H
 
-#include "lbnode/health/core/backend_state.h"
-#include "lbnode/health/core/reported_weight.h"
-#include "lib/base/time.h"
+#include "lbnode/health/core/backend_status.h"
 
 /* A half-open backend (see is_half_open) gets its weight divided by this. */
 #define HF_HALF_OPEN_DIVISOR 10
 #define HF_PANIC_WINDOW	     100 /* the ten seconds of the panic rule, in tenths of a second */
-
-/* A pool member with its current state and weight, whether it serves or not. */
-struct hf_backend_status {
-	struct hf_pool_member member;
-	uint32_t index; /* index among the pool's members */
-	struct hf_verdict verdict;
-	/* When discovery added the backend, which starts its slow start; 0: not recently. */
-	struct hf_stamp joined_at;
-	struct hf_override override;
-	struct hf_reported_weight reported;
-	/* Only this node finds the backend down, and this node may be cut off from the network
-	 * (self_isolation.h). */
-	bool is_local_verdict;
-	/* Down, but given a small share of connections to test whether it has recovered. */
-	bool is_half_open;
-	bool is_preferred; /* preferred as the pool's one active backend */
-	/* The backend's drain has ended, and no check has passed since. */
-	bool has_returned_from_drain;
-	bool is_fallback_candidate; /* removed so recently that it may still serve as a fallback */
-	bool is_fallback;	    /* removed, but serving as a fallback */
-	bool was_fallback;	    /* served as a fallback when weights were last computed */
-	/* A removed member of a pool with `role: primary`, which a listed member has replaced as
-	 * the primary. */
-	bool is_replaced_primary;
-	enum hf_usable_state state;
-	enum hf_backend_reason reason;
-	/* The weight when the backend is fully up: the operator's, or else the one that it reports,
-	 * or else the configured one. */
-	uint32_t full_weight;
-	/* The current weight; 0: no new flows. A slow start raises it from a tenth of `full_weight`
-	 * to all of it. */
-	uint32_t weight;
-	bool fails_only_locally; /* the cluster's verdict is up, but this node's own check fails */
-	/* Up but without a weight: a backup, a standby, or a backend that reports 0. */
-	bool is_spare;
-	/* The backend's connections are reset, because it is down or a standby. */
-	bool resets_connections;
-	/* The backend is drained or removed, and its check shows that it has shut down. Its UDP
-	 * flows then move to other backends. */
-	bool has_stopped;
-	/* Down only because the backend lacks the pool's `role` (primary or replica), which is not
-	 * a fault. */
-	bool has_other_role;
-	struct hf_ms drain_left; /* while DRAINED: the time that the backend's flows have left */
-};
 
 /*
  * Computes the state and weight of each member, and returns whether the pool is normal, fails open
@@ -103,18 +56,12 @@ bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count,
  * just not know yet that the standby is active. */
 bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t count);
 
-/* Whether the backend is drained, disabled or removed. */
-bool hf_backend_is_out_of_service(const struct hf_backend_status *status);
-
 /* Whether the backend has no weight, and is neither spare nor pending. Spare and pending backends
  * have no weight either, but keep all their flows. */
 bool hf_backend_is_unused(const struct hf_backend_status *status);
 
 /* Whether the backend was just added or undrained, and waits for a new health check. */
 bool hf_backend_awaits_check(const struct hf_backend_status *status);
-
-/* Whether the backend is up, including during its slow start. */
-bool hf_backend_is_up(const struct hf_backend_status *status);
 
 /* Counts the backups that have a weight or, if `are_backups` is false, the other backends that have
  * one. Half-open backends don't count. */
