@@ -48,7 +48,7 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload udp_flows big_transfers all_start_anew gossip rehash node_death drain draining announcements
-    health lbctl_shows chaos chaos_of_homes chaos_of_routers small_cluster guards seeds)
+    health lbctl_shows chaos chaos_of_homes chaos_of_routers gratuitous_arp_failover access_control dual_stack_seeds)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -59,40 +59,32 @@ function(lab_test name)
 endfunction()
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 
-# Scenarios, one file a claim.
-set(scenarios
-    services gue_firewall affinity shared_servers udp_flows quic mptcp cookies service_removed replaced_nodes reload nexthops routes big_transfers mtus
-    jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state lost_routes resources
-    restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements routers uplinks enough_backends draining weights database steady metrics
-    lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health one_path
-    overrides deployment discovery removed_backends service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image
-    new_bird_conf other_route ecmp canary)
-foreach(scenario ${scenarios})
+# scenarios/NAME.sh is the test lab.NAME. These run in a lab that is up.
+set(scenarios_in_lab
+    affinity agent all_start_anew announcements backend_agent backend_diagnostics bgp_and_bfd_faults big_transfers
+    bird_reconfigure canary_rollback client_acl containers cookies devices discovery drain drain_with_foreign_route
+    drain_without_ecmp draining ecmp enough_backends fragments gossip gue_firewall health image jumbo kernel_state
+    lbctl_changes lbctl_explains lbctl_reports lbctl_rolls_out lbctl_shows lbctl_traces lbhost_coexistence lbhost_enable
+    loopback_services lost_routes many_connections many_reloads memory metrics moved_vips mptcp mtus nexthops node_death
+    outages overrides primary_and_backup_pools quic recorder rehash reload removed_backends replaced_nodes resources
+    restarts rolling_deployment routes service_files service_removed services settled_slots shared_servers
+    silent_backend silent_path silent_vip steady udp_flows upgrade uplinks vip_nodes weights)
+foreach(scenario ${scenarios_in_lab})
     lab_test(${scenario} ${here}/in-lab ${here}/scenarios/${scenario}.sh)
 endforeach()
 
-lab_test(small_cluster ${here}/small-cluster)
+# These build a network of their own.
+set(standalone_scenarios
+    access_control arp_side_effects bgp_and_bfd_examples config_rollback config_rollback_mixed_versions dual_stack_seeds
+    gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay keepalived_active_standby keepalived_replace_refused
+    kernel_state_networkd large_datagrams lvs_directors no_false_failover override_persistence
+    rejoin_and_graceful_shutdown startup_failures tc_hook veth_tc_fallback)
+foreach(scenario ${standalone_scenarios})
+    lab_test(${scenario} ${here}/scenarios/${scenario}.sh)
+endforeach()
+
 lab_test(small_chaos ${here}/small-chaos 2 arp 4)
-lab_test(directors ${here}/directors)
-lab_test(two_servers ${here}/two-servers)
-lab_test(guards ${here}/guards)
-lab_test(objections ${here}/objections)
-lab_test(standby ${here}/standby)
-lab_test(failover ${here}/failover)
-lab_test(decisions ${here}/decisions)
-lab_test(history ${here}/history)
-lab_test(mixed_history ${here}/mixed-history)
-lab_test(diagnoses ${here}/diagnoses)
 lab_test(direct ${here}/direct)
-lab_test(hooks ${here}/hooks)
-lab_test(large_datagrams ${here}/large-datagrams)
-lab_test(starts ${here}/starts)
-lab_test(seeds ${here}/seeds)
-lab_test(plain_veth ${here}/plain-veth)
-lab_test(other_programs ${here}/other-programs)
-lab_test(overlay ${here}/overlay)
-lab_test(bgp_examples ${here}/bgp-examples)
-lab_test(side_effects ${here}/side-effects)
 
 # One of each kind of event; by hand and at random: integration/chaos --minutes.
 string(CONCAT later_events
@@ -116,5 +108,5 @@ lab_test(chaos_of_releases ${chaos} --former --events "former_lbhost hosts_downg
 lab_test(chaos_of_more_lists ${chaos} --events "without_list_crash list_garbage list_lies")
 
 # These build former releases first. Without history there are none.
-set_tests_properties(lab.upgrade lab.chaos_of_releases lab.mixed_history PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(lab.upgrade lab.chaos_of_releases lab.config_rollback_mixed_versions PROPERTIES SKIP_RETURN_CODE 77)
 start_longest_first()

@@ -19,7 +19,7 @@ start_name_server() { # BACKEND
 }
 
 start_traffic() {
-    start_daemon client1 traffic python3 "$TOP/integration/demo_traffic.py" $((TRAFFIC_HOURS * 3600)) \
+    start_daemon client1 traffic python3 "$TOP/integration/clients/demo_traffic.py" $((TRAFFIC_HOURS * 3600)) \
         "${WEB_VIPS[0]},${WEB_VIPS[1]}" "${DNS_VIPS[0]},${DNS_VIPS[1]}"
 }
 
@@ -44,7 +44,7 @@ prepare_cluster() {
 
 # tests/web/demo_test takes the commands from this text, by the words before them.
 show_things_to_try() { # URL
-    local lbctl web_server="integration/demo-web-server${HF_LAB:+ --name $HF_LAB}"
+    local lbctl web_server="integration/tools/demo-web-server${HF_LAB:+ --name $HF_LAB}"
     lbctl="$(lab_command) exec lb1 lbctl"
     cat <<END
 

@@ -166,7 +166,7 @@ end_young_load() { kill -TERM "$YOUNG"; wait "$YOUNG" || true; YOUNG=; }
 UDP_LOAD= UDP_LOADS=0
 start_udp_load() { # FLOWS
     local at=$SCRATCH/clients-udp$((++UDP_LOADS))
-    start_in client1 python3 "$TOP/integration/udp_load.py" "$1" "${VIPS[@]}" \
+    start_in client1 python3 "$TOP/integration/clients/udp_load.py" "$1" "${VIPS[@]}" \
         >"$at.json" 2> >(tee "$at.log" | only_faults >>"$SCRATCH/load.log" 3>&-)
     UDP_LOAD=$!
     at_exit end_udp_load

@@ -312,7 +312,7 @@ start_mock_list() { # garbage|lies|endless
     start_own_clients "list_$1"
     client ss -Htn state established >"$SCRATCH/connections"
     at_exit "end_mock_list $PICKED"
-    start_daemon "$PICKED" mock_list integration/mock_list.py 16091 "$1" "$SCRATCH/connections"
+    start_daemon "$PICKED" mock_list integration/tools/mock_list.py 16091 "$1" "$SCRATCH/connections"
     wait_for_server "$PICKED" 16091
     redirect_port "$PICKED" 6091 16091
 }

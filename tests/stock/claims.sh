@@ -37,7 +37,7 @@ check_load() { # EVENT [COMMAND]
 # can't answer 50 a second in time while the other boots.
 count_visitors() { # COMMAND...
     local visitors
-    nsenter --net=/run/netns/client python3 integration/visitors.py "$VIP" 10 >"$work/visitors" 3>&- &
+    nsenter --net=/run/netns/client python3 integration/clients/visitors.py "$VIP" 10 >"$work/visitors" 3>&- &
     visitors=$!
     "$@"
     kill $visitors

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Dual-stack nodes join whatever the families of their seeds, and a seed moves only if it has to.
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 FIRST4=192.0.2.21 FIRST6='"2001:db8::21"' SECOND4=192.0.2.22 SECOND6='"2001:db8::22"'
 

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Faults between nodes that look like faults of a node: lbctl names the right cause, or says that it does not know.
 #
-#   integration/diagnoses
+#   integration/scenarios/gossip_diagnostics.sh
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 drop_between_nodes() { # MATCH

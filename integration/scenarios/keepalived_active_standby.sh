@@ -2,9 +2,9 @@
 # `lbctl replace` and `lbctl join` take over from a real keepalived that moves an address between two servers, under load. The
 # result has one active server and a standby (docs/setup/pools.md).
 #
-#   integration/standby
+#   integration/scenarios/keepalived_active_standby.sh
 SELF=$(readlink -f "$0")
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/hosts.sh
 unset -f lbctl # its nodes have the default instance

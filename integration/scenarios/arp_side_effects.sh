@@ -2,7 +2,7 @@
 # Two servers stay themselves: a VIP is not their first address, a second card draws no traffic, and a mistyped VIP does no
 # lasting harm.
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 NEIGHBOUR=192.0.2.30 ROUTER=192.0.2.1 FREE=192.0.2.101
 

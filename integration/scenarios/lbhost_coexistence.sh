@@ -54,18 +54,18 @@ expect_refusal "and without a route back" 1 "no route for its answers" run_lbhos
 in_ns be1 ip route del unreachable 10.9.9.9
 
 stop_program be1 responder
-start_daemon be1 neighbours python3 "$TOP/integration/neighbours.py" serve
+start_daemon be1 neighbours python3 "$TOP/integration/tools/neighbours.py" serve
 at_exit 'stop_program be1 neighbours'
 expect_log "a service can have port 6091 of all addresses" be1 neighbours ready
 sends_ipip() { # DESTINATION
-    client python3 "$TOP/integration/neighbours.py" tunnel "${ADDRESS4[be1]}" "$1" && says be1 neighbours "IPIP for $1"
+    client python3 "$TOP/integration/tools/neighbours.py" tunnel "${ADDRESS4[be1]}" "$1" && says be1 neighbours "IPIP for $1"
 }
 expect_within 5 "another host's tunnel reaches the kernel" sends_ipip 10.244.1.5
 for x in "${VIPS[@]}"; do
-    expect_within 20 "a UDP server on all addresses answers from $x" client python3 "$TOP/integration/neighbours.py" ask "$x"
+    expect_within 20 "a UDP server on all addresses answers from $x" client python3 "$TOP/integration/tools/neighbours.py" ask "$x"
 done
 expect_within 20 "a request in fragments reaches a service's second port" \
-    client python3 "$TOP/integration/neighbours.py" ask "$vip" 3000
+    client python3 "$TOP/integration/tools/neighbours.py" ask "$vip" 3000
 
 stop_program be1 lbhost
 expect "lbhost disable" run_lbhost disable

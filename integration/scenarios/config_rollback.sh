@@ -2,9 +2,9 @@
 # The history of the configuration (docs/operation/changes.md). tests/sim/state checks its rule on the cores; this checks
 # the files, and what lbctl says.
 #
-#   integration/history
+#   integration/scenarios/config_rollback.sh
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/weights.sh
 

@@ -2,7 +2,7 @@
 # Nodes that work from tc, beside one with native XDP. Uploads that GRO has joined pass through each kind of tunnel, are
 # returned, and get second chances. Changing a node's hook breaks no connection.
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 BY_IPIP=203.0.113.10 BY_GUE=203.0.113.11 DIRECT=203.0.113.12 REJECTING=203.0.113.13 BY_IPIP6=2001:db8:cafe::10
 
@@ -92,7 +92,7 @@ expect "a reload accepts that its file now says so" lbctl s3 reload
 expect "explain tells a backend from the node on its machine" says 'sent to .*ipip/s' lbctl s1 explain 192.0.2.50:999 $BY_IPIP:80
 
 route_to s1
-coproc UPLOADS { in_ns client integration/uploads.py $BY_IPIP $BY_IPIP6 $BY_GUE $DIRECT; }
+coproc UPLOADS { in_ns client integration/clients/uploads.py $BY_IPIP $BY_IPIP6 $BY_GUE $DIRECT; }
 # Each round opens eight direct connections. s2 has the records of two in three, and only the others need a second chance.
 for _ in 1 2 3 4; do expect "uploads arrive by each kind of tunnel, and without one" uploads_arrive; done
 for step in s2:5 s3:500 s1:5; do

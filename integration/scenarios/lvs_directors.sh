@@ -2,9 +2,9 @@
 # Two LVS directors that are also real servers become nodes, with their pool for direct routing. The pool knows them by other
 # addresses than gossip does, and has a third server without lbhost.
 #
-#   integration/directors
+#   integration/scenarios/lvs_directors.sh
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 start_real_server() { # SERVER

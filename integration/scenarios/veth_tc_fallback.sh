@@ -1,7 +1,7 @@
 #!/bin/bash
 # A container's veth drops what native XDP sends, unless its other end has GRO or a program. `auto` then chooses tc.
 SELF=$(readlink -f "$0") SERVERS=1
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 HOST=("$BIN/lbhost/lbhost" --instance s1-host --nodes 192.0.2.0/24 --vip "$ROUTED" -I eth0)
 

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Holdfast serves a spare address beside a real keepalived, and is removed again, as docs/recipes/from-keepalived.md says.
 #
-#   integration/trial
+#   integration/scenarios/keepalived_coexistence.sh
 SELF=$(readlink -f "$0")
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/hosts.sh
 

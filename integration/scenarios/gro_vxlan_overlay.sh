@@ -2,7 +2,7 @@
 # A backend works from tc, and its NAT leads to a server on another host, by VXLAN. Uploads that GRO has joined must arrive there,
 # whether or not the kernel can remove a tunnel's marks. s1 is a node, and s2 that backend. In the end s2 is a node, too.
 SELF=$(readlink -f "$0") SERVERS=1
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 BY_IPV4=(203.0.113.10 2001:db8:cafe::10) BY_IPV6=(203.0.113.11 2001:db8:cafe::11) BY_GUE=(203.0.113.12 2001:db8:cafe::12)
 FAR=("${BY_IPV4[@]}" "${BY_IPV6[@]}" "${BY_GUE[@]}") NEAR=203.0.113.20
@@ -80,7 +80,7 @@ hide_kernel_feature() {
 count_sent() { ip -n s2 -s -j link show "$1" | gojq ".[0].stats64.tx.$2"; } # INTERFACE COUNTER
 uploads_arrive() { # VIP...
     local result repeated
-    read -r result repeated < <(echo | in_ns client integration/uploads.py "$@")
+    read -r result repeated < <(echo | in_ns client integration/clients/uploads.py "$@")
     echo "$result $repeated"
     [ "$result" = ok ] && [ "$repeated" -lt 10 ]
 }

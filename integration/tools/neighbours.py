@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Other people's programs on a backend, for scenarios/guest.sh.
+"""Other people's programs on a backend, for scenarios/lbhost_coexistence.sh.
 
 neighbours.py serve                       an overlay's end, TCP port 6091, and a plain UDP echo
 neighbours.py tunnel BACKEND DESTINATION  sends IPIP with a packet for DESTINATION

@@ -2,7 +2,7 @@
 # The examples of docs/setup/bgp.md and of `lbbgp --print-bird-conf`, with two nodes and a real router: first BIRD, then FRR.
 # They are judged by the router's kernel.
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/frr.sh
 source packaging/guide.sh

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Two servers by ARP, with a real Prometheus: whatever `lbctl status` calls an outage pages, once, and nothing pages while it is fine.
 #
-#   integration/alerts-by-arp
+#   integration/scenarios/alerts_by_arp.sh
 SELF=$(readlink -f "$0") SERVERS=2 ASKED=s2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/prometheus.sh
 NEW=192.0.2.101

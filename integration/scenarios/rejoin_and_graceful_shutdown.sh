@@ -1,9 +1,9 @@
 #!/bin/bash
 # What happens to two servers that come and go (docs/setup/arp.md), and to a third that is only a backend.
 #
-#   integration/two-servers
+#   integration/scenarios/rejoin_and_graceful_shutdown.sh
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 is_never_answered_by() { # BACKEND

@@ -2,7 +2,7 @@
 # Connected sockets send datagrams that don't fit the tunnel. All arrive, in both hooks, no socket gets an error, and status names
 # the remedy.
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 # Each comes from another port, and must be answered.

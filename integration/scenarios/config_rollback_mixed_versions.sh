@@ -2,9 +2,9 @@
 # Changes of the configuration in a cluster that has a node of release 0.4.0, which keeps no history
 # (lbnode/config/core/compat.h).
 #
-#   integration/mixed-history
+#   integration/scenarios/config_rollback_mixed_versions.sh
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 export OLD
 OLD=${OLD:-$(scripts/build-release 1f2c6d9d)} || exit
 source integration/lib/small.sh

@@ -31,7 +31,7 @@ udp_flows() { client python3 "$TOP/integration/udp_flows.py" "$vip" 21000 20; }
 
 for x in $BACKEND_NAMES; do
     answer_checks "$x" 503
-    start_in "$x" python3 "$TOP/integration/role_server.py" "$SCRATCH/role-$x"
+    start_in "$x" python3 "$TOP/integration/tools/role_server.py" "$SCRATCH/role-$x"
     at_exit "kill $!"
 done
 answer_checks be1 200

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tries the guards of a backend's list of connections, from a host within its --nodes.
 
-    integration/check_list_port.py user|root BACKEND
+    integration/clients/check_list_port.py user|root BACKEND
 """
 import socket
 import struct

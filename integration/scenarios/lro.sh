@@ -2,8 +2,8 @@
 # A change of LRO restarts most cards. So a node in tc turns it off once, and not in a start that fails.
 # No virtual device has LRO, so this needs the emulated card of tests/in-machine.
 SELF=$(readlink -f "$0") SERVERS=1
-source "$(dirname "$SELF")/../scripts/common.sh"
-[ "$(</sys/class/dmi/id/product_name)" = holdfast-test ] || die "run this as \`tests/in-machine 6.1 integration/lro\`"
+source "$(dirname "$SELF")/../../scripts/common.sh"
+[ "$(</sys/class/dmi/id/product_name)" = holdfast-test ] || die "run this as \`tests/in-machine 6.1 integration/scenarios/lro.sh\`"
 modprobe vmxnet3
 [ -n "${HF_SMALL:-}" ] || exec 8</proc/self/ns/net
 source integration/lib/small.sh

@@ -2,9 +2,9 @@
 # What an operator has decided stays decided (docs/internals/decisions.md). tests/sim/state checks that rule on the cores; this
 # checks what lies around them: files, full disks, and what lbctl says.
 #
-#   integration/decisions
+#   integration/scenarios/override_persistence.sh
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/weights.sh
 

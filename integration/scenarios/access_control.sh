@@ -2,9 +2,9 @@
 # What local users, neighbours and the writer of a service file can't do (docs/internals/threat-model.md), and when the downgrade
 # check must not say "safe".
 #
-#   integration/guards
+#   integration/scenarios/access_control.sh
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 FILE=$RUN/tenant.services
@@ -40,7 +40,7 @@ expect_within 10 "but change nothing" is_refused 1 "use sudo" as_user s1 holdfas
 expect_refusal "other users can't ask" 3 "group holdfast" as_user s1 nogroup lbctl -i s1 sync
 
 expect_within 30 "nodes get their backends' lists" has s1 backends 'each_backend(.pool == "web"; .lists)'
-install -m 755 integration/check_list_port.py $RUN/bin
+install -m 755 integration/clients/check_list_port.py $RUN/bin
 expect "a user of another host gets none" as_user client nogroup /usr/bin/python3 $RUN/bin/check_list_port.py user 192.0.2.22
 expect "idle connections keep no request out" in_ns client python3 $RUN/bin/check_list_port.py root 192.0.2.22
 

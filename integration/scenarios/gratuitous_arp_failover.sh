@@ -2,9 +2,9 @@
 # Three servers on one segment are nodes and backends at once, without BGP (docs/setup/arp.md). VIPs move by ARP and neighbour
 # discovery, and then by static routes. No connection to a living backend breaks.
 #
-#   integration/small-cluster
+#   integration/scenarios/gratuitous_arp_failover.sh
 SELF=$(readlink -f "$0") SERVERS=3
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 write_config() {

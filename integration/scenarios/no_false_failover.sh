@@ -2,9 +2,9 @@
 # Two servers whose pool resets connections. Pauses, an outage of the switch and a deaf node cost a healthy server none of
 # them (docs/setup/pools.md). tests/sim/failover has the same faults, without kernels and real frames.
 #
-#   integration/failover
+#   integration/scenarios/no_false_failover.sh
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 drop_frames() { # MATCH

@@ -2,9 +2,9 @@
 # Four nodes by BGP, with a real Prometheus: whatever `lbctl status` calls an outage pages, once, and nothing pages while it is fine.
 # KIND is `outages`, or `faults` for those that harm nobody.
 #
-#   KIND=outages integration/in-lab integration/alerts-by-bgp
+#   KIND=outages integration/in-lab integration/scenarios/alerts_by_bgp.sh
 # lab up --nodes 4 --backends 3
-source "$(dirname "$0")/lib/scenario.sh"
+source "$(dirname "$0")/../lib/scenario.sh"
 ASKED=lb4
 source integration/lib/prometheus.sh
 vip=${VIPS_IPIP[0]}
@@ -184,6 +184,6 @@ expect_within 15 "two nodes export the status" has_series 'count(holdfast_status
 expect_within 15 "no alert is pending" has_no_series ALERTS
 # shellcheck disable=SC2086  # several words
 expect_within 10 "each panel of the dashboard has data, and names nodes" \
-    integration/check_dashboard.py packaging/grafana/holdfast.json "$PROMETHEUS" $NODE_NAMES
+    integration/tools/check_dashboard.py packaging/grafana/holdfast.json "$PROMETHEUS" $NODE_NAMES
 "test_$KIND"
 expect "all rules could be evaluated" rules_are_healthy

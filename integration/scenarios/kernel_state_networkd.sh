@@ -2,7 +2,7 @@
 # What Holdfast has put into the kernel of two servers is back within 3 s when another program removes it. The doctors name
 # the settings that keep systemd-networkd from doing so. For BIRD's routes, see scenarios/lost_routes.sh.
 SELF=$(readlink -f "$0") SERVERS=2
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 
 list_state() {

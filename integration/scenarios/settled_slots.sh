@@ -25,7 +25,7 @@ drain_and_settle() { # BACKEND
     wait_for 10 "$1 to drain" backend_is "$1" drained
     settle
 }
-is_cheap() { python3 "$TOP/integration/check_settled.py" "$PREFIX$1"; } # NODE
+is_cheap() { python3 "$TOP/integration/tools/check_settled.py" "$PREFIX$1"; } # NODE
 start_afresh() { on_all_nodes kill_node; on_all_nodes power_on; wait_for 90 "the lab" lab_is_whole; }
 
 edit_configs '/settle: false/d'

@@ -2,7 +2,7 @@
 # Starts that fail leave the cards alone, and `auto` chooses native XDP only where that is known to be harmless.
 # eth0 takes native XDP. `port` refuses it when it is asked, because its bridge has a program. `tap` has an unknown driver.
 SELF=$(readlink -f "$0") SERVERS=1
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 SAID=$RUN/log/last-start.log
 NODE=("$BIN/lbnode/lbnode" --instance s1 --config "$RUN/s1.yaml")

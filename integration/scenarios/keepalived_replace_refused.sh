@@ -1,9 +1,9 @@
 #!/bin/bash
 # Only the second server would lose something by `lbctl replace`. Both keep keepalived, unless the first one has --force.
 #
-#   integration/objections
+#   integration/scenarios/keepalived_replace_refused.sh
 SELF=$(readlink -f "$0")
-source "$(dirname "$SELF")/../scripts/common.sh"
+source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
 source integration/lib/hosts.sh
 
