@@ -48,7 +48,8 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload udp_flows big_transfers all_start_anew gossip rehash node_death drain draining announcements
-    health lbctl_shows chaos chaos_of_homes chaos_of_routers gratuitous_arp_failover access_control dual_stack_seeds)
+    health lbctl_shows chaos chaos_of_homes chaos_of_routers gratuitous_arp_failover access_control dual_stack_seeds
+    lab_users)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -77,7 +78,7 @@ endforeach()
 set(standalone_scenarios
     access_control arp_side_effects bgp_and_bfd_examples config_rollback config_rollback_mixed_versions dual_stack_seeds
     gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay keepalived_active_standby keepalived_replace_refused
-    kernel_state_networkd large_datagrams lvs_directors no_false_failover override_persistence
+    kernel_state_networkd lab_users large_datagrams lvs_directors no_false_failover override_persistence
     rejoin_and_graceful_shutdown startup_failures tc_hook veth_tc_fallback)
 foreach(scenario ${standalone_scenarios})
     lab_test(${scenario} ${here}/scenarios/${scenario}.sh)

@@ -39,6 +39,7 @@ make_host() { # NAME NUMBER
         mount -t bpf bpf /sys/fs/bpf
         echo 127.0.1.1 $1 >>/etc/hosts
         mkdir -p /{etc,run,var/lib}/holdfast
+        sed -i /^holdfast/d /etc/passwd /etc/group # its daemons run as root and nobody
         echo holdfast-key:x:$(id -g nobody): >>/etc/group
         touch $at/ready
         exec sleep infinity"

@@ -40,10 +40,18 @@ first_process() { # RUN
 
 is_inside_lab() { [ "${HF_INSIDE_LAB-outside}" = "${HF_LAB:-}" ]; }
 
+# A lab has a copy of /etc (prepare_units). A package that was installed later needs its user and its files there, too.
+update_etc() { # FIRST-PROCESS
+    local updated=/proc/$1/root/run/units/updated
+    [[ -e $updated && (/etc -nt $updated || /etc/alternatives -nt $updated) ]] || return 0
+    nsenter --target "$1" --mount --pid "$TOP/integration/lib/prepare_units" --update
+}
+
 # Runs a command in the lab, with process numbers of the lab's.
 in_lab() { # COMMAND...
     local pid
     pid=$(first_process "$RUN") || die "the $(lab_title) is not up; \`$(lab_command) up\`"
+    update_etc "$pid"
     nsenter --target "$pid" --mount --net --pid \
         env -C "$CALLED_FROM" HF_INSIDE_LAB="${HF_LAB:-}" "$@" 9>&-
 }
