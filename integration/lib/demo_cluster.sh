@@ -42,6 +42,14 @@ prepare_cluster() {
     wait_for 60 "the cluster to be fine; see \`$(lab_command) exec lb1 lbctl status\`" is_fine_and_busy
 }
 
+# Taking the lab down removes its logs, and the reports of the demo's clients.
+keep_demo_logs() {
+    local kept=$BIN/failures/demo${HF_LAB:+-$HF_LAB}
+    rm -rf "$kept" && mkdir -p "$kept" && cp -r "$RUN/log" "$kept/" || return
+    [ ! -d "$RUN/demo" ] || cp -r "$RUN/demo/." "$kept/log"
+    say "the demo has failed; its logs are in $kept/log"
+}
+
 # tests/web/demo_test takes the commands from this text, by the words before them.
 show_things_to_try() { # URL
     local lbctl web_server="integration/tools/demo-web-server${HF_LAB:+ --name $HF_LAB}"
