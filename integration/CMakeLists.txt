@@ -1,4 +1,4 @@
-add_executable(responder responder.c)
+add_executable(responder tools/responder.c)
 target_link_libraries(responder PRIVATE PkgConfig::UV)
 
 add_library(load_core STATIC load/answer.c)
@@ -6,13 +6,13 @@ add_library(load_core STATIC load/answer.c)
 add_executable(flowload load/load.c load/main.c load/sources.c load/workers.c)
 target_link_libraries(flowload PRIVATE load_core PkgConfig::UV)
 
-add_executable(recordload recordload.c)
+add_executable(recordload clients/recordload.c)
 target_link_libraries(recordload PRIVATE sync_core holdfast_socket)
 
-add_executable(flood flood.c)
+add_executable(flood clients/flood.c)
 
 # Preloaded by a program that is not ours.
-add_library(quic_ids MODULE quic_ids.c ${PROJECT_SOURCE_DIR}/lbnode/plan/core/aes.c
+add_library(quic_ids MODULE tools/quic_ids.c ${PROJECT_SOURCE_DIR}/lbnode/plan/core/aes.c
             ${PROJECT_SOURCE_DIR}/lbnode/plan/core/quic_lb.c)
 set_target_properties(quic_ids PROPERTIES PREFIX "" POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(quic_ids PRIVATE PkgConfig::SODIUM ${CMAKE_DL_LIBS})
@@ -28,17 +28,17 @@ foreach(target responder load_core flowload flood quic_ids)
 endforeach()
 
 # The flight recorder.
-bpf_object(record_bpf bpf/record.bpf.c)
+bpf_object(record_bpf tools/bpf/record.bpf.c)
 add_library(recorder_core STATIC recorder/packets.c)
 target_link_libraries(recorder_core PUBLIC PkgConfig::BPF)
 add_executable(recorder recorder/main.c recorder/rings.c)
 target_link_libraries(recorder PRIVATE recorder_core record_bpf)
 
-add_executable(pintool pintool.c)
+add_executable(pintool tools/pintool.c)
 target_link_libraries(pintool PRIVATE holdfast_bpf)
 
-bpf_object(pass_bpf bpf/pass.bpf.c)
-bpf_object(ecmp_bpf bpf/ecmp.bpf.c)
+bpf_object(pass_bpf tools/bpf/pass.bpf.c)
+bpf_object(ecmp_bpf tools/bpf/ecmp.bpf.c)
 
 # What a lab and the demo run.
 add_custom_target(lab_programs ALL)
