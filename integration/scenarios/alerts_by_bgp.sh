@@ -4,7 +4,7 @@
 #
 #   KIND=outages integration/in-lab integration/scenarios/alerts_by_bgp.sh
 # lab up --nodes 4 --backends 3
-source "$(dirname "$0")/../lib/scenario.sh"
+source "$(dirname "$(readlink -f "$0")")/../lib/scenario.sh"
 ASKED=lb4
 source integration/lib/prometheus.sh
 vip=${VIPS_IPIP[0]}
