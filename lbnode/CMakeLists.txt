@@ -8,8 +8,11 @@ bpf_object(sample_tc_bpf bpf/sample_tc.bpf.c)
 bpf_object(trace_bpf bpf/trace.bpf.c)
 bpf_object(trace_tc_bpf bpf/trace_tc.bpf.c)
 
-# What this node knows of its cluster: the replicated KV store and the clock. Without I/O.
-add_library(lbnode_cluster_core STATIC cluster/core/shared_state.c)
+# What this node knows of its cluster: the nodes, the replicated KV store and the clock. Without I/O.
+add_library(lbnode_cluster_core STATIC
+    cluster/core/presence.c
+    cluster/core/report.c
+    cluster/core/shared_state.c)
 target_link_libraries(lbnode_cluster_core PUBLIC holdfast)
 
 # Pools with their members. Without I/O.
@@ -138,7 +141,6 @@ add_library(lbnode_plan_core STATIC
     plan/core/service_drains.c
     plan/core/memberships.c
     plan/core/plan.c
-    plan/core/presence.c
     plan/core/quic_lb.c
     plan/core/server_ids.c
     plan/core/tables.c)
@@ -251,7 +253,7 @@ target_link_libraries(lbnode_forwarding PUBLIC lbnode_dataplane lbnode_homes_cor
 add_library(lbnode_sync STATIC
     sync/flow_queries.c
     sync/sync_client.c)
-target_link_libraries(lbnode_sync PUBLIC lbnode_plan_core lbnode_flows_core holdfast_socket)
+target_link_libraries(lbnode_sync PUBLIC lbnode_cluster_core lbnode_flows_core messages holdfast_socket)
 
 # Which VIPs this node serves, and which addresses it holds. Without I/O.
 add_library(lbnode_announce_core STATIC

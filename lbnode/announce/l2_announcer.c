@@ -22,7 +22,7 @@
 #include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/netlink.h"
-#include "lbnode/plan/core/presence.h"
+#include "lbnode/cluster/core/presence.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"

@@ -29,7 +29,7 @@
 #include "lbnode/passive/reports.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
-#include "lbnode/plan/core/presence.h"
+#include "lbnode/cluster/core/presence.h"
 #include "lbnode/plan/planner.h"
 #include "lib/base/log.h"
 

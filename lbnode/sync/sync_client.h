@@ -17,8 +17,8 @@
 #include <uv.h>
 
 #include "lbnode/bpf/maps/types.h"
+#include "lbnode/cluster/core/report.h"
 #include "lbnode/flows/core/sharing.h"
-#include "lbnode/plan/core/cluster.h"
 #include "lbnode/sync/flow_queries.h"
 #include "lib/cluster/kv_store.h"
 #include "lib/socket/client.h"

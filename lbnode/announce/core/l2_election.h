@@ -30,7 +30,7 @@
 
 #include "lbnode/announce/core/arp_rate_limit.h"
 #include "lbnode/announce/core/rx_check.h"
-#include "lbnode/health/core/node_presence.h"
+#include "lbnode/cluster/core/node_presence.h"
 #include "lib/base/time.h"
 #include "lib/cluster/speakers.h"
 #include "lib/config/config.h"

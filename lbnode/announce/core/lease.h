@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "lbnode/announce/core/vip_drain.h"
-#include "lbnode/plan/core/cluster.h"
+#include "lbnode/cluster/core/report.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/service_drains.h"
 #include "lib/cluster/speakers.h"

@@ -18,7 +18,7 @@
 #ifndef HF_LBNODE_HEALTH_FAST_FAIL_H
 #define HF_LBNODE_HEALTH_FAST_FAIL_H
 
-#include "lbnode/health/core/node_presence.h"
+#include "lbnode/cluster/core/node_presence.h"
 #include "lbnode/health/core/target.h"
 
 /* Call it when the node on the machine of the target is suspect, has left, is dead or is back. May

@@ -19,7 +19,7 @@
 #define HF_LBNODE_HEALTH_HEALTH_H
 
 #include "lbnode/cluster/core/shared_state.h"
-#include "lbnode/health/core/node_presence.h"
+#include "lbnode/cluster/core/node_presence.h"
 #include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/target.h"
 #include "lbnode/health/core/verdict.h"

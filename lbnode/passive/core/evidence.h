@@ -6,7 +6,7 @@
 #ifndef HF_LBNODE_HEALTH_EVIDENCE_H
 #define HF_LBNODE_HEALTH_EVIDENCE_H
 
-#include "lbnode/health/core/node_presence.h"
+#include "lbnode/cluster/core/node_presence.h"
 #include "lib/backend/service_report.h"
 #include "lib/config/config.h"
 

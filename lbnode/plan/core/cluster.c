@@ -15,16 +15,7 @@
 
 #include "lbnode/bpf/maps/cluster.h"
 #include "lbnode/plan/core/tables.h"
-#include "lib/base/mix.h"
 #include "lib/packet/base.h"
-
-static int find_self(const struct hf_cluster_report *report)
-{
-	for (uint32_t i = 0; i < report->node_count; i++)
-		if (report->node[i].id == report->self)
-			return i;
-	return -ENOENT;
-}
 
 /* Adds the peer to the hash table by which the data plane recognizes other nodes' addresses.
  * Returns false if its probe chain is full. */
@@ -95,14 +86,6 @@ static void add_owners(struct candidate_list *list, const uint16_t *owners, bool
 			add_candidate(list, owners[i]);
 }
 
-static bool contains_node(const uint16_t *owners, uint32_t count, uint32_t node)
-{
-	for (uint32_t i = 0; i < count; i++)
-		if (owners[i] == node)
-			return true;
-	return false;
-}
-
 /* If all owners are gone, adds those that fell silent only a moment ago, since they may just be
  * late. */
 static void add_recently_lost(struct candidate_list *list, const uint16_t *owners)
@@ -135,7 +118,7 @@ static void fill_shard(struct candidate_list list, uint32_t shard_index, const s
 	const uint16_t *previous =
 		report->previous_owners ? report->previous_owners + shard_index * report->replicas
 					: NULL;
-	bool is_owner = contains_node(current, report->replicas, list.self);
+	bool is_owner = hf_cluster_is_among_owners(current, report->replicas, list.self);
 
 	/* Responsive nodes come before suspect ones. An owner tries the previous owners first,
 	 * because the other current owners probably know no more than it does. */
@@ -158,7 +141,7 @@ static uint16_t find_node(const struct hf_cluster_report *report, const struct h
 int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_report *report,
 		     const struct hf_cluster *old)
 {
-	int self = find_self(report);
+	int self = hf_cluster_find_self(report);
 	uint16_t node_by_old_peer[HF_MAX_PEERS];
 	const struct hf_address *own_address;
 
@@ -197,59 +180,5 @@ bool hf_cluster_queries_node_without_lbnode(const struct hf_cluster *c,
 		for (uint32_t i = 0; i < HF_CANDIDATES_MAX && shard->candidate[i]; i++)
 			if (!report->node[shard->candidate[i] - 1].config_digest)
 				return true;
-	return false;
-}
-
-bool hf_cluster_owns_any_shard(const struct hf_cluster_report *report)
-{
-	const uint32_t count = HF_SHARDS * report->replicas;
-	int self = find_self(report);
-
-	return self >= 0 &&
-	       (contains_node(report->owners, count, self) ||
-		(report->previous_owners && contains_node(report->previous_owners, count, self)));
-}
-
-void hf_cluster_find_owned(const struct hf_cluster_report *report, struct hf_shard_set *owned)
-{
-	const int self = find_self(report);
-
-	memset(owned, 0, sizeof(*owned));
-	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
-		if (report->owners[i] == self)
-			hf_shard_set_add(owned, i / report->replicas);
-}
-
-/* Finds the shards whose first owner is another node. */
-void hf_cluster_find_first_owned_by_others(const struct hf_cluster_report *report,
-					   struct hf_shard_set *shards)
-{
-	const int self = find_self(report);
-
-	memset(shards, 0, sizeof(*shards));
-	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i += report->replicas)
-		if (report->owners[i] < report->node_count && report->owners[i] != self)
-			hf_shard_set_add(shards, i / report->replicas);
-}
-
-/* Returns a hash that changes when a node joins or leaves, or the owners change (which raises the
- * epoch). */
-uint64_t hf_cluster_digest(const struct hf_cluster_report *report)
-{
-	uint64_t digest = report->epoch;
-
-	for (uint32_t i = 0; i < report->node_count; i++)
-		if (!report->node[i].gone)
-			digest += hf_hash_mix64(report->node[i].id);
-	return digest;
-}
-
-bool hf_cluster_has_other_owners(const struct hf_cluster_report *report)
-{
-	const int self = find_self(report);
-
-	for (uint32_t i = 0; i < HF_SHARDS * report->replicas; i++)
-		if (report->owners[i] < report->node_count && report->owners[i] != self)
-			return true;
 	return false;
 }

@@ -14,7 +14,7 @@
 
 #include "lbnode/announce/core/l2_election.h"
 #include "lbnode/health/core/health.h"
-#include "lbnode/plan/core/presence.h"
+#include "lbnode/cluster/core/presence.h"
 #include "tests/sim/sim.h"
 
 #define NODES_MOST 5

@@ -2,7 +2,7 @@
 /* How soon a backend is found down when the node on its host has gone. */
 #include "lbnode/health/core/health.h"
 #include "lbnode/plan/core/cluster.h"
-#include "lbnode/plan/core/presence.h"
+#include "lbnode/cluster/core/presence.h"
 #include "tests/health_node.h"
 #include "tests/unit/unit.h"
 

@@ -5,7 +5,7 @@
 #define HF_LBNODE_PRESENCE_H
 
 #include "lbnode/bpf/maps/types.h"
-#include "lbnode/health/core/node_presence.h"
+#include "lbnode/cluster/core/node_presence.h"
 #include "lib/net/address.h"
 
 struct hf_node_presence {

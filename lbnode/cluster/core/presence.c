@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Derives each other node's presence (alive, suspect, dead or left) from the reports of syncd, the
  * gossip daemon. No I/O. */
-#include "lbnode/plan/core/presence.h"
+#include "lbnode/cluster/core/presence.h"
 
-#include "lbnode/plan/core/cluster.h"
+#include "lbnode/cluster/core/report.h"
 
 static enum hf_presence find_presence(const struct hf_presences *all, uint64_t id)
 {
