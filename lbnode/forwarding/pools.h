@@ -18,11 +18,11 @@
 #include <stdint.h>
 
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/flows/core/disagreement.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/core/comparison.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
+#include "lbnode/plan/core/disagreement.h"
 #include "lbnode/plan/core/drain_kv.h"
 #include "lbnode/plan/core/memberships.h"
 #include "lbnode/plan/core/server_ids.h"

@@ -73,7 +73,7 @@ struct hf_returning_backends returning_backends = {};
  * backend is left that may have connections. */
 bool has_failed_over[HF_MAX_POOLS] = {};
 /* By pool id: whether other nodes may have another Maglev table for the pool
- * (flows/core/disagreement.h). */
+ * (plan/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
 
 /* By backend id: a mask of the services whose sockets its lbhost has ever seen (hf_service_bit()).

@@ -8,8 +8,8 @@
  * for a lasting difference: a node that has just started has seen no change, and a node that tests
  * a new configuration (a canary) forgets the affected slots after a while.
  */
-#ifndef HF_LBNODE_FLOWS_DISAGREEMENT_H
-#define HF_LBNODE_FLOWS_DISAGREEMENT_H
+#ifndef HF_LBNODE_PLAN_DISAGREEMENT_H
+#define HF_LBNODE_PLAN_DISAGREEMENT_H
 
 #include <stdbool.h>
 
