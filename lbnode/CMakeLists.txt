@@ -186,7 +186,6 @@ add_library(lbnode_homes_core STATIC
     homes/core/agents.c
     homes/core/conn_list.c
     homes/core/list_import.c
-    homes/core/probe_frame.c
     homes/core/removed_vips.c
     homes/core/all_homes.c
     homes/core/summary.c)
@@ -204,6 +203,7 @@ add_library(lbnode_network_core STATIC
     network/core/path_echo.c
     network/core/path_mtu.c
     network/core/pmtu_search.c
+    network/core/probe_frame.c
     network/core/uplinks.c)
 target_link_libraries(lbnode_network_core PUBLIC holdfast)
 

@@ -13,7 +13,7 @@ add_library(health_node STATIC health_node.c)
 target_link_libraries(health_node PUBLIC lbnode_health_core)
 
 add_library(xdp_harness STATIC xdp_harness.c)
-target_link_libraries(xdp_harness PUBLIC lbnode_homes_core lbnode_dataplane frame)
+target_link_libraries(xdp_harness PUBLIC lbnode_homes_core lbnode_network_core lbnode_dataplane frame)
 
 # What `tests/run --sanitized` needs. clang-tidy needs the skeletons.
 add_custom_target(units_and_fuzzers)

@@ -10,7 +10,7 @@
 #ifndef HF_LBNODE_RETURN_PROBE_H
 #define HF_LBNODE_RETURN_PROBE_H
 
-#include "lbnode/homes/core/agents.h"
+#include "lbnode/network/core/probe_frame.h"
 
 struct hf_resender;
 

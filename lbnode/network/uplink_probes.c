@@ -17,12 +17,12 @@
 #include <stdlib.h>
 
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/homes/core/agents.h"
 #include "lbnode/network/core/path_echo.h"
 #include "lbnode/network/kernel/icmp_listener.h"
 #include "lbnode/network/return_probe.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
+#include "lib/packet/returns.h"
 
 struct hf_uplink_probes {
 	struct hf_forwarding *forwarding;

@@ -11,6 +11,7 @@
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/dataplane/penalty_map.h"
 #include "lbnode/homes/core/agents.h"
+#include "lbnode/network/core/probe_frame.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 #include "tests/packet/host.h"

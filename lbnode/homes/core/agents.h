@@ -235,23 +235,4 @@ bool hf_agents_cannot_reconcile(const struct hf_agents *agents, uint16_t id);
  * connections. It is 0 if the machine is up, but its agent is gone. */
 uint32_t hf_agent_ever_visible_services(const struct hf_agent_state *agent);
 
-#define HF_PROBE_FRAME_MAX 136
-
-/* What a probe is built from. */
-struct hf_return_probe_params {
-	const struct hf_backend *backend;
-	const struct hf_nexthop *nexthop;
-	struct hf_address vip;
-	uint16_t id; /* the backend's id */
-	/* A random value that comes back with the probe, and authenticates it. */
-	uint32_t secret;
-	uint32_t entropy;     /* selects the ECMP path */
-	bool is_unprivileged; /* with GUE, don't use a privileged source port */
-};
-
-/* Writes a probe (lib/packet/returns.h), encapsulated for the backend as the data plane would do
- * it. Returns the frame's length. */
-size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
-			    const struct hf_return_probe_params *probe);
-
 #endif

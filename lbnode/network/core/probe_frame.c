@@ -2,7 +2,7 @@
 /* Builds the probe that tests whether lbhost, the agent on a backend, sends packets of unknown
  * connections back to this node. The probe is a TCP reset for a VIP, inside the backend's tunnel. A
  * backend without lbhost ignores it. */
-#include "lbnode/homes/core/agents.h"
+#include "lbnode/network/core/probe_frame.h"
 
 #include <string.h>
 
