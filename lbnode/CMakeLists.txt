@@ -148,12 +148,13 @@ target_link_libraries(lbnode_plan_core PUBLIC lbnode_health_core)
 
 # Makes plans, and puts them in force.
 add_library(lbnode_plan STATIC
+    plan/drain_sync.c
     plan/worker.c
     plan/key_files.c
     plan/node_tunnels.c
     plan/plan_log.c
     plan/planner.c)
-target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
+target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_flows lbnode_health)
 
 # Pins as they age, and which of them are exported. Without I/O.
 add_library(lbnode_flows_core STATIC
@@ -173,7 +174,6 @@ target_link_libraries(lbnode_flows_core PUBLIC holdfast)
 # The flow table on the event loop.
 add_library(lbnode_flows STATIC
     flows/flows.c
-    flows/drain_sync.c
     flows/old_host.c)
 target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 

@@ -286,23 +286,6 @@ static int open_flows(struct hf_parts *p)
 	return 0;
 }
 
-/* Creates the component that decides whether this node is ready to attract traffic. */
-static int open_readiness(struct hf_parts *p)
-{
-	const struct hf_readiness_deps deps = {
-		.lbnode = &p->lbnode,
-		.forwarding = p->forwarding,
-		.dataplane = p->dataplane,
-		.interfaces = &p->interfaces,
-		.sync = &p->sync,
-		.lease_client = &p->lease,
-		.health = p->health,
-	};
-
-	hf_readiness_init(&p->readiness, &deps);
-	return 0;
-}
-
 /* Creates the worker that computes Maglev tables outside the event loop. */
 static int open_plan_worker(struct hf_parts *p)
 {
@@ -338,6 +321,24 @@ static void close_planner(struct hf_parts *p)
 {
 	hf_planner_delete(p->planner);
 	p->planner = NULL;
+}
+
+/* Creates the component that decides whether this node is ready to attract traffic. */
+static int open_readiness(struct hf_parts *p)
+{
+	const struct hf_readiness_deps deps = {
+		.lbnode = &p->lbnode,
+		.planner = p->planner,
+		.forwarding = p->forwarding,
+		.dataplane = p->dataplane,
+		.interfaces = &p->interfaces,
+		.sync = &p->sync,
+		.lease_client = &p->lease,
+		.health = p->health,
+	};
+
+	hf_readiness_init(&p->readiness, &deps);
+	return 0;
 }
 
 static int open_reload(struct hf_parts *p)
@@ -388,7 +389,9 @@ static void close_changes(struct hf_parts *p)
 
 static int apply_first_plan(struct hf_parts *p)
 {
-	return hf_warm_start_apply_plan(&p->lbnode, p->forwarding, p->planner);
+	const struct hf_warm_start_deps deps = warm_start_deps(p);
+
+	return hf_warm_start_apply_plan(&deps, p->dataplane, p->forwarding, p->planner);
 }
 
 /* Creates the home updater, which tracks which backend has the existing connections of each Maglev
@@ -444,6 +447,7 @@ static void close_passive_health(struct hf_parts *p)
 static int open_drain_sync(struct hf_parts *p)
 {
 	p->drain_sync = (struct hf_drain_sync){
+		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
 		.shared = p->shared,
@@ -531,9 +535,9 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "forwarding", open_forwarding, close_forwarding },
 	{ "uplink probes' sockets", open_uplink_probes, close_uplink_probes },
 	{ "flow table", open_flows, NULL },
-	{ "readiness", open_readiness, NULL },
 	{ "changes ahead", open_plan_worker, close_plan_worker },
 	{ "planner", open_planner, close_planner },
+	{ "readiness", open_readiness, NULL },
 	{ "reloads", open_reload, close_reload },
 	{ "changes' state", open_changes, close_changes },
 	{ "first plan", apply_first_plan, NULL },

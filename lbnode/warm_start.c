@@ -19,7 +19,6 @@
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/persist/saved_config.h"
-#include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/tables.h"
 #include "lbnode/plan/planner.h"
 #include "lib/base/log.h"
@@ -102,32 +101,21 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	return err;
 }
 
-int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
+int hf_warm_start_apply_plan(const struct hf_warm_start_deps *deps,
+			     const struct hf_dataplane *dataplane, struct hf_forwarding *forwarding,
 			     struct hf_planner *planner)
 {
-	/* [1] is the configuration that the previous lbnode ran. [0] is the one before that, if its
-	 * removed backends may still be draining. Either may be NULL. */
-	const struct hf_config *old_config[2] = { NULL, NULL };
-	struct hf_plan *plan[2] = { NULL, NULL };
+	const struct hf_lbnode *lbnode = deps->lbnode;
+	const bool must_replay = !dataplane->took_over;
+	struct hf_saved_configs saved = { NULL, NULL };
 	int err;
 
-	if (!f->dataplane->took_over)
-		old_config[0] = hf_saved_config_load_previous(
+	if (must_replay)
+		saved.previous = hf_saved_config_load_previous(
 			lbnode->instance, HF_MS(lbnode->config->timeouts.drain_ms));
-	old_config[1] = hf_saved_config_load(lbnode->instance);
-	/* If no data plane was taken over, replay the saved configurations. Nothing is attached
-	 * yet, so no packet is affected. But each Maglev bucket then remembers its previous
-	 * backend, which may still have connections. */
-	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {
-		if (old_config[i])
-			plan[i] = hf_plan_of_config(old_config[i], NULL, hf_now());
-		if (plan[i])
-			hf_forwarding_apply(f, plan[i], NULL, hf_now());
-	}
-	err = hf_planner_configure_first(planner, lbnode->config, old_config[1]);
-	for (int i = 0; i < 2; i++) {
-		hf_plan_delete(plan[i]);
-		hf_config_free(old_config[i]);
-	}
-	return err ? err : wait_for_neighbours(f->netlink, f);
+	saved.last = hf_saved_config_load(lbnode->instance);
+	err = hf_planner_configure_first(planner, lbnode->config, &saved, must_replay);
+	hf_config_free(saved.previous);
+	hf_config_free(saved.last);
+	return err ? err : wait_for_neighbours(deps->netlink, forwarding);
 }

@@ -33,7 +33,8 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 /* Builds the tables for the first plan (pools, backends and weights). Then waits up to a second for
  * ARP and ND to resolve the next hops, since the new program can't forward without their MAC
  * addresses. */
-int hf_warm_start_apply_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *forwarding,
+int hf_warm_start_apply_plan(const struct hf_warm_start_deps *deps,
+			     const struct hf_dataplane *dataplane, struct hf_forwarding *forwarding,
 			     struct hf_planner *planner);
 
 #endif

@@ -24,6 +24,7 @@
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/plan/core/plan.h"
+#include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
@@ -57,7 +58,7 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 	    access(HF_SHADOW_MODE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
 	hf_pools_set_shadow_mode(f->pools, false);
-	if (hf_forwarding_apply(f, f->plan, NULL, hf_now()) < 0) {
+	if (hf_planner_reapply(r->deps.planner, hf_now()) < 0) {
 		hf_pools_set_shadow_mode(f->pools, true);
 		return;
 	}

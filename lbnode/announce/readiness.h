@@ -16,6 +16,7 @@
 
 struct hf_readiness_deps {
 	const struct hf_lbnode *lbnode;
+	struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
 	const struct hf_dataplane *dataplane;
 	const struct hf_interfaces *interfaces;

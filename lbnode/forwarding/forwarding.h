@@ -87,7 +87,7 @@ void hf_forwarding_set_interfaces(struct hf_forwarding *forwarding, char *const 
 
 /*
  * Writes a plan into the maps. `old_plan` is the active one, or NULL; it is restored on failure.
- * Both are borrowed, and `plan` must live as long as it is active.
+ * Both are borrowed, and `plan` must live as long as it is active. Only the planner calls it.
  */
 int hf_forwarding_apply(struct hf_forwarding *forwarding, const struct hf_plan *plan,
 			const struct hf_plan *old_plan, struct hf_ms now);

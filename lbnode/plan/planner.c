@@ -235,6 +235,11 @@ void hf_planner_schedule(void *context)
 	uv_timer_start(&planner->timer, on_plan_timer, wait < COALESCE_MS ? COALESCE_MS : wait, 0);
 }
 
+int hf_planner_reapply(struct hf_planner *planner, struct hf_ms now)
+{
+	return hf_forwarding_apply(planner->deps.forwarding, planner->plan, NULL, now);
+}
+
 static void on_members_changed(void *context)
 {
 	struct hf_planner *planner = context;
@@ -312,8 +317,8 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 /* Applies the first configuration after lbnode's start. Reconstructs the previous process's members
  * from `old_config` and the saved results of discovery, so that changes made while lbnode was down
  * are handled like a reload. */
-int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
-			       const struct hf_config *old_config)
+static int configure_after_start(struct hf_planner *planner, const struct hf_config *config,
+				 const struct hf_config *old_config)
 {
 	struct hf_discovery *saved_discovery =
 		hf_discovery_load(old_config ?: config, planner->deps.lbnode->instance);
@@ -325,6 +330,29 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 	err = members ? configure(planner, config, saved_discovery, members) : -ENOMEM;
 	hf_all_members_delete(members);
 	hf_discovery_delete(saved_discovery);
+	return err;
+}
+
+/* Applies a saved configuration, which may be NULL. Returns its plan, or NULL. The caller deletes
+ * that once the next plan is applied. */
+static struct hf_plan *replay(struct hf_planner *planner, const struct hf_config *config)
+{
+	struct hf_plan *plan = config ? hf_plan_of_config(config, NULL, hf_now()) : NULL;
+
+	if (plan)
+		hf_forwarding_apply(planner->deps.forwarding, plan, NULL, hf_now());
+	return plan;
+}
+
+int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
+			       const struct hf_saved_configs *saved, bool must_replay)
+{
+	struct hf_plan *previous = must_replay ? replay(planner, saved->previous) : NULL;
+	struct hf_plan *last = must_replay ? replay(planner, saved->last) : NULL;
+	const int err = configure_after_start(planner, config, saved->last);
+
+	hf_plan_delete(previous);
+	hf_plan_delete(last);
 	return err;
 }
 

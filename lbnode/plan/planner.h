@@ -5,8 +5,8 @@
  * BPF maps.
  *
  * The planner builds the plan from the configuration, service discovery and health checks, and
- * applies it to the data plane. The first change is applied almost at once, and those that follow
- * closely are applied together.
+ * applies it to the data plane. No other part applies a plan. The first change is applied almost at
+ * once, and those that follow closely are applied together.
  */
 #ifndef HF_LBNODE_PLANNER_H
 #define HF_LBNODE_PLANNER_H
@@ -40,14 +40,26 @@ void hf_planner_stop(struct hf_planner *planner);
  * stays active. Returns 0 or a negative errno, which is logged. */
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config);
 
-/* Like hf_planner_configure(), for the first configuration after lbnode's start. `old_config` is
- * the configuration that the previous lbnode process used, or NULL. */
+/* The configurations that earlier lbnode processes have saved. Either may be NULL. */
+struct hf_saved_configs {
+	const struct hf_config *last; /* the one that the previous process used */
+	/* The one before that, if its removed backends may still be draining. */
+	const struct hf_config *previous;
+};
+
+/* Like hf_planner_configure(), for the first configuration after lbnode's start. If `must_replay`
+ * is set, the saved configurations are applied first, so that each Maglev bucket remembers its
+ * previous backend, which may still have connections. The data plane must not be attached yet. */
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
-			       const struct hf_config *old_config);
+			       const struct hf_saved_configs *saved, bool must_replay);
 
 /* Schedules a new plan. Call it when a backend's health, its weight, or an operator's override of
  * its state has changed. */
 void hf_planner_schedule(void *planner);
+/* Applies the active plan again, at once. Call it when something else that goes into the tables has
+ * changed: the drains or backends that were learned from other nodes, or the shadow mode. Returns 0
+ * or a negative errno, which is logged. */
+int hf_planner_reapply(struct hf_planner *planner, struct hf_ms now);
 /* Checks which backends are also load balancer nodes (node_tunnels.h), which removed backends still
  * have flows, and in which pools this node's backends differ from the other nodes'. Call it every
  * second. */

@@ -9,8 +9,8 @@
  *
  * Also ends the drains of removed VIPs that have no connections.
  */
-#ifndef HF_LBNODE_FLOWS_DRAIN_SYNC_H
-#define HF_LBNODE_FLOWS_DRAIN_SYNC_H
+#ifndef HF_LBNODE_PLAN_DRAIN_SYNC_H
+#define HF_LBNODE_PLAN_DRAIN_SYNC_H
 
 #include <stdbool.h>
 
@@ -19,6 +19,7 @@
 
 struct hf_drain_sync {
 	/* The caller sets the fields up to `context`, and zeroes the rest. */
+	struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
 	struct hf_flows *flows;
 	struct hf_shared_state *shared;

@@ -8,14 +8,15 @@
  * - Backends that only some nodes have, as while a new configuration spreads.
  * - UDP slots: Maglev table entries that have UDP flows on another backend than their own.
  *
- * Whenever this node learns a drain or a backend, hf_forwarding_apply() rebuilds the data plane's
- * tables with it.
+ * Whenever this node learns a drain or a backend, the planner rebuilds the data plane's tables
+ * with it.
  */
-#include "lbnode/flows/drain_sync.h"
+#include "lbnode/plan/drain_sync.h"
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
@@ -29,16 +30,16 @@
 static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access *access)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const uint32_t services = f->plan->config->is_for_kubernetes
+	const uint32_t services = hf_planner_plan(drains->planner)->config->is_for_kubernetes
 					  ? 0
 					  : hf_pools_learn_service_drains(f->pools, access);
 	uint32_t backends;
 
 	if (services)
-		hf_forwarding_apply(f, f->plan, NULL, access->now);
+		hf_planner_reapply(drains->planner, access->now);
 	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
 	if (backends) {
-		hf_forwarding_apply(f, f->plan, NULL, access->now);
+		hf_planner_reapply(drains->planner, access->now);
 		/* Other nodes' flow table entries for these backends have been ignored so far,
 		 * because the backends were unknown. */
 		hf_sync_client_fetch_again(drains->sync);
@@ -85,11 +86,12 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	/* This publishes only the pools whose tables keep differing between nodes. */
 	if (drains->sync->status.ready)
 		hf_pools_publish_all_backends(f->pools, &access);
-	learned = hf_pools_learn_remote_backends(f->pools, f->backends,
-						 f->plan->config->timeouts.drain_ms, &access);
+	learned = hf_pools_learn_remote_backends(
+		f->pools, f->backends, hf_planner_plan(drains->planner)->config->timeouts.drain_ms,
+		&access);
 	if (!learned)
 		return;
-	hf_forwarding_apply(f, f->plan, NULL, access.now);
+	hf_planner_reapply(drains->planner, access.now);
 	/* Import other nodes' flow table entries that arrived before their backends were known. */
 	hf_sharing_import_deferred(&drains->flows->sharing, access.now);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
@@ -118,7 +120,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 		hf_service_drains_end(&f->pools->service_drains, vips, now);
 		drains->vips_drained(drains->context, vips);
 	}
-	hf_forwarding_apply(f, f->plan, NULL, now);
+	hf_planner_reapply(drains->planner, now);
 	drains->vips_changed(drains->context);
 }
 
