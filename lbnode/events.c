@@ -21,6 +21,7 @@
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/auto_drain.h"
+#include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
@@ -148,7 +149,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_drain_sync_learn(&p->drain_sync);
 	hf_home_updater_tick(p->home_updater);
 	hf_drain_sync_share_backends(&p->drain_sync);
-	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->forwarding);
+	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->backends, &p->homes->agents);
 	hf_passive_tick(p->passive);
 	if (hf_readiness_poll_traffic(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);

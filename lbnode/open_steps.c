@@ -18,6 +18,7 @@
 #include "lbnode/control/control.h"
 #include "lbnode/events.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/network/uplink_probes.h"
@@ -108,6 +109,17 @@ static void delete_backends(struct hf_parts *p)
 	hf_backends_delete(p->backends);
 }
 
+static int create_homes(struct hf_parts *p)
+{
+	p->homes = hf_all_homes_new();
+	return p->homes ? 0 : -ENOMEM;
+}
+
+static void delete_homes(struct hf_parts *p)
+{
+	hf_all_homes_delete(p->homes);
+}
+
 static void send_entry(void *context, const struct hf_kv_entry *entry)
 {
 	struct hf_parts *p = context;
@@ -148,6 +160,7 @@ static int open_checks(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.shared = p->shared,
 		.sync = &p->sync,
+		.agents = &p->homes->agents,
 		.on_change = hf_on_plan_input_changed,
 		.find_certificate = find_certificate,
 		.context = p,
@@ -234,6 +247,7 @@ static struct hf_warm_start_deps warm_start_deps(struct hf_parts *p)
 		.interfaces = &p->interfaces,
 		.netlink = p->netlink,
 		.backends = p->backends,
+		.homes = p->homes,
 	};
 }
 
@@ -280,6 +294,8 @@ static int open_flows(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.sync = &p->sync,
+		.pools = p->forwarding->pools,
+		.homes = p->homes,
 	};
 
 	hf_flows_init(&p->flows, &deps, p->lbnode.config);
@@ -409,6 +425,7 @@ static int open_home_updater(struct hf_parts *p)
 		.shared = p->shared,
 		.readiness = &p->readiness,
 		.uplink_probes = p->uplink_probes,
+		.homes = p->homes,
 	};
 
 	p->home_updater = hf_home_updater_new(&deps);
@@ -449,6 +466,8 @@ static int open_drain_sync(struct hf_parts *p)
 	p->drain_sync = (struct hf_drain_sync){
 		.planner = p->planner,
 		.forwarding = p->forwarding,
+		.backends = p->backends,
+		.homes = p->homes,
 		.flows = &p->flows,
 		.shared = p->shared,
 		.sync = &p->sync,
@@ -524,6 +543,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "netlink", open_netlink, close_netlink },
 	{ "former agent's addresses", begin_start_grace, hf_steps_end_grace },
 	{ "backends", create_backends, delete_backends },
+	{ "homes", create_homes, delete_homes },
 	{ "shared state", open_shared_state, close_shared_state },
 	{ "health", open_checks, close_checks },
 	{ "saved shared state", restore_shared_state, NULL },

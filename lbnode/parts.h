@@ -57,7 +57,9 @@ struct hf_parts {
 
 	/* The flow table, and the state shared with other nodes: */
 	struct hf_flows flows;
-	/* Tracks which backend has the existing connections of each Maglev bucket. */
+	/* Which backend has the existing connections of each Maglev bucket, and what keeps that up
+	 * to date. */
+	struct hf_all_homes *homes;
 	struct hf_home_updater *home_updater;
 	/* Exchanges draining services and backends with the other nodes. */
 	struct hf_drain_sync drain_sync;

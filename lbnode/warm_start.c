@@ -68,7 +68,8 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 				  struct hf_dataplane *dataplane, struct hf_forwarding **forwarding)
 {
 	const struct hf_lbnode *lbnode = deps->lbnode;
-	struct hf_forwarding *f = hf_forwarding_new(dataplane, deps->netlink, deps->backends);
+	struct hf_forwarding *f =
+		hf_forwarding_new(dataplane, deps->netlink, deps->backends, deps->homes);
 
 	*forwarding = f;
 	if (!f) {

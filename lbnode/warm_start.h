@@ -17,6 +17,7 @@ struct hf_warm_start_deps {
 	const struct hf_interfaces *interfaces;
 	struct hf_netlink *netlink;
 	struct hf_backends *backends;
+	struct hf_all_homes *homes;
 };
 
 /* Loads the XDP program, and takes over the flow table and the backend ids that it refers to. The

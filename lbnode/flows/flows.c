@@ -46,7 +46,7 @@ static bool is_exception(void *context, uint64_t flow_hash, uint16_t backend)
 {
 	const struct hf_flows *f = context;
 
-	return hf_pools_is_exception(f->forwarding->pools, flow_hash, backend);
+	return hf_pools_is_exception(f->pools, flow_hash, backend);
 }
 
 /* Returns the number that identifies the backend in records, and is the same on all nodes; 0: there
@@ -79,7 +79,7 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 			      struct hf_age age)
 {
 	const struct hf_flows *f = context;
-	const struct hf_agent_state *host = f->forwarding->pools->homes.agents.by_backend;
+	const struct hf_agent_state *host = f->homes->agents.by_backend;
 
 	return hf_lists_refute_record(
 		&host[pinned], &host[recorded], flow_hash,
@@ -128,7 +128,7 @@ static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_
 static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query *q,
 				  bool have_all_replied)
 {
-	const struct hf_pools *pools = f->forwarding->pools;
+	const struct hf_pools *pools = f->pools;
 	const bool may_be_on_peer = may_be_on_other_node(f, q);
 
 	/* HF_MAX_SERVICES stands for a draining service, which accepts no new flow. */
@@ -152,7 +152,7 @@ static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query
  * until it can guess. */
 static uint16_t guess_tcp_backend(struct hf_flows *f, struct hf_flow_query q, bool have_all_replied)
 {
-	const struct hf_pools *pools = f->forwarding->pools;
+	const struct hf_pools *pools = f->pools;
 	const bool is_sure = have_all_replied && hf_pools_is_slot_stable(pools, &q, hf_now());
 
 	/* Retries carry the first query's guess, since the packet went to that backend. */
@@ -177,7 +177,7 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 
 	/* If nodes have different Maglev tables for the pool, the flow may have begun on another
 	 * backend, too recently for any owner to know. */
-	if (f->sync->status.all_compare_pools && hf_pools_differ(f->forwarding->pools, q->pool))
+	if (f->sync->status.all_compare_pools && hf_pools_differ(f->pools, q->pool))
 		have_all_replied = false;
 	/* `state` is that of the pin to create. HF_PIN_TENTATIVE means TCP, and HF_PIN_NONE asks
 	 * for no pin. */
@@ -313,13 +313,13 @@ static bool must_stay_tentative(void *context, uint64_t flow_hash, uint16_t back
 	const struct hf_flows *f = context;
 	const struct hf_backend_info *info = hf_backends_get(f->backends, backend);
 
-	if (hf_agents_may_be_dead(&f->forwarding->pools->homes.agents, backend))
+	if (hf_agents_may_be_dead(&f->homes->agents, backend))
 		return true;
 	/* Packets prove a guess only if a wrong backend would stop them: by returning them to the
 	 * node or, without a tunnel, by a reset. Any other backend may silently pass them on to the
 	 * Maglev slot's previous backend. That matters if the slot has changed. */
 	return !info->lbhost.return_support && info->encapsulation != HF_CONFIG_DIRECT &&
-	       hf_pools_is_pin_doubtful(f->forwarding->pools, flow_hash, backend);
+	       hf_pools_is_pin_doubtful(f->pools, flow_hash, backend);
 }
 
 static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
@@ -336,7 +336,7 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 	const struct hf_flows *f = context;
 
 	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
-	       !hf_agents_has_connection(&f->forwarding->pools->homes.agents, hf_pin_backend(pin),
+	       !hf_agents_has_connection(&f->homes->agents, hf_pin_backend(pin),
 					 hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
 
@@ -374,18 +374,17 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
 
 	if (hf_pin_state(pin) == HF_PIN_UDP)
-		hf_pools_collect_udp_slot(f->forwarding->pools,
+		hf_pools_collect_udp_slot(f->pools,
 					  hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
 					  hf_pin_backend(pin));
-	hf_pin_marks_renew_and_export(&f->forwarding->pools->homes, &f->sharing, bucket, position,
-				      f->tick_began);
+	hf_pin_marks_renew_and_export(f->homes, &f->sharing, bucket, position, f->tick_began);
 }
 
 static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_pin_marks_add_for_pin(&f->forwarding->pools->homes, flow_hash, pin);
+	hf_pin_marks_add_for_pin(f->homes, flow_hash, pin);
 }
 
 /* Exports the pins that can't wait for the sweeper, including those for which syncd had no capacity
@@ -423,7 +422,7 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 	struct hf_traffic traffic;
 	struct hf_conn_counters connections;
 
-	if (!f->forwarding->pools->service_ids.id[id].used)
+	if (!f->pools->service_ids.id[id].used)
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
 	connections = hf_dataplane_service_connections(f->dataplane, id);
@@ -468,7 +467,7 @@ static void sample_flood(struct hf_flows *f)
 
 static void update_peer_flags(struct hf_flows *f)
 {
-	hf_pools_set_has_peers(f->forwarding->pools,
+	hf_pools_set_has_peers(f->pools,
 			       f->sync->status.connected && f->sync->status.has_other_owners);
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.all_nodes_upgraded);
 }
@@ -495,15 +494,14 @@ bool hf_flows_tick(struct hf_flows *f)
 	/* A flow may have no pin here if it is on another node, or if its pool needs none for most
 	 * connections. */
 	hf_backends_set_may_lack_pins(f->backends,
-				      f->sync->status.connected ||
-					      f->forwarding->pools->homes.any_pool_has_homes);
+				      f->sync->status.connected || f->homes->any_pool_has_homes);
 	f->tick_began = hf_now();
 	f->expired_udp_new = 0;
 	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
 	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
 	if (has_pass_ended) {
-		hf_pin_marks_end_pass(&f->forwarding->pools->homes);
+		hf_pin_marks_end_pass(f->homes);
 		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
 				hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW),
@@ -532,6 +530,8 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 	rings->context = f;
 	f->dataplane = deps->dataplane;
 	f->forwarding = deps->forwarding;
+	f->pools = deps->pools;
+	f->homes = deps->homes;
 	f->backends = deps->backends;
 	f->sync = deps->sync;
 	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());

@@ -35,6 +35,8 @@ struct hf_config;
 struct hf_flows_deps {
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
+	struct hf_pools *pools;
+	struct hf_all_homes *homes;
 	struct hf_backends *backends;
 	struct hf_sync_client *sync;
 };
@@ -51,6 +53,8 @@ struct hf_flows {
 	/* The remaining fields are private to flows.c. */
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding;
+	struct hf_pools *pools;
+	struct hf_all_homes *homes;
 	struct hf_backends *backends;
 	struct hf_sync_client *sync;
 	struct hf_query_retries retries;

@@ -24,7 +24,7 @@
 #define LOOPBACK_IFINDEX 1
 
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
-					struct hf_backends *backends)
+					struct hf_backends *backends, struct hf_all_homes *homes)
 {
 	struct hf_forwarding *f = calloc(1, sizeof(*f));
 
@@ -34,7 +34,7 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 	f->netlink = f->nexthops.netlink = netlink;
 	f->backends = backends;
 	f->nexthops.network = &f->network;
-	f->pools = hf_pools_new(dataplane, backends);
+	f->pools = hf_pools_new(dataplane, backends, homes);
 	if (f->pools && hf_netlink_dump(netlink, &f->network) == 0)
 		return f;
 	hf_forwarding_delete(f);

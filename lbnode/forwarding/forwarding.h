@@ -74,10 +74,10 @@ struct hf_forwarding {
 	bool is_missing_list_current; /* `missing_addresses` is up to date with the routes */
 };
 
-/* Creates the module, and reads the kernel's links and neighbours. The three arguments are
+/* Creates the module, and reads the kernel's links and neighbours. The arguments are
  * borrowed, and must outlive it. Returns NULL if reading fails, or if out of memory. */
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
-					struct hf_backends *backends);
+					struct hf_backends *backends, struct hf_all_homes *homes);
 void hf_forwarding_delete(struct hf_forwarding *forwarding);
 
 /* Sets the ingress interfaces, and whether the BPF program runs on them in tc or in generic XDP

@@ -55,7 +55,7 @@ void hf_pools_collect_services(struct hf_pools *p)
 {
 	const struct hf_service *cells = p->services->cell;
 
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		p->pool[id].services.count = 0;
 	for (const struct hf_service *s = cells; s < cells + HF_SERVICE_CELLS; s++) {
 		struct hf_pool_services *services = &p->pool[s->pool].services;
@@ -111,7 +111,7 @@ void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 			p->memberships.has_new = true;
 		}
 	}
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		if (has_changed[id] && p->pool[id].slots)
 			hf_pools_mark_new_backends(p, id, p->pool[id].slots);
 }
@@ -120,9 +120,9 @@ static bool does_any_pool_differ(const struct hf_pools *p)
 {
 	uint32_t id = 0;
 
-	while (id < p->homes.pool_end && !hf_pools_differ(p, id))
+	while (id < p->homes->pool_end && !hf_pools_differ(p, id))
 		id++;
-	return id < p->homes.pool_end;
+	return id < p->homes->pool_end;
 }
 
 /* Publishes all backends of pools whose tables have differed between nodes for a while, since no
@@ -213,6 +213,6 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *p, struct hf_backends *
 			count += learn_backend(p, backends, &drain, kv->now, until);
 	count += hf_memberships_expire_down_elsewhere(&p->memberships, until);
 	/* Make homes/core/ recompute which backends may have each pool's connections. */
-	p->homes.agents.change_count += count > 0;
+	p->homes->agents.change_count += count > 0;
 	return count;
 }

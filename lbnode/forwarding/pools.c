@@ -6,7 +6,7 @@
  * A slot (Maglev bucket) names up to three backends; 0 means none. `backend`, its choice, gets new
  * flows. `previous` is the choice before that. `home` has the TCP connections without a pin.
  *
- * Pool ids index both `p->pool` and `p->homes.pool`, and are below `p->homes.pool_end`.
+ * Pool ids index both `p->pool` and `p->homes->pool`, and are below `p->homes->pool_end`.
  */
 #include "lbnode/forwarding/pools.h"
 
@@ -33,7 +33,8 @@
 /* How many slots one step of the purge of deleted backends visits. This takes some 2 ms. */
 #define PURGE_BATCH_SLOTS 1000000
 
-struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends)
+struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends,
+			      struct hf_all_homes *homes)
 {
 	struct hf_pools *p = calloc(1, sizeof(*p));
 
@@ -41,11 +42,12 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 		return NULL;
 	p->dataplane = dataplane;
 	p->backends = backends;
-	p->homes.memberships = &p->memberships;
-	p->homes.modes = dataplane->pool_modes;
-	p->homes.unreconciled_backends = dataplane->unreconciled_backends;
-	p->homes.returning_backends = dataplane->returning_backends;
-	p->homes.pin_ranges = dataplane->pin_ranges;
+	p->homes = homes;
+	homes->memberships = &p->memberships;
+	homes->modes = dataplane->pool_modes;
+	homes->unreconciled_backends = dataplane->unreconciled_backends;
+	homes->returning_backends = dataplane->returning_backends;
+	homes->pin_ranges = dataplane->pin_ranges;
 	return p;
 }
 
@@ -55,13 +57,10 @@ void hf_pools_delete(struct hf_pools *p)
 		return;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++) {
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
-		hf_kernel_table_unmap(p->homes.pool[i].summary, hf_summary_bytes(p->pool[i].size));
+		hf_kernel_table_unmap(p->homes->pool[i].summary, hf_summary_bytes(p->pool[i].size));
 	}
 	free(p->memberships.all);
 	free(p->services);
-	for (uint32_t id = 1; id < p->homes.backend_end; id++)
-		hf_agent_free_lists(&p->homes.agents.by_backend[id]);
-	free(p->homes.old_services);
 	free(p->adopted_services);
 	hf_service_drains_free(&p->service_drains);
 	free(p->server_id_maps.installed.entry);
@@ -93,9 +92,9 @@ void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers)
 /* Returns the id of the pool with this name and table size, or else the lowest free id. */
 uint16_t hf_pools_find_id(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
-	uint16_t free_id = p->homes.pool_end;
+	uint16_t free_id = p->homes->pool_end;
 
-	for (uint16_t i = p->homes.pool_end; i-- > 0;) {
+	for (uint16_t i = p->homes->pool_end; i-- > 0;) {
 		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
 			return i;
 		if (!p->pool[i].name[0])
@@ -109,7 +108,7 @@ void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_
 	struct installed_pool *installed = &p->pool[id];
 
 	/* Extend the range of ids if this one is new. The last id always stays outside it. */
-	p->homes.pool_end += id == p->homes.pool_end && id < HF_MAX_POOLS - 1;
+	p->homes->pool_end += id == p->homes->pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(installed->name, sizeof(installed->name), "%s", pool->name);
 	installed->size = pool->table_size;
 	installed->disagreement =
@@ -127,7 +126,7 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 {
 	uint64_t digest = 0;
 
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		if (p->pool[id].slots)
 			digest +=
 				hf_hash_mix64(p->pool[id].name_hash + p->pool[id].service_file + 1);
@@ -137,9 +136,9 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 {
 	struct hf_held_tables *held =
-		calloc(1, sizeof(*held) + p->homes.pool_end * sizeof(held->table[0]));
+		calloc(1, sizeof(*held) + p->homes->pool_end * sizeof(held->table[0]));
 
-	for (uint32_t id = 0; held && id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; held && id < p->homes->pool_end; id++) {
 		const struct installed_pool *pool = &p->pool[id];
 		struct hf_held_table *to = &held->table[held->count];
 
@@ -154,7 +153,7 @@ struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 
 int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 {
-	for (int id = 0; name_hash && id < (int)p->homes.pool_end; id++)
+	for (int id = 0; name_hash && id < (int)p->homes->pool_end; id++)
 		if (p->pool[id].name_hash == name_hash && p->pool[id].slots)
 			return id;
 	return -1;
@@ -164,7 +163,7 @@ int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
  * packets use it. That is safe, since all readers and writers access a slot as one word. */
 void hf_pools_expire_change_flags(struct hf_pools *p, struct hf_ms now)
 {
-	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++) {
+	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes->pool_end; pool++) {
 		if (!pool->changed_at.ms || now.ms - pool->changed_at.ms <= RECENT_CHANGE_MS)
 			continue;
 		pool->changed_at.ms = 0;
@@ -179,7 +178,7 @@ void hf_pools_purge_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_remove_backend(&p->memberships, id);
 	/* Make homes/core/ recompute what depends on the backends. */
-	p->homes.agents.change_count++;
+	p->homes->agents.change_count++;
 	p->is_purging[id] = true;
 	p->pools_to_purge = HF_MAX_POOLS;
 }
@@ -200,8 +199,8 @@ bool hf_pools_purge_step(struct hf_pools *p)
 				slot->previous = HF_NO_BACKEND;
 			if (p->is_purging[slot->home]) {
 				slot->home = HF_NO_BACKEND;
-				p->homes.pool[p->pools_to_purge].are_homes_current = false;
-				p->homes.agents.change_count++;
+				p->homes->pool[p->pools_to_purge].are_homes_current = false;
+				p->homes->agents.change_count++;
 			}
 		}
 		visited += pool->size;
@@ -230,7 +229,7 @@ static const struct hf_slot *find_slot_matching_pin(const struct hf_pools *p, ui
 		const struct hf_slot *slot =
 			hf_pools_slot(p, member->pool, hf_slot_hash(flow_hash));
 
-		if (slot && !p->homes.pool[member->pool].has_client_affinity &&
+		if (slot && !p->homes->pool[member->pool].has_client_affinity &&
 		    slot->backend == backend)
 			return slot;
 	}
@@ -267,7 +266,7 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 
 	if (slot && query->state == HF_PIN_TENTATIVE) {
 		const struct hf_agent_state *agent =
-			&p->homes.agents.by_backend[slot->home ? slot->home : slot->backend];
+			&p->homes->agents.by_backend[slot->home ? slot->home : slot->backend];
 		/* An agent returns (sends back) packets of connections that its backend lacks,
 		 * unless the service's sockets are hidden from it. */
 		const bool returns_unknown_packets =
@@ -277,7 +276,7 @@ uint16_t hf_pools_guess_backend(const struct hf_pools *p, const struct hf_flow_q
 		/* Such a backend has already been tried: it has returned the packet, or got a pin.
 		 * So make no guess. Nor is the slot a guide while a service changes its pool
 		 * (`old_services`). */
-		if (p->homes.old_services ||
+		if (p->homes->old_services ||
 		    (slot->home ? returns_unknown_packets
 				: agent->visible_services & hf_service_bit(query->service)))
 			return HF_NO_BACKEND;
@@ -308,7 +307,7 @@ bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_quer
 /* Returns whether other nodes may have another table or other services for the pool. */
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 {
-	return pool >= HF_MAX_POOLS || p->homes.pool[pool].agreement == HF_TABLES_DIFFER;
+	return pool >= HF_MAX_POOLS || p->homes->pool[pool].agreement == HF_TABLES_DIFFER;
 }
 
 static bool is_same_pool(const struct installed_pool *installed, const struct hf_config_pool *pool)
@@ -324,7 +323,7 @@ void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *c
 {
 	uint32_t cursor = 0;
 
-	for (uint32_t id = 0; p->has_peers && id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; p->has_peers && id < p->homes->pool_end; id++) {
 		const struct installed_pool *installed = &p->pool[id];
 
 		if (!installed->disagreement.since.ms ||

@@ -80,8 +80,7 @@ struct installed_pool {
 	struct hf_disagreement disagreement;
 };
 
-/* Other folders may read these fields, but only forwarding/ writes them. The exception is `homes`,
- * which the functions of homes/core/ update. */
+/* Other folders may read these fields, but only forwarding/ writes them. */
 struct hf_pools {
 	struct hf_ms first_applied_at; /* when the first tables were built */
 	/* Tables were adopted from the previous lbnode, so the slots know their earlier
@@ -92,6 +91,7 @@ struct hf_pools {
 	bool has_summary_failed;
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
+	struct hf_all_homes *homes;
 	/* Choices computed in advance for the next plan; NULL: none. */
 	const struct hf_choice_cache *precomputed_choices;
 	struct installed_pool pool[HF_MAX_POOLS];
@@ -106,7 +106,6 @@ struct hf_pools {
 	struct hf_server_id_maps server_id_maps;
 	/* The previous lbnode's service table; NULL once the first plan is installed. */
 	struct hf_service_table *adopted_services;
-	struct hf_all_homes homes;
 	uint64_t filters_hash; /* hash of the installed client allow and deny lists */
 	/* Digest of the KV store when its UDP slots were last read, with the lowest bit set. 0
 	 * forces the next read. */
@@ -118,9 +117,10 @@ struct hf_pools {
 	struct hf_comparison table_comparison, home_comparison;
 };
 
-/* Both arguments are borrowed, and must outlive the pools. `backends` must have assigned ids to a
+/* The arguments are borrowed, and must outlive the pools. `backends` must have assigned ids to a
  * plan's backends before that plan is applied here. Returns NULL if out of memory. */
-struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends);
+struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends,
+			      struct hf_all_homes *homes);
 void hf_pools_delete(struct hf_pools *pools);
 
 /* Sets the choices that were computed in advance for the next plan, or NULL. They are borrowed. */
@@ -206,6 +206,8 @@ bool hf_pools_is_draining(const struct hf_pools *pools, const struct hf_config_p
  * backend's pools. NULL if there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uint16_t backend);
 
+/* Returns the flow's hash, as the data plane computes it. */
+uint64_t hf_pools_flow_hash(const struct hf_pools *pools, const struct hf_packet *flow);
 /* Returns the home of the flow's slot, or HF_NO_BACKEND. */
 uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *flow);
 

@@ -193,7 +193,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 			new_service_bits |= hf_service_bit(ids[i]);
 		}
 	if (new_service_bits)
-		hf_agents_forget_services(&p->homes.agents, new_service_bits);
+		hf_agents_forget_services(&p->homes->agents, new_service_bits);
 	return err;
 }
 
@@ -202,7 +202,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 static void mark_pool_changed(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
 {
 	hf_pools_set_digest(p, id, digest, now);
-	hf_all_homes_on_pool_change(&p->homes, id, HF_TABLES_DIFFER, now);
+	hf_all_homes_on_pool_change(p->homes, id, HF_TABLES_DIFFER, now);
 }
 
 /* Updates the bookkeeping of the plan's i-th pool. If it has a new table, takes over that mapping
@@ -211,7 +211,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 			      struct hf_ms now)
 {
 	struct installed_pool *installed = &p->pool[staged->pool_ids[i]];
-	struct hf_pool_homes *homes = &p->homes.pool[staged->pool_ids[i]];
+	struct hf_pool_homes *homes = &p->homes->pool[staged->pool_ids[i]];
 	struct staged_pool *pool = &staged->pool[i];
 	const bool has_quic_lb = pool->config->quic_count;
 
@@ -246,7 +246,7 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
 			continue;
 		/* The summary, the fast path's compact copy, describes the old table. So empty it
 		 * before that is replaced. */
-		hf_summary_clear(p->homes.pool[staged->pool_ids[i]].summary,
+		hf_summary_clear(p->homes->pool[staged->pool_ids[i]].summary,
 				 p->pool[staged->pool_ids[i]].size);
 		entries[count++] = (struct hf_outer_entry){ .key = staged->pool_ids[i],
 							    .table = staged->pool[i].table_fd };
@@ -261,11 +261,11 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
  * until another of the same size replaces it. */
 static void free_pool(struct hf_pools *p, uint16_t id)
 {
-	hf_summary_clear(p->homes.pool[id].summary, p->pool[id].size);
-	hf_kernel_table_unmap(p->homes.pool[id].summary, hf_summary_bytes(p->pool[id].size));
+	hf_summary_clear(p->homes->pool[id].summary, p->pool[id].size);
+	hf_kernel_table_unmap(p->homes->pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct installed_pool){ .slots = NULL };
-	p->homes.pool[id] = (struct hf_pool_homes){ .summary = NULL };
+	p->homes->pool[id] = (struct hf_pool_homes){ .summary = NULL };
 }
 
 /* Marks the pools that have changed although their tables have not: they have left the plan, or
@@ -273,10 +273,10 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 static void mark_indirect_changes(struct hf_pools *p, const struct staged_plan *staged,
 				  struct hf_ms now)
 {
-	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes->pool_end; id++) {
 		if (!staged->is_in_plan[id] && p->pool[id].digest)
 			mark_pool_changed(p, id, 0, now);
-		else if (p->homes.pool[id].has_remapped_flows &&
+		else if (p->homes->pool[id].has_remapped_flows &&
 			 staged->services_digest != p->services_digest)
 			mark_pool_changed(p, id, p->pool[id].digest, now);
 	}
@@ -298,7 +298,7 @@ static void remove_unused_pools(struct hf_pools *p, const struct staged_plan *st
 		 * pool against it. Only one previous service table is retained, so its pools can't
 		 * pile up. */
 		p->pool[id].service_file = 0;
-		if (p->homes.pool[id].is_in_old_services)
+		if (p->homes->pool[id].is_in_old_services)
 			continue;
 		free_pool(p, id);
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = -1 };
@@ -403,8 +403,8 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		err = hf_memberships_apply(&p->memberships, plan, staged.pool_ids, p->backends,
 					   successors, count, now);
-	p->homes.backend_end = p->backends->id_end;
-	hf_all_homes_update_stability(&p->homes, now);
+	p->homes->backend_end = p->backends->id_end;
+	hf_all_homes_update_stability(p->homes, now);
 	free_staged(&staged);
 	return err;
 }

@@ -189,8 +189,8 @@ static int add_removed_pool(struct hf_pools *p, uint64_t name_hash, struct hf_ou
 	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table_fd };
 	hf_pools_init_pool(p, id, &pool);
 	p->pool[id].name_hash = name_hash;
-	p->pool[id].slots = p->homes.pool[id].slots = slots;
-	p->homes.pool[id].size = 1;
+	p->pool[id].slots = p->homes->pool[id].slots = slots;
+	p->homes->pool[id].size = 1;
 	return id;
 }
 
@@ -249,6 +249,6 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 			count += !hf_memberships_add(&p->memberships, &member);
 	}
 	/* Make homes/core/ recompute which backends may have each pool's connections. */
-	p->homes.agents.change_count += count > 0;
+	p->homes->agents.change_count += count > 0;
 	return count;
 }

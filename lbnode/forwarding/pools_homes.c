@@ -27,7 +27,7 @@
  * HF_SERVICES_PREVIOUS, unless an even older one is still there. */
 int hf_pools_retain_old_services(struct hf_pools *p, const struct hf_service_table *next)
 {
-	struct hf_all_homes *homes = &p->homes;
+	struct hf_all_homes *homes = p->homes;
 	/* Unpinned connections began under the oldest table: one that is retained already, else the
 	 * one from before lbnode restarted, else the current one. */
 	const struct hf_service_table *old_services = homes->old_services ?: p->adopted_services ?: p->services;
@@ -71,7 +71,7 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
 	p->has_summary_failed = false;
-	hf_all_homes_configure(&p->homes, p->services, config_allows_homes);
+	hf_all_homes_configure(p->homes, p->services, config_allows_homes);
 }
 
 /* Creates and installs the missing summaries of pools that have homes. Summaries come in two sizes,
@@ -82,8 +82,8 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];
 	uint32_t count = 0;
 
-	for (uint32_t id = 0; id < p->homes.pool_end && count < SUMMARY_BATCH_MAX; id++) {
-		struct hf_pool_homes *pool = &p->homes.pool[id];
+	for (uint32_t id = 0; id < p->homes->pool_end && count < SUMMARY_BATCH_MAX; id++) {
+		struct hf_pool_homes *pool = &p->homes->pool[id];
 		int table_fd;
 
 		if (!pool->has_any_home || pool->summary || p->has_summary_failed ||
@@ -100,7 +100,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	if (count && hf_dataplane_set_summaries(p->dataplane, are_small, entries, count))
 		p->has_summary_failed = true;
 	for (uint32_t i = 0; i < count; i++) {
-		struct hf_pool_homes *pool = &p->homes.pool[entries[i].key];
+		struct hf_pool_homes *pool = &p->homes->pool[entries[i].key];
 
 		close(entries[i].table);
 		if (entries[i].err) {
@@ -114,15 +114,15 @@ static void add_summaries(struct hf_pools *p, bool are_small)
  * Returns a hash of the slots whose home still waits to move. */
 uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
-	p->homes.backend_end = p->backends->id_end;
-	if (hf_all_homes_try_end_remap(&p->homes) &&
+	p->homes->backend_end = p->backends->id_end;
+	if (hf_all_homes_try_end_remap(p->homes) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_PREVIOUS, -1)) {
-		free(p->homes.old_services);
-		p->homes.old_services = NULL;
+		free(p->homes->old_services);
+		p->homes->old_services = NULL;
 	}
 	add_summaries(p, true);
 	add_summaries(p, false);
-	return hf_all_homes_move(&p->homes, now);
+	return hf_all_homes_move(p->homes, now);
 }
 
 /* Returns a VIP for probes to the backend's agent: that of a TCP service in one of the backend's
@@ -131,16 +131,20 @@ const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_
 {
 	const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 
-	while (member && !p->homes.pool[member->pool].has_tcp)
+	while (member && !p->homes->pool[member->pool].has_tcp)
 		member = hf_memberships_next(&p->memberships, member);
 	return member ? &p->pool[member->pool].vip : NULL;
 }
 
+uint64_t hf_pools_flow_hash(const struct hf_pools *p, const struct hf_packet *flow)
+{
+	return hf_flow_hash(flow, p->homes->flow_key);
+}
+
 uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow)
 {
-	const struct hf_slot *slot =
-		hf_all_homes_slot(&p->homes, hf_service_find(p->services, flow), flow,
-				  hf_flow_hash(flow, p->homes.flow_key));
+	const struct hf_slot *slot = hf_all_homes_slot(p->homes, hf_service_find(p->services, flow),
+						       flow, hf_pools_flow_hash(p, flow));
 
 	return slot ? slot->home : HF_NO_BACKEND;
 }
@@ -150,7 +154,7 @@ uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow
 const char *hf_pools_pin_reason(const struct hf_pools *p, const struct hf_config_pool *pool,
 				uint16_t backend)
 {
-	const struct hf_all_homes *homes = &p->homes;
+	const struct hf_all_homes *homes = p->homes;
 	const char *reason = hf_homes_pin_reason(&homes->pool[hf_pools_find_id(p, pool)],
 						 &homes->agents, backend);
 

@@ -45,7 +45,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 {
 	struct hf_pools *p = a->pools;
 	struct installed_pool *installed = &p->pool[a->new_id];
-	struct hf_pool_homes *homes = &p->homes.pool[a->new_id];
+	struct hf_pool_homes *homes = &p->homes->pool[a->new_id];
 
 	a->new_id_plus_1[old_id] = a->new_id + 1;
 	hf_pools_init_pool(p, a->new_id, pool);
@@ -55,7 +55,7 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	*homes = (struct hf_pool_homes){ .slots = slots, .size = installed->size };
 	for (uint32_t i = 0; i < installed->size && !homes->has_any_home; i++)
 		homes->has_any_home = slots[i].home != HF_NO_BACKEND;
-	p->homes.any_pool_has_homes |= homes->has_any_home;
+	p->homes->any_pool_has_homes |= homes->has_any_home;
 	/* Rebuild the pool's members from its slots. A backend that adopt_member_states() has added
 	 * keeps that state. */
 	for (uint32_t i = 0; i < installed->size; i++)

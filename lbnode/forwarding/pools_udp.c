@@ -53,7 +53,7 @@ static bool may_match_choice(const struct hf_pools *p, uint64_t flow_hash, uint1
 	for (const struct hf_membership *member = hf_memberships_first(&p->memberships, backend);
 	     member; member = hf_memberships_next(&p->memberships, member))
 		if (p->pool[member->pool].udp.has_udp_service &&
-		    (p->homes.pool[member->pool].has_client_affinity
+		    (p->homes->pool[member->pool].has_client_affinity
 			     ? member->state == HF_IN_POOL_ACTIVE
 			     : hf_pools_choice(p, member->pool, hf_slot_hash(flow_hash)) ==
 				       backend))
@@ -80,7 +80,7 @@ void hf_pools_collect_udp_slot(struct hf_pools *p, uint64_t flow_hash, uint16_t 
 		 * added in two cases. It has just changed, so other nodes may still have the old
 		 * table. Or its choice is another backend; but if the pin fits another pool, it
 		 * probably belongs there, and counts here only if this slot has ever changed. */
-		if (p->homes.pool[member->pool].has_client_affinity)
+		if (p->homes->pool[member->pool].has_client_affinity)
 			pool->udp.has_pins_of_unknown_slot = true;
 		else if (pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED ||
 			 (pool->slots[slot].backend != backend &&
@@ -158,7 +158,7 @@ static bool serves_udp(const struct installed_pool *pool)
 
 void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 {
-	struct installed_pool *const end = p->pool + p->homes.pool_end;
+	struct installed_pool *const end = p->pool + p->homes->pool_end;
 	const struct hf_kv_entry *entry;
 	uint64_t cursor = 0;
 
@@ -178,7 +178,7 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 
 void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 {
-	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes.pool_end; pool++)
+	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes->pool_end; pool++)
 		if (serves_udp(pool)) {
 			publish_udp_slots(pool, kv);
 			memset(&pool->udp.found_here, 0, sizeof(pool->udp.found_here));
@@ -208,7 +208,7 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 	bool has_remapped_service[HF_MAX_POOLS] = { false };
 
 	p->udp_store_digest = 0;
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		p->pool[id].udp.has_udp_service = false;
 	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)
 		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
@@ -216,7 +216,7 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 			has_remapped_service[s->pool] |=
 				is_remapped(p->adopted_services ?: p->services, s);
 		}
-	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes->pool_end; id++) {
 		struct installed_pool *pool = &p->pool[id];
 
 		if (!has_remapped_service[id] || !pool->slots)

@@ -78,7 +78,7 @@ static bool is_published(const struct digests *own, const struct hf_kv_access *k
 static void publish_digests(struct hf_pools *p, uint32_t other_count, const struct hf_kv_access *kv)
 {
 	const struct digests_key key = { HF_KV_POOL_DIGESTS, kv->self_id };
-	struct digests own = { .flags = p->homes.old_services ? HAS_OLD_SERVICES : 0 };
+	struct digests own = { .flags = p->homes->old_services ? HAS_OLD_SERVICES : 0 };
 	uint8_t body[sizeof(own)] = { own.flags };
 	size_t tables_size, homes_size;
 
@@ -154,14 +154,14 @@ static void compare_tables(struct hf_pools *p, const struct hf_other_nodes *othe
 				       read_digests(find_digests_entry(kv->store, *node), &digests)
 					       ? &digests.tables
 					       : NULL);
-	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes->pool_end; id++) {
 		enum hf_table_agreement agreement = others->agreement;
 
 		if (agreement == HF_TABLES_DIFFER &&
 		    does_pool_agree(&p->table_comparison, others, &p->pool[id]))
 			agreement = HF_TABLES_AGREE;
-		if (agreement != p->homes.pool[id].agreement)
-			hf_all_homes_on_pool_change(&p->homes, id, agreement, kv->now);
+		if (agreement != p->homes->pool[id].agreement)
+			hf_all_homes_on_pool_change(p->homes, id, agreement, kv->now);
 	}
 }
 
@@ -172,11 +172,11 @@ static void compare_pending_moves(struct hf_pools *p, const struct hf_other_node
 {
 	struct digests digests;
 
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		if (p->pool[id].digest)
 			set_own_digest(&p->home_comparison, &p->pool[id].reported_home_digest,
 				       p->pool[id].name_hash,
-				       hf_homes_pending_digest(&p->homes.pool[id]), kv->now);
+				       hf_homes_pending_digest(&p->homes->pool[id]), kv->now);
 	hf_comparison_begin(&p->home_comparison);
 	for (const uint64_t *node = others->ids; node < others->ids + others->count; node++) {
 		const bool is_usable =
@@ -186,8 +186,8 @@ static void compare_pending_moves(struct hf_pools *p, const struct hf_other_node
 		hf_comparison_add_node(&p->home_comparison, *node,
 				       is_usable ? &digests.homes : NULL);
 	}
-	for (uint32_t id = 0; id < p->homes.pool_end; id++)
-		p->homes.pool[id].do_pending_moves_agree =
+	for (uint32_t id = 0; id < p->homes->pool_end; id++)
+		p->homes->pool[id].do_pending_moves_agree =
 			do_all_agree || does_pool_agree(&p->home_comparison, others, &p->pool[id]);
 }
 
@@ -195,7 +195,7 @@ static void compare_pending_moves(struct hf_pools *p, const struct hf_other_node
  * spread. There, any UDP flow may be on another backend than this node would choose. */
 static void update_disagreements(struct hf_pools *p, struct hf_ms now)
 {
-	for (uint32_t id = 0; id < p->homes.pool_end; id++) {
+	for (uint32_t id = 0; id < p->homes->pool_end; id++) {
 		const bool differ = hf_pools_differ(p, id);
 		const bool is_lasting =
 			hf_disagreement_update(&p->pool[id].disagreement, differ, now) &&
@@ -218,7 +218,7 @@ uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *
 	update_disagreements(p, kv->now);
 	pending_digest = hf_pools_move_homes(p, kv->now);
 	compare_pending_moves(p, others, pending_digest == others->homes_digest, kv);
-	hf_all_homes_write_modes(&p->homes);
+	hf_all_homes_write_modes(p->homes);
 	if (others->all_compare_pools && others->count)
 		publish_digests(p, others->count, kv);
 	return pending_digest;

@@ -7,8 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/runner.h"
+#include "lbnode/homes/core/agents.h"
+#include "lbnode/plan/core/backends.h"
 #include "lib/base/log.h"
 
 static struct hf_override find_override(const struct hf_drainer *drainer,
@@ -86,21 +87,19 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 /* Drains or undrains each backend whose agent, lbhost, has changed `wants_drain`. lbhost sets that
  * flag when its machine shuts down. */
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
-			struct hf_forwarding *f)
+			const struct hf_backends *backends, struct hf_agents *agents)
 {
-	struct hf_agents *hosts = &f->pools->homes.agents;
-
-	if (!hosts->has_drain_changed)
+	if (!agents->has_drain_changed)
 		return;
 	for (const struct hf_plan_pool *pool = plan->pools;
 	     pool < plan->pools + plan->config->pool_count; pool++)
 		for (uint32_t i = 0; i < pool->backend_count; i++) {
 			const struct hf_backend_status *backend = &pool->backends[i];
-			const uint16_t id = hf_backends_id(f->backends, backend->member.identity);
+			const uint16_t id = hf_backends_id(backends, backend->member.identity);
 
-			if (hosts->by_backend[id].has_drain_changed)
+			if (agents->by_backend[id].has_drain_changed)
 				update_shutdown_drain(drainer, pool, backend,
-						      &hosts->by_backend[id]);
+						      &agents->by_backend[id]);
 		}
-	hf_agents_clear_drain_changes(hosts, f->backends->id_end);
+	hf_agents_clear_drain_changes(agents, backends->id_end);
 }

@@ -13,7 +13,8 @@
  * return to end its drain. So the drain expires, and health checks decide again. */
 #define HF_SHUTDOWN_DRAIN_TTL 600
 
-struct hf_forwarding;
+struct hf_agents;
+struct hf_backends;
 
 struct hf_drainer {
 	struct hf_check_runner *runner;
@@ -31,6 +32,6 @@ void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_po
 /* Drains the backends whose agent, lbhost, reports a shutdown (`lbhost --leave`), and undrains
  * those that are back. Call it 20 times a second. */
 void hf_auto_drain_tick(const struct hf_drainer *drainer, const struct hf_plan *plan,
-			struct hf_forwarding *forwarding);
+			const struct hf_backends *backends, struct hf_agents *agents);
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/homes/core/agents.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
@@ -56,7 +57,7 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	const struct hf_agents *hosts = &setup->forwarding->pools->homes.agents;
+	const struct hf_agents *hosts = setup->deps.agents;
 	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
 
 	/* The level is 0 unless lbhost returns packets. */

@@ -19,6 +19,7 @@ struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
+	const struct hf_agents *agents; /* what is known of each backend's lbhost */
 	/* Called when backends' health, administrative state or weights have changed. */
 	void (*on_change)(void *context);
 	/* Returns the TLS client certificate for a pool's checks. `pool` belongs to the

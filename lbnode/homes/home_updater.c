@@ -410,7 +410,7 @@ const struct hf_agent_state *hf_home_updater_agent(const struct hf_home_updater 
  * to. */
 bool hf_home_updater_is_at_risk(const struct hf_home_updater *u, uint16_t id, bool answers_pings)
 {
-	return hf_all_homes_is_at_risk(&u->pools->homes, id) &&
+	return hf_all_homes_is_at_risk(u->deps.homes, id) &&
 	       (u->agents->by_backend[id].return_support || answers_pings);
 }
 
@@ -442,16 +442,16 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;
 	rings->probe_context = u;
-	u->agents = &u->pools->homes.agents;
-	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->pools->homes.flow_key,
-		      sizeof(u->pools->homes.flow_key));
+	u->agents = &u->deps.homes->agents;
+	hf_key_derive(&deps->lbnode->keys->flow, HF_KEY_FLOW, &u->deps.homes->flow_key,
+		      sizeof(u->deps.homes->flow_key));
 	for (struct list_fetch *f = u->fetch; f < u->fetch + PARALLEL_FETCHES; f++)
 		*f = (struct list_fetch){
 			.client = { .on_data = on_list_data,
 				    .on_done = on_list_done,
 				    .context = f },
 			.updater = u,
-			.import = { &u->pools->homes, &deps->flows->sharing,
+			.import = { u->deps.homes, &deps->flows->sharing,
 				    .sweeper = &deps->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < u->backends->id_end; id++)
@@ -469,6 +469,6 @@ void hf_home_updater_stop(struct hf_home_updater *u)
 void hf_home_updater_delete(struct hf_home_updater *u)
 {
 	if (u)
-		sodium_memzero(&u->pools->homes.flow_key, sizeof(struct hf_sip_key));
+		sodium_memzero(&u->deps.homes->flow_key, sizeof(struct hf_sip_key));
 	free(u);
 }

@@ -22,6 +22,7 @@ struct hf_home_updater_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
+	struct hf_all_homes *homes;
 	struct hf_backends *backends;
 	struct hf_dataplane *dataplane;
 	struct hf_flows *flows;

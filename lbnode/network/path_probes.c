@@ -25,7 +25,6 @@
 #include "lbnode/plan/core/backends.h"
 #include "lib/base/log.h"
 #include "lib/net/sockaddr.h"
-#include "lib/packet/flow_hash.h"
 
 #define TICK_MS		100
 #define TICKS_PER_ROUND 10 /* each backend is visited once a second */
@@ -185,8 +184,7 @@ static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 				     const struct hf_packet *flow)
 {
 	const struct hf_pools *pools = deps->forwarding->pools;
-	uint64_t pin =
-		hf_sharing_lookup_pin(deps->sharing, hf_flow_hash(flow, pools->homes.flow_key));
+	const uint64_t pin = hf_sharing_lookup_pin(deps->sharing, hf_pools_flow_hash(pools, flow));
 
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }

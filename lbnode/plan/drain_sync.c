@@ -37,7 +37,7 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 
 	if (services)
 		hf_planner_reapply(drains->planner, access->now);
-	backends = hf_pools_learn_backend_drains(f->pools, f->backends, access);
+	backends = hf_pools_learn_backend_drains(f->pools, drains->backends, access);
 	if (backends) {
 		hf_planner_reapply(drains->planner, access->now);
 		/* Other nodes' flow table entries for these backends have been ignored so far,
@@ -87,8 +87,8 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	if (drains->sync->status.ready)
 		hf_pools_publish_all_backends(f->pools, &access);
 	learned = hf_pools_learn_remote_backends(
-		f->pools, f->backends, hf_planner_plan(drains->planner)->config->timeouts.drain_ms,
-		&access);
+		f->pools, drains->backends,
+		hf_planner_plan(drains->planner)->config->timeouts.drain_ms, &access);
 	if (!learned)
 		return;
 	hf_planner_reapply(drains->planner, access.now);
@@ -103,9 +103,9 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const struct hf_all_homes *homes = &f->pools->homes;
+	const struct hf_all_homes *homes = drains->homes;
 	const uint64_t unused_vips = hf_removed_vips_find_unused(
-		homes, f->backends, drains->flows->sweeper.last.backend);
+		homes, drains->backends, drains->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
 
 	if (!unused_vips)

@@ -21,6 +21,8 @@ struct hf_drain_sync {
 	/* The caller sets the fields up to `context`, and zeroes the rest. */
 	struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
+	struct hf_backends *backends;
+	const struct hf_all_homes *homes;
 	struct hf_flows *flows;
 	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;

@@ -14,6 +14,7 @@
  */
 #include "lbnode/homes/core/all_homes.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -21,6 +22,21 @@
 #include "lib/packet/flow_hash.h"
 
 #define SLOTS_PER_TICK 1000000 /* visiting this many takes some 3 ms */
+
+struct hf_all_homes *hf_all_homes_new(void)
+{
+	return calloc(1, sizeof(struct hf_all_homes));
+}
+
+void hf_all_homes_delete(struct hf_all_homes *homes)
+{
+	if (!homes)
+		return;
+	for (uint32_t id = 1; id < homes->backend_end; id++)
+		hf_agent_free_lists(&homes->agents.by_backend[id]);
+	free(homes->old_services);
+	free(homes);
+}
 
 bool hf_is_stateful_tcp(const struct hf_service *s)
 {

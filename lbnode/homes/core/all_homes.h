@@ -24,7 +24,7 @@
 #include "lbnode/homes/core/returning_backends.h"
 #include "lbnode/plan/core/memberships.h"
 
-/* Zero-initialize it. The caller sets the fields up to `backend_end`. */
+/* The caller sets the fields up to `backend_end`. */
 struct hf_all_homes {
 	const struct hf_memberships *memberships;
 	struct hf_sip_key flow_key; /* key of the flow hash */
@@ -55,6 +55,10 @@ struct hf_all_homes {
 	uint32_t stability_change_count;
 	struct hf_pool_pin_marks pin_marks[HF_MAX_POOLS];
 };
+
+/* Returns the state without any pools, or NULL if out of memory. */
+struct hf_all_homes *hf_all_homes_new(void);
+void hf_all_homes_delete(struct hf_all_homes *homes);
 
 /* Returns whether the service is TCP and tracks its connections. Only those have homes. `service`
  * may be NULL. */

@@ -206,7 +206,7 @@ static void answer_probe(struct node *n, uint16_t id)
 		probe.ticket = h->ticket;
 	}
 	if (h->version && h->kind != RETURNS_FILTERED)
-		hf_agents_on_probe_returned(&n->pools->homes.agents, &probe, NOW);
+		hf_agents_on_probe_returned(&n->homes->agents, &probe, NOW);
 }
 
 static bool give_entry(struct fetch *f, enum hf_conn_entry_kind kind, uint32_t tuple,
@@ -268,13 +268,13 @@ void ask_backend(struct node *n, uint16_t id)
 	const bool is_reached = reaches_backend(n, backend_of_id(n, id));
 	struct fetch *f = &n->fetch[id];
 
-	hf_agents_set_member_state(&n->pools->homes.agents, id,
+	hf_agents_set_member_state(&n->homes->agents, id,
 				   hf_backend_member_state(hf_backends_get(n->backends, id)));
-	if (hf_agents_start_probe(&n->pools->homes.agents, id, NOW)) {
+	if (hf_agents_start_probe(&n->homes->agents, id, NOW)) {
 		if (is_reached)
 			answer_probe(n, id);
 		else if (!has_route(n, backend_of_id(n, id)))
-			hf_agents_on_probe_unsent(&n->pools->homes.agents, id);
+			hf_agents_on_probe_unsent(&n->homes->agents, id);
 	}
 	if (f->ends == w.turn) {
 		hf_list_import_finish(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH,

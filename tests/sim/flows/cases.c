@@ -362,7 +362,7 @@ static void route_to_backend_lost(void)
 static void must_cost_first_pool_nothing(void)
 {
 	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
-		const struct hf_pool_homes *pool = &n->pools->homes.pool[0];
+		const struct hf_pool_homes *pool = &n->homes->pool[0];
 
 		must(!n->maps.have_peers_other_tables[0], "new UDP flows take no second chance");
 		must(!pool->has_any_home ||

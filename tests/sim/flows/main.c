@@ -18,7 +18,7 @@
 
 static void check_settled(const struct node *n)
 {
-	const struct hf_all_homes *settled = &n->pools->homes;
+	const struct hf_all_homes *settled = n->homes;
 
 	for (uint32_t pool = 0; pool < settled->pool_end; pool++)
 		must(!hf_homes_pin_reason(&settled->pool[pool], &settled->agents, 1)[0],
@@ -48,7 +48,7 @@ static void settle(void)
 	w.canary_change = 0;
 	run_calmly(20);
 	for (uint32_t i = 0; i < w.node_count; i++)
-		w.nodes[i].pools->homes.agents.idle_timeout = HF_MS(10000);
+		w.nodes[i].homes->agents.idle_timeout = HF_MS(10000);
 	run_calmly(60);
 	for (uint32_t i = 0; i < w.node_count; i++)
 		check_settled(&w.nodes[i]);

@@ -100,7 +100,7 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 	n->maps.services = n->pools->services;
 	for (int pool = 0; pool < POOLS; pool++) {
 		n->maps.slots[pool] = n->pools->pool[pool].slots;
-		n->maps.summary[pool] = n->pools->homes.pool[pool].summary;
+		n->maps.summary[pool] = n->homes->pool[pool].summary;
 	}
 	return run_xdp(&n->maps, frame, NOW);
 }

@@ -170,7 +170,7 @@ static void write_member_states(struct node *n, uint16_t id)
 static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
-	const struct hf_agent_state *h = &n->pools->homes.agents.by_backend[id];
+	const struct hf_agent_state *h = &n->homes->agents.by_backend[id];
 	struct hf_backend_info *record = &n->backends->info[id];
 	const uint16_t b = backend_of_id(n, id);
 
@@ -225,7 +225,7 @@ static void spread_backends(struct node *n)
 
 static void follow_ids(struct node *n)
 {
-	struct hf_all_homes *settled = &n->pools->homes;
+	struct hf_all_homes *settled = n->homes;
 	struct hf_flows *flows = n->flows;
 
 	for (; n->backend_end < n->backends->id_end; n->backend_end++) {
@@ -254,8 +254,15 @@ static void forget_comparisons(struct hf_pools *p)
 /* It takes over the tables, and forgets all else. */
 void start_agent(struct node *n)
 {
-	struct hf_all_homes *settled = &n->pools->homes;
-	const struct hf_flows_deps needs = { &n->dataplane, n->forwarding, n->backends, &n->sync };
+	struct hf_all_homes *settled = n->homes;
+	const struct hf_flows_deps needs = {
+		.dataplane = &n->dataplane,
+		.forwarding = n->forwarding,
+		.pools = n->pools,
+		.homes = n->homes,
+		.backends = n->backends,
+		.sync = &n->sync,
+	};
 	struct hf_flows *flows = calloc(1, sizeof(*flows));
 
 	must(flows, "there is memory");
@@ -309,7 +316,8 @@ void boot_node(struct node *n)
 					      .has_failed_over = n->maps.has_failed_over };
 	n->backends = hf_backends_new();
 	n->forwarding = calloc(1, sizeof(*n->forwarding));
-	n->pools = hf_pools_new(&n->dataplane, n->backends);
+	n->homes = hf_all_homes_new();
+	n->pools = n->homes ? hf_pools_new(&n->dataplane, n->backends, n->homes) : NULL;
 	n->board = hf_kv_store_new(1);
 	if (!n->board || !n->backends || !n->forwarding || !n->pools)
 		abort();
@@ -329,6 +337,7 @@ void power_off(struct node *n)
 		return;
 	hf_kv_store_free(n->board);
 	hf_pools_delete(n->pools);
+	hf_all_homes_delete(n->homes);
 	hf_backends_delete(n->backends);
 	hf_config_free(n->node_config);
 	free(n->forwarding);

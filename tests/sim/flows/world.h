@@ -105,6 +105,7 @@ struct node {
 	const struct hf_config *node_config;
 	struct hf_backends *backends;
 	struct hf_forwarding *forwarding;
+	struct hf_all_homes *homes;
 	struct hf_flows *flows;
 	struct hf_dataplane dataplane;
 	struct hf_sync_client sync;

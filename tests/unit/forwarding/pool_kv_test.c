@@ -50,7 +50,7 @@ static void start_node(int node, const char *text)
 	assert_int_equal(config_read(text, strlen(text)), 0);
 	plan = hf_plan_of_config(config, NULL, now);
 	n->backends = hf_backends_new();
-	n->pools = hf_pools_new(&n->dataplane, n->backends);
+	n->pools = hf_pools_new(&n->dataplane, n->backends, hf_all_homes_new());
 	n->pools->services = calloc(1, sizeof(*n->pools->services));
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		hf_pools_init_pool(n->pools, i, &config->pools[i]);
@@ -78,9 +78,12 @@ static int tear_down(void **state)
 {
 	(void)state;
 	for (struct node *n = nodes; n < nodes + NODES; n++) {
+		struct hf_all_homes *homes = n->pools->homes;
+
 		for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 			n->pools->pool[i].slots = NULL;
 		hf_pools_delete(n->pools);
+		hf_all_homes_delete(homes);
 		hf_backends_delete(n->backends);
 	}
 	hf_kv_store_free(board);
@@ -163,7 +166,7 @@ static void the_canary_reports_its_checks(void **state)
 				 turn % 2 ? HF_IN_POOL_DOWN : HF_IN_POOL_DRAINING);
 	}
 	assert_int_equal(learn(OTHER), 0);
-	nodes[OTHER].pools->homes.pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
+	nodes[OTHER].pools->homes->pool[0].agreement = HF_TABLES_AGREE; /* it was rolled back */
 	assert_int_equal(learn(OTHER), 1);
 	assert_int_equal(member_state_of(OTHER, 0, 9), HF_IN_POOL_DRAINING);
 }
