@@ -245,6 +245,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/new_backends.c
     forwarding/pools_takeover.c
     forwarding/pools_udp.c
+    forwarding/queries.c
     forwarding/rerouting.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_dataplane lbnode_homes_core lbnode_network_kernel
                       holdfast_next_hop)

@@ -117,7 +117,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 
 	return id != HF_NO_BACKEND && hf_home_updater_has_flows(p->home_updater, id) &&
-	       hf_pools_is_draining(p->forwarding->pools, pool, id);
+	       hf_pools_is_draining(hf_forwarding_pools(p->forwarding), pool, id);
 }
 
 /* Runs after each complete sweep of the flow table, which takes a second. */
@@ -166,7 +166,7 @@ static void on_tick(uv_timer_t *timer)
 		hf_readiness_idle_time(&p->readiness);
 	hf_vip_probes_tick(&p->vip_probes);
 	hf_traffic_history_tick(&p->traffic_history, p->dataplane, p->backends,
-				p->forwarding->pools);
+				hf_forwarding_pools(p->forwarding));
 	/* True if this slice has completed a sweep. */
 	if (hf_flows_tick(&p->flows))
 		run_once_a_second(p);
@@ -266,7 +266,7 @@ static void on_cluster_update(void *context, const struct hf_cluster_report *upd
 	struct hf_parts *p = context;
 
 	hf_forwarding_set_cluster(p->forwarding, update);
-	hf_flows_set_cluster(&p->flows, update, &p->forwarding->cluster);
+	hf_flows_set_cluster(&p->flows, update, hf_forwarding_peers(p->forwarding));
 	hf_lease_client_set_speakers(&p->lease, update);
 	hf_vip_probes_set_cluster(&p->vip_probes, update);
 	hf_presences_update(&p->presences, update);

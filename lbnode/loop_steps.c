@@ -92,7 +92,7 @@ static void stop_changes(struct hf_parts *p)
 /* Starts announcing addresses by ARP and ND, and monitoring backends that have no tunnel. */
 static int start_l2_announcer(struct hf_parts *p)
 {
-	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding,
+	const struct hf_direct_monitor_deps direct = { &p->loop, p->forwarding, p->backends,
 						       &p->l2_announcer.socket };
 	const struct hf_l2_announcer_deps deps = {
 		.lbnode = &p->lbnode,
@@ -103,6 +103,7 @@ static int start_l2_announcer(struct hf_parts *p)
 		.readiness = &p->readiness,
 		.check_runner = &p->checks.runner,
 		.direct_monitor = &p->direct_monitor,
+		.netlink = p->netlink,
 	};
 
 	hf_direct_monitor_init(&p->direct_monitor, &direct);
@@ -173,7 +174,7 @@ static void stop_metrics(struct hf_parts *p)
 
 static int start_checks(struct hf_parts *p)
 {
-	hf_health_setup_start(&p->checks, p->forwarding);
+	hf_health_setup_start(&p->checks, p->forwarding, p->dataplane);
 	return 0;
 }
 
@@ -321,6 +322,7 @@ static int start_control(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
+		.dataplane = p->dataplane,
 		.reload = &p->reload,
 		.shared = p->shared,
 		.check_runner = &p->checks.runner,

@@ -160,6 +160,7 @@ static int open_checks(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.shared = p->shared,
 		.sync = &p->sync,
+		.backends = p->backends,
 		.agents = &p->homes->agents,
 		.on_change = hf_on_plan_input_changed,
 		.find_certificate = find_certificate,
@@ -278,7 +279,14 @@ static void close_forwarding(struct hf_parts *p)
 
 static int open_uplink_probes(struct hf_parts *p)
 {
-	p->uplink_probes = hf_uplink_probes_new(p->forwarding);
+	const struct hf_uplink_probes_deps deps = {
+		.forwarding = p->forwarding,
+		.backends = p->backends,
+		.resender = &p->dataplane->resender,
+		.netlink = p->netlink,
+	};
+
+	p->uplink_probes = hf_uplink_probes_new(&deps);
 	return p->uplink_probes ? 0 : -ENOMEM;
 }
 
@@ -294,7 +302,7 @@ static int open_flows(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.sync = &p->sync,
-		.pools = p->forwarding->pools,
+		.pools = hf_forwarding_pools(p->forwarding),
 		.homes = p->homes,
 	};
 
@@ -305,7 +313,7 @@ static int open_flows(struct hf_parts *p)
 /* Creates the worker that computes Maglev tables outside the event loop. */
 static int open_plan_worker(struct hf_parts *p)
 {
-	p->plan_worker = hf_plan_worker_new(&p->lbnode, p->forwarding->pools);
+	p->plan_worker = hf_plan_worker_new(&p->lbnode, hf_forwarding_pools(p->forwarding));
 	return p->plan_worker ? 0 : -ENOMEM;
 }
 
@@ -449,6 +457,7 @@ static int open_passive_health(struct hf_parts *p)
 		.arrivals = p->flows.arrivals,
 		.presences = &p->presences,
 		.path_probes = p->path_probes,
+		.dataplane = p->dataplane,
 	};
 
 	p->passive = hf_passive_new(&deps);
@@ -505,7 +514,7 @@ static void close_vip_probes(struct hf_parts *p)
  * period, so mark this one as successful. */
 static int attach_interfaces(struct hf_parts *p)
 {
-	const int err = hf_interfaces_attach(&p->interfaces, p->forwarding);
+	const int err = hf_interfaces_attach(&p->interfaces, p->dataplane, p->forwarding);
 
 	if (err == -ERESTART && p->in_start_grace)
 		hf_start_grace_mark_started(p->lbnode.instance);

@@ -83,7 +83,8 @@ int hf_warm_start_init_forwarding(const struct hf_warm_start_deps *deps,
 	 * hash. So they can be reused only if its data plane was taken over. */
 	if (dataplane->took_over) {
 		hf_peers_take_over(f, lbnode->instance);
-		hf_pools_take_over(f->pools, lbnode->instance, lbnode->config, hf_now());
+		hf_pools_take_over(hf_forwarding_pools(f), lbnode->instance, lbnode->config,
+				   hf_now());
 	}
 	return 0;
 }
@@ -95,7 +96,7 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	struct hf_netlink_changes changes;
 	int err = 0;
 
-	while (!err && hf_nexthops_count_unresolved(&forwarding->nexthops) &&
+	while (!err && hf_forwarding_count_unresolved(forwarding) &&
 	       (left_ms = deadline - hf_now().ms) > 0)
 		if (poll(&fd, 1, (int)left_ms) > 0)
 			err = hf_forwarding_on_netlink(forwarding, &changes);

@@ -49,7 +49,8 @@ static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
 {
 	struct hf_l2_announcer *l2 = context;
 	const struct hf_l2_addr *addr = hf_l2_election_find(&l2->election, address);
-	const struct hf_link *link = hf_network_link(&l2->deps.forwarding->network, ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(l2->deps.forwarding), ifindex);
 
 	return link && addr && addr->is_held && addr->ifindex == ifindex &&
 			       is_answered_by_lbnode(l2, addr)
@@ -66,8 +67,7 @@ static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_
 	if (is_answered_by_lbnode(l2, addr))
 		return hf_l2_socket_set_subscription(&l2->socket, addr->ifindex, &addr->address,
 						     lifetime.ms);
-	return hf_netlink_set_address_lifetime(l2->deps.forwarding->netlink, addr->ifindex,
-					       &addr->address,
+	return hf_netlink_set_address_lifetime(l2->deps.netlink, addr->ifindex, &addr->address,
 					       (uint32_t)((lifetime.ms + 999) / 1000));
 }
 
@@ -83,7 +83,8 @@ static void release_address(void *context, const struct hf_l2_addr *addr)
 static void send_frame(void *context, enum hf_neighbour_kind kind, const struct hf_l2_addr *addr)
 {
 	const struct hf_l2_announcer *l2 = context;
-	const struct hf_link *link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(l2->deps.forwarding), addr->ifindex);
 	const bool is_unicast = hf_l2_addr_is_query_unicast(addr);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	size_t length;
@@ -167,7 +168,7 @@ static void classify_claimant(const struct hf_l2_announcer *l2, struct hf_l2_add
 static enum hf_presence find_presence_by_mac(const struct hf_l2_announcer *l2, uint32_t ifindex,
 					     const uint8_t mac[6])
 {
-	const struct hf_network *network = &l2->deps.forwarding->network;
+	const struct hf_network *network = hf_forwarding_network(l2->deps.forwarding);
 	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
 
 	for (uint32_t i = 0; i < network->neighbour_count && presence == HF_PRESENCE_UNKNOWN; i++) {
@@ -227,7 +228,8 @@ static uint32_t ifindex_if_usable(const struct hf_l2_announcer *l2, const struct
 				  const char *name)
 {
 	const struct hf_forwarding *forwarding = l2->deps.forwarding;
-	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(forwarding), if_nametoindex(name));
 
 	return link && link->up &&
 			       (!addr->is_vip || hf_forwarding_accepts_mac(forwarding, link->mac))
@@ -361,7 +363,7 @@ static void assign_interfaces(struct hf_l2_announcer *l2, bool was_removed)
 		hf_l2_election_set_interface(&l2->election, addr, find_interface(l2, ifaddrs, addr),
 					     hf_now());
 		addr->own_address = find_own_address(ifaddrs, addr);
-		link = hf_network_link(&l2->deps.forwarding->network, addr->ifindex);
+		link = hf_network_link(hf_forwarding_network(l2->deps.forwarding), addr->ifindex);
 		if (link)
 			hf_l2_election_set_mac(addr, link->mac, hf_now());
 		/* Skip copies of the address on other interfaces. */

@@ -21,6 +21,7 @@ struct hf_netlink_changes;
 struct hf_l2_announcer_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_forwarding *forwarding;
+	struct hf_netlink *netlink;
 	const struct hf_interfaces *interfaces;
 	/* What gossip knows of each other node: alive, suspect, dead or left. */
 	const struct hf_presences *peer_presences;

@@ -39,13 +39,13 @@
 void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *deps)
 {
 	*r = (struct hf_readiness){ .deps = *deps, .started = hf_now() };
-	hf_pools_set_shadow_mode(deps->forwarding->pools,
+	hf_pools_set_shadow_mode(hf_forwarding_pools(deps->forwarding),
 				 access(HF_SHADOW_MODE_FILE(deps->lbnode->instance), F_OK) == 0);
 }
 
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 {
-	return r->deps.forwarding->pools->is_shadow_mode;
+	return hf_forwarding_pools(r->deps.forwarding)->is_shadow_mode;
 }
 
 /* In shadow mode the node runs beside keepalived and forwards nothing. Ends that mode once its flag
@@ -54,12 +54,12 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
 
-	if (!f->pools->is_shadow_mode ||
+	if (!hf_forwarding_pools(f)->is_shadow_mode ||
 	    access(HF_SHADOW_MODE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
-	hf_pools_set_shadow_mode(f->pools, false);
+	hf_pools_set_shadow_mode(hf_forwarding_pools(f), false);
 	if (hf_planner_reapply(r->deps.planner, hf_now()) < 0) {
-		hf_pools_set_shadow_mode(f->pools, true);
+		hf_pools_set_shadow_mode(hf_forwarding_pools(f), true);
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
@@ -90,11 +90,12 @@ static bool is_catching_up(const struct hf_readiness *r)
  * other nodes have the same backends. */
 static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwarding *f)
 {
-	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
-		const struct hf_plan_pool *pool = &f->plan->pools[i];
+	for (uint32_t i = 0; i < hf_forwarding_plan(f)->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &hf_forwarding_plan(f)->pools[i];
 
 		if (pool->source.is_unconfirmed &&
-		    hf_pools_differ(f->pools, hf_pools_find_id(f->pools, pool->config)))
+		    hf_pools_differ(hf_forwarding_pools(f),
+				    hf_pools_find_id(hf_forwarding_pools(f), pool->config)))
 			return pool->config;
 	}
 	return NULL;

@@ -40,7 +40,8 @@ static bool find_source_address(uint32_t ifindex, const struct hf_address *neigh
 static void send_probe(void *context, uint32_t ifindex, const struct hf_address *neighbour)
 {
 	struct hf_l2_announcer *announcer = context;
-	const struct hf_link *link = hf_network_link(&announcer->deps.forwarding->network, ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(announcer->deps.forwarding), ifindex);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	struct hf_address source;
 	size_t length;
@@ -61,7 +62,8 @@ static void send_probe(void *context, uint32_t ifindex, const struct hf_address 
 static void ping_all_hosts(void *context, uint32_t ifindex)
 {
 	struct hf_l2_announcer *announcer = context;
-	const struct hf_link *link = hf_network_link(&announcer->deps.forwarding->network, ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(announcer->deps.forwarding), ifindex);
 	const struct hf_address link_local = { { htonl(0xfe800000) }, 6 };
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	struct hf_address source;
@@ -127,8 +129,9 @@ void hf_rx_probes_find_routers(struct hf_l2_announcer *announcer)
 		return;
 	announcer->are_routers_current = true;
 	for (uint32_t family = 4; family <= 6; family += 2)
-		count += hf_routers_find(f->netlink, &f->network, interfaces->names,
-					 interfaces->nic_count, family, routers + count);
+		count += hf_routers_find(announcer->deps.netlink, hf_forwarding_network(f),
+					 interfaces->names, interfaces->nic_count, family,
+					 routers + count);
 	for (uint32_t i = 0; i < count; i++)
 		if (is_first_router_on_segment(routers, i))
 			hf_rx_check_add_segment(&announcer->election.rx_check, routers[i].ifindex,

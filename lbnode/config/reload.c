@@ -320,7 +320,7 @@ static bool update_node_addresses(struct hf_reload *r)
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
 	if (!hf_node_addresses_update(&r->node_addresses, r->deps.shared,
-				      &r->deps.forwarding->cluster, r->deps.sync->ready))
+				      hf_forwarding_peers(r->deps.forwarding), r->deps.sync->ready))
 		return false;
 	hf_kv_file_save(lbnode->instance, hf_shared_store(r->deps.shared));
 	return true;
@@ -333,8 +333,8 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	r->next = next;
 	r->is_loading_files = true;
 	free(r->tables_in_use);
-	r->tables_in_use = hf_pools_list_tables(r->deps.forwarding->pools);
-	r->tables_digest = hf_pools_tables_digest(r->deps.forwarding->pools);
+	r->tables_in_use = hf_pools_list_tables(hf_forwarding_pools(r->deps.forwarding));
+	r->tables_digest = hf_pools_tables_digest(hf_forwarding_pools(r->deps.forwarding));
 	/* This reload adds the first service file. Until now recheck_service_files() had no reason
 	 * to collect the nodes' addresses, so do it here. */
 	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
@@ -404,12 +404,12 @@ static void recheck_service_files(struct hf_reload *r)
 	if (update_node_addresses(r) &&
 	    (config->learned.fault_count || hf_node_addresses_conflict(&r->node_addresses, config)))
 		r->file_stats_digest = 0;
-	hf_node_addresses_end_drains(&r->node_addresses, r->deps.forwarding->pools,
+	hf_node_addresses_end_drains(&r->node_addresses, hf_forwarding_pools(r->deps.forwarding),
 				     r->deps.own_backend);
 	/* A pool was skipped because draining pools used up the Maglev tables. One may be free
 	 * now. */
 	if (config->learned.waits_for_drains &&
-	    hf_pools_tables_digest(r->deps.forwarding->pools) != r->tables_digest)
+	    hf_pools_tables_digest(hf_forwarding_pools(r->deps.forwarding)) != r->tables_digest)
 		r->file_stats_digest = 0;
 }
 

@@ -215,7 +215,7 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 	to->packets = traffic.packets;
 	to->bytes = traffic.bytes;
 	to->flows = traffic.flows;
-	to->learnt_mtu = deps->forwarding->path[id].mtu;
+	to->learnt_mtu = hf_forwarding_path_mtu(deps->forwarding, id);
 	/* A backend without weight and without flows gets no packets and has no next hop, so it
 	 * does not count as unreachable. */
 	to->unreached = (to->weight || hf_home_updater_has_flows(deps->home_updater, id)) &&
@@ -283,8 +283,8 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";
 	else if (id != HF_NO_BACKEND)
-		to->why_pins =
-			(char *)hf_pools_pin_reason(deps->forwarding->pools, pool->config, id);
+		to->why_pins = (char *)hf_pools_pin_reason(hf_forwarding_pools(deps->forwarding),
+							   pool->config, id);
 	/* A pool that `settles` needs fewer such entries, because it can fetch each backend's
 	 * connections from lbhost. Report why that fetch fails. */
 	if (id != HF_NO_BACKEND && pool->config->settles)

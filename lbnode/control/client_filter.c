@@ -30,11 +30,12 @@ static bool is_service_listed(const Holdfast__ClientsAsk *request,
 static void select_services(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,
 			    const Holdfast__ClientsAsk *request)
 {
-	const struct hf_config *config = forwarding->plan->config;
+	const struct hf_config *config = hf_forwarding_plan(forwarding)->config;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *service = &config->services[i];
-		const struct hf_service *entry = hf_pools_service_of(forwarding->pools, service);
+		const struct hf_service *entry =
+			hf_pools_service_of(hf_forwarding_pools(forwarding), service);
 
 		if (!entry || (request->pool[0] &&
 			       strcmp(request->pool, config->pools[service->pool].name) != 0))
@@ -48,18 +49,12 @@ static void select_services(struct hf_client_filter *filter, const struct hf_for
  * its next hop. Nothing else in a forwarded frame identifies such a backend. */
 static void find_macs(struct hf_filtered_backend *backend, const struct hf_forwarding *forwarding)
 {
-	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
+	const struct hf_nexthop *hop = hf_forwarding_direct_nexthop(forwarding, &backend->address);
 
-	for (uint32_t id = 1; id < forwarding->backends->id_end && !backend->is_direct; id++) {
-		/* `written_backend` mirrors the data plane's map of backends. */
-		if (!hf_is_direct(forwarding->written_backend[id].encapsulation) ||
-		    !hf_address_equal(&hf_backends_get(forwarding->backends, id)->address,
-				      &backend->address))
-			continue;
-		backend->is_direct = true;
-		memcpy(backend->macs, hops[forwarding->written_backend[id].nexthop].macs,
-		       sizeof(backend->macs));
-	}
+	if (!hop)
+		return;
+	backend->is_direct = true;
+	memcpy(backend->macs, hop->macs, sizeof(backend->macs));
 }
 
 void hf_client_filter_init(struct hf_client_filter *filter, const struct hf_forwarding *forwarding,

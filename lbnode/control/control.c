@@ -145,12 +145,12 @@ void hf_control_start(struct hf_control *c, const struct hf_control_deps *deps)
 	c->reloads = (struct hf_reload_answers_deps){ lbnode, deps->reload, deps->changes,
 						      &c->deferred };
 	c->explainer = (struct hf_explainer){ .instance = lbnode->instance,
-					      .live = deps->forwarding->dataplane->bpf,
+					      .live = deps->dataplane->bpf,
 					      .loop = lbnode->loop };
 	hf_reply_queue_init(&c->deferred, lbnode, deps->shared, deps->check_runner);
 	hf_server_start(c->server, lbnode->loop);
 	hf_manual_probe_init(&c->manual_probe, lbnode->loop, &deps->manual_probe);
-	c->tap.data_plane = deps->forwarding->dataplane->bpf;
+	c->tap.data_plane = deps->dataplane->bpf;
 	hf_tracing_init(&c->tracing, lbnode->loop, deps->forwarding, &c->tap);
 	hf_sampling_init(&c->sampling, lbnode->loop, deps->forwarding, &c->tap);
 }

@@ -22,6 +22,7 @@ struct hf_control_deps {
 	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
+	struct hf_dataplane *dataplane;
 	const struct hf_reload *reload;
 	struct hf_shared_state *shared;
 	struct hf_check_runner *check_runner;

@@ -57,21 +57,6 @@ const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct 
 	return text;
 }
 
-/* If the frame goes to a backend by direct routing (without a tunnel), stores that backend's
- * address in *to. Only the frame's MAC addresses identify such a backend. `written_backend` mirrors
- * the data plane's map of backends. */
-void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
-			    struct hf_address *to)
-{
-	const struct hf_nexthop *hops = forwarding->dataplane->resender.nexthops;
-
-	for (uint32_t id = 1; id < forwarding->backends->id_end; id++)
-		if (hf_is_direct(forwarding->written_backend[id].encapsulation) &&
-		    memcmp(hops[forwarding->written_backend[id].nexthop].macs, frame,
-			   sizeof(hops->macs)) == 0)
-			*to = hf_backends_get(forwarding->backends, id)->address;
-}
-
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,
 					 uint16_t port, uint8_t protocol)
 {

@@ -33,7 +33,5 @@ const char *hf_service_pool_name(const struct hf_pools *pools, const struct hf_s
 /* If the frame goes to a backend by direct routing (without a tunnel), stores that backend's
  * address in *to. Otherwise leaves *to unchanged. */
 struct hf_forwarding;
-void hf_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
-			    struct hf_address *to);
 
 #endif

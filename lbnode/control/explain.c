@@ -86,7 +86,7 @@ static void explain_slot(struct explain_job *job, const struct hf_service *servi
 			 uint32_t slot_hash)
 {
 	const struct hf_slot *slot =
-		hf_pools_slot(job->deps->forwarding->pools, service->pool, slot_hash);
+		hf_pools_slot(hf_forwarding_pools(job->deps->forwarding), service->pool, slot_hash);
 
 	job->reply.slots = service->table_size;
 	job->reply.slot = hf_slot_index(slot_hash, service->table_size);
@@ -117,7 +117,7 @@ static void explain_pin(struct explain_job *job, const struct hf_sharing *sharin
  * own list of such nodes. */
 static void explain_owners(struct explain_job *job, uint64_t flow_hash)
 {
-	const struct hf_cluster *cluster = &job->deps->forwarding->written_cluster;
+	const struct hf_cluster *cluster = hf_forwarding_written_peers(job->deps->forwarding);
 	const uint16_t *candidate = cluster->shard[hf_shard_of(flow_hash)].candidate;
 
 	job->reply.shard = hf_shard_of(flow_hash);
@@ -167,7 +167,7 @@ static void explain_destination(struct explain_job *job)
 	job->reply.to.data = job->destination;
 	address.family = job->reply.to.len == 4 ? 4 : 6;
 	memcpy(address.word, job->destination, job->reply.to.len);
-	hf_find_direct_backend(job->deps->forwarding, job->run.frame, &address);
+	hf_forwarding_find_direct_backend(job->deps->forwarding, job->run.frame, &address);
 	memcpy(job->destination, address.word, sizeof(address.word));
 	job->reply.to.len = job->reply.to.len ? hf_address_length(address.family) : 0;
 	job->reply.to_backend = (char *)hf_backend_display_name_at(
@@ -224,7 +224,7 @@ static void explain_service(struct explain_job *job, const struct hf_service *se
 	job->reply.stateless = service->is_stateless;
 	job->reply.holds_vip = l2_addr && l2_addr->is_held;
 	snprintf(job->pool, sizeof(job->pool), "%s",
-		 hf_service_pool_name(job->deps->forwarding->pools, service));
+		 hf_service_pool_name(hf_forwarding_pools(job->deps->forwarding), service));
 	job->reply.pool = job->pool;
 }
 
@@ -264,8 +264,8 @@ static void explain_filter(struct explain_job *job, const struct hf_service *ser
 		return;
 	memcpy(client.word, packet->source, sizeof(client.word));
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_service *other =
-			hf_pools_service_of(job->deps->forwarding->pools, &config->services[i]);
+		const struct hf_service *other = hf_pools_service_of(
+			hf_forwarding_pools(job->deps->forwarding), &config->services[i]);
 
 		if (other && other->id == service->id)
 			explain_client_rules(job, &config->services[i], &client);
@@ -276,7 +276,7 @@ static void explain_filter(struct explain_job *job, const struct hf_service *ser
 static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *request)
 {
-	const struct hf_service_table *table = job->deps->forwarding->pools->services;
+	const struct hf_service_table *table = hf_forwarding_pools(job->deps->forwarding)->services;
 	const struct hf_service *service;
 	struct hf_packet packet = { .family = request->source.len == 4 ? 4 : 6,
 				    .protocol = request->protocol,
@@ -305,9 +305,10 @@ static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys
 	if (request->connection_id.len)
 		job->reply.named = backend_name(
 			job,
-			hf_server_id_maps_lookup(&job->deps->forwarding->pools->server_id_maps,
-						 service->pool, request->connection_id.data,
-						 request->connection_id.len),
+			hf_server_id_maps_lookup(
+				&hf_forwarding_pools(job->deps->forwarding)->server_id_maps,
+				service->pool, request->connection_id.data,
+				request->connection_id.len),
 			job->server_id_backend);
 }
 

@@ -67,7 +67,7 @@ static void import_flow(const struct hf_import_deps *deps, const struct hf_packe
 	const struct hf_address vip = { { flow->destination[0], flow->destination[1],
 					  flow->destination[2], flow->destination[3] },
 					flow->family };
-	const struct hf_pools *pools = deps->forwarding->pools;
+	const struct hf_pools *pools = hf_forwarding_pools(deps->forwarding);
 	const struct hf_service *service =
 		hf_find_service(pools, &vip, ntohs(flow->destination_port), flow->protocol);
 	uint16_t backend = service ? find_backend_in_pool(

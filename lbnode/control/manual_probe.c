@@ -155,7 +155,7 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 		out->address = HF_TEXT_BY(hf_address_format, &backend->member.address);
 		out->state = (char *)hf_usable_state_name(backend->state);
 		out->is_own = hf_forwarding_is_own_backend(
-			forwarding, hf_backends_id(forwarding->backends, backend->member.identity));
+			forwarding, hf_forwarding_backend_id(forwarding, backend->member.identity));
 		fill_result(&manual->backend[i], HF_APPEND(to, backends, out));
 	}
 	to->next = from + manual->backend_count < pool->backend_count ? from + manual->backend_count
@@ -170,7 +170,7 @@ find_target_service(const struct hf_manual_probe_deps *deps,
 		    const struct hf_probe_destination *target)
 {
 	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
-	const struct hf_pools *pools = deps->forwarding->pools;
+	const struct hf_pools *pools = hf_forwarding_pools(deps->forwarding);
 	const struct hf_service *entry =
 		hf_find_service(pools, &target->address, target->port, target->protocol);
 

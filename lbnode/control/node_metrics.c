@@ -474,12 +474,12 @@ static void put_all(void *context, FILE *out)
 			!hf_readiness_not_ready_reason(deps->readiness));
 	hf_metric_write(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 			"next hops in use whose neighbour does not answer",
-			hf_nexthops_count_unresolved(&deps->forwarding->nexthops));
+			hf_forwarding_count_unresolved(deps->forwarding));
 	put_held_addresses(deps->l2_election, out);
 	put_interfaces(deps->interfaces, out);
 	put_flows(deps->flows, out);
 	put_counters(deps->dataplane, out);
-	put_services(deps->forwarding->pools, deps->dataplane,
+	put_services(hf_forwarding_pools(deps->forwarding), deps->dataplane,
 		     hf_planner_plan(deps->planner)->config, out);
 	put_reachability(deps->blackhole, hf_planner_plan(deps->planner)->config, out);
 	put_pools(hf_planner_plan(deps->planner), out);

@@ -236,7 +236,8 @@ static char *format_mac(const uint8_t mac[6])
 static void fill_l2_addr(const struct hf_node_status_deps *deps, const struct hf_l2_addr *addr,
 			 Holdfast__NextHop *out)
 {
-	const struct hf_link *link = hf_network_link(&deps->forwarding->network, addr->ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(deps->forwarding), addr->ifindex);
 
 	out->address = HF_TEXT_BY(hf_address_format, &addr->address);
 	out->held = addr->is_held;
@@ -414,7 +415,7 @@ static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast
 				  deps->own_backend->remedy);
 	fill_unannounced_vip(deps, to);
 	fill_repairs(to);
-	fill_failed_uplinks(&deps->forwarding->uplinks, to);
+	fill_failed_uplinks(hf_forwarding_uplinks(deps->forwarding), to);
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
 		fill_feed_problems(deps->lbnode->config->service_files[i], to);
 	for (uint32_t i = 0; i < deps->interfaces->count; i++) {
@@ -435,7 +436,7 @@ static void fill_unresolved_next_hops(const struct hf_node_status_deps *deps,
 				      Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
-	const uint32_t unresolved = hf_nexthops_count_unresolved(&deps->forwarding->nexthops);
+	const uint32_t unresolved = hf_forwarding_count_unresolved(deps->forwarding);
 
 	for (uint32_t i = 0; unresolved && i < plan->config->pool_count; i++)
 		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++) {
@@ -466,7 +467,9 @@ static void fill_state(const struct hf_node_status_deps *deps, Holdfast__NodeFac
 	to->sharing = deps->sync->connected;
 	to->pins_room = hf_sweeper_capacity(&deps->flows->sweeper);
 	to->removed_services_ms =
-		hf_service_drains_time_left(&deps->forwarding->pools->service_drains, hf_now()).ms;
+		hf_service_drains_time_left(&hf_forwarding_pools(deps->forwarding)->service_drains,
+					    hf_now())
+			.ms;
 	fill_unresolved_next_hops(deps, to);
 }
 

@@ -65,7 +65,8 @@ static void fill_service_traffic(const struct hf_service_answers_deps *deps,
 				 const struct hf_config_service *service,
 				 Holdfast__ServiceState *to)
 {
-	const struct hf_service *entry = hf_pools_service_of(deps->forwarding->pools, service);
+	const struct hf_service *entry =
+		hf_pools_service_of(hf_forwarding_pools(deps->forwarding), service);
 	struct hf_traffic sum = { 0 };
 
 	/* `entry` is the service's entry in the data plane, or NULL if it has none yet. */

@@ -51,7 +51,7 @@ static void open_connections(struct hf_service_probes *probes, const struct hf_p
 		if (!backend->weight ||
 		    hf_forwarding_is_own_backend(
 			    forwarding,
-			    hf_backends_id(forwarding->backends, backend->member.identity)) !=
+			    hf_forwarding_backend_id(forwarding, backend->member.identity)) !=
 			    on_this_machine)
 			continue;
 		/* Each open connection needs its own index in the probe tunnel. The first
@@ -93,7 +93,7 @@ static void probe_next_service(struct hf_service_probes *probes)
 		const struct hf_config_service *service =
 			&plan->config->services[probes->next_service++ % service_count];
 		const struct hf_service *entry =
-			hf_pools_service_of(probes->deps.forwarding->pools, service);
+			hf_pools_service_of(hf_forwarding_pools(probes->deps.forwarding), service);
 		const struct hf_arrival_history *activity =
 			entry ? &probes->deps.flows->arrivals[entry->id] : NULL;
 

@@ -23,7 +23,7 @@ static int connect_through_tunnel(const struct hf_health_setup *health_setup, ui
 				  const struct hf_pool_member *member,
 				  const struct hf_probe_destination *target, int *fd)
 {
-	const uint16_t id = hf_backends_id(health_setup->forwarding->backends, member->identity);
+	const uint16_t id = hf_forwarding_backend_id(health_setup->forwarding, member->identity);
 	/* The index in the tunnel's table of targets. Count down from the top, since health checks
 	 * use the low indexes. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;

@@ -170,8 +170,8 @@ static void fill_fate_and_backend(const struct hf_forwarding *forwarding,
 	const struct hf_service *service;
 
 	memcpy(vip.word, packet->destination, sizeof(vip.word));
-	service = hf_find_service(forwarding->pools, &vip, ntohs(packet->destination_port),
-				  packet->protocol);
+	service = hf_find_service(hf_forwarding_pools(forwarding), &vip,
+				  ntohs(packet->destination_port), packet->protocol);
 	to->verdict = (char *)hf_packet_fate_name(find_fate(final_counter));
 	to->reason = (char *)find_reason(event, service);
 	if (final_counter != HF_COUNT_FORWARDED)
@@ -181,12 +181,13 @@ static void fill_fate_and_backend(const struct hf_forwarding *forwarding,
 	 * word. */
 	if (destination.word[1] || destination.word[2] || destination.word[3])
 		destination.family = 6;
-	hf_find_direct_backend(forwarding, event->head, &destination);
+	hf_forwarding_find_direct_backend(forwarding, event->head, &destination);
 	/* The event serves as storage for the address until the reply is sent. */
 	to->to.data = memcpy(event->outer_destination, destination.word, sizeof(destination.word));
 	to->to.len = hf_address_length(destination.family);
 	to->to_backend = (char *)hf_backend_display_name_at(
-		forwarding->plan, &destination, hf_service_pool_name(forwarding->pools, service),
+		hf_forwarding_plan(forwarding), &destination,
+		hf_service_pool_name(hf_forwarding_pools(forwarding), service),
 		hf_scratch(HF_BACKEND_NAME_SIZE));
 }
 

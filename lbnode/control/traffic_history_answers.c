@@ -75,7 +75,7 @@ bool hf_answer_traffic_history(const struct hf_traffic_history_answers_deps *dep
 	page.index = 0;
 	add_entry(&deps->history->node);
 	for (uint32_t i = 0; i < plan->config->service_count; i++)
-		add_service_rates(deps->history, deps->forwarding->pools,
+		add_service_rates(deps->history, hf_forwarding_pools(deps->forwarding),
 				  &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		add_pool_rates(deps->history, deps->backends, &plan->pools[i]);

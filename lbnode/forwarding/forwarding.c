@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/forwarding/internal.h"
 #include "lbnode/network/core/network.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/log.h"
@@ -82,16 +83,6 @@ static uint32_t find_ingress_ifindex(const struct hf_forwarding *f, const struct
 		if (f->ifindex[i] == device)
 			return device;
 	return f->ifindex[0];
-}
-
-/* Returns whether the backend uses direct routing (no tunnel), but is not a neighbour, so that
- * packets can't reach it. */
-bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
-{
-	const struct hf_backend_info *info = hf_backends_get(f->backends, id);
-
-	return info->encapsulation == HF_CONFIG_DIRECT &&
-	       !hf_route_is_on_link(&f->route[id], &info->address);
 }
 
 /* Returns the map entry that the backend should have, and claims (marks as in use) the next hop
@@ -244,14 +235,6 @@ static void write_macs(struct hf_forwarding *f)
 	hf_dataplane_set_macs(f->dataplane, macs);
 }
 
-bool hf_forwarding_accepts_mac(const struct hf_forwarding *f, const uint8_t mac[6])
-{
-	for (int i = 0; i < HF_MACS_MAX; i++)
-		if (f->macs[i] == hf_read_mac(mac))
-			return true;
-	return false;
-}
-
 /* Tells the data plane to which bond each port (member NIC) belongs. The entry of a NIC that has
  * left its bond can stay, since that NIC also loses the XDP program. */
 static int write_bond_ports(struct hf_forwarding *f)
@@ -394,12 +377,6 @@ struct hf_backend hf_forwarding_entry_for_path(const struct hf_forwarding *f, ui
 	return hf_backend_entry(info, &source, HF_NO_NEXTHOP);
 }
 
-const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint16_t id)
-{
-	return hf_uplinks_find(&f->uplinks, &f->route[id],
-			       hf_backends_get(f->backends, id)->address.family);
-}
-
 /* Returns whether the ICMP "packet too big" error quotes this node's tunnel to the backend. The
  * quoted source may be any address of the tunnel's source prefix. */
 static bool is_report_for_backend(const struct hf_forwarding *f, uint16_t id,
@@ -423,11 +400,6 @@ bool hf_forwarding_should_probe_mtu(const struct hf_forwarding *f,
 {
 	return id != HF_NO_BACKEND && is_report_for_backend(f, id, report) &&
 	       report->mtu < hf_forwarding_mtu(f, id);
-}
-
-uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
-{
-	return f->nexthops.entry[f->written_backend[backend].nexthop].written.mtu;
 }
 
 /* Stores a measured path MTU until it expires. An `mtu` of 0 means that the next hop's MTU
@@ -471,17 +443,6 @@ int hf_forwarding_flush(struct hf_forwarding *f)
 		return 0;
 	f->needs_write = false;
 	return hf_forwarding_write(f);
-}
-
-bool hf_forwarding_is_own_backend(const struct hf_forwarding *f, uint16_t backend)
-{
-	return f->has_queried_route[backend] && f->route[backend].is_local;
-}
-
-/* Returns whether the backend's next hop is resolved. An unresolved one has an MTU of 0. */
-bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
-{
-	return backend != HF_NO_BACKEND && hf_forwarding_mtu(f, backend);
 }
 
 /* Returns the configured addresses of this node that the kernel does not treat as local. The result

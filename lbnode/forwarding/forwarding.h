@@ -17,11 +17,9 @@
 #include <stdint.h>
 
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/forwarding/nexthops.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/network/core/path_mtu.h"
 #include "lbnode/network/core/uplinks.h"
-#include "lbnode/network/kernel/detours.h"
 #include "lbnode/network/kernel/netlink.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/cluster.h"
@@ -30,49 +28,7 @@
 #include "lib/kernel/own_addresses.h"
 #include "lib/net/neighbour_frame.h"
 
-/* Other folders may read these fields, but only forwarding/ writes them. */
-struct hf_forwarding {
-	struct hf_dataplane *dataplane;
-	struct hf_netlink *netlink;
-	struct hf_backends *backends;
-	struct hf_network network; /* the kernel's links and neighbours */
-	struct hf_nexthops nexthops;
-	struct hf_uplinks uplinks; /* network/uplink_probes.c decides which have failed */
-	struct hf_detour *detours; /* the host routes that are installed to avoid failed uplinks */
-	uint32_t detour_count;
-	bool are_detours_stale; /* routes may have changed since `detours` was computed */
-	/* The data plane's table of peers: as it should be, and as it was last written. */
-	struct hf_cluster cluster, written_cluster;
-	struct hf_route peer_route[HF_MAX_PEERS];
-	const struct hf_plan *plan; /* the active plan */
-	char *const *interfaces;    /* names of the ingress interfaces */
-	/* The ifindex of each of `interfaces`. It is remembered because an interface that is
-	 * renamed keeps its BPF program. */
-	uint32_t ifindex[HF_MACS_MAX / 2];
-	uint32_t interface_count;
-	bool kernel_sends_all; /* tc or generic XDP mode: the kernel sends redirected frames */
-	/* MAC addresses of the ingress interfaces; unused entries are 0. */
-	uint64_t macs[HF_MACS_MAX];
-	/* If this machine is a backend, too: the interface on which that backend gets its packets.
-	 * Otherwise 0. */
-	uint32_t own_backend_ifindex;
-	/* The remaining arrays of size HF_MAX_BACKENDS are indexed by backend id. */
-	struct hf_route route[HF_MAX_BACKENDS];
-	bool has_queried_route[HF_MAX_BACKENDS]; /* `route` has been fetched from the kernel */
-	struct {
-		/* When the measured MTU expires. */
-		struct hf_ms until;
-		uint16_t mtu; /* measured path MTU in bytes; 0: use the route's MTU */
-	} path[HF_MAX_BACKENDS];
-	bool needs_write; /* a path has changed, so the maps must be written again */
-	/* Copy of the data plane's backend map. */
-	struct hf_backend written_backend[HF_MAX_BACKENDS];
-	struct hf_pools *pools;
-	/* Cached result of hf_forwarding_missing_addresses(). */
-	struct hf_missing_address missing_addresses[HF_MISSING_ADDRESSES_MAX];
-	uint32_t missing_address_count;
-	bool is_missing_list_current; /* `missing_addresses` is up to date with the routes */
-};
+struct hf_forwarding;
 
 /* Creates the module, and reads the kernel's links and neighbours. The arguments are
  * borrowed, and must outlive it. Returns NULL if reading fails, or if out of memory. */
@@ -102,6 +58,42 @@ int hf_forwarding_reroute(struct hf_forwarding *forwarding);
 /* Updates the detours: host routes that lead the kernel's own traffic around failed uplinks. Call
  * it often: it costs nothing while no uplink has failed. */
 void hf_rerouting_update_detours(struct hf_forwarding *forwarding);
+
+/* Returns the installed pools and services. */
+struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
+/* Returns the plan that is in the maps. */
+const struct hf_plan *hf_forwarding_plan(const struct hf_forwarding *forwarding);
+/* Returns the kernel's links and neighbours. */
+const struct hf_network *hf_forwarding_network(const struct hf_forwarding *forwarding);
+/* Returns the uplinks. The caller may mark them as failed, and then calls hf_forwarding_reroute().
+ */
+struct hf_uplinks *hf_forwarding_uplinks(struct hf_forwarding *forwarding);
+/* These two return the table of peers: as it should be, and as it was last written. */
+const struct hf_cluster *hf_forwarding_peers(const struct hf_forwarding *forwarding);
+const struct hf_cluster *hf_forwarding_written_peers(const struct hf_forwarding *forwarding);
+/* Returns how many of the next hops in use are not resolved. */
+uint32_t hf_forwarding_count_unresolved(const struct hf_forwarding *forwarding);
+/* Returns whether this machine is a backend, too. */
+bool hf_forwarding_has_own_backend(const struct hf_forwarding *forwarding);
+/* Returns the id under which the maps have this member, or HF_NO_BACKEND. */
+uint16_t hf_forwarding_backend_id(const struct hf_forwarding *forwarding, uint64_t identity);
+/* Returns the backend's entry in the data plane's map. */
+const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *forwarding,
+					     uint16_t backend);
+/* Returns the route to the backend. */
+const struct hf_route *hf_forwarding_route(const struct hf_forwarding *forwarding,
+					   uint16_t backend);
+/* Returns the measured MTU of the path to the backend; 0: the next hop's MTU applies. */
+uint16_t hf_forwarding_path_mtu(const struct hf_forwarding *forwarding, uint16_t backend);
+
+/* A frame to a backend with direct routing has no tunnel, so only its MAC addresses identify the
+ * backend. The first function returns the next hop that has these, for a backend's address, or NULL
+ * if no backend with direct routing has it. The second stores the address of the frame's backend in
+ * *to, if the frame goes to such a backend. */
+const struct hf_nexthop *hf_forwarding_direct_nexthop(const struct hf_forwarding *forwarding,
+						      const struct hf_address *address);
+void hf_forwarding_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
+				       struct hf_address *to);
 
 /* Returns the map entry that the backend would have if its route were `path`. The entry has the
  * tunnel, but no next hop. */
@@ -177,21 +169,6 @@ void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_ke
 /* After a restart, adopts the table of peers from the previous lbnode process. That table stays
  * until syncd reports, so that the node does not believe that it is alone. */
 void hf_peers_take_over(struct hf_forwarding *forwarding, const char *instance);
-
-/* Internal to this folder. */
-
-/* If the route's uplink has failed, replaces the route by another path, if there is one. */
-void hf_rerouting_avoid_failed(const struct hf_forwarding *forwarding, const struct hf_address *to,
-			       struct hf_route *route);
-/* Queries the kernel for the route to `to`, and avoids failed uplinks. */
-int hf_forwarding_lookup_route(struct hf_forwarding *forwarding, const struct hf_address *to,
-			       struct hf_route *route);
-/* Queries the kernel for the routes to the peers. */
-int hf_peers_query_routes(struct hf_forwarding *forwarding);
-/* Two steps of hf_forwarding_write(). The first marks the peers' next hops as in use. The second
- * writes the table of peers, and runs after the next hops are written. */
-void hf_peers_claim_nexthops(struct hf_forwarding *forwarding);
-int hf_peers_write(struct hf_forwarding *forwarding);
 
 /* Returns whether this node has a resolved next hop to any peer. */
 bool hf_peers_reach_any(const struct hf_forwarding *forwarding);

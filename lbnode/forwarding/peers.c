@@ -3,12 +3,11 @@
  * plane uses it to pass packets of unknown flows to nodes that may know them. syncd, the local
  * gossip daemon, reports the nodes. `f->cluster` is the table in memory; its index 0 is unused, and
  * its `self` is 0 until the nodes are known. */
-#include "lbnode/forwarding/forwarding.h"
-
 #include <errno.h>
 #include <string.h>
 
 #include "lbnode/bpf/maps/backend_entry.h"
+#include "lbnode/forwarding/internal.h"
 #include "lib/base/log.h"
 
 /* Replaces the table in memory, but preserves its keys. hf_peers_write() writes it to the map. */

@@ -2,12 +2,11 @@
 /* Avoids failed uplinks (routers next to this node) by choosing another of a route's ECMP paths.
  * This is done for the data plane's next hops, and for the kernel's own traffic, such as gossip and
  * health checks. For the latter, the kernel gets host routes, called detours. */
-#include "lbnode/forwarding/forwarding.h"
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "lbnode/bpf/maps/backend_entry.h"
+#include "lbnode/forwarding/internal.h"
 #include "lib/base/log.h"
 #include "lib/base/mix.h"
 #include "lib/kernel/repairs.h"

@@ -31,7 +31,7 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 				const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+	uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
 
 	return setup->tunnel
 		       ? hf_probe_tunnel_set_target(setup->tunnel, probe_id, id, &pool->check.vip)
@@ -42,14 +42,14 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 static enum hf_checked_host locate_backend(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+	const uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
 	/* lbhost gets test packets only if the backend has a TCP service. */
-	const bool expects_returns = hf_pools_vip_to_probe(setup->forwarding->pools, id);
+	const bool expects_returns =
+		hf_pools_vip_to_probe(hf_forwarding_pools(setup->forwarding), id);
 
 	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
 		return HF_HOST_OTHER;
-	return expects_returns && !hf_backends_get(setup->forwarding->backends, id)
-					   ->lbhost.return_support
+	return expects_returns && !hf_backends_get(setup->deps.backends, id)->lbhost.return_support
 		       ? HF_HOST_OWN_UNREADY
 		       : HF_HOST_OWN;
 }
@@ -58,7 +58,7 @@ static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool
 {
 	const struct hf_health_setup *setup = context;
 	const struct hf_agents *hosts = setup->deps.agents;
-	const uint16_t id = hf_backends_id(setup->forwarding->backends, member->identity);
+	const uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
 
 	/* The level is 0 unless lbhost returns packets. */
 	if (hosts->by_backend[id].return_support)
@@ -112,7 +112,7 @@ void hf_health_setup_update_tunnel(struct hf_health_setup *setup)
 		setup->tunnel = NULL;
 	} else if (!setup->tunnel) {
 		hf_probe_tunnel_open(&setup->tunnel, setup->deps.lbnode->instance,
-				     setup->forwarding->dataplane);
+				     setup->dataplane);
 	}
 }
 
@@ -138,8 +138,8 @@ void hf_health_setup_mark_own_backends(struct hf_check_runner *runner,
 	for (uint32_t i = 0; i < hf_health_target_count(health); i++) {
 		const uint64_t identity = hf_health_target(health, i)->member->identity;
 		const bool is_own_host =
-			f->own_backend_ifindex &&
-			hf_forwarding_is_own_backend(f, hf_backends_id(f->backends, identity));
+			hf_forwarding_has_own_backend(f) &&
+			hf_forwarding_is_own_backend(f, hf_forwarding_backend_id(f, identity));
 
 		hf_health_set_own_host(health, i, is_own_host, hf_now());
 	}
@@ -148,8 +148,8 @@ void hf_health_setup_mark_own_backends(struct hf_check_runner *runner,
 
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 {
-	hf_health_on_client_traffic(setup->runner.health, setup->forwarding->own_backend_ifindex,
-				    hf_now());
+	hf_health_on_client_traffic(setup->runner.health,
+				    hf_forwarding_has_own_backend(setup->forwarding), hf_now());
 	hf_check_runner_reschedule(&setup->runner);
 }
 
@@ -176,8 +176,10 @@ void hf_health_setup_update_active(struct hf_health_setup *setup, const struct h
 	}
 }
 
-void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding)
+void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding,
+			   struct hf_dataplane *dataplane)
 {
+	setup->dataplane = dataplane;
 	setup->forwarding = forwarding;
 	hf_check_runner_start(&setup->runner);
 	hf_health_setup_update_tunnel(setup);

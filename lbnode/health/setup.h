@@ -12,13 +12,13 @@
 
 #include "lbnode/health/runner.h"
 
-struct hf_forwarding;
 struct hf_plan;
 
 struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
+	const struct hf_backends *backends;
 	const struct hf_agents *agents; /* what is known of each backend's lbhost */
 	/* Called when backends' health, administrative state or weights have changed. */
 	void (*on_change)(void *context);
@@ -32,7 +32,9 @@ struct hf_health_setup_deps {
 struct hf_health_setup {
 	struct hf_health_setup_deps deps;
 	struct hf_check_runner runner;
-	const struct hf_forwarding *forwarding; /* NULL until hf_health_setup_start() */
+	/* These two are NULL until hf_health_setup_start(). */
+	const struct hf_forwarding *forwarding;
+	struct hf_dataplane *dataplane;
 	/* The BPF programs that put probes into tunnels; NULL: not attached. */
 	struct hf_probe_tunnel *tunnel;
 	uint32_t tunnel_users; /* number of users of `tunnel` other than health checks */
@@ -42,7 +44,8 @@ struct hf_health_setup {
 int hf_health_setup_init(struct hf_health_setup *setup, const struct hf_health_setup_deps *deps);
 void hf_health_setup_free(struct hf_health_setup *setup);
 /* Start and stop checking backends. */
-void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding);
+void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding,
+			   struct hf_dataplane *dataplane);
 void hf_health_setup_stop(struct hf_health_setup *setup);
 
 /* Attaches or detaches the BPF programs that put probes into tunnels. Call it when the

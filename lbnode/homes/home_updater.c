@@ -80,7 +80,7 @@ struct hf_home_updater {
 /* Returns a source address of this node's tunnel to the backend. */
 static struct hf_address tunnel_source_of(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_backend *entry = &u->deps.forwarding->written_backend[id];
+	const struct hf_backend *entry = hf_forwarding_entry(u->deps.forwarding, id);
 	struct hf_address source = { .family = hf_backends_get(u->backends, id)->address.family };
 
 	memcpy(source.word, entry->source, sizeof(source.word));
@@ -162,9 +162,9 @@ static void write_agent_state(struct hf_home_updater *u, uint16_t id)
 	/* The data plane learns for which services lbhost has seen sockets. A backend with direct
 	 * routing (no tunnel) returns no packets, and so may seem unreachable; it gets no such
 	 * services. */
-	const bool is_direct = hf_is_direct(forwarding->written_backend[id].encapsulation);
+	const bool is_direct = hf_is_direct(hf_forwarding_entry(forwarding, id)->encapsulation);
 
-	hf_dataplane_set_ever_visible(forwarding->dataplane, id,
+	hf_dataplane_set_ever_visible(u->deps.dataplane, id,
 				      is_direct ? 0 : hf_agent_ever_visible_services(agent));
 	hf_backends_set_lbhost_flags(u->backends, id, flags);
 	hf_forwarding_update_backend(forwarding, id);
@@ -177,7 +177,7 @@ static void write_agent_state(struct hf_home_updater *u, uint16_t id)
 static bool send_return_probe(struct hf_home_updater *u, uint16_t id, const struct hf_address *vip)
 {
 	const struct hf_resender *sender = &u->deps.dataplane->resender;
-	const struct hf_backend *entry = &u->deps.forwarding->written_backend[id];
+	const struct hf_backend *entry = hf_forwarding_entry(u->deps.forwarding, id);
 	const struct hf_return_probe_params probe = {
 		.backend = entry,
 		.nexthop = &sender->nexthops[entry->nexthop],
@@ -437,7 +437,7 @@ struct hf_home_updater *hf_home_updater_new(const struct hf_home_updater_deps *d
 		return NULL;
 	u->deps = *deps;
 	u->sync = &deps->sync->status;
-	u->pools = deps->forwarding->pools;
+	u->pools = hf_forwarding_pools(deps->forwarding);
 	u->backends = deps->backends;
 	u->rank.nodes = 1;
 	rings->on_return_probe = on_probe_returned;

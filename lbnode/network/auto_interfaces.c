@@ -119,8 +119,10 @@ static bool is_attached_or_declined(const struct hf_interfaces *ifaces, uint32_t
 /* Adds an interface that leads to a router, or the device below it if it is a VLAN device. */
 void hf_auto_interfaces_add_uplink(struct hf_interfaces *ifaces, uint32_t ifindex)
 {
-	const uint32_t device = hf_network_base_device(&ifaces->forwarding->network, ifindex);
-	const struct hf_link *link = hf_network_link(&ifaces->forwarding->network, device);
+	const uint32_t device =
+		hf_network_base_device(hf_forwarding_network(ifaces->forwarding), ifindex);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(ifaces->forwarding), device);
 	char name[IF_NAMESIZE];
 
 	if (ifaces->are_names_configured || !link || !link->ethernet ||
@@ -147,8 +149,7 @@ void hf_auto_interfaces_add_default_routes(struct hf_interfaces *ifaces)
 		struct hf_fib_match match;
 
 		/* A match with a prefix length above 0 is not the default route. */
-		if (hf_netlink_route_paths(ifaces->forwarding->netlink, &anywhere, &match) < 0 ||
-		    match.length)
+		if (hf_netlink_route_paths(ifaces->netlink, &anywhere, &match) < 0 || match.length)
 			continue;
 		for (uint32_t i = 0; i < match.path_count; i++)
 			hf_auto_interfaces_add_uplink(ifaces, match.path[i].ifindex);

@@ -8,7 +8,7 @@
  * - One for a VIP of its pool, which it must not answer. A backend that does draws the VIP's
  *   traffic away from the nodes, and `lbctl backends` reports it.
  *
- * `monitor->backend` and `forwarding->route` are indexed by backend id, and the id 0 means no
+ * `monitor->backend` is indexed by backend id, and the id 0 means no
  * backend.
  */
 #include "lbnode/network/direct_monitor.h"
@@ -35,7 +35,8 @@ void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
 static const uint8_t *find_mac(const struct hf_forwarding *forwarding, uint16_t id)
 {
 	const struct hf_neighbour *neighbour = hf_network_neighbour(
-		&forwarding->network, forwarding->route[id].ifindex, &forwarding->route[id].via);
+		hf_forwarding_network(forwarding), hf_forwarding_route(forwarding, id)->ifindex,
+		&hf_forwarding_route(forwarding, id)->via);
 
 	return neighbour && neighbour->usable ? neighbour->mac : NULL;
 }
@@ -66,8 +67,9 @@ static void query_backend(struct hf_direct_monitor *monitor, uint16_t id, uint32
 {
 	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
 	struct hf_direct_backend *backend = &monitor->backend[id];
-	const struct hf_route *route = &forwarding->route[id];
-	const struct hf_link *link = hf_network_link(&forwarding->network, route->ifindex);
+	const struct hf_route *route = hf_forwarding_route(forwarding, id);
+	const struct hf_link *link =
+		hf_network_link(hf_forwarding_network(forwarding), route->ifindex);
 	const struct hf_address target = { .family = 4, .word = { vip } };
 	const uint8_t *mac = find_mac(forwarding, id);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
@@ -112,7 +114,7 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 			if (member->encapsulation != HF_CONFIG_DIRECT ||
 			    monitor->direct_count++ % ticks_per_round !=
 				    monitor->ticks % ticks_per_round ||
-			    !(id = hf_backends_id(forwarding->backends, member->identity)))
+			    !(id = hf_backends_id(monitor->deps.backends, member->identity)))
 				continue;
 			/* Look up the pool's VIP at its first due backend. The node's addresses are
 			 * read at most once per tick. */
@@ -120,7 +122,9 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 				vip = find_on_link_vip(plan->config, i, ifaddrs, &own, &ifindex);
 			/* Query for the VIP only if the backend is on the VIP's segment. */
 			query_backend(monitor, id,
-				      ifindex == forwarding->route[id].ifindex ? vip : 0, &own);
+				      ifindex == hf_forwarding_route(forwarding, id)->ifindex ? vip
+											      : 0,
+				      &own);
 		}
 	}
 	freeifaddrs(ifaddrs);
@@ -133,14 +137,14 @@ void hf_direct_monitor_on_frame(struct hf_direct_monitor *monitor, const struct 
 {
 	const struct hf_forwarding *forwarding = monitor->deps.forwarding;
 	const uint16_t address_owner = hf_backends_id(
-		forwarding->backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
+		monitor->deps.backends, hf_backend_identity(address, HF_CONFIG_DIRECT, 0));
 
 	/* If the address is no backend's, `address_owner` is 0, whose entry is unused. */
 	monitor->backend[address_owner].is_reply_pending = false;
 	/* Otherwise the address may be a VIP. Find the backend that was queried for it, and that
 	 * has the sender's MAC address. */
 	for (uint32_t id = 1;
-	     monitor->direct_count && !address_owner && id < forwarding->backends->id_end; id++) {
+	     monitor->direct_count && !address_owner && id < monitor->deps.backends->id_end; id++) {
 		const bool was_queried = address->family == 4 &&
 					 monitor->backend[id].queried_vip == address->word[0];
 		const uint8_t *backend_mac = was_queried ? find_mac(forwarding, id) : NULL;

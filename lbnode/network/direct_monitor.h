@@ -22,6 +22,7 @@ struct hf_plan;
 struct hf_direct_monitor_deps {
 	uv_loop_t *loop;
 	const struct hf_forwarding *forwarding;
+	const struct hf_backends *backends;
 	struct hf_l2_socket *l2_socket;
 };
 

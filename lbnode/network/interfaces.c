@@ -71,6 +71,7 @@ int hf_interfaces_open(struct hf_interfaces *ifaces, const char *instance,
 	const struct hf_config_node *node = &config->node;
 
 	ifaces->instance = instance;
+	ifaces->netlink = netlink;
 	ifaces->are_names_configured = node->interface_count;
 	ifaces->is_hook_configured = node->xdp_mode != HF_CONFIG_XDP_AUTO;
 	ifaces->wanted_mode = node->xdp_mode;
@@ -212,13 +213,14 @@ static int attach_unless_gone(struct hf_interfaces *ifaces, uint32_t i)
 
 /* Replaces the previous lbnode's program on all interfaces. Returns -ERESTART if a driver refuses
  * native XDP, so that lbnode must start again in tc mode. */
-int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_forwarding *forwarding)
+int hf_interfaces_attach(struct hf_interfaces *ifaces, struct hf_dataplane *dataplane,
+			 struct hf_forwarding *forwarding)
 {
 	uint32_t attach_order[HF_XDP_INTERFACES_MAX];
 	int err;
 
 	ifaces->forwarding = forwarding;
-	ifaces->dataplane = forwarding->dataplane;
+	ifaces->dataplane = dataplane;
 	/* Stage: put the new program's files into bpffs, beside those of the previous lbnode. */
 	err = hf_attachment_stage(&ifaces->dataplane->attachment);
 	if (ifaces->wanted_mode == HF_CONFIG_XDP_GENERIC)

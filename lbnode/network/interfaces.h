@@ -42,6 +42,7 @@ struct hf_netlink;
 
 struct hf_interfaces {
 	const char *instance;
+	struct hf_netlink *netlink;
 	struct hf_dataplane *dataplane;
 	struct hf_forwarding *forwarding; /* NULL until the program is attached */
 	/* Whether the configuration named the interfaces, and whether it named the hook, at
@@ -90,7 +91,8 @@ void hf_interfaces_close(struct hf_interfaces *interfaces);
 /* Attaches the program to all interfaces, replacing that of a previous lbnode. Returns -ERESTART if
  * a driver refuses native XDP. lbnode must then repeat its start in tc mode; `xdp_attempt` has the
  * reason. */
-int hf_interfaces_attach(struct hf_interfaces *interfaces, struct hf_forwarding *forwarding);
+int hf_interfaces_attach(struct hf_interfaces *interfaces, struct hf_dataplane *dataplane,
+			 struct hf_forwarding *forwarding);
 
 /* Adds an interface while lbnode runs, and attaches the program. Returns false if that is not
  * possible. */

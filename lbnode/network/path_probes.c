@@ -2,7 +2,7 @@
 /*
  * Path MTU discovery for the tunnels to backends. Each backend has a search (core/pmtu_search.h): a
  * state machine that sends pings of decreasing sizes until one is answered. on_tick() sends those
- * pings. The results go to `forwarding->path[id].mtu`, where 0 means that the path carries the
+ * pings. The results go to hf_forwarding_set_path_mtu(), where 0 means that the path carries the
  * route's full MTU.
  *
  * Routers send ICMP "too big" errors of two kinds. One about a ping is trusted, since it quotes a
@@ -112,7 +112,7 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 	if (!hf_backend_exists(backend_info))
 		return;
 	/* hf_forwarding_mtu() includes a measured limit, so read it only while there is none. */
-	if (!probes->deps.forwarding->path[id].mtu)
+	if (!hf_forwarding_path_mtu(probes->deps.forwarding, id))
 		probes->full_mtu[id] =
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->visited_count++;
@@ -154,7 +154,7 @@ static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_pat
 	/* While the search continues (`size` is not 0), `limit` is only a low first estimate. Use
 	 * it only if no earlier search has left a result. `false`: the limit is not from a router's
 	 * error. */
-	if (!search->size || !forwarding->path[echo->backend].mtu)
+	if (!search->size || !hf_forwarding_path_mtu(forwarding, echo->backend))
 		hf_forwarding_set_path_mtu(forwarding, echo->backend, limit, false, hf_now());
 }
 
@@ -183,7 +183,7 @@ static void on_ping_message(void *context, const struct hf_address *receiver, co
 static uint16_t find_backend_of_flow(const struct hf_path_probes_deps *deps,
 				     const struct hf_packet *flow)
 {
-	const struct hf_pools *pools = deps->forwarding->pools;
+	const struct hf_pools *pools = hf_forwarding_pools(deps->forwarding);
 	const uint64_t pin = hf_sharing_lookup_pin(deps->sharing, hf_pools_flow_hash(pools, flow));
 
 	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);

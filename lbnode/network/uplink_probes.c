@@ -18,6 +18,7 @@
 
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/network/core/path_echo.h"
+#include "lbnode/network/kernel/detours.h"
 #include "lbnode/network/kernel/icmp_listener.h"
 #include "lbnode/network/return_probe.h"
 #include "lib/base/log.h"
@@ -25,7 +26,7 @@
 #include "lib/packet/returns.h"
 
 struct hf_uplink_probes {
-	struct hf_forwarding *forwarding;
+	struct hf_uplink_probes_deps deps;
 	struct hf_uplinks *uplinks;
 	struct hf_icmp_listener replies;
 	uv_timer_t timer;
@@ -41,14 +42,14 @@ struct hf_uplink_probes {
 	bool has_probe_returned[HF_UPLINKS_MAX];
 };
 
-struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding)
+struct hf_uplink_probes *hf_uplink_probes_new(const struct hf_uplink_probes_deps *deps)
 {
 	struct hf_uplink_probes *probes = calloc(1, sizeof(*probes));
 
 	if (!probes)
 		return NULL;
-	probes->forwarding = forwarding;
-	probes->uplinks = &forwarding->uplinks;
+	probes->deps = *deps;
+	probes->uplinks = hf_forwarding_uplinks(deps->forwarding);
 	hf_icmp_listener_open(&probes->replies, true);
 	return probes;
 }
@@ -105,14 +106,14 @@ static void on_ping_reply(void *context, const struct hf_address *receiver, cons
 
 /* Returns the path's next hop, whose ifindex is 0 if it is not resolved. Also asks the kernel to
  * keep the gateway's MAC address resolved, since nothing else may have used that gateway yet. */
-static struct hf_nexthop resolve_path(const struct hf_forwarding *forwarding,
+static struct hf_nexthop resolve_path(const struct hf_uplink_probes_deps *deps,
 				      const struct hf_route *path)
 {
-	const struct hf_network *network = &forwarding->network;
+	const struct hf_network *network = hf_forwarding_network(deps->forwarding);
 	const struct hf_neighbour *known = hf_network_neighbour(network, path->ifindex, &path->via);
 
 	if (!known || (!known->managed && !known->permanent))
-		hf_netlink_manage_neighbour(forwarding->netlink, path->ifindex, &path->via, known);
+		hf_netlink_manage_neighbour(deps->netlink, path->ifindex, &path->via, known);
 	return hf_network_nexthop(network, path);
 }
 
@@ -120,11 +121,11 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 		       const struct hf_route *path, uint32_t path_index)
 {
 	const uint16_t id = round->backend;
-	const struct hf_forwarding *forwarding = probes->forwarding;
-	const struct hf_address *to = &hf_backends_get(forwarding->backends, id)->address;
-	const struct hf_address *vip = hf_pools_vip_to_probe(forwarding->pools, id);
+	const struct hf_forwarding *forwarding = probes->deps.forwarding;
+	const struct hf_address *to = &hf_backends_get(probes->deps.backends, id)->address;
+	const struct hf_address *vip = hf_pools_vip_to_probe(hf_forwarding_pools(forwarding), id);
 	const struct hf_backend entry = hf_forwarding_entry_for_path(forwarding, id, path);
-	const struct hf_nexthop hop = resolve_path(forwarding, path);
+	const struct hf_nexthop hop = resolve_path(&probes->deps, path);
 	const struct hf_return_probe_params probe = { &entry,
 						      &hop,
 						      vip ? *vip : *to,
@@ -136,43 +137,44 @@ static void probe_path(struct hf_uplink_probes *probes, const struct hf_probe_ro
 	if (!hop.ifindex)
 		return;
 	hf_path_echo_write(to->family, probes->key, id, path_index, ping);
-	hf_resender_send(&forwarding->dataplane->resender, &hop, frame,
+	hf_resender_send(probes->deps.resender, &hop, frame,
 			 hf_path_echo_write_frame(frame, &hop, &path->source, to, ping));
 	if (probes->has_had_lbhost[id])
-		hf_return_probe_send(&forwarding->dataplane->resender, &probe,
+		hf_return_probe_send(probes->deps.resender, &probe,
 				     &probes->has_probe_returned[round->uplink[path_index]]);
 }
 
 /* Whether the backend is reached through an uplink that is in no probe round yet. */
-static bool needs_probing(const struct hf_forwarding *forwarding, uint16_t id)
+static bool needs_probing(const struct hf_uplink_probes_deps *deps, uint16_t id)
 {
-	const struct hf_backend_info *backend_info = hf_backends_get(forwarding->backends, id);
-	const struct hf_route *route = &forwarding->route[id];
+	const struct hf_backend_info *backend_info = hf_backends_get(deps->backends, id);
+	const struct hf_route *route = hf_forwarding_route(deps->forwarding, id);
 	const struct hf_uplink *uplink;
 
 	if (backend_info->state != HF_BACKEND_SERVING ||
 	    backend_info->encapsulation == HF_CONFIG_DIRECT || !route->ifindex || route->is_local ||
 	    hf_route_is_on_link(route, &backend_info->address))
 		return false;
-	uplink = hf_forwarding_uplink(forwarding, id);
+	uplink = hf_forwarding_uplink(deps->forwarding, id);
 	return !uplink || !uplink->is_in_round;
 }
 
 static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
 {
-	const struct hf_forwarding *forwarding = probes->forwarding;
-	const struct hf_address *to = &hf_backends_get(forwarding->backends, id)->address;
+	const struct hf_forwarding *forwarding = probes->deps.forwarding;
+	const struct hf_address *to = &hf_backends_get(probes->deps.backends, id)->address;
 	struct hf_probe_round *round = NULL;
 	struct hf_fib_match match;
 
-	if (probes->is_round_table_full || !needs_probing(forwarding, id))
+	if (probes->is_round_table_full || !needs_probing(&probes->deps, id))
 		return;
-	if (hf_netlink_route_paths(forwarding->netlink, to, &match) == 0)
+	if (hf_netlink_route_paths(probes->deps.netlink, to, &match) == 0)
 		round = hf_uplinks_add_round(probes->uplinks, &match, to->family);
 	probes->is_round_table_full = !round;
 	/* With a single path the node can't choose another uplink, and without BGP it can't
 	 * withdraw its VIPs. The result would change nothing, so send no probe. */
-	if (!round || (match.path_count < 2 && !forwarding->plan->config->bgp.local_as))
+	if (!round ||
+	    (match.path_count < 2 && !hf_forwarding_plan(forwarding)->config->bgp.local_as))
 		return;
 	round->backend = id;
 	/* A backend with lbhost should answer, whereas others may ignore pings. */
@@ -185,7 +187,7 @@ static void probe_backend(struct hf_uplink_probes *probes, uint16_t id)
  * the others. Begins at a random backend, so that a dead one is not chosen again and again. */
 static void probe_backends(struct hf_uplink_probes *probes, bool select_down)
 {
-	const struct hf_backends *backends = probes->forwarding->backends;
+	const struct hf_backends *backends = probes->deps.backends;
 	const uint32_t first = randombytes_uniform(backends->id_end);
 
 	for (uint32_t i = 0; i < backends->id_end; i++) {
@@ -236,10 +238,10 @@ static void on_round_timer(uv_timer_t *timer)
 
 	if (hf_uplinks_evaluate(probes->uplinks)) {
 		log_uplinks(&before, probes->uplinks);
-		hf_forwarding_reroute(probes->forwarding);
+		hf_forwarding_reroute(probes->deps.forwarding);
 	}
 	/* Detours are host routes that lead the kernel's own packets around failed uplinks. */
-	hf_rerouting_update_detours(probes->forwarding);
+	hf_rerouting_update_detours(probes->deps.forwarding);
 	randombytes_buf(probes->key, sizeof(probes->key));
 	/* Leave the bit HF_SPARE_PROBE clear, even after a path's index is added. */
 	probes->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);

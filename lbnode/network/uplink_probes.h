@@ -10,12 +10,18 @@
 #include "lbnode/network/core/uplinks.h"
 #include "lib/base/format.h"
 
-struct hf_forwarding;
 struct hf_return_probe;
 struct hf_uplink_probes;
 
+struct hf_uplink_probes_deps {
+	struct hf_forwarding *forwarding;
+	const struct hf_backends *backends;
+	const struct hf_resender *resender;
+	struct hf_netlink *netlink;
+};
+
 /* Opens the raw sockets, which needs CAP_NET_RAW. Returns NULL if out of memory. */
-struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding);
+struct hf_uplink_probes *hf_uplink_probes_new(const struct hf_uplink_probes_deps *deps);
 void hf_uplink_probes_delete(struct hf_uplink_probes *probes);
 int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop);
 void hf_uplink_probes_stop(struct hf_uplink_probes *probes);

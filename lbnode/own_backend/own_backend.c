@@ -59,8 +59,8 @@ static const struct hf_backend_status *find_own_member(const void *own_backend,
 {
 	const struct hf_own_backend *o = own_backend;
 
-	for (uint32_t i = 0; o->deps.forwarding->own_backend_ifindex && i < pool->backend_count;
-	     i++)
+	for (uint32_t i = 0;
+	     hf_forwarding_has_own_backend(o->deps.forwarding) && i < pool->backend_count; i++)
 		if (is_own_member(o, &pool->backends[i]))
 			return &pool->backends[i];
 	return NULL;
@@ -278,8 +278,9 @@ static void supervise_lbhost(struct hf_own_backend *o)
 		   has_draining_vips = are_removed_vips_draining(o);
 	/* lbhost is needed while the backend serves a VIP, or while removed VIPs drain and a pool
 	 * still lists this machine. */
-	const bool is_unneeded = !o->wanted_options[0] &&
-				 (!has_draining_vips || !deps->forwarding->own_backend_ifindex);
+	const bool is_unneeded =
+		!o->wanted_options[0] &&
+		(!has_draining_vips || !hf_forwarding_has_own_backend(deps->forwarding));
 
 	if (!is_external && !is_unneeded)
 		save_options_unless_empty(
@@ -360,7 +361,8 @@ static bool is_own_lbhost_ready(const struct hf_own_backend *o)
 	for (uint32_t id = 1; id < deps->backends->id_end; id++)
 		if (hf_forwarding_is_own_backend(deps->forwarding, id) &&
 		    (hf_home_updater_agent(deps->home_updater, id)->list_port ||
-		     (o->child && !hf_pools_vip_to_probe(deps->forwarding->pools, id) &&
+		     (o->child &&
+		      !hf_pools_vip_to_probe(hf_forwarding_pools(deps->forwarding), id) &&
 		      hf_now().ms > o->options_changed_at.ms + RESTART_DELAY_MS)))
 			return true;
 	return false;
@@ -391,7 +393,7 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	/* Stop here if out of memory, if this machine is no backend and has nothing to clean up, or
 	 * while its address is missing. */
 	if (!o->active_options ||
-	    (!deps->forwarding->own_backend_ifindex && !o->active_options[0]) ||
+	    (!hf_forwarding_has_own_backend(deps->forwarding) && !o->active_options[0]) ||
 	    wait_for_own_address(o))
 		return;
 	if (replace_text(&o->wanted_options, hf_host_options_build(plan, find_own_member, o))) {
@@ -400,7 +402,7 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	}
 	/* The node link is the veth pair over which the own backend hands packets back to the data
 	 * plane. */
-	if (deps->forwarding->own_backend_ifindex && hf_node_link_ensure() == 0)
+	if (hf_forwarding_has_own_backend(deps->forwarding) && hf_node_link_ensure() == 0)
 		hf_interfaces_add_node_link(deps->interfaces);
 	if (!o->wanted_options)
 		return;

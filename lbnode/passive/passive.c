@@ -69,7 +69,7 @@ struct hf_passive {
 
 static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_backend_status *u)
 {
-	return hf_backends_id(passive->deps.forwarding->backends, u->member.identity);
+	return hf_forwarding_backend_id(passive->deps.forwarding, u->member.identity);
 }
 
 static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_backend_status *u)
@@ -115,7 +115,7 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 static void add_service(struct hf_passive *passive, const struct hf_config_service *service)
 {
 	const struct hf_service *forwarded =
-		hf_pools_service_of(passive->deps.forwarding->pools, service);
+		hf_pools_service_of(hf_forwarding_pools(passive->deps.forwarding), service);
 
 	passive->has_answered[passive->service_count] =
 		forwarded && hf_arrivals_has_answered(&passive->deps.arrivals[forwarded->id]);
@@ -396,7 +396,7 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 {
 	static const uint8_t protocols[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
 	const struct hf_report_key *key = &penalty->finding.key;
-	const struct hf_pools *pools = passive->deps.forwarding->pools;
+	const struct hf_pools *pools = hf_forwarding_pools(passive->deps.forwarding);
 	const uint16_t pool = hf_pools_find_id(pools, passive->pool->config);
 	const struct hf_service *service;
 
@@ -464,7 +464,7 @@ void hf_passive_tick(struct hf_passive *passive)
 		passive->entry_count = 0;
 		visit_suspects(passive, evaluate_member);
 		hf_penalties_end_round(&passive->penalties);
-		hf_penalty_map_write(passive->deps.forwarding->dataplane->bpf, passive->entries,
+		hf_penalty_map_write(passive->deps.dataplane->bpf, passive->entries,
 				     passive->entry_count);
 	} else if (elapsed >= ROUND_MS) {
 		passive->is_round_evaluated = false;

@@ -21,6 +21,7 @@ struct hf_backend_status;
 struct hf_passive_deps {
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
+	const struct hf_dataplane *dataplane;
 	/* The sources of evidence. This one has the results of active health checks. */
 	struct hf_health *health;
 	const struct hf_shared_state *shared;

@@ -30,14 +30,15 @@
 static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access *access)
 {
 	struct hf_forwarding *f = drains->forwarding;
-	const uint32_t services = hf_planner_plan(drains->planner)->config->is_for_kubernetes
-					  ? 0
-					  : hf_pools_learn_service_drains(f->pools, access);
+	const uint32_t services =
+		hf_planner_plan(drains->planner)->config->is_for_kubernetes
+			? 0
+			: hf_pools_learn_service_drains(hf_forwarding_pools(f), access);
 	uint32_t backends;
 
 	if (services)
 		hf_planner_reapply(drains->planner, access->now);
-	backends = hf_pools_learn_backend_drains(f->pools, drains->backends, access);
+	backends = hf_pools_learn_backend_drains(hf_forwarding_pools(f), drains->backends, access);
 	if (backends) {
 		hf_planner_reapply(drains->planner, access->now);
 		/* Other nodes' flow table entries for these backends have been ignored so far,
@@ -67,7 +68,7 @@ void hf_drain_sync_learn(struct hf_drain_sync *drains)
 		return;
 	drains->learned_digest = hf_kv_digest(access.store);
 	learn_drains(drains, &access);
-	hf_pools_read_udp_slots(drains->forwarding->pools, &access);
+	hf_pools_read_udp_slots(hf_forwarding_pools(drains->forwarding), &access);
 }
 
 /* Publishes backends that other nodes may lack, and learns those that only other nodes have. */
@@ -78,16 +79,16 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	struct hf_forwarding *f = drains->forwarding;
 	uint32_t learned;
 
-	hf_pools_publish_new_backends(f->pools, !hf_peers_reach_any(f), &access);
-	if (!f->pools->has_peers ||
+	hf_pools_publish_new_backends(hf_forwarding_pools(f), !hf_peers_reach_any(f), &access);
+	if (!hf_forwarding_pools(f)->has_peers ||
 	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;
 	drains->backends_shared_at = access.now;
 	/* This publishes only the pools whose tables keep differing between nodes. */
 	if (drains->sync->status.ready)
-		hf_pools_publish_all_backends(f->pools, &access);
+		hf_pools_publish_all_backends(hf_forwarding_pools(f), &access);
 	learned = hf_pools_learn_remote_backends(
-		f->pools, drains->backends,
+		hf_forwarding_pools(f), drains->backends,
 		hf_planner_plan(drains->planner)->config->timeouts.drain_ms, &access);
 	if (!learned)
 		return;
@@ -117,7 +118,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 			continue;
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
-		hf_service_drains_end(&f->pools->service_drains, vips, now);
+		hf_service_drains_end(&hf_forwarding_pools(f)->service_drains, vips, now);
 		drains->vips_drained(drains->context, vips);
 	}
 	hf_planner_reapply(drains->planner, now);
@@ -128,7 +129,7 @@ void hf_drain_sync_publish(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing drains and exceptions");
 	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
-	struct hf_pools *pools = drains->forwarding->pools;
+	struct hf_pools *pools = hf_forwarding_pools(drains->forwarding);
 
 	if (!drains->ready_at.ms)
 		return;

@@ -106,7 +106,8 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 		err = hf_health_add_removed(planner->health, members, hf_now());
 	if (err)
 		return err;
-	hf_node_tunnels_assign(members, planner->deps.shared, &planner->deps.forwarding->cluster);
+	hf_node_tunnels_assign(members, planner->deps.shared,
+			       hf_forwarding_peers(planner->deps.forwarding));
 	err = hf_check_runner_configure(planner->deps.check_runner, members);
 	if (err)
 		return err;
@@ -253,7 +254,7 @@ static void update_differing_pools(struct hf_planner *planner)
 {
 	bool differs[HF_CONFIG_POOLS_MAX] = { false };
 
-	hf_pools_find_differing(planner->deps.forwarding->pools, planner->config,
+	hf_pools_find_differing(hf_forwarding_pools(planner->deps.forwarding), planner->config,
 				LASTING_DIFFERENCE_MS, hf_now(), differs);
 	for (uint32_t i = 0; i < planner->config->pool_count; i++)
 		planner->members->pools[i].may_differ = differs[i];
@@ -262,7 +263,8 @@ static void update_differing_pools(struct hf_planner *planner)
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows_fn has_flows, void *context)
 {
 	if (hf_node_tunnels_tick(planner->members, planner->deps.shared,
-				 &planner->deps.forwarding->cluster, planner->deps.sync->ready))
+				 hf_forwarding_peers(planner->deps.forwarding),
+				 planner->deps.sync->ready))
 		on_members_changed(planner);
 	hf_health_update_removed(planner->health, planner->members, has_flows, context, hf_now());
 	update_differing_pools(planner);
@@ -274,7 +276,7 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	planner->config = config;
 	planner->discovery = discovery;
 	planner->pool_keys = keys;
-	hf_pools_set_keys(planner->deps.forwarding->pools, config, keys);
+	hf_pools_set_keys(hf_forwarding_pools(planner->deps.forwarding), config, keys);
 }
 
 /* Applies a configuration, and rolls back on failure. The new one starts from the results of

@@ -45,9 +45,9 @@ static void update_routers(struct hf_vip_probes *v, uint32_t family)
 	const struct hf_vip_probes_deps *deps = &v->deps;
 	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
 
-	found.count =
-		hf_routers_find(deps->netlink, &deps->forwarding->network, deps->interfaces->names,
-				deps->interfaces->count, family, found.route);
+	found.count = hf_routers_find(deps->netlink, hf_forwarding_network(deps->forwarding),
+				      deps->interfaces->names, deps->interfaces->count, family,
+				      found.route);
 	if (memcmp(found.route, known->route, sizeof(found.route)) == 0)
 		return;
 	*known = found;
@@ -73,7 +73,7 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_destinati
 			const struct hf_vip_probe *payload)
 {
 	const struct hf_vip_probes_deps *deps = &v->deps;
-	const struct hf_network *network = &deps->forwarding->network;
+	const struct hf_network *network = hf_forwarding_network(deps->forwarding);
 	const struct hf_route *route =
 		&hf_vip_probes_routers(v, destination->address.family)->route[payload->router];
 	const struct hf_nexthop router = hf_network_nexthop(network, route);
@@ -238,10 +238,11 @@ const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 
 static uint64_t count_packets(void *context, const struct hf_config_service *service)
 {
-	const struct hf_forwarding *f = ((const struct hf_vip_probes *)context)->deps.forwarding;
-	const struct hf_service *forwarded = hf_pools_service_of(f->pools, service);
+	const struct hf_vip_probes_deps *deps = &((const struct hf_vip_probes *)context)->deps;
+	const struct hf_service *forwarded =
+		hf_pools_service_of(hf_forwarding_pools(deps->forwarding), service);
 
-	return forwarded ? hf_dataplane_service_traffic(f->dataplane, forwarded->id).packets : 0;
+	return forwarded ? hf_dataplane_service_traffic(deps->dataplane, forwarded->id).packets : 0;
 }
 
 static void publish_entry(void *context, const struct hf_kv_entry *entry)

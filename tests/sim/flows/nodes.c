@@ -140,7 +140,11 @@ static void apply_config(struct node *n)
 	hf_sharing_tables_changed(&n->flows->sharing);
 }
 
-/* Replaces forwarding.c, which also needs routes. */
+/* These two replace forwarding.c, which also needs routes. */
+struct hf_forwarding {
+	struct hf_pools *pools;
+};
+
 void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_counts,
 				 struct hf_ms sweep_start, struct hf_ms now)
 {
