@@ -154,7 +154,7 @@ add_library(lbnode_plan STATIC
     plan/node_tunnels.c
     plan/plan_log.c
     plan/planner.c)
-target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_flows lbnode_health)
+target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
 
 # Pins as they age, and which of them are exported. Without I/O.
 add_library(lbnode_flows_core STATIC

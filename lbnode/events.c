@@ -334,6 +334,14 @@ void hf_on_configured(void *context)
 	hf_announcer_configure(&p->announcer);
 }
 
+/* Imports other nodes' flow table entries that arrived before their backends were known. */
+void hf_on_backends_learned(void *context)
+{
+	struct hf_parts *p = context;
+
+	hf_sharing_import_deferred(&p->flows.sharing, hf_now());
+}
+
 void hf_on_vips_changed(void *context)
 {
 	struct hf_parts *p = context;

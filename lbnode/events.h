@@ -24,6 +24,7 @@ void hf_events_stop_syncd(struct hf_parts *parts);
 void hf_on_plan_input_changed(void *parts);
 void hf_on_plan_applied(void *parts, const struct hf_plan *plan);
 void hf_on_configured(void *parts);
+void hf_on_backends_learned(void *parts);
 void hf_on_vips_changed(void *parts);
 void hf_on_vips_drained(void *parts, const struct hf_prefix *vips);
 

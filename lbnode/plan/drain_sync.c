@@ -13,7 +13,6 @@
  */
 #include "lbnode/plan/drain_sync.h"
 
-#include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/plan/planner.h"
@@ -93,8 +92,7 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	if (!learned)
 		return;
 	hf_planner_reapply(drains->planner, access.now);
-	/* Import other nodes' flow table entries that arrived before their backends were known. */
-	hf_sharing_import_deferred(&drains->flows->sharing, access.now);
+	drains->backends_learned(drains->context);
 	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }
 
@@ -105,8 +103,8 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 {
 	struct hf_forwarding *f = drains->forwarding;
 	const struct hf_all_homes *homes = drains->homes;
-	const uint64_t unused_vips = hf_removed_vips_find_unused(
-		homes, drains->backends, drains->flows->sweeper.last.backend);
+	const uint64_t unused_vips =
+		hf_removed_vips_find_unused(homes, drains->backends, drains->pin_counts);
 	char text[HF_ADDRESS_TEXT];
 
 	if (!unused_vips)

@@ -23,9 +23,11 @@ struct hf_drain_sync {
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
 	const struct hf_all_homes *homes;
-	struct hf_flows *flows;
+	const uint32_t *pin_counts; /* by backend id: the flow table entries of the last pass */
 	struct hf_shared_state *shared;
 	struct hf_sync_client *sync;
+	/* Called when backends that only other nodes have were added to the tables. */
+	void (*backends_learned)(void *context);
 	/* Called when the set of VIPs that this node serves has changed. */
 	void (*vips_changed)(void *context);
 	/* Called when the drain of removed VIPs ends early, because they have no connections. */
