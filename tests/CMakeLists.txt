@@ -198,6 +198,7 @@ hf_test(unit health/replica health_node sync_core)
 hf_test(unit passive/penalty lbnode_passive_core)
 hf_test(unit passive/outlier_detection lbnode_flows_core lbnode_passive_core)
 hf_test(unit health/fast_fail health_node lbnode_plan_core)
+hf_test(unit health/failure lbnode_health_core)
 hf_test(unit health/usable lbnode_health_core)
 hf_test(unit flows/fragmenter lbnode_flows_core frame)
 hf_test(unit flows/held lbnode_flows_core)
@@ -568,6 +569,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(discovery ${PROJECT_SOURCE_DIR}/lbnode/discovery)
     hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/clients.report
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/diagnosis.c
+            ${health}/core/failure.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/outlier_detection.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
     file(GLOB health_core ${health}/core/*.c)

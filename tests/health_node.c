@@ -41,6 +41,16 @@ const struct hf_kv_store *store_of(const struct hf_health *health)
 	return hf_shared_store(health->shared);
 }
 
+const struct hf_cause *cause_of(const char *text)
+{
+	static struct hf_cause cause;
+
+	if (!text)
+		return NULL;
+	cause = hf_cause_parse(text);
+	return &cause;
+}
+
 void health_node_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			   uint32_t count, struct hf_ms now)
 {

@@ -22,6 +22,10 @@ void health_node_delete(struct hf_health *health);
 struct hf_shared_state *shared_of(const struct hf_health *health);
 const struct hf_kv_store *store_of(const struct hf_health *health);
 
+/* Returns the cause with this text, as if another node had sent it; NULL for NULL. It is valid
+ * until the next call. */
+const struct hf_cause *cause_of(const char *text);
+
 /* Passes on syncd's list of nodes, of which this one is `self`. */
 void health_node_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			   uint32_t count, struct hf_ms now);

@@ -67,8 +67,8 @@ static Holdfast__CheckVerification *fill_verification(const struct hf_health_tar
 	to->passed = verification->state == HF_VERIFICATION_PASSED;
 	to->awaited = verification->state == HF_VERIFICATION_PENDING;
 	to->failures = verification->failures;
-	to->cause = (char *)verification->cause;
-	to->other_role = hf_failure_indicates_other_role(verification->cause, target->pool);
+	to->cause = (char *)verification->cause.text;
+	to->other_role = hf_failure_indicates_other_role(&verification->cause, target->pool);
 	to->is_remote = hf_health_probes_host_only(target);
 	to->fall = target->rules.fall;
 	to->timeout_ms = target->rules.timeout;
@@ -101,15 +101,15 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 		to->verdict_s =
 			hf_stamp_age(hf_verdict_start_time(&backend->verdict), stamp).tenths /
 			HF_STAMPS_PER_SECOND;
-	to->cause = (char *)backend->verdict.cause;
+	to->cause = (char *)backend->verdict.cause.text;
 	/* Explain why the backend is down, unless that is expected: a standby in a pool of
 	 * primaries, for example. If this node's own check fails too, use the cause of that
 	 * failure. */
 	if (!to->verdict_up && !backend->has_other_role) {
 		hf_diagnosis_explain(&page.causes[row],
 				     target->is_checked_here && !hf_health_is_locally_up(target)
-					     ? target->cause
-					     : to->cause,
+					     ? &target->cause
+					     : &backend->verdict.cause,
 				     NULL, pool, evidence);
 		to->cause = page.causes[row].text;
 		to->remedy = target->is_checked_here && target->check.state == HF_RISE_FALL_RISING
@@ -121,9 +121,9 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 		return;
 	to->check = (char *)hf_rise_fall_state_name(target->check.state);
 	to->check_passed = target->has_passed && !hf_health_probes_host_only(target);
-	to->check_cause = (char *)target->cause;
+	to->check_cause = (char *)target->cause.text;
 	if (target->check.failures) {
-		hf_diagnosis_explain(&page.own_causes[row], target->cause, NULL, pool, evidence);
+		hf_diagnosis_explain(&page.own_causes[row], &target->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[row].text;
 		if (!to->remedy[0] && !hf_health_is_locally_up(target))
 			to->remedy = page.own_causes[row].remedy;
@@ -169,12 +169,13 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 	const struct hf_stamp stamp = hf_shared_stamp(deps->shared, hf_now());
 	const struct hf_penalty *penalty = penalties.example;
 	Holdfast__BackendState *to = &page.states[row];
+	struct hf_cause cause;
 
 	to->penalty_undone = penalties.was_undone;
 	if (!penalty)
 		return;
-	hf_diagnosis_explain(&page.causes[row], hf_penalty_cause(penalty), &penalty->finding,
-			     pool->config, evidence);
+	cause = hf_penalty_cause(penalty);
+	hf_diagnosis_explain(&page.causes[row], &cause, &penalty->finding, pool->config, evidence);
 	to->penalties = penalties.count;
 	to->cause = page.causes[row].text;
 	to->remedy = page.causes[row].remedy;

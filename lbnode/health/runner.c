@@ -23,7 +23,7 @@
 #define MIN_TICK_INTERVAL_MS 5
 #define MAX_PROBES	     32768
 
-static void on_probe_result(void *context, bool passed, const char *cause,
+static void on_probe_result(void *context, bool passed, const struct hf_cause *cause,
 			    struct hf_reported_weight weight)
 {
 	struct hf_running_probe *running = context;
@@ -56,17 +56,16 @@ static struct hf_address select_connect_address(const struct hf_address *backend
 	return unassigned;
 }
 
-/* Returns the cause if lbhost's state already shows that the check fails, or else NULL. An
+/* If lbhost's state already shows that the check fails, sets the probe's known failure. An
  * unhealthy kube-proxy fails only a check of type lbhost, since other types test the service
  * itself. */
-static const char *find_known_failure(const struct hf_config_check *check,
-				      enum hf_lbhost_state lbhost)
+static void set_known_failure(struct hf_probe_target *to, enum hf_lbhost_state lbhost)
 {
 	if (lbhost == HF_LBHOST_SILENT)
-		return HF_CAUSE_SILENT " from lbhost through the tunnel";
-	if (lbhost == HF_LBHOST_PROXY_UNHEALTHY && check->type == HF_CONFIG_CHECK_LBHOST)
-		return HF_CAUSE_NO_PROXY;
-	return NULL;
+		to->known_failure =
+			hf_cause_make(HF_CAUSE_SILENT, " from lbhost through the tunnel");
+	else if (lbhost == HF_LBHOST_PROXY_UNHEALTHY && to->check->type == HF_CONFIG_CHECK_LBHOST)
+		to->known_failure = hf_cause_make(HF_CAUSE_NO_PROXY, "");
 }
 
 /*
@@ -106,7 +105,7 @@ static bool fill_probe_target(const struct hf_check_runner *runner,
 
 		if (lbhost == HF_LBHOST_UNKNOWN)
 			return false;
-		to->known_failure = find_known_failure(check, lbhost);
+		set_known_failure(to, lbhost);
 	}
 	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
 		to->vip = &check->vip;

@@ -347,7 +347,7 @@ static void log_penalty(const struct hf_suspect *suspect, const struct hf_penalt
 			   pool, name);
 	else if (old_state == HF_PENALTY_ENDED)
 		hf_warning("backend %s of pool %s is down: %s; it gets no new connections to %s",
-			   name, pool, hf_penalty_cause(penalty), service);
+			   name, pool, hf_penalty_cause(penalty).text, service);
 	else if (penalty->state == HF_PENALTY_EJECTED)
 		hf_notice("backend %s of pool %s stays down after its trial for %s", name, pool,
 			  service);

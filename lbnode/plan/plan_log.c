@@ -23,10 +23,10 @@ static void log_removed_backend(const struct hf_config_pool *pool,
 			   next->member.name, pool->name);
 	else if (next->resets_connections && !old->resets_connections)
 		hf_warning("removed backend %s of pool %s is down: %s; its connections are reset",
-			   next->member.name, pool->name, next->verdict.cause);
+			   next->member.name, pool->name, next->verdict.cause.text);
 	else if (next->has_stopped && !old->has_stopped)
 		hf_notice("removed backend %s of pool %s has stopped: %s; its UDP flows move",
-			  next->member.name, pool->name, next->verdict.cause);
+			  next->member.name, pool->name, next->verdict.cause.text);
 }
 
 static void log_backend(const struct hf_config_pool *pool, const struct hf_backend_status *old,
@@ -44,16 +44,18 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 		log_removed_backend(pool, old, next);
 	/* The same state is logged again only if a backend is down for a new cause, or starts or
 	 * stops having its connections reset. */
-	if (old->state == next->state && (next->state != HF_USABLE_DOWN ||
-					  (old->resets_connections == next->resets_connections &&
-					   !strcmp(old->verdict.cause, next->verdict.cause))))
+	if (old->state == next->state &&
+	    (next->state != HF_USABLE_DOWN ||
+	     (old->resets_connections == next->resets_connections &&
+	      !strcmp(old->verdict.cause.text, next->verdict.cause.text))))
 		return;
 	switch (next->state) {
 	case HF_USABLE_DOWN:
 		/* A server that is down only because it lacks the pool's `role` is not faulty, so
 		 * don't warn. */
 		hf_log(next->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
-		       "backend %s of pool %s is down: %s%s", name, pool->name, next->verdict.cause,
+		       "backend %s of pool %s is down: %s%s", name, pool->name,
+		       next->verdict.cause.text,
 		       next->resets_connections ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:

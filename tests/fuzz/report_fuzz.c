@@ -38,7 +38,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	hf_outlier_reevaluate(&finding, &e);
 	hf_diagnosis_of_finding(&cause, &finding, &pool, &e);
 	expect_printable(&cause);
-	hf_diagnosis_explain(&cause, HF_CAUSE_SILENT, NULL, &pool, &e);
+	hf_diagnosis_explain(&cause, &(struct hf_cause){ HF_CAUSE_SILENT, "no answer" }, NULL,
+			     &pool, &e);
 	expect_printable(&cause);
 	free(report);
 	return 0;

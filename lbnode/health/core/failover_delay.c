@@ -21,7 +21,7 @@
 static bool may_be_silence(const struct hf_health_target *t,
 			   const struct hf_self_isolation *isolation, struct hf_ms now)
 {
-	const enum hf_failure failure = hf_failure_classify(t->cause);
+	const enum hf_failure failure = hf_failure_classify(&t->cause);
 
 	if (failure != HF_FAILURE_COMMAND)
 		return failure == HF_FAILURE_SILENCE;
@@ -72,7 +72,7 @@ void hf_failover_delay_on_failure(struct hf_health_target *t, struct hf_self_iso
 		state->is_silent = false;
 		/* The backend has answered, which confirms the failure, unless the check did not
 		 * run at all. */
-		state->is_confirmed |= hf_failure_classify(t->cause) != HF_FAILURE_NOT_RUN;
+		state->is_confirmed |= hf_failure_classify(&t->cause) != HF_FAILURE_NOT_RUN;
 		return;
 	}
 	if (!state->is_silent)

@@ -1,47 +1,134 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Maps the text that describes a failed health check to the kind of failure. */
+/* The table of the causes of failed health checks: their texts, and their kinds of failure. */
 #include "lbnode/health/core/failure.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
-static const struct {
+struct cause_row {
+	/* How the cause's text begins. Nodes exchange this text in KV entries, so it must not
+	 * change. */
 	const char *prefix;
 	enum hf_failure failure;
-} causes[] = {
-	{ HF_CAUSE_SILENT, HF_FAILURE_SILENCE },    { HF_CAUSE_STALLED, HF_FAILURE_SILENCE },
-	{ HF_CAUSE_REFUSED, HF_FAILURE_REFUSAL },   { HF_CAUSE_STATUS, HF_FAILURE_BAD_ANSWER },
-	{ HF_CAUSE_BODY, HF_FAILURE_BAD_ANSWER },   { HF_CAUSE_REPLY, HF_FAILURE_BAD_ANSWER },
-	{ HF_CAUSE_EXIT, HF_FAILURE_COMMAND },	    { HF_CAUSE_UNABLE, HF_FAILURE_NOT_RUN },
-	{ HF_CAUSE_NODE_AWAY, HF_FAILURE_NOT_RUN }, { HF_CAUSE_NO_PROXY, HF_FAILURE_NO_PROXY },
 };
 
-/* A cause that is the strerror() text of one of these means that the backend was not reached. */
-static const int network_errors[] = {
-	EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ETIMEDOUT, EADDRNOTAVAIL,
-};
-
-enum hf_failure hf_failure_classify(const char *cause)
+/* Returns the code's row, whose prefix is NULL if there is no such code. The table is a switch, so
+ * that a code without a row does not compile. */
+static struct cause_row row_of(enum hf_cause_code code)
 {
-	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++)
-		if (strncmp(cause, causes[i].prefix, strlen(causes[i].prefix)) == 0)
-			return causes[i].failure;
-	for (size_t i = 0; i < sizeof(network_errors) / sizeof(network_errors[0]); i++)
-		if (strcmp(cause, strerror(network_errors[i])) == 0)
-			return HF_FAILURE_SILENCE;
-	return HF_FAILURE_OTHER;
+	switch (code) {
+	case HF_CAUSE_OTHER:
+		return (struct cause_row){ "", HF_FAILURE_OTHER };
+	case HF_CAUSE_SILENT:
+		return (struct cause_row){ "no answer", HF_FAILURE_SILENCE };
+	case HF_CAUSE_STALLED:
+		return (struct cause_row){ "accepts connections, but does not answer",
+					   HF_FAILURE_SILENCE };
+	case HF_CAUSE_UNREACHABLE: /* its text is that of one of network_errors */
+		return (struct cause_row){ "", HF_FAILURE_SILENCE };
+	case HF_CAUSE_REFUSED:
+		return (struct cause_row){ "Connection refused", HF_FAILURE_REFUSAL };
+	case HF_CAUSE_STATUS:
+		return (struct cause_row){ "status", HF_FAILURE_BAD_ANSWER };
+	case HF_CAUSE_BODY:
+		return (struct cause_row){ "the body does not contain the expected text",
+					   HF_FAILURE_BAD_ANSWER };
+	case HF_CAUSE_REPLY:
+		return (struct cause_row){ "the answer does not contain the expected text",
+					   HF_FAILURE_BAD_ANSWER };
+	case HF_CAUSE_EXIT:
+		return (struct cause_row){ "the command ended with", HF_FAILURE_COMMAND };
+	case HF_CAUSE_UNABLE:
+		return (struct cause_row){ "can't run", HF_FAILURE_NOT_RUN };
+	case HF_CAUSE_NODE_AWAY:
+		return (struct cause_row){
+			"its host answers, but its node, which checks it, is away",
+			HF_FAILURE_NOT_RUN
+		};
+	case HF_CAUSE_NO_PROXY:
+		return (struct cause_row){ "its kube-proxy is no longer healthy",
+					   HF_FAILURE_NO_PROXY };
+	case HF_CAUSE_CLIENTS:
+		return (struct cause_row){ "clients get no answer", HF_FAILURE_OTHER };
+	case HF_CAUSE_HANGING:
+		return (struct cause_row){ "clients' requests hang", HF_FAILURE_OTHER };
+	case HF_CAUSE_CLOSED:
+		return (struct cause_row){ "clients' connections are closed without an answer",
+					   HF_FAILURE_OTHER };
+	}
+	return (struct cause_row){ NULL, HF_FAILURE_OTHER };
 }
 
-/* Whether a healthy backend would fail with this cause if it merely lacked the pool's `role`
- * (primary or replica). A refused connection counts only for a plain TCP check, whose only way to
- * test a role is a port that just this role opens. */
-bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool)
+/* These errors mean that the backend was not reached. The list ends with 0. */
+static const int network_errors[] = {
+	EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ETIMEDOUT, EADDRNOTAVAIL, 0,
+};
+
+bool hf_cause_code_is_valid(uint32_t code)
 {
-	enum hf_failure failure;
+	return row_of(code).prefix;
+}
+
+struct hf_cause hf_cause_make(enum hf_cause_code code, const char *detail)
+{
+	struct hf_cause cause = { .code = code };
+
+	snprintf(cause.text, sizeof(cause.text), "%s%s", row_of(code).prefix ?: "", detail);
+	return cause;
+}
+
+struct hf_cause hf_cause_of_errno(int err)
+{
+	if (err == ECONNREFUSED)
+		return hf_cause_make(HF_CAUSE_REFUSED, "");
+	for (const int *known = network_errors; *known; known++)
+		if (err == *known)
+			return hf_cause_make(HF_CAUSE_UNREACHABLE, strerror(err));
+	return hf_cause_make(HF_CAUSE_OTHER, strerror(err));
+}
+
+static enum hf_cause_code code_of_text(const char *text)
+{
+	for (uint32_t code = 0; hf_cause_code_is_valid(code); code++) {
+		const char *prefix = row_of(code).prefix;
+
+		if (prefix[0] && strncmp(text, prefix, strlen(prefix)) == 0)
+			return code;
+	}
+	for (const int *known = network_errors; *known; known++)
+		if (strcmp(text, strerror(*known)) == 0)
+			return HF_CAUSE_UNREACHABLE;
+	return HF_CAUSE_OTHER;
+}
+
+struct hf_cause hf_cause_parse(const char *text)
+{
+	struct hf_cause cause = { .code = text[0] ? code_of_text(text) : HF_CAUSE_OTHER };
+
+	memcpy(cause.text, text, strnlen(text, HF_CAUSE_MAX));
+	return cause;
+}
+
+bool hf_cause_mentions_refusal(const struct hf_cause *cause)
+{
+	return strstr(cause->text, row_of(HF_CAUSE_REFUSED).prefix);
+}
+
+enum hf_failure hf_failure_classify(const struct hf_cause *cause)
+{
+	return row_of(cause->code).failure;
+}
+
+/* A refused connection counts only for a check that merely connects, whose only way to test a role
+ * is a port that just this role opens. */
+bool hf_failure_indicates_other_role(const struct hf_cause *cause,
+				     const struct hf_config_pool *pool)
+{
+	const enum hf_failure failure = hf_failure_classify(cause);
 
 	if (pool->role == HF_CONFIG_ROLE_ANY)
 		return false;
-	failure = hf_failure_classify(cause);
 	return failure == HF_FAILURE_BAD_ANSWER || failure == HF_FAILURE_COMMAND ||
 	       (failure == HF_FAILURE_REFUSAL && pool->check.type == HF_CONFIG_CHECK_TCP);
 }

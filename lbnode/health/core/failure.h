@@ -1,21 +1,38 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Classifies a failed health check by its cause, the text that describes the failure. No I/O. */
+/* Why a health check has failed, and what that proves about the backend. No I/O. */
 #ifndef HF_LBNODE_HEALTH_FAILURE_H
 #define HF_LBNODE_HEALTH_FAILURE_H
 
 #include "lib/config/config.h"
 
-/* The prefixes of causes. Nodes exchange them in KV entries, so their text must not change. */
-#define HF_CAUSE_REFUSED   "Connection refused" /* strerror(ECONNREFUSED) */
-#define HF_CAUSE_SILENT	   "no answer"
-#define HF_CAUSE_STALLED   "accepts connections, but does not answer"
-#define HF_CAUSE_UNABLE	   "can't run"
-#define HF_CAUSE_STATUS	   "status" /* followed by an HTTP status code */
-#define HF_CAUSE_BODY	   "the body does not contain the expected text"
-#define HF_CAUSE_REPLY	   "the answer does not contain the expected text"
-#define HF_CAUSE_EXIT	   "the command ended with"
-#define HF_CAUSE_NODE_AWAY "its host answers, but its node, which checks it, is away"
-#define HF_CAUSE_NO_PROXY  "its kube-proxy is no longer healthy"
+#define HF_CAUSE_MAX 184 /* older releases read only the first 80 bytes of a cause */
+
+/* Each code has a row in failure.c, with its text and its kind of failure. */
+enum hf_cause_code {
+	HF_CAUSE_OTHER,	      /* none of the following, or no failure */
+	HF_CAUSE_SILENT,      /* no answer within the timeout */
+	HF_CAUSE_STALLED,     /* the same, but the connection was accepted */
+	HF_CAUSE_UNREACHABLE, /* the kernel or a router has no path to the backend */
+	HF_CAUSE_REFUSED,
+	HF_CAUSE_STATUS, /* an unexpected HTTP status */
+	HF_CAUSE_BODY,	 /* an HTTP body lacks the expected text */
+	HF_CAUSE_REPLY,	 /* another answer lacks the expected text */
+	HF_CAUSE_EXIT,	 /* a command's exit status */
+	HF_CAUSE_UNABLE, /* a command can't be run */
+	/* Only the backend's own node can check it, and that node is away. */
+	HF_CAUSE_NODE_AWAY,
+	HF_CAUSE_NO_PROXY, /* the backend's kube-proxy is unhealthy */
+	/* The backend's checks pass, but its clients are not served (passive/): */
+	HF_CAUSE_CLIENTS, /* their connections get no answer */
+	HF_CAUSE_HANGING, /* their requests get no answer */
+	HF_CAUSE_CLOSED,  /* their connections are closed without an answer */
+};
+
+/* Decisions depend on `code`. `text` is for operators. */
+struct hf_cause {
+	enum hf_cause_code code;
+	char text[HF_CAUSE_MAX + 1];
+};
 
 enum hf_failure {
 	HF_FAILURE_SILENCE,    /* nothing came back, or the network has no path */
@@ -29,10 +46,25 @@ enum hf_failure {
 	HF_FAILURE_OTHER,
 };
 
-enum hf_failure hf_failure_classify(const char *cause);
+/* Returns a cause whose text is the code's own, followed by `detail`. HF_CAUSE_OTHER has no text of
+ * its own. A text that is too long is cut. */
+struct hf_cause hf_cause_make(enum hf_cause_code code, const char *detail);
+/* Returns the cause for a socket's error. */
+struct hf_cause hf_cause_of_errno(int err);
+/* Decodes a cause from a KV entry. These carry only the text, since earlier releases read them. */
+struct hf_cause hf_cause_parse(const char *text);
+/* Whether the number is an enum hf_cause_code. */
+bool hf_cause_code_is_valid(uint32_t code);
+
+/* Whether the connection was refused, or the text quotes a program that says so: a check command,
+ * or libcurl. */
+bool hf_cause_mentions_refusal(const struct hf_cause *cause);
+
+enum hf_failure hf_failure_classify(const struct hf_cause *cause);
 
 /* Whether a healthy backend would fail with this cause if it merely lacked the `role` (primary or
  * replica) that the pool's check tests for. */
-bool hf_failure_indicates_other_role(const char *cause, const struct hf_config_pool *pool);
+bool hf_failure_indicates_other_role(const struct hf_cause *cause,
+				     const struct hf_config_pool *pool);
 
 #endif

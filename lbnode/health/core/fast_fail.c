@@ -5,7 +5,6 @@
  * a short timeout. A target is a backend with a health check. */
 #include "lbnode/health/core/fast_fail.h"
 
-#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/failover_delay.h"
@@ -84,10 +83,9 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	shorten_probe(t, now);
 }
 
-static bool is_refused_or_silent(const char *cause)
+static bool is_refused_or_silent(const struct hf_cause *cause)
 {
-	return strstr(cause, HF_CAUSE_REFUSED) ||
-	       strncmp(cause, HF_CAUSE_SILENT, strlen(HF_CAUSE_SILENT)) == 0;
+	return hf_cause_mentions_refusal(cause) || cause->code == HF_CAUSE_SILENT;
 }
 
 struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
@@ -96,7 +94,7 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
 
 	if (now.ms >= t->fast_fail_until.ms)
 		return rules;
-	if (t->has_node_died || (begins_with_handshake(t) && is_refused_or_silent(t->cause)))
+	if (t->has_node_died || (begins_with_handshake(t) && is_refused_or_silent(&t->cause)))
 		rules.fall = 1;
 	return rules;
 }

@@ -125,7 +125,7 @@ void hf_health_set_syncd_connected(struct hf_health *health, bool connected, str
 
 /* Handles the result of a probe. `cause` says why it failed, and may be NULL if it passed. */
 void hf_health_on_probe_result(struct hf_health *health, uint32_t target, bool passed,
-			       const char *cause, struct hf_ms now);
+			       const struct hf_cause *cause, struct hf_ms now);
 
 /* Handles the weight that a backend has reported in a passed probe. Call it before
  * hf_health_on_probe_result(). The weight is ignored unless the check is configured to read it. */

@@ -215,7 +215,7 @@ struct hf_ms hf_verification_next_probe(const struct hf_health_target *t);
 void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Call it with each probe's result. */
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,
-				   const char *cause, struct hf_ms now);
+				   const struct hf_cause *cause, struct hf_ms now);
 
 /* Why a node that has found a backend down does not report that to the other nodes yet. */
 enum hf_withhold_reason {

@@ -44,7 +44,7 @@ static bool may_answer(const struct hf_health *h, const struct hf_health_target 
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 
 	return hf_verdict_is_up(&verdict) || verdict.is_tentative ||
-	       hf_failure_classify(verdict.cause) != HF_FAILURE_SILENCE;
+	       hf_failure_classify(&verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* Finds other backends of the target's pool that may answer, to probe as references. Returns their

@@ -5,8 +5,6 @@
  * key-value (KV) store: **verdicts** (the health results that the nodes agree on), and
  * **overrides** (operators' drains, disables and weights).
  */
-#include <string.h>
-
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
@@ -41,7 +39,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	verdict.since = t->result_since;
 	verdict.is_tentative = hf_health_suspects_pool_outage(t) ||
 			       hf_failover_delay_may_be_isolated(t, &h->isolation);
-	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
+	verdict.cause = t->cause;
 	return verdict;
 }
 

@@ -11,8 +11,6 @@
  * probe** only verifies a check that a reload has changed, and does not count towards `fall` or
  * `rise` (verification.c).
  */
-#include <stdio.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/failover_delay.h"
@@ -60,9 +58,9 @@ static struct hf_stamp result_start_time(const struct hf_health *h,
 
 /* Whether the backend has answered, which shows that this node's network works. A wrong HTTP
  * status, such as a replica's, counts too. */
-static bool has_answered(bool passed, const char *cause)
+static bool has_answered(bool passed, const struct hf_cause *cause)
 {
-	return passed || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
+	return passed || cause->code == HF_CAUSE_STATUS;
 }
 
 /* Counts a passed probe. Returns whether that may change this node's vote or the backend's
@@ -98,8 +96,8 @@ static bool needs_full_intervals(const struct hf_health_target *t)
 
 /* Counts a failed probe. Returns whether that may change this node's vote: the target has gone
  * down, or a reason to delay a failover has ended. */
-static bool count_failure(struct hf_health *h, struct hf_health_target *t, const char *cause,
-			  struct hf_ms now)
+static bool count_failure(struct hf_health *h, struct hf_health_target *t,
+			  const struct hf_cause *cause, struct hf_ms now)
 {
 	const bool was_withheld = t->recheck_at.ms || hf_failover_delay_is_running(t);
 	const bool was_pool_silent = hf_health_suspects_pool_outage(t);
@@ -107,8 +105,8 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 	bool has_flipped, has_reached_fall;
 
 	h->counters.failures++;
-	h->counters.not_run += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
-	snprintf(t->cause, sizeof(t->cause), "%s", cause);
+	h->counters.not_run += cause->code == HF_CAUSE_UNABLE;
+	t->cause = *cause;
 	hf_failover_delay_on_failure(t, &h->isolation, now);
 	hf_pool_silence_handle_failure(h, t, now);
 	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
@@ -138,7 +136,7 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t, const
 
 /* Counts the result of the target's probe, and updates everything that depends on it. */
 static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool passed,
-			 const char *cause, struct hf_ms now)
+			 const struct hf_cause *cause, struct hf_ms now)
 {
 	const bool was_silent = t->failover.is_silent;
 
@@ -170,25 +168,26 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
+	const struct hf_cause away = hf_cause_make(HF_CAUSE_NODE_AWAY, "");
 
 	if (hf_rise_fall_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
 	    !hf_self_checker_read(h->store, t->key)) {
 		finish_probe(h, t, true, NULL, now);
 		return;
 	}
-	finish_probe(h, t, false, HF_CAUSE_NODE_AWAY, now);
+	finish_probe(h, t, false, &away, now);
 	hf_connectivity_confirm(h, now);
 }
 
-void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed, const char *cause,
-			       struct hf_ms now)
+void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed,
+			       const struct hf_cause *cause, struct hf_ms now)
 {
 	struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
 
 	if (!t || !t->probe_id)
 		return;
 	/* If only the kernel is tested, a refused connection is an answer too. */
-	if (hf_health_probes_host_only(t) && (passed || strcmp(cause, HF_CAUSE_REFUSED) == 0))
+	if (hf_health_probes_host_only(t) && (passed || cause->code == HF_CAUSE_REFUSED))
 		finish_host_probe(h, t, now);
 	else
 		finish_probe(h, t, passed, cause, now);
@@ -223,32 +222,31 @@ void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms 
  * about the backend. */
 static void handle_start_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	char cause[HF_CAUSE_MAX];
+	struct hf_cause cause;
 
 	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND || hf_health_probes_host_only(t)) {
 		retry_probe_later(h, t, now);
 		return;
 	}
-	snprintf(cause, sizeof(cause), HF_CAUSE_UNABLE " %s", t->pool->check.command[0]);
-	finish_probe(h, t, false, cause, now);
+	cause = hf_cause_make(HF_CAUSE_UNABLE, HF_FORMAT(" %s", t->pool->check.command[0]));
+	finish_probe(h, t, false, &cause, now);
 }
 
 static void time_out_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_probe_progress progress =
 		h->callbacks.cancel_probe(h->context, t - h->targets);
+	const struct hf_cause cause =
+		hf_cause_make(progress.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT,
+			      HF_FORMAT(" within %u ms%s%s", t->probe_timeout_ms,
+					progress.output[0] ? ": " : "", progress.output));
 
 	/* The backend has accepted the connection. If the timeout was shortened because its node
 	 * seemed dead, the probe is repeated with the full timeout. */
 	if (progress.is_accepted && !t->verification.is_extra_probe &&
 	    hf_fast_fail_discard_short_probe(t, now))
 		return;
-	finish_probe(h, t, false,
-		     HF_FORMAT("%s within %u ms%s%s",
-			       progress.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT,
-			       t->probe_timeout_ms, progress.output[0] ? ": " : "",
-			       progress.output),
-		     now);
+	finish_probe(h, t, false, &cause, now);
 }
 
 static void start_probe(struct hf_health *h, struct hf_health_target *t, bool is_extra,

@@ -6,6 +6,7 @@
 #define HF_LBNODE_HEALTH_TARGET_H
 
 #include "lbnode/health/core/backend_state.h"
+#include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/rise_fall.h"
 
 /* What the failures since a backend's last passed check have shown (failover_delay.h). A backend is
@@ -54,7 +55,7 @@ enum hf_verification_state {
 struct hf_verification {
 	enum hf_verification_state state;
 	uint32_t failures;
-	char cause[HF_CAUSE_MAX + 1]; /* cause of the last failure */
+	struct hf_cause cause; /* cause of the last failure */
 	/* When the next extra probe is due, and until when failed ones are retried. */
 	struct hf_ms next_probe, retry_until;
 	bool is_extra_probe; /* the target's last probe counts only for this verification */
@@ -91,7 +92,7 @@ struct hf_health_target {
 	/* When this node's own result (up or down) last changed. It is moved later if the other
 	 * checkers could not yet have voted then. */
 	struct hf_stamp result_since;
-	char cause[HF_CAUSE_MAX + 1]; /* cause of the last failure */
+	struct hf_cause cause; /* cause of the last failure */
 	/* Until this time, one failed probe may mark the backend down, because the cluster has lost
 	 * the node on the same machine (fast_fail.h). 0: that node is present, or there is none. */
 	struct hf_ms fast_fail_until;

@@ -65,7 +65,7 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 				struct hf_health_target *old, struct hf_ms now)
 {
 	t->is_checked_here = true;
-	memcpy(t->cause, old->cause, sizeof(t->cause));
+	t->cause = old->cause;
 	t->result_since = old->result_since;
 	t->has_passed = old->has_passed;
 	t->is_result_stale = old->is_result_stale;
@@ -264,7 +264,7 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 			continue;
 		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
 			hf_shared_put_and_send(h->shared, &buf.entry);
-		if (hf_vote_build(&buf, h->store, key, hf_shared_self_id(h->shared), true, "",
+		if (hf_vote_build(&buf, h->store, key, hf_shared_self_id(h->shared), true, NULL,
 				  stamp, hf_shared_version_now(h->shared, now)))
 			hf_shared_put_and_send(h->shared, &buf.entry);
 	}

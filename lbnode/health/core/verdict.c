@@ -121,13 +121,15 @@ void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key)
 	out->entry.body = out->body;
 }
 
-/* Copies the cause from the entry's body. The text comes from another node and is shown in
+/* Returns the cause in the entry's body. The text comes from another node and is shown in
  * terminals, so it is made printable. */
-static void read_cause(char *cause, const struct hf_kv_entry *entry, uint16_t offset)
+static struct hf_cause read_cause(const struct hf_kv_entry *entry, uint16_t offset)
 {
-	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", entry->body_length - offset,
-		 entry->body + offset);
-	hf_text_sanitize(cause);
+	char text[HF_CAUSE_MAX + 1];
+
+	snprintf(text, sizeof(text), "%.*s", entry->body_length - offset, entry->body + offset);
+	hf_text_sanitize(text);
+	return hf_cause_parse(text);
 }
 
 static bool has_tentative_mark(const struct hf_kv_entry *entry, uint16_t offset)
@@ -154,7 +156,7 @@ struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t memb
 	verdict.incarnation = entry->version >> 32;
 	verdict.expires.tenths = entry->expires.tenths;
 	memcpy(&verdict.since, entry->body, 4);
-	read_cause(verdict.cause, entry, 4);
+	verdict.cause = read_cause(entry, 4);
 	verdict.is_tentative = has_tentative_mark(entry, 4);
 	return verdict;
 }
@@ -184,12 +186,13 @@ bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_ke
 
 bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict)
 {
-	return hf_verdict_awaits_first_pass(verdict) && strcmp(verdict->cause, not_checked) == 0;
+	return hf_verdict_awaits_first_pass(verdict) &&
+	       strcmp(verdict->cause.text, not_checked) == 0;
 }
 
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 {
-	return !hf_verdict_is_up(verdict) && strcmp(verdict->cause, HF_CAUSE_REFUSED) == 0;
+	return !hf_verdict_is_up(verdict) && verdict->cause.code == HF_CAUSE_REFUSED;
 }
 
 /* A vote's body has 1 for up or 0 for down (1 byte), the cause, and optionally tentative_mark. The
@@ -207,7 +210,7 @@ struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key
 	vote.exists = true;
 	vote.up = entry->body[0];
 	vote.expires.tenths = entry->expires.tenths;
-	read_cause(vote.cause, entry, 1);
+	vote.cause = read_cause(entry, 1);
 	vote.is_tentative = has_tentative_mark(entry, 1);
 	return vote;
 }
@@ -269,7 +272,7 @@ static void init_vote_entry(struct hf_health_kv_buf *out, const struct hf_vote *
 }
 
 bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-		   uint64_t member_key, uint64_t self, bool up, const char *cause,
+		   uint64_t member_key, uint64_t self, bool up, const struct hf_cause *cause,
 		   struct hf_stamp stamp, uint64_t version)
 {
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
@@ -292,11 +295,11 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 	/* `disagrees` is the offset of the cause: 1, after the up/down byte, or 0 for the empty
 	 * body that withdraws a vote. */
 	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), disagrees,
-		     up || !disagrees ? "" : cause);
+		     up || !disagrees ? "" : cause->text);
 	return true;
 }
 
-static bool is_same_failure(const char *a, const char *b)
+static bool is_same_failure(const struct hf_cause *a, const struct hf_cause *b)
 {
 	return hf_failure_classify(a) == hf_failure_classify(b);
 }
@@ -304,37 +307,38 @@ static bool is_same_failure(const char *a, const char *b)
 /* Builds a "down" vote that proposes a new cause for a "down" verdict. That is needed if this node
  * sees another kind of failure than the verdict, or than its own previous vote. */
 bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t member_key, uint64_t self, const char *cause,
+			     uint64_t member_key, uint64_t self, const struct hf_cause *cause,
 			     struct hf_stamp stamp, uint64_t version)
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	const struct hf_vote own_vote = hf_vote_read(store, member_key, self);
 	const bool has_voted_down = own_vote.exists && !own_vote.up;
-	const bool is_outdated = has_voted_down && !is_same_failure(own_vote.cause, cause);
-	const bool is_due = !is_same_failure(verdict.cause, cause) &&
+	const bool is_outdated = has_voted_down && !is_same_failure(&own_vote.cause, cause);
+	const bool is_due = !is_same_failure(&verdict.cause, cause) &&
 			    !(has_voted_down && is_fresh(&own_vote, stamp));
 
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), 1, cause);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), 1, cause->text);
 	return true;
 }
 
 /* Whether a majority votes for the kind of failure in `cause`, while the verdict has another
  * kind. */
 bool hf_verdict_needs_new_cause(const struct hf_kv_store *store, uint64_t member_key,
-				const uint64_t *checkers, uint32_t count, const char *cause)
+				const uint64_t *checkers, uint32_t count,
+				const struct hf_cause *cause)
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	uint32_t same_cause_votes = 0;
 
-	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
+	if (hf_verdict_is_up(&verdict) || is_same_failure(&verdict.cause, cause))
 		return false;
 	for (uint32_t i = 0; i < count; i++) {
 		const struct hf_vote vote = hf_vote_read(store, member_key, checkers[i]);
 
-		same_cause_votes += vote.exists && !vote.up && is_same_failure(vote.cause, cause);
+		same_cause_votes += vote.exists && !vote.up && is_same_failure(&vote.cause, cause);
 	}
 	return 2 * same_cause_votes > count;
 }
@@ -358,14 +362,14 @@ struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict)
 }
 
 static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t member_key,
-				const struct hf_verdict *verdict, const char *cause,
+				const struct hf_verdict *verdict, const struct hf_cause *cause,
 				struct hf_stamp stamp)
 {
 	memset(out, 0, sizeof(*out));
 	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
 	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0), 4, cause);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0), 4, cause->text);
 	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
 		hf_health_kv_mark_tentative(out);
 }
@@ -379,7 +383,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	/* Allow one second, since the clock of the verdict's author may be slightly ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
-	const char *cause = verdict.cause;
+	const struct hf_cause *cause = &verdict.cause;
 	struct hf_vote vote[HF_CHECKERS_MAX];
 	bool awaits_first_pass = hf_verdict_awaits_first_pass(&verdict), flips;
 	uint32_t opposing_votes = 0;
@@ -389,7 +393,7 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 		if (!vote[i].exists || vote[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		opposing_votes++;
-		cause = vote[i].cause;
+		cause = &vote[i].cause;
 		is_tentative |= vote[i].is_tentative;
 	}
 	flips = 2 * opposing_votes > count || (awaits_first_pass && opposing_votes);
@@ -409,7 +413,8 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 
 /* Rebuilds a "down" verdict as final (not tentative), and with this cause. */
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, const char *cause, struct hf_stamp stamp)
+				uint64_t member_key, const struct hf_cause *cause,
+				struct hf_stamp stamp)
 {
 	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, member_key, 0);
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
@@ -436,7 +441,7 @@ struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct h
 		.expires = HF_STAMP(stamp.tenths + HF_VERDICT_TTL),
 	};
 
-	memcpy(verdict.cause, not_checked, sizeof(not_checked));
+	verdict.cause = hf_cause_make(HF_CAUSE_OTHER, not_checked);
 	return verdict;
 }
 
@@ -446,7 +451,7 @@ void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_s
 	const struct hf_verdict old = hf_verdict_read(store, member_key);
 	const struct hf_verdict verdict = hf_verdict_make_initial(&old, stamp);
 
-	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
 }
 
 void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
@@ -454,15 +459,16 @@ void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_s
 {
 	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
-	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
 }
 
 bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t member_key, const char *cause, struct hf_stamp stamp)
+				    uint64_t member_key, const struct hf_cause *cause,
+				    struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 
-	if (!hf_verdict_awaits_first_result(&verdict) || !cause[0])
+	if (!hf_verdict_awaits_first_result(&verdict) || !cause->text[0])
 		return false;
 	/* The new stamp must be later than the old one, even if the check fails in the same tenth
 	 * of a second in which the backend joined. */
@@ -480,7 +486,8 @@ bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv
 		return false;
 	verdict.incarnation++;
 	verdict.since = stamp;
-	build_verdict_entry(out, member_key, &verdict, "", stamp);
+	verdict.cause = hf_cause_make(HF_CAUSE_OTHER, "");
+	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
 	return true;
 }
 
@@ -494,7 +501,7 @@ bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_
 
 	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
 		return false;
-	build_verdict_entry(out, member_key, &verdict, verdict.cause, stamp);
+	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
 	out->entry.version = MAX(out->entry.version, old->version + 1);
 	out->entry.expires.tenths = stamp.tenths + HF_VOTE_REFRESH;
 	return true;
@@ -511,7 +518,7 @@ bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_s
 	if (verdict.since.tenths)
 		verdict.since.tenths =
 			hf_stamp_before(to, hf_stamp_age(verdict.since, from)).tenths ?: 1;
-	build_verdict_entry(out, member_key, &verdict, verdict.cause, to);
+	build_verdict_entry(out, member_key, &verdict, &verdict.cause, to);
 	return true;
 }
 

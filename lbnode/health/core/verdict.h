@@ -24,7 +24,6 @@
 #include "lib/cluster/kv_store.h"
 
 #define HF_CHECKERS_MAX 3
-#define HF_CAUSE_MAX	184 /* older releases read only the first 80 bytes of a cause */
 
 /* In tenths of a second: how long votes and verdicts are valid (TTL), and after how long they are
  * published again (REFRESH). The short TTL of votes removes those of a checker that has died. */
@@ -43,7 +42,7 @@ struct hf_verdict {
 	struct hf_stamp since;
 	struct hf_stamp expires; /* when the KV entry expires */
 	/* The text of the failure, if the backend is down. */
-	char cause[HF_CAUSE_MAX + 1];
+	struct hf_cause cause;
 	/* A tentative "down" verdict keeps new connections away, but ends no existing ones, since
 	 * the failure may be brief. The first checker that is sure (failover_delay.h) publishes it
 	 * again as final. */
@@ -83,7 +82,7 @@ struct hf_vote {
 	bool is_tentative; /* a verdict that results from this vote is tentative too */
 	struct hf_stamp expires;
 	uint64_t version;
-	char cause[HF_CAUSE_MAX + 1];
+	struct hf_cause cause;
 };
 
 /* Returns the `member_key` of a backend: a hash of its pool's name and its identity (a hash of its
@@ -130,11 +129,11 @@ uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_k
 /* Builds a self-checker entry. The caller sets its version, and sets the node as its author. */
 void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key);
 
-/* Builds the vote of this node, whose ID is `self`. `cause` says why the backend is down. `version`
- * is the cluster's clock in ms; the vote gets a higher one if its predecessor requires that.
- * Returns false if nothing needs to be published now. */
+/* Builds the vote of this node, whose ID is `self`. `cause` says why the backend is down, and may
+ * be NULL if it is up. `version` is the cluster's clock in ms; the vote gets a higher one if its
+ * predecessor requires that. Returns false if nothing needs to be published now. */
 bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-		   uint64_t member_key, uint64_t self, bool up, const char *cause,
+		   uint64_t member_key, uint64_t self, bool up, const struct hf_cause *cause,
 		   struct hf_stamp stamp, uint64_t version);
 
 /* Builds a vote for a new cause of a "down" verdict, with the parameters of hf_vote_build(). The
@@ -142,12 +141,13 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
  * Returns false unless `cause` is another kind of failure (failure.h) than that in the verdict, or
  * in this node's previous vote. */
 bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     uint64_t member_key, uint64_t self, const char *cause,
+			     uint64_t member_key, uint64_t self, const struct hf_cause *cause,
 			     struct hf_stamp stamp, uint64_t version);
 /* Whether a majority of the checkers vote for the kind of failure in `cause`, while the verdict has
  * another kind. */
 bool hf_verdict_needs_new_cause(const struct hf_kv_store *store, uint64_t member_key,
-				const uint64_t *checkers, uint32_t count, const char *cause);
+				const uint64_t *checkers, uint32_t count,
+				const struct hf_cause *cause);
 
 /* Marks a "down" vote or verdict that was just built as tentative. */
 void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out);
@@ -162,7 +162,8 @@ bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_k
 /* Rebuilds a "down" verdict as final (not tentative), and with this cause. Returns false if the
  * backend is up. */
 bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, const char *cause, struct hf_stamp stamp);
+				uint64_t member_key, const struct hf_cause *cause,
+				struct hf_stamp stamp);
 
 /* Builds the initial verdict for a backend that has joined its pool: down until a check passes. */
 void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
@@ -176,7 +177,8 @@ void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_s
 /* Rebuilds an initial verdict with the cause of the backend's first failed check. Returns false if
  * the verdict no longer awaits its first result. */
 bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t member_key, const char *cause, struct hf_stamp stamp);
+				    uint64_t member_key, const struct hf_cause *cause,
+				    struct hf_stamp stamp);
 
 /* Builds an "up" verdict for a backend that no longer has a health check. Returns false if it was
  * not down. */

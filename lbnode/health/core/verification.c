@@ -12,8 +12,6 @@
  * A check that only the backend's own machine can run (hf_health_probes_host_only()) is not
  * verified by other nodes.
  */
-#include <stdio.h>
-
 #include "lbnode/health/core/internal.h"
 #include "lib/config/digest.h"
 
@@ -87,7 +85,7 @@ void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, s
 }
 
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,
-				   const char *cause, struct hf_ms now)
+				   const struct hf_cause *cause, struct hf_ms now)
 {
 	struct hf_verification *v = &t->verification;
 
@@ -96,6 +94,6 @@ void hf_verification_handle_result(struct hf_health *h, struct hf_health_target 
 		return;
 	v->state = passed ? HF_VERIFICATION_PASSED : HF_VERIFICATION_FAILED;
 	v->failures += !passed;
-	snprintf(v->cause, sizeof(v->cause), "%s", passed ? "" : cause);
+	v->cause = passed ? hf_cause_make(HF_CAUSE_OTHER, "") : *cause;
 	hf_verification_postpone(h, t, now);
 }

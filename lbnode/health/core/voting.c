@@ -224,7 +224,7 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 
 	if (!t->is_result_stale &&
 	    hf_vote_build(&buf, h->store, t->key, hf_shared_self_id(h->shared),
-			  hf_health_is_locally_up(t), t->cause, stamp,
+			  hf_health_is_locally_up(t), &t->cause, stamp,
 			  hf_shared_version_now(h->shared, now))) {
 		if (!hf_health_is_locally_up(t) && hf_health_suspects_pool_outage(t))
 			hf_health_kv_mark_tentative(&buf);
@@ -232,7 +232,7 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 		hf_shared_put_and_send(h->shared, &buf.entry);
 	}
 	if (!hf_health_is_locally_up(t) &&
-	    hf_verdict_build_first_failure(&buf, h->store, t->key, t->cause, stamp)) {
+	    hf_verdict_build_first_failure(&buf, h->store, t->key, &t->cause, stamp)) {
 		hf_shared_put_and_send(h->shared, &buf.entry);
 		h->callbacks.on_change(h->context);
 	}
@@ -240,7 +240,8 @@ static void publish_vote(struct hf_health *h, const struct hf_health_target *t, 
 
 /* Whether a backend that fails its check with this cause is still alive: it merely has another role
  * (such as replica instead of primary), or only its kube-proxy is unhealthy. */
-static bool is_alive_despite_failure(const char *cause, const struct hf_config_pool *pool)
+static bool is_alive_despite_failure(const struct hf_cause *cause,
+				     const struct hf_config_pool *pool)
 {
 	return hf_failure_indicates_other_role(cause, pool) ||
 	       hf_failure_classify(cause) == HF_FAILURE_NO_PROXY;
@@ -264,8 +265,8 @@ static bool should_update_down_verdict(const struct hf_health *h, const struct h
 	/* Any checker makes a tentative verdict final. Only the first reports a change between dead
 	 * and alive but failing, so that two checkers can't contradict each other forever. */
 	return verdict.is_tentative ||
-	       (is_first_checker && is_alive_despite_failure(t->cause, t->pool) !=
-					    is_alive_despite_failure(verdict.cause, t->pool));
+	       (is_first_checker && is_alive_despite_failure(&t->cause, t->pool) !=
+					    is_alive_despite_failure(&verdict.cause, t->pool));
 }
 
 static void publish_verdict(struct hf_health *h, struct hf_health_target *t,
@@ -290,7 +291,7 @@ static void update_verdict(struct hf_health *h, struct hf_health_target *t,
 					stamp))
 		publish_verdict(h, t, &buf.entry, now);
 	if (should_update_down_verdict(h, t, checkers[0] == hf_shared_self_id(h->shared)) &&
-	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
+	    hf_verdict_build_confirmed(&buf, h->store, t->key, &t->cause, stamp))
 		publish_verdict(h, t, &buf.entry, now);
 }
 
@@ -309,11 +310,11 @@ static void vote_on_cause(struct hf_health *h, struct hf_health_target *t, const
 	    !(t->is_out_of_service || t->member->is_removed ||
 	      hf_checkers_are_requested(h, t->key)))
 		return;
-	if (hf_vote_build_for_cause(&buf, h->store, t->key, hf_shared_self_id(h->shared), t->cause,
+	if (hf_vote_build_for_cause(&buf, h->store, t->key, hf_shared_self_id(h->shared), &t->cause,
 				    stamp, hf_shared_version_now(h->shared, now)))
 		hf_shared_put_and_send(h->shared, &buf.entry);
-	if (hf_verdict_needs_new_cause(h->store, t->key, checkers, count, t->cause) &&
-	    hf_verdict_build_confirmed(&buf, h->store, t->key, t->cause, stamp))
+	if (hf_verdict_needs_new_cause(h->store, t->key, checkers, count, &t->cause) &&
+	    hf_verdict_build_confirmed(&buf, h->store, t->key, &t->cause, stamp))
 		publish_verdict(h, t, &buf.entry, now);
 }
 

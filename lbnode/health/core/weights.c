@@ -88,7 +88,7 @@ static bool is_same_verdict(const struct hf_verdict *a, const struct hf_verdict 
 {
 	return a->incarnation == b->incarnation && a->since.tenths == b->since.tenths &&
 	       a->expires.tenths == b->expires.tenths && a->is_tentative == b->is_tentative &&
-	       strcmp(a->cause, b->cause) == 0;
+	       strcmp(a->cause.text, b->cause.text) == 0;
 }
 
 static bool is_same_override(const struct hf_override *a, const struct hf_override *b)
@@ -324,9 +324,9 @@ static enum down_evidence evidence_against(const struct hf_backend_status *s)
 		return EVIDENCE_NOT_DOWN;
 	if (s->is_local_verdict)
 		return EVIDENCE_LOCAL_ONLY;
-	if (strncmp(s->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
+	if (s->verdict.cause.code == HF_CAUSE_UNABLE)
 		return EVIDENCE_CHECK_NOT_RUN;
-	if (hf_failure_classify(s->verdict.cause) == HF_FAILURE_NO_PROXY)
+	if (hf_failure_classify(&s->verdict.cause) == HF_FAILURE_NO_PROXY)
 		return EVIDENCE_PROXY_UNHEALTHY;
 	return hf_verdict_is_refusal(&s->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
 }
@@ -413,7 +413,7 @@ static bool has_really_failed(const struct hf_backend_status *s)
 static bool may_be_finishing(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
 	return s->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
-	       hf_failure_classify(s->verdict.cause) != HF_FAILURE_SILENCE;
+	       hf_failure_classify(&s->verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* Whether the backend's connections must be reset. A reset can't be undone, so it needs a check
@@ -432,10 +432,10 @@ static bool must_reset(const struct hf_backend_status *s, const struct hf_config
  * still answers with an HTTP status may be finishing its flows. */
 static bool has_server_stopped(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	const enum hf_failure failure = hf_failure_classify(s->verdict.cause);
+	const enum hf_failure failure = hf_failure_classify(&s->verdict.cause);
 
 	if (s->state == HF_USABLE_DRAINED)
-		return strncmp(s->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
+		return s->verdict.cause.code != HF_CAUSE_STATUS;
 	return s->state == HF_USABLE_REMOVED &&
 	       (failure == HF_FAILURE_SILENCE || failure == HF_FAILURE_REFUSAL ||
 		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
@@ -462,8 +462,9 @@ static void mark_other_roles(struct hf_backend_status *statuses, const struct hf
 	uint32_t count = 0;
 
 	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
-		s->has_other_role = s->state == HF_USABLE_DOWN &&
-				    hf_failure_indicates_other_role(s->verdict.cause, pool->config);
+		s->has_other_role =
+			s->state == HF_USABLE_DOWN &&
+			hf_failure_indicates_other_role(&s->verdict.cause, pool->config);
 		count += s->has_other_role;
 	}
 	if (pool->config->role == HF_CONFIG_ROLE_REPLICA && count > 1)

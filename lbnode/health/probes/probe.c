@@ -114,7 +114,7 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 {
 	/* hf_probe_lbhost sends nothing, and only reports a result that is already known. */
 	const struct hf_probe_ops *ops =
-		target->known_failure ? &hf_probe_lbhost : ops_for_type(target->check->type);
+		target->known_failure.code ? &hf_probe_lbhost : ops_for_type(target->check->type);
 	int fd = ops->socket_type ? open_probe_socket(target, ops->socket_type) : -1,
 	    socket_copy = -1;
 	struct hf_probe *probe;
@@ -158,7 +158,7 @@ struct hf_probe_progress hf_probe_cancel(struct hf_probe *probe)
 	return progress;
 }
 
-void hf_probe_complete(struct hf_probe *probe, bool passed, const char *cause)
+void hf_probe_complete(struct hf_probe *probe, bool passed, const struct hf_cause *cause)
 {
 	probe->done(probe->context, passed, cause, probe->weight);
 	end_probe(probe);

@@ -11,6 +11,7 @@
 
 #include <uv.h>
 
+#include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/reported_weight.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lib/config/certificate.h"
@@ -28,16 +29,15 @@ struct hf_probe_target {
 	/* For probes through a tunnel: */
 	uint32_t mark;		      /* socket mark that selects the tunnel; 0: no tunnel */
 	const struct hf_address *vip; /* the packets' destination inside the tunnel */
-	/* If not NULL, nothing is sent, and the probe fails at once with this static text as its
-	 * cause. */
-	const char *known_failure;
+	/* Unless its code is 0, nothing is sent, and the probe fails at once with this cause. */
+	struct hf_cause known_failure;
 };
 
 /* Receives a probe's result. It is called once, and never from within hf_probe_start(). `cause`
  * says why the probe failed, and is valid only during the call. A failure without a cause means
  * that the probe was lost through this node's own fault, which says nothing about the backend.
  * `weight` is the weight that an HTTP response reports. */
-typedef void (*hf_probe_done_fn)(void *context, bool passed, const char *cause,
+typedef void (*hf_probe_done_fn)(void *context, bool passed, const struct hf_cause *cause,
 				 struct hf_reported_weight weight);
 
 struct hf_prober; /* state shared by all probes of an event loop */

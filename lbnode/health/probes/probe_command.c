@@ -29,28 +29,36 @@ static void read_command_output(const struct hf_probe *probe, char text[HF_EXCER
 	hf_excerpt_format(&copy, text);
 }
 
+static struct hf_cause describe_result(const struct command_probe *c)
+{
+	const struct hf_command_result *r = c->supervisor.result;
+	char output[HF_EXCERPT_TEXT];
+	const char *separator;
+
+	if (r->error)
+		return hf_cause_make(HF_CAUSE_UNABLE,
+				     HF_FORMAT(" %s: %s", c->program, strerror(r->error)));
+	read_command_output(&c->probe, output);
+	separator = output[0] ? ": " : "";
+	if (WIFSIGNALED(r->status))
+		return hf_cause_make(HF_CAUSE_OTHER,
+				     HF_FORMAT("the command was ended by signal %d%s%s",
+					       WTERMSIG(r->status), separator, output));
+	return hf_cause_make(HF_CAUSE_EXIT,
+			     HF_FORMAT(" %d%s%s", WEXITSTATUS(r->status), separator, output));
+}
+
 static void report_command_result(struct command_probe *c)
 {
 	const struct hf_command_result *r = c->supervisor.result;
-	const bool was_killed = WIFSIGNALED(r->status);
-	char output[HF_EXCERPT_TEXT];
+	const struct hf_cause cause = describe_result(c);
 
-	read_command_output(&c->probe, output);
-	if (r->error)
-		hf_probe_complete(
-			&c->probe, false,
-			HF_FORMAT(HF_CAUSE_UNABLE " %s: %s", c->program, strerror(r->error)));
 	/* The supervisor was killed. A NULL cause means that the probe is lost, and does not count
 	 * against the backend. */
-	else if (!r->has_ended)
+	if (!r->error && !r->has_ended)
 		hf_probe_complete(&c->probe, false, NULL);
 	else
-		hf_probe_complete(
-			&c->probe, r->status == 0,
-			HF_FORMAT("%s %d%s%s",
-				  was_killed ? "the command was ended by signal" : HF_CAUSE_EXIT,
-				  was_killed ? WTERMSIG(r->status) : WEXITSTATUS(r->status),
-				  output[0] ? ": " : "", output));
+		hf_probe_complete(&c->probe, !r->error && r->status == 0, &cause);
 }
 
 static void on_supervisor_ended(uv_poll_t *poll, int status, int events)

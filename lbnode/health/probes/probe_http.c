@@ -15,6 +15,7 @@
 
 #include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/probe_tls.h"
+#include "lib/base/format.h"
 #include "lib/daemon/curl_loop.h"
 #include "lib/daemon/handle.h"
 #include "lib/version.h"
@@ -53,47 +54,50 @@ static bool is_complete(const struct http_probe *h, CURLcode result)
 	       (result == CURLE_RECV_ERROR && h->body_length && length < 0 && !h->encoding.count);
 }
 
-/* Returns whether the response passes the check. If not, `cause` says why. */
-static bool check_response(const struct http_probe *h, CURLcode result, char *cause, size_t size)
+/* Returns whether the response passes the check. If not, *cause says why. */
+static bool check_response(const struct http_probe *h, CURLcode result, struct hf_cause *cause)
 {
 	const struct hf_config_check *check = h->probe.target->check;
 	long status = 0, err = 0;
 
 	curl_easy_getinfo(h->easy, CURLINFO_OS_ERRNO, &err);
 	if (result == CURLE_COULDNT_CONNECT && err) {
-		snprintf(cause, size, "%s", strerror((int)err));
+		*cause = hf_cause_of_errno((int)err);
 		return false;
 	}
 	if (h->header_length > HF_PROBE_ANSWER_MAX) {
-		snprintf(cause, size, "the answer's header is longer than %d KiB",
-			 HF_PROBE_ANSWER_MAX / 1024);
+		*cause = hf_cause_make(HF_CAUSE_OTHER,
+				       HF_FORMAT("the answer's header is longer than %d KiB",
+						 HF_PROBE_ANSWER_MAX / 1024));
 		return false;
 	}
 	if (!is_complete(h, result)) {
-		snprintf(cause, size, "%s", h->error[0] ? h->error : curl_easy_strerror(result));
+		*cause = hf_cause_make(HF_CAUSE_OTHER,
+				       h->error[0] ? h->error : curl_easy_strerror(result));
 		return false;
 	}
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
 	if (status < check->status_min || status > check->status_max) {
-		snprintf(cause, size, HF_CAUSE_STATUS " %ld", status);
+		*cause = hf_cause_make(HF_CAUSE_STATUS, HF_FORMAT(" %ld", status));
 		return false;
 	}
 	/* The cause is written in advance, and used only if the body lacks the text. */
-	snprintf(cause, size, HF_CAUSE_BODY "%s",
-		 h->body_length < HF_PROBE_ANSWER_MAX ? "" : "; only its first 64 KiB are read");
+	*cause = hf_cause_make(HF_CAUSE_BODY, h->body_length < HF_PROBE_ANSWER_MAX
+						      ? ""
+						      : "; only its first 64 KiB are read");
 	return !check->body || memmem(h->body, h->body_length, check->body, strlen(check->body));
 }
 
 static void report_response(struct http_probe *h, CURLcode result)
 {
-	char cause[CURL_ERROR_SIZE];
-	const bool passed = check_response(h, result, cause, sizeof(cause));
+	struct hf_cause cause;
+	const bool passed = check_response(h, result, &cause);
 
 	/* A backend can report its own weight in a header. That counts only if the header occurs
 	 * once: two would either contradict each other or form a list. */
 	if (passed && h->probe.target->check->reads_weight && h->weight.count == 1)
 		h->probe.weight = hf_reported_weight_parse(h->weight.value);
-	hf_probe_complete(&h->probe, passed, cause);
+	hf_probe_complete(&h->probe, passed, &cause);
 }
 
 static void close_http(struct http_probe *h)

@@ -10,15 +10,14 @@
 struct lbhost_probe {
 	struct hf_probe probe;
 	uv_timer_t timer;
-	/* Why the probe fails; NULL: it passes. */
-	const char *failure;
+	struct hf_cause failure; /* why the probe fails; its code is 0 if the probe passes */
 };
 
 static void report_lbhost(uv_timer_t *timer)
 {
 	struct lbhost_probe *p = timer->data;
 
-	hf_probe_complete(&p->probe, !p->failure, p->failure);
+	hf_probe_complete(&p->probe, !p->failure.code, &p->failure);
 }
 
 static struct hf_probe *start_lbhost_probe(struct hf_prober *prober,

@@ -72,7 +72,7 @@ bool hf_probe_http_init(struct hf_prober *prober);
 void hf_probe_http_free(struct hf_prober *prober);
 
 /* Calls the probe's done() with the result, and ends the probe. */
-void hf_probe_complete(struct hf_probe *probe, bool passed, const char *cause);
+void hf_probe_complete(struct hf_probe *probe, bool passed, const struct hf_cause *cause);
 
 /* Whether an errno means that this node lacks a resource, rather than that the backend has
  * refused. */

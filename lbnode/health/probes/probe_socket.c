@@ -37,11 +37,11 @@ struct socket_probe {
 /* Whether a UDP answer contains the expected text. *cause is set in any case, and is used only on
  * failure. */
 static bool contains_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
-			      const char **cause)
+			      struct hf_cause *cause)
 {
 	const struct hf_config_check *check = s->probe.target->check;
 
-	*cause = HF_CAUSE_REPLY;
+	*cause = hf_cause_make(HF_CAUSE_REPLY, "");
 	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
 }
 
@@ -59,7 +59,7 @@ static bool has_record(ns_msg *message, uint32_t type)
 
 /* Whether the DNS answer passes the check. If not, *cause says why. */
 static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
-				const char **cause)
+				struct hf_cause *cause)
 {
 	static const char *const names[] = { "no error",	 "it says format error",
 					     "it says SERVFAIL", "it says NXDOMAIN",
@@ -68,15 +68,16 @@ static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *ans
 	ns_msg message;
 	int code;
 
-	*cause = "the reply is not an answer to the question";
+	*cause = hf_cause_make(HF_CAUSE_OTHER, "the reply is not an answer to the question");
 	if (ns_initparse(answer, (int)length, &message) < 0 || ns_msg_id(message) != s->id ||
 	    !ns_msg_getflag(message, ns_f_qr))
 		return false;
 	code = ns_msg_getflag(message, ns_f_rcode);
-	*cause = code >= 1 && code <= 5 ? names[code] : "it says error";
+	*cause = hf_cause_make(HF_CAUSE_OTHER,
+			       code >= 1 && code <= 5 ? names[code] : "it says error");
 	if (code != ns_r_noerror)
 		return false;
-	*cause = "the answer has no record of the expected type";
+	*cause = hf_cause_make(HF_CAUSE_OTHER, "the answer has no record of the expected type");
 	return !record || has_record(&message, record);
 }
 
@@ -86,16 +87,27 @@ static void on_reply(uv_poll_t *poll, int status, int events)
 	bool is_dns = s->probe.target->check->type == HF_CONFIG_CHECK_DNS, passed = false;
 	uint8_t answer[DATAGRAM_MAX];
 	ssize_t length = recv(s->fd, answer, sizeof(answer), 0);
-	const char *cause = strerror(errno);
+	const int error = length < 0 ? errno : 0;
+	struct hf_cause cause;
 
 	(void)status;
 	(void)events;
-	if (length < 0 && (errno == EAGAIN || errno == EINTR))
+	if (error == EAGAIN || error == EINTR)
 		return;
-	if (length >= 0)
+	if (error)
+		cause = hf_cause_of_errno(error);
+	else
 		passed = is_dns ? is_valid_dns_answer(s, answer, length, &cause)
 				: contains_expected(s, answer, length, &cause);
-	hf_probe_complete(&s->probe, passed, cause);
+	hf_probe_complete(&s->probe, passed, &cause);
+}
+
+/* Completes the probe with a socket's error; 0 means that the probe has passed. */
+static void complete_with_error(struct socket_probe *s, int error)
+{
+	const struct hf_cause cause = hf_cause_of_errno(error);
+
+	hf_probe_complete(&s->probe, !error, error ? &cause : NULL);
 }
 
 static void on_tcp_connected(uv_poll_t *poll, int status, int events)
@@ -106,14 +118,14 @@ static void on_tcp_connected(uv_poll_t *poll, int status, int events)
 	(void)status;
 	(void)events;
 	getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
-	hf_probe_complete(&s->probe, !error, error ? strerror(error) : NULL);
+	complete_with_error(s, error);
 }
 
 static void on_error_timer(uv_timer_t *timer)
 {
 	struct socket_probe *s = timer->data;
 
-	hf_probe_complete(&s->probe, false, strerror(s->error));
+	complete_with_error(s, s->error);
 }
 
 static int send_dns_query(struct socket_probe *s, const char *name, int type)

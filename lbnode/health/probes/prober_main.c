@@ -39,7 +39,7 @@ static void end_job(struct job *job)
 
 /* Reports the result to lbnode, and ends the job. A failure with a NULL `cause` is this node's own
  * fault, and does not count against the backend. */
-static void on_job_done(void *context, bool passed, const char *cause,
+static void on_job_done(void *context, bool passed, const struct hf_cause *cause,
 			struct hf_reported_weight weight)
 {
 	struct job *job = context;
@@ -48,7 +48,8 @@ static void on_job_done(void *context, bool passed, const char *cause,
 
 	result.number = job->message->probe->number;
 	result.is_good = passed;
-	result.cause = (char *)(cause ? cause : "");
+	result.cause = (char *)(cause ? cause->text : "");
+	result.cause_code = cause ? cause->code : HF_CAUSE_OTHER;
 	result.has_weight = weight.is_known;
 	result.weight = weight.value;
 	message.what_case = HOLDFAST__FROM_PROBER__WHAT_RESULT;

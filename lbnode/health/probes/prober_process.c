@@ -43,15 +43,19 @@ static void finish_flush(struct hf_prober *p)
 static void handle_result(const struct hf_prober *p, const Holdfast__ProbeResult *result)
 {
 	struct hf_remote_probe *remote = LIST_FIRST(&p->probes);
+	struct hf_cause cause = hf_cause_make(HF_CAUSE_OTHER, result->cause);
 
 	while (remote && remote->id != result->number)
 		remote = LIST_NEXT(remote, link);
 	if (!remote)
 		return; /* the probe was cancelled meanwhile */
 	detach_probe(remote);
+	/* The process reads untrusted answers, so its code is validated. */
+	if (hf_cause_code_is_valid(result->cause_code))
+		cause.code = result->cause_code;
 	if (result->has_weight && result->weight <= HF_REPORTED_WEIGHT_MAX)
 		remote->probe.weight = (struct hf_reported_weight){ true, result->weight };
-	hf_probe_complete(&remote->probe, result->is_good, result->cause[0] ? result->cause : NULL);
+	hf_probe_complete(&remote->probe, result->is_good, result->cause[0] ? &cause : NULL);
 }
 
 static void on_child_message(void *context, const ProtobufCMessage *base)

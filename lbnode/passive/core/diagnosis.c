@@ -335,18 +335,13 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 	return check->type && key->vip.family && key->port;
 }
 
-static bool has_prefix(const char *cause, const char *prefix)
-{
-	return strncmp(cause, prefix, strlen(prefix)) == 0;
-}
-
-/* Explains a failed health check, whose error text is `cause`. "Silent" means that the check got no
+/* Explains a failed health check. "Silent" means that the check got no
  * answer at all. `s->check` is what lbhost has seen of the last check through the tunnel. */
-static bool explain_check(struct hf_diagnosis *out, const char *cause,
+static bool explain_check(struct hf_diagnosis *out, const struct hf_cause *cause,
 			  const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
 	const bool is_tunnelled = pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
-	const bool is_silent = has_prefix(cause, HF_CAUSE_SILENT);
+	const bool is_silent = cause->code == HF_CAUSE_SILENT;
 	const struct hf_service_report *s = NULL;
 	struct hf_report_key key;
 
@@ -358,7 +353,7 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 		set_remedy(out, "systemctl status lbhost");
 		return true;
 	}
-	if (has_prefix(cause, HF_CAUSE_NO_PROXY)) {
+	if (cause->code == HF_CAUSE_NO_PROXY) {
 		append_text(out, "its rules may lead to pods that are gone");
 		set_remedy(out, "kubectl -n kube-system get pod -o wide");
 		return true;
@@ -373,11 +368,11 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 	/* Explain a refusal only if the report fits it. Without a listener on the VIP, it fits a
 	 * check through the tunnel, or any check if the service listens nowhere else. With a
 	 * listener, lbhost must have seen the tunnelled check being refused. */
-	if (strstr(cause, HF_CAUSE_REFUSED) &&
+	if (hf_cause_mentions_refusal(cause) &&
 	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->other_listen_address.family
 				       : is_tunnelled && s->check == HF_RESULT_REFUSED))
 		explain_refused(out, s);
-	else if (s->unaccepted || has_prefix(cause, "accepts connections"))
+	else if (s->unaccepted || cause->code == HF_CAUSE_STALLED)
 		explain_unanswered(out, s, HF_RESULT_WAITING);
 	else if (is_silent && is_tunnelled && s->facts & (HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL))
 		explain_vip(out, s);
@@ -390,15 +385,15 @@ static bool explain_check(struct hf_diagnosis *out, const char *cause,
 
 /* Returns a hint on what to inspect, or "", for a backend whose report explains nothing or is
  * missing. `e->is_direct` means direct routing: the backend has no tunnel. */
-static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
+static const char *troubleshooting_hint(const struct hf_cause *cause, bool is_tunnelled,
 					const struct hf_evidence *e)
 {
-	if (e->is_direct && is_tunnelled && e->answers_pings && has_prefix(cause, HF_CAUSE_SILENT))
+	if (e->is_direct && is_tunnelled && e->answers_pings && cause->code == HF_CAUSE_SILENT)
 		return "; its own address answers pings: look at the VIP on its loopback device, "
 		       "and at its firewall";
 	if (e->is_direct)
 		return "";
-	if (strcmp(cause, HF_CAUSE_CLIENTS) == 0)
+	if (cause->code == HF_CAUSE_CLIENTS)
 		return is_tunnelled
 			       ? ", though its checks through the tunnel are good: look at its "
 				 "default route, its firewall, stateful firewalls on the path, and "
@@ -406,7 +401,7 @@ static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 			       : ", though its own address answers checks: look at lbhost, its "
 				 "--allow, and the VIP on the loopback device";
 	/* Any failure other than silence shows that packets get through the tunnel. */
-	if (!is_tunnelled || !e->answers_pings || !has_prefix(cause, HF_CAUSE_SILENT))
+	if (!is_tunnelled || !e->answers_pings || cause->code != HF_CAUSE_SILENT)
 		return "";
 	if (!e->had_lbhost && !e->returns_tunnel_probes && e->node_presence != HF_PRESENCE_ALIVE)
 		return "; its own address answers pings, but it may not have joined yet: run "
@@ -418,22 +413,22 @@ static const char *troubleshooting_hint(const char *cause, bool is_tunnelled,
 }
 
 /* Writes `cause`, followed by an explanation or else a hint. `f` may be NULL. */
-void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
+void hf_diagnosis_explain(struct hf_diagnosis *out, const struct hf_cause *cause,
 			  const struct hf_outlier_finding *f, const struct hf_config_pool *pool,
 			  const struct hf_evidence *e)
 {
 	struct hf_diagnosis detail = { .text = "" };
-	/* The causes for failed clients all begin with this word (diagnosis.h). Other causes are
-	 * failed checks. */
-	const bool is_client_failure = has_prefix(cause, "clients");
+	const bool is_client_failure = cause->code == HF_CAUSE_CLIENTS ||
+				       cause->code == HF_CAUSE_HANGING ||
+				       cause->code == HF_CAUSE_CLOSED;
 	const bool is_known = f ? explain_finding(&detail, f, pool, e)
 				: !is_client_failure && explain_check(&detail, cause, pool, e);
 
 	*out = (struct hf_diagnosis){ .text = "" };
 	if (is_known)
-		append_text(out, "%s; %s", cause, detail.text);
+		append_text(out, "%s; %s", cause->text, detail.text);
 	else
-		append_text(out, "%s%s", cause,
+		append_text(out, "%s%s", cause->text,
 			    e->had_lbhost && e->returns_tunnel_probes
 				    ? ""
 				    : troubleshooting_hint(

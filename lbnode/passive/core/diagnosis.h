@@ -7,11 +7,6 @@
 #include "lbnode/health/core/verdict.h"
 #include "lbnode/passive/core/outlier_detection.h"
 
-/* Causes for a backend whose checks pass, but whose clients are not served. */
-#define HF_CAUSE_CLIENTS "clients get no answer"
-#define HF_CAUSE_HANGING "clients' requests hang"
-#define HF_CAUSE_CLOSED	 "clients' connections are closed without an answer"
-
 #define HF_DIAGNOSIS_TEXT 400
 
 struct hf_diagnosis {
@@ -27,7 +22,7 @@ void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_f
 
 /* Explains why a backend is down or has failed a check. The text is `cause`, followed by the
  * explanation. `finding` is the fault that passive health checking has detected, or NULL. */
-void hf_diagnosis_explain(struct hf_diagnosis *out, const char *cause,
+void hf_diagnosis_explain(struct hf_diagnosis *out, const struct hf_cause *cause,
 			  const struct hf_outlier_finding *finding,
 			  const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 

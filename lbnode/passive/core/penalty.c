@@ -102,13 +102,14 @@ struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 	return HF_STAMP(p->changed_at.tenths + MIN(backoff, BACKOFF_MAX_S) * HF_STAMPS_PER_SECOND);
 }
 
-const char *hf_penalty_cause(const struct hf_penalty *p)
+struct hf_cause hf_penalty_cause(const struct hf_penalty *p)
 {
 	if (p->finding.result == HF_RESULT_REFUSED)
-		return HF_CAUSE_REFUSED;
+		return hf_cause_make(HF_CAUSE_REFUSED, "");
 	if (p->finding.result == HF_RESULT_CUT)
-		return HF_CAUSE_CLOSED;
-	return p->finding.step == HF_CONN_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
+		return hf_cause_make(HF_CAUSE_CLOSED, "");
+	return hf_cause_make(
+		p->finding.step == HF_CONN_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS, "");
 }
 
 /* Whether the member can get a penalty. It can't if health checks or an operator have already taken

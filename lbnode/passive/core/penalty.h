@@ -23,6 +23,7 @@
 #define HF_LBNODE_HEALTH_PENALTY_H
 
 #include "lbnode/bpf/maps/types.h"
+#include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/weights.h"
 #include "lbnode/passive/core/outlier_detection.h"
 
@@ -117,6 +118,6 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 /* Returns when the penalty next becomes half-open. The backoff doubles each time. */
 struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *penalty);
 /* Returns the penalty's cause, in a few words. */
-const char *hf_penalty_cause(const struct hf_penalty *penalty);
+struct hf_cause hf_penalty_cause(const struct hf_penalty *penalty);
 
 #endif

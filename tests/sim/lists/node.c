@@ -33,9 +33,11 @@ static void answer_probes(struct node *n)
 		const enum condition condition = server_of_target(n, t)->condition;
 
 		if (condition != SILENT)
-			hf_health_on_probe_result(
-				n->health, t, condition == HEALTHY,
-				condition == REFUSING ? HF_CAUSE_REFUSED : "status 503", now_ms());
+			hf_health_on_probe_result(n->health, t, condition == HEALTHY,
+						  cause_of(condition == REFUSING
+								   ? "Connection refused"
+								   : "status 503"),
+						  now_ms());
 	}
 }
 

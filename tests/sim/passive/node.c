@@ -165,7 +165,7 @@ static void turn_node(void)
 			hf_health_on_probe_result(
 				health, t,
 				!is_gone(hf_health_target(health, t)->member - member, MAIN),
-				HF_CAUSE_REFUSED, run.now);
+				cause_of("Connection refused"), run.now);
 	probing = 0;
 	hf_health_compute_weights(health, &all, 0, usable, run.now);
 	run.outcome.udp_moves += hf_pool_count_serving(usable, members.count, false) < serving;

@@ -201,7 +201,7 @@ static void judge_backends(void)
 			if (hf_verdict_is_up(&n->usable[b].verdict) != world.is_alive[b])
 				sim_break(world.sim, "backend %u %s, and %s says otherwise: %s", b,
 					  world.is_alive[b] ? "lives" : "is dead", n->host->name,
-					  n->usable[b].verdict.cause);
+					  n->usable[b].verdict.cause.text);
 		if (node_active(n) != active)
 			sim_break(world.sim, "nodes differ on the active backend");
 	}

@@ -20,11 +20,12 @@ static uv_loop_t loop;
 static struct hf_prober *prober;
 static char folder[] = "/tmp/check-command-XXXXXX", result[256];
 
-static void hear(void *context, bool good, const char *cause, struct hf_reported_weight weight)
+static void hear(void *context, bool good, const struct hf_cause *cause,
+		 struct hf_reported_weight weight)
 {
 	(void)context;
 	(void)weight;
-	snprintf(result, sizeof(result), "%s", good ? "good" : cause);
+	snprintf(result, sizeof(result), "%s", good ? "good" : cause->text);
 }
 
 static struct hf_probe *start(const char *program, const char *script)

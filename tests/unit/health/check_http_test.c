@@ -18,7 +18,8 @@ static struct hf_config_check check;
 static enum { UNDER_WAY, PASSED, FAILED } result;
 static int server; /* its end of the connection */
 
-static void hear(void *context, bool good, const char *cause, struct hf_reported_weight weight)
+static void hear(void *context, bool good, const struct hf_cause *cause,
+		 struct hf_reported_weight weight)
 {
 	(void)context;
 	(void)cause;

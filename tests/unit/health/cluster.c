@@ -86,9 +86,11 @@ static void answer_probes(struct hf_health *h, uint32_t lost)
 		const enum server_condition condition = server == lost ? SILENT : servers[server];
 
 		if (condition != SILENT)
-			hf_health_on_probe_result(
-				h, t, condition == HEALTHY,
-				condition == REFUSING ? HF_CAUSE_REFUSED : "status 503", now);
+			hf_health_on_probe_result(h, t, condition == HEALTHY,
+						  cause_of(condition == REFUSING
+								   ? "Connection refused"
+								   : "status 503"),
+						  now);
 	}
 }
 

@@ -56,7 +56,7 @@ static void answer(const char *cause)
 {
 	while (!hf_health_target(health, 0)->probe_id)
 		run_for(10);
-	hf_health_on_probe_result(health, 0, !cause, cause, now);
+	hf_health_on_probe_result(health, 0, !cause, cause_of(cause), now);
 }
 
 static bool is_up(void)
@@ -131,10 +131,10 @@ static void an_active_server_checks_itself_at_full_intervals(void **state)
 	pool.has_one_active = true;
 	pool.check.through = HF_CONFIG_THROUGH_LOCAL;
 	hf_health_set_own_host(health, 0, true, now);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
 	first = now;
-	answer(HF_CAUSE_REFUSED);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
+	answer("Connection refused");
 	assert_false(is_up());
 	assert_in_range(now.ms - first.ms, 3500, 4100);
 }
@@ -170,7 +170,7 @@ static void an_answer_that_fails_the_check_needs_no_time(void **state)
 	(void)state;
 	pool.has_one_active = true;
 	tell(HF_PRESENCE_LEFT);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
 	assert_false(is_up());
 }
 
@@ -179,7 +179,7 @@ static void a_node_that_is_back_ends_the_suspicion(void **state)
 	(void)state;
 	tell(HF_PRESENCE_LEFT);
 	tell(HF_PRESENCE_ALIVE);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
 	assert_true(is_up());
 }
 
@@ -197,10 +197,10 @@ static void one_refusal_is_enough_where_a_node_has_left(void **state)
 	(void)state;
 	tell(HF_PRESENCE_LEFT);
 	run_for(1000);
-	answer(HF_CAUSE_STATUS " 503");
+	answer("status 503");
 	assert_true(is_up());
 	answer(NULL);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
 	assert_false(is_up());
 }
 
@@ -213,7 +213,7 @@ static void suspicion_ends_and_spares_other_hosts(void **state)
 	for (int i = 0; i < 5; i++)
 		answer(NULL);
 	hf_health_on_node_presence(health, &elsewhere, HF_PRESENCE_DEAD, now);
-	answer(HF_CAUSE_REFUSED);
+	answer("Connection refused");
 	assert_true(is_up());
 }
 

@@ -136,7 +136,7 @@ static bool say(uint64_t node, bool up, uint32_t stamp)
 {
 	struct hf_health_kv_buf n;
 
-	if (!hf_vote_build(&n, board, 77, node, up, "connection refused", HF_STAMP(stamp),
+	if (!hf_vote_build(&n, board, 77, node, up, cause_of("connection refused"), HF_STAMP(stamp),
 			   stamp * 100ULL))
 		return false;
 	assert_int_equal(hf_kv_put(board, &n.entry), HF_KV_PUT_STORED);
@@ -173,7 +173,7 @@ static void a_majority_decides(void **state)
 	v = hf_verdict_read(board, 77);
 	assert_false(hf_verdict_is_up(&v));
 	assert_int_equal(v.since.tenths, 210);
-	assert_string_equal(v.cause, "connection refused");
+	assert_string_equal(v.cause.text, "connection refused");
 	/* The third goes along without a word. */
 	assert_false(say(3, false, 220));
 	assert_false(settle(3, 220));
@@ -282,7 +282,8 @@ static void verdicts_end_with_the_check(void **state)
 
 	(void)state;
 	board = hf_kv_store_new(1);
-	assert_true(hf_vote_build(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
+	assert_true(
+		hf_vote_build(&n, board, key, 1, false, cause_of("refused"), HF_STAMP(100), 10000));
 	hf_kv_put(board, &n.entry);
 	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
 	hf_shared_merge(shared_of(h), &n.entry, 1, HF_MS(0));
@@ -370,7 +371,7 @@ static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, cons
 {
 	for (int i = 0; i < times; i++) {
 		run_for(h, now, 1000);
-		hf_health_on_probe_result(h, 0, !cause, cause, *now);
+		hf_health_on_probe_result(h, 0, !cause, cause_of(cause), *now);
 	}
 }
 
@@ -414,7 +415,7 @@ static void only_the_backend_itself_calls_a_local_check_passed(void **state)
 	assert_false(hf_health_target(other, 0)->is_checked_here);
 
 	health_node_set_nodes(other, nodes[1], &nodes[1], 1, now);
-	pass_or_fail(other, &now, 5, HF_CAUSE_REFUSED); /* so its kernel answers */
+	pass_or_fail(other, &now, 5, "Connection refused"); /* so its kernel answers */
 	assert_false(is_verdict_up(other));
 	pass_or_fail(own, &now, 2, NULL);
 	assert_true(is_verdict_up(own));
@@ -459,7 +460,7 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	t = hf_health_target(h, 0);
 	while (hf_health_is_locally_up(t) && now.ms < 10000)
 		run_for(h, &now, 100);
-	assert_string_equal(t->cause, "no answer within 500 ms");
+	assert_string_equal(t->cause.text, "no answer within 500 ms");
 	assert_false(
 		hf_health_disagrees_with_verdict(t, &verdict, hf_shared_stamp(shared_of(h), now)));
 	is_accepted = true;
@@ -468,7 +469,8 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	assert_true(
 		hf_health_disagrees_with_verdict(t, &verdict, hf_shared_stamp(shared_of(h), now)));
 	assert_true(hf_health_keeps_failing_here(h, t, now));
-	assert_string_equal(t->cause, "accepts connections, but does not answer within 500 ms");
+	assert_string_equal(t->cause.text,
+			    "accepts connections, but does not answer within 500 ms");
 	is_accepted = false;
 	health_node_delete(h);
 }
@@ -548,7 +550,7 @@ static void what_can_not_be_run_fails(void **state)
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
 	assert_true(is_down(h, now));
-	assert_string_equal(hf_health_target(h, 0)->cause, "can't run /missing");
+	assert_string_equal(hf_health_target(h, 0)->cause.text, "can't run /missing");
 	checked.check.type = HF_CONFIG_CHECK_TCP;
 	health_node_delete(h);
 }
@@ -579,7 +581,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	hf_health_compute_weights(h, &grown, 0, usable, now);
 	assert_int_equal(usable[0].state, HF_USABLE_UP);
 	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
-	assert_string_equal(usable[1].verdict.cause, "not checked yet");
+	assert_string_equal(usable[1].verdict.cause.text, "not checked yet");
 	run_for(h, &now, 1000);
 	hf_health_on_probe_result(
 		h, (uint32_t)(hf_health_find_target(h, key) - hf_health_target(h, 0)), true, NULL,
@@ -699,7 +701,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	board = hf_kv_store_new(1);
 	hf_verdict_build_initial(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
-	assert_true(hf_vote_build(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
+	assert_true(hf_vote_build(&n, board, key, 2, true, cause_of(""), HF_STAMP(1010), 1));
 	post_health(&n);
 	assert_true(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
@@ -711,7 +713,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	post_health(&n);
 	assert_false(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
-	assert_true(hf_vote_build(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
+	assert_true(hf_vote_build(&n, board, key, 2, true, cause_of(""), HF_STAMP(1102), 2));
 	post_health(&n);
 	assert_true(
 		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
@@ -834,7 +836,8 @@ static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
 	(void)state;
 	board = hf_kv_store_new(1);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[0]);
-	assert_true(hf_vote_build(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
+	assert_true(hf_vote_build(&n, board, 5, three[0], false, cause_of("no answer"),
+				  HF_STAMP(100), 1));
 	hf_kv_put(board, &n.entry);
 	assert_int_equal(hf_reported_weight_publisher(board, 5, three, 3), three[1]);
 	hf_kv_store_free(board);
@@ -844,7 +847,7 @@ static void fail_for(struct hf_health *h, struct hf_ms *now, const char *cause, 
 {
 	for (int i = 0; i < ms; i += 100) {
 		run_for(h, now, 100);
-		hf_health_on_probe_result(h, 0, false, cause, *now);
+		hf_health_on_probe_result(h, 0, false, cause_of(cause), *now);
 	}
 }
 
@@ -881,13 +884,14 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	health_node_set_nodes(h, 1, both, 2, now);
 	t = hf_health_target(h, 0);
 	while (!posted)
-		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
+		fail_for(h, &now, "Connection refused", 100);
 	assert_in_range(hf_stamp_age(t->result_since, hf_shared_stamp(shared_of(h), now)).tenths, 0,
 			1);
-	assert_true(hf_vote_build(&n, store_of(h), key, 2, false, "", t->result_since, 1));
+	assert_true(
+		hf_vote_build(&n, store_of(h), key, 2, false, cause_of(""), t->result_since, 1));
 	hf_shared_merge(shared_of(h), &n.entry, 1, now);
-	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
-	assert_true(hf_vote_build(&n, store_of(h), key, 2, true, "",
+	fail_for(h, &now, "Connection refused", 10000);
+	assert_true(hf_vote_build(&n, store_of(h), key, 2, true, cause_of(""),
 				  hf_shared_stamp(shared_of(h), now), 2));
 	hf_shared_merge(shared_of(h), &n.entry, 1, now);
 	assert_true(hf_verdict_build_forced_up(&n, store_of(h), key,

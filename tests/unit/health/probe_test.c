@@ -189,14 +189,18 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
-static void hear(void *context, bool good, const char *cause, struct hf_reported_weight weight)
+static void hear(void *context, bool good, const struct hf_cause *cause,
+		 struct hf_reported_weight weight)
 {
 	(void)context;
 	heard.weight = weight;
 	assert_false(heard.told);
 	heard.told = true;
 	heard.good = good;
-	snprintf(heard.cause, sizeof(heard.cause), "%s", cause ? cause : "");
+	snprintf(heard.cause, sizeof(heard.cause), "%s", cause ? cause->text : "");
+	/* Other nodes get only the text, and must find the same code in it. */
+	if (cause)
+		assert_int_equal(hf_cause_parse(cause->text).code, cause->code);
 }
 
 static void on_time(uv_timer_t *timer)

@@ -93,7 +93,7 @@ static void step(void)
 				hf_health_target(*h, t)->member == &servers[PRIMARY];
 
 			hf_health_on_probe_result(*h, t, is_primary || w.replica_passes,
-						  "status 503", w.now);
+						  cause_of("status 503"), w.now);
 		}
 	}
 }

@@ -62,10 +62,10 @@ static void a_drained_one_has_stopped_if_its_check_gets_no_answer(void **state)
 	weigh(1000);
 	assert_false(usable[3].has_stopped);
 	down(3, 1000);
-	snprintf(usable[3].verdict.cause, sizeof(usable[3].verdict.cause), HF_CAUSE_STATUS " 503");
+	usable[3].verdict.cause = hf_cause_parse("status 503");
 	weigh(2000);
 	assert_false(usable[3].has_stopped);
-	snprintf(usable[3].verdict.cause, sizeof(usable[3].verdict.cause), HF_CAUSE_REFUSED);
+	usable[3].verdict.cause = hf_cause_parse("Connection refused");
 	weigh(2000);
 	assert_true(usable[3].has_stopped);
 	for (int i = 0; i < 10; i++)
@@ -83,10 +83,10 @@ static void all_dead_fail_open(void **state)
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 10);
 	/* One that refuses connections can't serve, and others may. */
-	snprintf(usable[9].verdict.cause, sizeof(usable[9].verdict.cause), HF_CAUSE_REFUSED);
+	usable[9].verdict.cause = hf_cause_parse("Connection refused");
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 9);
-	usable[9].verdict.cause[0] = '\0';
+	usable[9].verdict.cause = hf_cause_parse("");
 	/* Those that an operator has taken out stay out. */
 	usable[0].override.action = HF_OVERRIDE_DRAIN;
 	usable[1].override.action = HF_OVERRIDE_DISABLE;
@@ -104,8 +104,8 @@ static void workers_without_kube_proxy_are_better_than_dead_ones(void **state)
 	all_up();
 	for (int i = 0; i < 10; i++) {
 		down(i, 1000);
-		snprintf(usable[i].verdict.cause, sizeof(usable[i].verdict.cause), "%s",
-			 i ? HF_CAUSE_NO_PROXY : HF_CAUSE_SILENT);
+		usable[i].verdict.cause =
+			hf_cause_parse(i ? "its kube-proxy is no longer healthy" : "no answer");
 	}
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 9);
@@ -150,7 +150,7 @@ static void many_at_once_panic(void **state)
 	assert_int_equal(weigh(2000), HF_POOL_PANIC);
 	assert_int_equal(serving(), 10);
 	/* Whoever connects there gets an error, and elsewhere an answer. */
-	strcpy(usable[5].verdict.cause, "Connection refused");
+	usable[5].verdict.cause = hf_cause_parse("Connection refused");
 	assert_int_equal(weigh(2000), HF_POOL_PANIC);
 	assert_int_equal(serving(), 9);
 	/* As many, but one after the other. */
@@ -233,7 +233,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	usable[1].override.action = usable[5].override.action = HF_OVERRIDE_DRAIN;
 	usable[2].is_local_verdict = true;
 	usable[3].verdict.since.tenths = 0; /* it has joined */
-	strcpy(usable[4].verdict.cause, HF_CAUSE_UNABLE " /missing");
+	usable[4].verdict.cause = hf_cause_parse("can't run /missing");
 	weigh(9000);
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(usable[i].resets_connections, i < 2);
@@ -335,7 +335,7 @@ static void a_pool_serves_although_all_report_0(void **state)
 static void fail_with(int i, const char *cause)
 {
 	down(i, 1000);
-	snprintf(usable[i].verdict.cause, sizeof(usable[i].verdict.cause), "%s", cause);
+	usable[i].verdict.cause = hf_cause_parse(cause);
 	weigh(2000);
 }
 
@@ -343,14 +343,14 @@ static void only_a_server_that_answers_has_another_role(void **state)
 {
 	(void)state;
 	all_up();
-	fail_with(0, HF_CAUSE_STATUS " 503");
+	fail_with(0, "status 503");
 	assert_false(usable[0].has_other_role);
 	pool.role = HF_CONFIG_ROLE_REPLICA;
-	fail_with(1, HF_CAUSE_REFUSED);
-	fail_with(2, HF_CAUSE_SILENT " within 1000 ms");
+	fail_with(1, "Connection refused");
+	fail_with(2, "no answer within 1000 ms");
 	assert_true(usable[0].has_other_role);
 	assert_false(usable[1].has_other_role || usable[2].has_other_role);
-	fail_with(3, HF_CAUSE_STATUS " 503");
+	fail_with(3, "status 503");
 	assert_false(usable[0].has_other_role || usable[3].has_other_role);
 	pool.role = HF_CONFIG_ROLE_PRIMARY;
 	weigh(2000);

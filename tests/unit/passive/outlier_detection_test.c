@@ -84,9 +84,10 @@ static void must_find(enum hf_harm harm, const char *words, const char *remedy)
 
 static void must_explain(const char *verdict, const char *words, const char *remedy)
 {
+	const struct hf_cause failure = hf_cause_parse(verdict);
 	struct hf_diagnosis cause;
 
-	hf_diagnosis_explain(&cause, verdict, NULL, &pool, &e);
+	hf_diagnosis_explain(&cause, &failure, NULL, &pool, &e);
 	must_contain(&cause, words, remedy);
 }
 
@@ -255,7 +256,7 @@ static void failed_checks_are_explained(void **state)
 	must_explain(silent, "the host is down", "");
 	e.had_lbhost = false;
 	must_explain(silent, "its own address answers pings", "");
-	must_explain(HF_CAUSE_CLIENTS, "though its checks through the tunnel are good", "");
+	must_explain("clients get no answer", "though its checks through the tunnel are good", "");
 }
 
 static void only_total_silence_counts_without_a_report(void **state)
