@@ -24,6 +24,7 @@ add_library(holdfast STATIC
     cluster/stamp.c
     config/budget.c
     config/certificate.c
+    config/check_type.c
     config/validate.c
     config/validate_bgp.c
     config/validate_cluster.c

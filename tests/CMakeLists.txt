@@ -569,7 +569,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(discovery ${PROJECT_SOURCE_DIR}/lbnode/discovery)
     hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/clients.report
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/diagnosis.c
-            ${health}/core/failure.c
+            ${health}/core/failure.c ${lib}/config/check_type.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/outlier_detection.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
     file(GLOB health_core ${health}/core/*.c)

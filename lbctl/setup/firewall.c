@@ -14,6 +14,7 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
+#include "lib/config/check_type.h"
 #include "lib/kernel/subnet.h"
 #include "lib/net/sockaddr.h"
 #include "lib/socket/tcp.h"
@@ -110,8 +111,7 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 						     s->protocol == IPPROTO_TCP ? "tcp" : "udp",
 						     false });
 	HF_EACH_IN (p, config->pools, config->pool_count) {
-		const bool is_udp = p->check.type == HF_CONFIG_CHECK_UDP ||
-				    p->check.type == HF_CONFIG_CHECK_DNS;
+		const bool is_udp = hf_check_traits_of(&p->check).protocol == IPPROTO_UDP;
 
 		if (p->check.has_own_port)
 			add_rule(all, (struct rule){ p->check.port, p->check.port,

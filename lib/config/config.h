@@ -92,6 +92,7 @@ enum hf_config_on_down { HF_CONFIG_ON_DOWN_KEEP, HF_CONFIG_ON_DOWN_RESET };
 enum hf_config_role { HF_CONFIG_ROLE_ANY, HF_CONFIG_ROLE_PRIMARY, HF_CONFIG_ROLE_REPLICA };
 enum hf_config_on_all_down { HF_CONFIG_ON_ALL_DOWN_ANNOUNCE, HF_CONFIG_ON_ALL_DOWN_WITHDRAW };
 
+/* check_type.c has the properties of each type. */
 enum hf_config_check_type {
 	HF_CONFIG_CHECK_NONE, /* all backends count as up */
 	HF_CONFIG_CHECK_TCP,

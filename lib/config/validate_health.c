@@ -6,21 +6,32 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/config/check_type.h"
 #include "lib/config/internal.h"
 
 #define TIMEOUT_MIN	10 /* ms */
 #define TIMEOUT_MAX	3600000
 #define PATH_LENGTH_MAX 1024
 
-/* A key that only some types of check have. */
-struct typed_key {
+/* The keys that only some types of check have. */
+static const struct typed_key {
 	const char *name;
-	uint32_t types;
-	bool is_needed; /* the key is mandatory for the check types in `types` */
+	enum hf_check_key key;
+} typed_keys[] = {
+	{ "path", HF_CHECK_KEY_PATH },
+	{ "host", HF_CHECK_KEY_HOST },
+	{ "status", HF_CHECK_KEY_STATUS },
+	{ "body", HF_CHECK_KEY_BODY },
+	{ "reported_weight", HF_CHECK_KEY_REPORTED_WEIGHT },
+	{ "send", HF_CHECK_KEY_SEND },
+	{ "expect", HF_CHECK_KEY_EXPECT },
+	{ "query", HF_CHECK_KEY_QUERY },
+	{ "record", HF_CHECK_KEY_RECORD },
+	{ "cert_file", HF_CHECK_KEY_CERT_FILE },
+	{ "key_file", HF_CHECK_KEY_KEY_FILE },
+	{ "command", HF_CHECK_KEY_COMMAND },
+	{ NULL, 0 },
 };
-
-#define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
-#define HTTP	   (TYPE(HTTP) | TYPE(HTTPS))
 
 static int validate_timeout(const struct hf_yaml_node *w, struct hf_config_check *check)
 {
@@ -76,29 +87,16 @@ static bool is_host(const char *text)
 
 static int validate_keys(const struct hf_yaml_node *w, const struct hf_config_check *check)
 {
-	static const struct typed_key keys[] = {
-		{ "path", HTTP, false },
-		{ "host", HTTP, false },
-		{ "status", HTTP, false },
-		{ "body", HTTP, false },
-		{ "reported_weight", HTTP, false },
-		{ "send", TYPE(UDP), true },
-		{ "expect", TYPE(UDP), false },
-		{ "query", TYPE(DNS), true },
-		{ "record", TYPE(DNS), false },
-		{ "cert_file", TYPE(HTTPS), false },
-		{ "key_file", TYPE(HTTPS), false },
-		{ "command", TYPE(COMMAND), true },
-	};
-	const struct typed_key *end = keys + sizeof(keys) / sizeof(keys[0]);
+	const struct hf_check_traits traits = hf_check_traits_of(check);
 	const char *type = hf_config_check_type_name(check->type);
 
-	for (const struct typed_key *k = keys; k < end; k++)
-		if (hf_yaml_get(w, k->name) && !(k->types >> check->type & 1))
+	for (const struct typed_key *k = typed_keys; k->name; k++)
+		if (hf_yaml_get(w, k->name) &&
+		    !(k->key & (traits.required_keys | traits.optional_keys)))
 			return hf_config_fault(w, k->name, "a check of type %s has no such key",
 					       type);
-	for (const struct typed_key *k = keys; k < end; k++)
-		if (k->is_needed && !hf_yaml_get(w, k->name) && k->types >> check->type & 1)
+	for (const struct typed_key *k = typed_keys; k->name; k++)
+		if (k->key & traits.required_keys && !hf_yaml_get(w, k->name))
 			return hf_config_fault(w, "", "a check of type %s needs the key %s", type,
 					       k->name);
 	if (check->key_file && !check->cert_file)
@@ -133,13 +131,18 @@ static int validate_texts(const struct hf_yaml_node *w, const struct hf_config_c
 	return 0;
 }
 
+static bool is_command(const struct hf_config_check *check)
+{
+	return hf_check_traits_of(check).method == HF_METHOD_COMMAND;
+}
+
 /* Returns the service whose port a pool's checks use, unless they name one: the first that suits
  * the type. */
 static const struct hf_config_service *service_to_check(const struct hf_config *config,
 							uint32_t pool)
 {
-	enum hf_config_check_type type = config->pools[pool].check.type;
-	bool udp = type == HF_CONFIG_CHECK_UDP || type == HF_CONFIG_CHECK_DNS;
+	const struct hf_config_check *check = &config->pools[pool].check;
+	const bool udp = hf_check_traits_of(check).protocol == IPPROTO_UDP;
 	const struct hf_config_service *any = NULL;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
@@ -148,7 +151,7 @@ static const struct hf_config_service *service_to_check(const struct hf_config *
 		if (s->pool != pool)
 			continue;
 		if (s->port == s->last_port &&
-		    (type == HF_CONFIG_CHECK_COMMAND || (s->protocol == IPPROTO_UDP) == udp))
+		    (is_command(check) || (s->protocol == IPPROTO_UDP) == udp))
 			return s;
 		any = s;
 	}
@@ -161,7 +164,7 @@ static const struct hf_config_service *service_to_check(const struct hf_config *
 static enum hf_config_through default_through(const struct hf_config_check *check,
 					      const struct hf_config_service *service)
 {
-	return check->type != HF_CONFIG_CHECK_COMMAND && service &&
+	return !is_command(check) && service &&
 			       (service->port <= check->port && check->port <= service->last_port)
 		       ? HF_CONFIG_THROUGH_TUNNEL
 		       : HF_CONFIG_THROUGH_ADDRESS;
@@ -180,14 +183,14 @@ static int validate_target(const struct hf_yaml_node *w, struct hf_config_check 
 	check->has_own_port = check->port;
 	if (!check->port && service && service->port == service->last_port)
 		check->port = service->port;
-	if (!check->port && check->type != HF_CONFIG_CHECK_COMMAND)
+	if (!check->port && !is_command(check))
 		return hf_config_fault(
 			w, "", "no service of this pool says which port to check; add port");
 	if (!hf_yaml_get(w, "through"))
 		check->through = default_through(check, service);
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL)
 		return 0;
-	if (check->type == HF_CONFIG_CHECK_COMMAND)
+	if (is_command(check))
 		return hf_config_fault(w, "through", "a command can't be sent through a tunnel");
 	if (!service)
 		return hf_config_fault(w, "through",

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/config/check_type.h"
+
 struct cause_row {
 	/* How the cause's text begins. Nodes exchange this text in KV entries, so it must not
 	 * change. */
@@ -130,5 +132,6 @@ bool hf_failure_indicates_other_role(const struct hf_cause *cause,
 	if (pool->role == HF_CONFIG_ROLE_ANY)
 		return false;
 	return failure == HF_FAILURE_BAD_ANSWER || failure == HF_FAILURE_COMMAND ||
-	       (failure == HF_FAILURE_REFUSAL && pool->check.type == HF_CONFIG_CHECK_TCP);
+	       (failure == HF_FAILURE_REFUSAL &&
+		hf_check_traits_of(&pool->check).method == HF_METHOD_CONNECT);
 }

@@ -5,9 +5,11 @@
  * a short timeout. A target is a backend with a health check. */
 #include "lbnode/health/core/fast_fail.h"
 
+#include <netinet/in.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/failover_delay.h"
+#include "lib/config/check_type.h"
 
 /* For how many check intervals fast failing lasts. */
 #define FAST_FAIL_INTERVALS 3
@@ -29,10 +31,8 @@ static uint32_t normal_timeout(const struct hf_health_target *t)
  * answers a SYN at once, while a busy service may need the full timeout. */
 static bool begins_with_handshake(const struct hf_health_target *t)
 {
-	const enum hf_config_check_type type = t->pool->check.type;
-
-	return hf_health_probes_host_only(t) || type == HF_CONFIG_CHECK_TCP ||
-	       type == HF_CONFIG_CHECK_HTTP || type == HF_CONFIG_CHECK_HTTPS;
+	return hf_health_probes_host_only(t) ||
+	       hf_check_traits_of(&t->pool->check).protocol == IPPROTO_TCP;
 }
 
 uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_ms now)

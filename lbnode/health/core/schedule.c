@@ -18,6 +18,7 @@
 #include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 #include "lib/base/lateness.h"
+#include "lib/config/check_type.h"
 
 /* HOUSEKEEPING_MS: how often votes and verdicts are scanned for those that need a refresh.
  * RETRY_MS: the minimum wait after this node could not start a probe. */
@@ -224,7 +225,8 @@ static void handle_start_failure(struct hf_health *h, struct hf_health_target *t
 {
 	struct hf_cause cause;
 
-	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND || hf_health_probes_host_only(t)) {
+	if (hf_check_traits_of(&t->pool->check).method != HF_METHOD_COMMAND ||
+	    hf_health_probes_host_only(t)) {
 		retry_probe_later(h, t, now);
 		return;
 	}

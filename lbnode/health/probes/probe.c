@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probes/probe_ops.h"
+#include "lib/config/check_type.h"
 #include "lib/daemon/child.h"
 #include "lib/packet/returns.h"
 
@@ -37,21 +38,20 @@ void hf_prober_delete(struct hf_prober *prober)
 	free(prober);
 }
 
-static const struct hf_probe_ops *ops_for_type(enum hf_config_check_type type)
+static const struct hf_probe_ops *ops_for_check(const struct hf_config_check *check)
 {
-	switch (type) {
-	case HF_CONFIG_CHECK_HTTP:
-	case HF_CONFIG_CHECK_HTTPS:
+	switch (hf_check_traits_of(check).method) {
+	case HF_METHOD_HTTP:
 		return &hf_probe_http;
-	case HF_CONFIG_CHECK_UDP:
-	case HF_CONFIG_CHECK_DNS:
+	case HF_METHOD_DATAGRAM:
+	case HF_METHOD_DNS:
 		return &hf_probe_udp;
-	case HF_CONFIG_CHECK_COMMAND:
+	case HF_METHOD_COMMAND:
 		return &hf_probe_command;
-	case HF_CONFIG_CHECK_LBHOST:
+	case HF_METHOD_LBHOST:
 		return &hf_probe_lbhost;
-	case HF_CONFIG_CHECK_TCP:
-	case HF_CONFIG_CHECK_NONE:
+	case HF_METHOD_CONNECT:
+	case HF_METHOD_NONE:
 		break;
 	}
 	return &hf_probe_tcp;
@@ -105,8 +105,7 @@ struct hf_probe *hf_probe_start_in_process(struct hf_prober *prober,
 					   const struct hf_probe_target *target, int socket,
 					   hf_probe_done_fn done, void *context)
 {
-	return start_with_ops(ops_for_type(target->check->type), prober, target, socket, done,
-			      context);
+	return start_with_ops(ops_for_check(target->check), prober, target, socket, done, context);
 }
 
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
@@ -114,7 +113,7 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 {
 	/* hf_probe_lbhost sends nothing, and only reports a result that is already known. */
 	const struct hf_probe_ops *ops =
-		target->known_failure.code ? &hf_probe_lbhost : ops_for_type(target->check->type);
+		target->known_failure.code ? &hf_probe_lbhost : ops_for_check(target->check);
 	int fd = ops->socket_type ? open_probe_socket(target, ops->socket_type) : -1,
 	    socket_copy = -1;
 	struct hf_probe *probe;

@@ -16,6 +16,7 @@
 #include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/probe_tls.h"
 #include "lib/base/format.h"
+#include "lib/config/check_type.h"
 #include "lib/daemon/curl_loop.h"
 #include "lib/daemon/handle.h"
 #include "lib/version.h"
@@ -218,7 +219,7 @@ static bool set_target(struct http_probe *h, const struct hf_probe_target *t)
 	snprintf(port, sizeof(port), ":%u", t->port);
 	/* The port is appended unless the host has one: a colon after any IPv6 bracket. */
 	snprintf(url, sizeof(url), "%s://%s%s%s",
-		 check->type == HF_CONFIG_CHECK_HTTPS ? "https" : "http", host,
+		 hf_check_traits_of(check).uses_tls ? "https" : "http", host,
 		 strchr(bracket ? bracket : host, ':') ? "" : port,
 		 check->path ? check->path : "/");
 	snprintf(connect_to, sizeof(connect_to), "::%s:%u", address, t->port);

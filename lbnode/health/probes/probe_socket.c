@@ -20,6 +20,7 @@
 
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/probes/probe_ops.h"
+#include "lib/config/check_type.h"
 #include "lib/daemon/handle.h"
 #include "lib/net/sockaddr.h"
 
@@ -84,7 +85,8 @@ static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *ans
 static void on_reply(uv_poll_t *poll, int status, int events)
 {
 	struct socket_probe *s = poll->data;
-	bool is_dns = s->probe.target->check->type == HF_CONFIG_CHECK_DNS, passed = false;
+	const bool is_dns = hf_check_traits_of(s->probe.target->check).method == HF_METHOD_DNS;
+	bool passed = false;
 	uint8_t answer[DATAGRAM_MAX];
 	ssize_t length = recv(s->fd, answer, sizeof(answer), 0);
 	const int error = length < 0 ? errno : 0;
@@ -143,7 +145,7 @@ static int send_dns_query(struct socket_probe *s, const char *name, int type)
 
 static int send_probe(struct socket_probe *s, const struct hf_config_check *check)
 {
-	if (check->type == HF_CONFIG_CHECK_DNS)
+	if (hf_check_traits_of(check).method == HF_METHOD_DNS)
 		return send_dns_query(s, check->query, check->record ? (int)check->record : ns_t_a);
 	return send(s->fd, check->send, check->send_length, 0) < 0 ? -errno : 0;
 }
@@ -155,8 +157,7 @@ static struct hf_probe *start_socket_probe(struct hf_prober *prober,
 					   const struct hf_probe_target *target, int socket)
 {
 	struct socket_probe *s = calloc(1, sizeof(*s));
-	const bool is_tcp = target->check->type != HF_CONFIG_CHECK_UDP &&
-			    target->check->type != HF_CONFIG_CHECK_DNS;
+	const bool is_tcp = hf_check_traits_of(target->check).protocol != IPPROTO_UDP;
 	struct sockaddr_storage address;
 	const socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
 	int err = s && connect(socket, (struct sockaddr *)&address, length) < 0 ? -errno : 0;

@@ -19,6 +19,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/config/check_type.h"
+
 #define UNIT_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789:_.@-"
 
 __attribute__((format(printf, 2, 3))) static void append_text(struct hf_diagnosis *out,
@@ -323,8 +325,7 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 				  struct hf_report_key *key)
 {
 	const struct hf_config_check *check = &pool->check;
-	const bool is_udp =
-		check->type == HF_CONFIG_CHECK_UDP || check->type == HF_CONFIG_CHECK_DNS;
+	const bool is_udp = hf_check_traits_of(check).protocol == IPPROTO_UDP;
 
 	*key = (struct hf_report_key){ check->vip, check->port,
 				       is_udp ? IPPROTO_UDP : IPPROTO_TCP };
