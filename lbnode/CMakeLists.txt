@@ -121,12 +121,11 @@ add_library(lbnode_health_probes STATIC
     health/probes/supervisor.c)
 target_link_libraries(lbnode_health_probes PUBLIC lbnode_health_core holdfast_curl holdfast_daemon resolv)
 
-# Checks on the event loop, and automatic drains.
+# Checks on the event loop.
 add_library(lbnode_health STATIC
-    health/auto_drain.c
     health/runner.c
     health/setup.c)
-target_link_libraries(lbnode_health PUBLIC lbnode_persist lbnode_health_probes lbnode_forwarding lbnode_sync)
+target_link_libraries(lbnode_health PUBLIC lbnode_health_probes lbnode_forwarding)
 
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan_core STATIC
@@ -148,13 +147,19 @@ target_link_libraries(lbnode_plan_core PUBLIC lbnode_health_core)
 
 # Makes plans, and puts them in force.
 add_library(lbnode_plan STATIC
-    plan/drain_sync.c
+    plan/active_backends.c
     plan/worker.c
     plan/key_files.c
     plan/node_tunnels.c
     plan/plan_log.c
     plan/planner.c)
-target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
+target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health lbnode_sync)
+
+# Drains that no operator of this node has requested: those of other nodes, and automatic ones.
+add_library(lbnode_drains STATIC
+    drains/auto_drain.c
+    drains/drain_sync.c)
+target_link_libraries(lbnode_drains PUBLIC lbnode_plan)
 
 # Pins as they age, and which of them are exported. Without I/O.
 add_library(lbnode_flows_core STATIC
@@ -306,7 +311,7 @@ target_link_libraries(lbnode_reach PUBLIC lbnode_plan lbnode_network lbnode_reac
 add_library(lbnode_own_backend STATIC
     own_backend/interface_vips.c
     own_backend/own_backend.c)
-target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes)
+target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes lbnode_drains)
 
 # The state machine of the configuration. Without I/O.
 add_library(lbnode_config_core STATIC

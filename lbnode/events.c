@@ -20,12 +20,13 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/auto_drain.h"
+#include "lbnode/drains/auto_drain.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
+#include "lbnode/plan/active_backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
 #include "lib/base/step.h"
@@ -158,8 +159,8 @@ static void on_tick(uv_timer_t *timer)
 	 * Update that choice only when this node is in sync with the cluster: right after its start
 	 * it may not know yet which backends the other nodes consider healthy. */
 	if (p->readiness.is_synced)
-		hf_health_setup_update_active(&p->checks, hf_planner_plan(p->planner),
-					      hf_readiness_has_had_clients(&p->readiness));
+		hf_active_backends_record(p->health, hf_planner_plan(p->planner), &p->sync.status,
+					  hf_readiness_has_had_clients(&p->readiness));
 	/* The result is not needed: the call polls the packet counter, which keeps the idle time of
 	 * a draining node precise. */
 	if (p->readiness.draining)

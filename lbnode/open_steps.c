@@ -159,8 +159,6 @@ static int open_checks(struct hf_parts *p)
 	const struct hf_health_setup_deps deps = {
 		.lbnode = &p->lbnode,
 		.shared = p->shared,
-		.sync = &p->sync,
-		.backends = p->backends,
 		.agents = &p->homes->agents,
 		.on_change = hf_on_plan_input_changed,
 		.find_certificate = find_certificate,

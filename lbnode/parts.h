@@ -22,7 +22,7 @@
 #include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/cluster/core/presence.h"
-#include "lbnode/plan/drain_sync.h"
+#include "lbnode/drains/drain_sync.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/cluster/keys.h"

@@ -143,6 +143,9 @@ bool hf_forwarding_accepts_mac(const struct hf_forwarding *forwarding, const uin
  * node. */
 bool hf_forwarding_is_off_link(const struct hf_forwarding *forwarding, uint16_t backend);
 
+/* Returns whether the backend's lbhost is known to send packets back to this node. */
+bool hf_forwarding_gets_returns(const struct hf_forwarding *forwarding, uint16_t backend);
+
 /* Returns whether the backend is this machine. */
 bool hf_forwarding_is_own_backend(const struct hf_forwarding *forwarding, uint16_t backend);
 

@@ -65,6 +65,11 @@ uint16_t hf_forwarding_path_mtu(const struct hf_forwarding *f, uint16_t backend)
 	return f->path[backend].mtu;
 }
 
+bool hf_forwarding_gets_returns(const struct hf_forwarding *f, uint16_t backend)
+{
+	return hf_backends_get(f->backends, backend)->lbhost.return_support;
+}
+
 bool hf_forwarding_is_own_backend(const struct hf_forwarding *f, uint16_t backend)
 {
 	return f->has_queried_route[backend] && f->route[backend].is_local;

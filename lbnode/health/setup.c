@@ -14,9 +14,6 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/core/agents.h"
 #include "lbnode/lbnode.h"
-#include "lbnode/plan/core/backends.h"
-#include "lbnode/plan/core/plan.h"
-#include "lbnode/sync/sync_client.h"
 #include "lib/base/time.h"
 
 static void on_health_changed(void *context)
@@ -31,7 +28,7 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 				const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
+	uint16_t id = hf_forwarding_backend_id(setup->forwarding, member->identity);
 
 	return setup->tunnel
 		       ? hf_probe_tunnel_set_target(setup->tunnel, probe_id, id, &pool->check.vip)
@@ -42,14 +39,14 @@ static uint32_t get_tunnel_mark(void *context, uint32_t probe_id, const struct h
 static enum hf_checked_host locate_backend(void *context, const struct hf_pool_member *member)
 {
 	const struct hf_health_setup *setup = context;
-	const uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
+	const uint16_t id = hf_forwarding_backend_id(setup->forwarding, member->identity);
 	/* lbhost gets test packets only if the backend has a TCP service. */
 	const bool expects_returns =
 		hf_pools_vip_to_probe(hf_forwarding_pools(setup->forwarding), id);
 
 	if (!hf_forwarding_is_own_backend(setup->forwarding, id))
 		return HF_HOST_OTHER;
-	return expects_returns && !hf_backends_get(setup->deps.backends, id)->lbhost.return_support
+	return expects_returns && !hf_forwarding_gets_returns(setup->forwarding, id)
 		       ? HF_HOST_OWN_UNREADY
 		       : HF_HOST_OWN;
 }
@@ -58,7 +55,7 @@ static enum hf_lbhost_state get_lbhost_state(void *context, const struct hf_pool
 {
 	const struct hf_health_setup *setup = context;
 	const struct hf_agents *hosts = setup->deps.agents;
-	const uint16_t id = hf_backends_id(setup->deps.backends, member->identity);
+	const uint16_t id = hf_forwarding_backend_id(setup->forwarding, member->identity);
 
 	/* The level is 0 unless lbhost returns packets. */
 	if (hosts->by_backend[id].return_support)
@@ -151,29 +148,6 @@ void hf_health_setup_on_client_traffic(struct hf_health_setup *setup)
 	hf_health_on_client_traffic(setup->runner.health,
 				    hf_forwarding_has_own_backend(setup->forwarding), hf_now());
 	hf_check_runner_reschedule(&setup->runner);
-}
-
-/* For active/standby pools without preemption: records the active backend in the KV store, so that
- * it stays active when a failed one recovers. */
-void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
-				   bool has_had_clients)
-{
-	const struct hf_sync_status *sync = &setup->deps.sync->status;
-	/* True if this node is alone, or all nodes have the same tables, and so the same members.
-	 * Otherwise the store may name a backend that only another node knows, which must not be
-	 * overwritten. */
-	const bool do_nodes_agree = !sync->has_other_owners || sync->common_tables == plan->digest;
-
-	for (const struct hf_plan_pool *pool = plan->pools;
-	     pool < plan->pools + plan->config->pool_count; pool++) {
-		if (!pool->config->has_one_active)
-			continue;
-		hf_health_update_preferred(setup->runner.health, pool->config, pool->backends,
-					   pool->backend_count, has_had_clients, hf_now());
-		if (do_nodes_agree)
-			hf_health_record_active(setup->runner.health, pool->config, pool->backends,
-						pool->backend_count, hf_now());
-	}
 }
 
 void hf_health_setup_start(struct hf_health_setup *setup, const struct hf_forwarding *forwarding,

@@ -12,13 +12,9 @@
 
 #include "lbnode/health/runner.h"
 
-struct hf_plan;
-
 struct hf_health_setup_deps {
 	const struct hf_lbnode *lbnode;
 	struct hf_shared_state *shared;
-	struct hf_sync_client *sync;
-	const struct hf_backends *backends;
 	const struct hf_agents *agents; /* what is known of each backend's lbhost */
 	/* Called when backends' health, administrative state or weights have changed. */
 	void (*on_change)(void *context);
@@ -63,10 +59,5 @@ void hf_health_setup_mark_own_backends(struct hf_check_runner *runner,
 /* Reports to the health logic that clients' packets have been forwarded, which shows that this
  * node's network works. */
 void hf_health_setup_on_client_traffic(struct hf_health_setup *setup);
-/* For active/standby pools (`active: one`) without preemption: records which backend is active, so
- * that it stays active when the failed one recovers (health/core/active.h). `has_had_clients` says
- * whether this node has forwarded packets since it started. Call it 20 times a second. */
-void hf_health_setup_update_active(struct hf_health_setup *setup, const struct hf_plan *plan,
-				   bool has_had_clients);
 
 #endif

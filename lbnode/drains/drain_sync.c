@@ -11,7 +11,7 @@
  * Whenever this node learns a drain or a backend, the planner rebuilds the data plane's tables
  * with it.
  */
-#include "lbnode/plan/drain_sync.h"
+#include "lbnode/drains/drain_sync.h"
 
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Shares forwarding state with other nodes through the cluster's key-value (KV) store, which the
- * daemon syncd replicates:
+ * This folder handles the drains that no operator of this node has requested. Start here;
+ * auto_drain.h has those that a node begins by itself.
+ *
+ * This module shares forwarding state with other nodes through the cluster's key-value (KV) store,
+ * which the daemon syncd replicates:
  *
  * - Drains: services and backends that were removed from the configuration, but still have flows.
  * - Backends that only some nodes have, as while a new configuration spreads.
@@ -9,8 +12,8 @@
  *
  * Also ends the drains of removed VIPs that have no connections.
  */
-#ifndef HF_LBNODE_PLAN_DRAIN_SYNC_H
-#define HF_LBNODE_PLAN_DRAIN_SYNC_H
+#ifndef HF_LBNODE_DRAIN_SYNC_H
+#define HF_LBNODE_DRAIN_SYNC_H
 
 #include <stdbool.h>
 

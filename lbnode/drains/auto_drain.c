@@ -2,7 +2,7 @@
 /* Starts and ends automatic drains of backends. A drained backend keeps its flows but gets no new
  * ones. A drain is an **override**: an administrative state of a backend, which is published to all
  * nodes through the cluster's KV store. */
-#include "lbnode/health/auto_drain.h"
+#include "lbnode/drains/auto_drain.h"
 
 #include <stdio.h>
 #include <string.h>
