@@ -76,7 +76,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	const struct hf_announcer_deps *deps = context;
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	const struct hf_service_drains *service_drains =
-		&hf_forwarding_pools(deps->forwarding)->service_drains;
+		hf_pools_service_drains(hf_forwarding_pools(deps->forwarding));
 	uint32_t capacity = plan->config->service_count + service_drains->count;
 	struct hf_lease_vip *vips = calloc(capacity + 1, sizeof(*vips));
 	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;

@@ -45,7 +45,7 @@ void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *d
 
 bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
 {
-	return hf_forwarding_pools(r->deps.forwarding)->is_shadow_mode;
+	return hf_pools_is_shadow_mode(hf_forwarding_pools(r->deps.forwarding));
 }
 
 /* In shadow mode the node runs beside keepalived and forwards nothing. Ends that mode once its flag
@@ -54,7 +54,7 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
 	struct hf_forwarding *f = r->deps.forwarding;
 
-	if (!hf_forwarding_pools(f)->is_shadow_mode ||
+	if (!hf_pools_is_shadow_mode(hf_forwarding_pools(f)) ||
 	    access(HF_SHADOW_MODE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
 	hf_pools_set_shadow_mode(hf_forwarding_pools(f), false);

@@ -178,31 +178,25 @@ bool hf_node_addresses_conflict(const struct hf_node_addresses *all, const struc
 	return false;
 }
 
-/* A pool that was taken over from the previous lbnode or from another node has the name "?". It is
- * unknown whether such a pool came from a service file. */
-static bool may_be_from_service_file(const struct installed_pool *pool)
-{
-	return pool->service_file || pool->name[0] == '?';
-}
-
 /* A removed service keeps forwarding its connections until `until`. Ends that drain at once if the
  * service's VIP is a node's address, since it would capture packets meant for that node. */
 void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
 				  struct hf_own_backend *own_backend)
 {
+	const struct hf_service_drains *drains = hf_pools_service_drains(pools);
 	const struct hf_ms now = hf_now();
 
-	for (uint32_t i = 0; i < pools->service_drains.count; i++) {
-		struct hf_draining_service *removed = &pools->service_drains.all[i];
+	for (uint32_t i = 0; i < drains->count; i++) {
+		const struct hf_draining_service *removed = &drains->all[i];
 		const struct hf_prefix vips = hf_service_vips(&removed->service);
 
 		if (removed->until.ms <= now.ms ||
-		    !may_be_from_service_file(&pools->pool[removed->service.pool]) ||
+		    !hf_pools_may_be_from_service_file(pools, removed->service.pool) ||
 		    !hf_prefix_is_host(&vips) || !is_node_address(all, &vips.address))
 			continue;
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS_STR(&vips.address));
-		hf_service_drains_end(&pools->service_drains, &vips, now);
+		hf_pools_end_service_drains(pools, &vips, now);
 		/* If this node is also a backend (`own_backend`), the VIP must be removed from this
 		 * host, too. */
 		hf_own_backend_release_vips(own_backend, &vips);

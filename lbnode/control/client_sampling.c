@@ -37,7 +37,7 @@ static void count_sample(void *context, const struct hf_sample *sample)
 {
 	const struct hf_sampling *sampling = context;
 	const struct hf_service_table *services =
-		hf_forwarding_pools(sampling->forwarding)->services;
+		hf_pools_services(hf_forwarding_pools(sampling->forwarding));
 	struct hf_sampled_packet packet = { .bytes = 0 };
 	const bool is_for_backend = services && hf_sample_parse(sample, services, &packet);
 	const uint32_t amounts[HF_MEASURES] = {

@@ -60,7 +60,7 @@ const char *hf_backend_display_name_at(const struct hf_plan *plan, const struct 
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,
 					 uint16_t port, uint8_t protocol)
 {
-	const struct hf_service_table *table = pools->services;
+	const struct hf_service_table *table = hf_pools_services(pools);
 
 	return table ? hf_service_find_by_destination(table, vip->word, vip->family, htons(port),
 						      protocol)

@@ -276,7 +276,8 @@ static void explain_filter(struct explain_job *job, const struct hf_service *ser
 static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *request)
 {
-	const struct hf_service_table *table = hf_forwarding_pools(job->deps->forwarding)->services;
+	const struct hf_service_table *table =
+		hf_pools_services(hf_forwarding_pools(job->deps->forwarding));
 	const struct hf_service *service;
 	struct hf_packet packet = { .family = request->source.len == 4 ? 4 : 6,
 				    .protocol = request->protocol,
@@ -305,10 +306,9 @@ static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys
 	if (request->connection_id.len)
 		job->reply.named = backend_name(
 			job,
-			hf_server_id_maps_lookup(
-				&hf_forwarding_pools(job->deps->forwarding)->server_id_maps,
-				service->pool, request->connection_id.data,
-				request->connection_id.len),
+			hf_pools_lookup_server_id(hf_forwarding_pools(job->deps->forwarding),
+						  service->pool, request->connection_id.data,
+						  request->connection_id.len),
 			job->server_id_backend);
 }
 

@@ -467,8 +467,8 @@ static void fill_state(const struct hf_node_status_deps *deps, Holdfast__NodeFac
 	to->sharing = deps->sync->connected;
 	to->pins_room = hf_sweeper_capacity(&deps->flows->sweeper);
 	to->removed_services_ms =
-		hf_service_drains_time_left(&hf_forwarding_pools(deps->forwarding)->service_drains,
-					    hf_now())
+		hf_service_drains_time_left(
+			hf_pools_service_drains(hf_forwarding_pools(deps->forwarding)), hf_now())
 			.ms;
 	fill_unresolved_next_hops(deps, to);
 }

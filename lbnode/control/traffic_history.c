@@ -34,7 +34,7 @@ void hf_traffic_history_tick(struct hf_traffic_history *history,
 					    now);
 		/* The same cursor drives the services, of which there are fewer: one is due at
 		 * every `backends_per_service`-th backend id. */
-		if (id % backends_per_service == 0 && pools->service_ids.id[service].used)
+		if (id % backends_per_service == 0 && hf_pools_has_service_id(pools, service))
 			hf_rate_history_add(
 				&history->services[service],
 				hf_dataplane_service_traffic(dataplane, service).packets, now);

@@ -15,6 +15,7 @@
 
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/homes/core/all_homes.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
@@ -28,16 +29,15 @@
 
 static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access *access)
 {
-	struct hf_forwarding *f = drains->forwarding;
-	const uint32_t services =
-		hf_planner_plan(drains->planner)->config->is_for_kubernetes
-			? 0
-			: hf_pools_learn_service_drains(hf_forwarding_pools(f), access);
+	struct hf_pools *pools = hf_forwarding_pools(drains->forwarding);
+	const uint32_t services = hf_planner_plan(drains->planner)->config->is_for_kubernetes
+					  ? 0
+					  : hf_pools_learn_service_drains(pools, access);
 	uint32_t backends;
 
 	if (services)
 		hf_planner_reapply(drains->planner, access->now);
-	backends = hf_pools_learn_backend_drains(hf_forwarding_pools(f), drains->backends, access);
+	backends = hf_pools_learn_backend_drains(pools, drains->backends, access);
 	if (backends) {
 		hf_planner_reapply(drains->planner, access->now);
 		/* Other nodes' flow table entries for these backends have been ignored so far,
@@ -75,19 +75,19 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 {
 	HF_TIMED_STEP("sharing backends that only some nodes have");
 	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
-	struct hf_forwarding *f = drains->forwarding;
+	struct hf_pools *pools = hf_forwarding_pools(drains->forwarding);
 	uint32_t learned;
 
-	hf_pools_publish_new_backends(hf_forwarding_pools(f), !hf_peers_reach_any(f), &access);
-	if (!hf_forwarding_pools(f)->has_peers ||
+	hf_pools_publish_new_backends(pools, !hf_peers_reach_any(drains->forwarding), &access);
+	if (!hf_pools_has_peers(pools) ||
 	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;
 	drains->backends_shared_at = access.now;
 	/* This publishes only the pools whose tables keep differing between nodes. */
 	if (drains->sync->status.ready)
-		hf_pools_publish_all_backends(hf_forwarding_pools(f), &access);
+		hf_pools_publish_all_backends(pools, &access);
 	learned = hf_pools_learn_remote_backends(
-		hf_forwarding_pools(f), drains->backends,
+		pools, drains->backends,
 		hf_planner_plan(drains->planner)->config->timeouts.drain_ms, &access);
 	if (!learned)
 		return;
@@ -101,7 +101,7 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
  * `unused_vips` is a bitmap over the removed VIPs. */
 static void end_drains_without_connections(struct hf_drain_sync *drains, struct hf_ms now)
 {
-	struct hf_forwarding *f = drains->forwarding;
+	struct hf_pools *pools = hf_forwarding_pools(drains->forwarding);
 	const struct hf_all_homes *homes = drains->homes;
 	const uint64_t unused_vips =
 		hf_removed_vips_find_unused(homes, drains->backends, drains->pin_counts);
@@ -116,7 +116,7 @@ static void end_drains_without_connections(struct hf_drain_sync *drains, struct 
 			continue;
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
-		hf_service_drains_end(&hf_forwarding_pools(f)->service_drains, vips, now);
+		hf_pools_end_service_drains(pools, vips, now);
 		drains->vips_drained(drains->context, vips);
 	}
 	hf_planner_reapply(drains->planner, now);

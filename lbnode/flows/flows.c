@@ -422,7 +422,7 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 	struct hf_traffic traffic;
 	struct hf_conn_counters connections;
 
-	if (!f->pools->service_ids.id[id].used)
+	if (!hf_pools_has_service_id(f->pools, id))
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
 	connections = hf_dataplane_service_connections(f->dataplane, id);

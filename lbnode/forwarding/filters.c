@@ -3,6 +3,7 @@
  * rebuilt only if a hash of the lists has changed. */
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/plan/core/filters.h"
 #include "lib/base/cleanup.h"
 

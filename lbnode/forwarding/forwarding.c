@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "lbnode/forwarding/internal.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/network/core/network.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/log.h"

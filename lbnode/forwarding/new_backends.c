@@ -18,6 +18,7 @@
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 
 /* A KV entry is renewed when half of its lifetime is left. */
 #define ENTRY_LIFETIME_MS 120000

@@ -12,7 +12,7 @@
 
 #include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/forwarding/pools.h"
-#include "lbnode/plan/core/drain_kv.h"
+#include "lbnode/homes/core/homes.h"
 
 /* Entries about pools are added only while the store has fewer entries than this. The rest is
  * reserved for health verdicts and operators' overrides. */
@@ -78,20 +78,5 @@ void hf_pools_publish_udp_slots(struct hf_pools *pools, const struct hf_kv_acces
 /* Flags, in this node's Maglev tables, the slots that have UDP exception pins on any node. A
  * datagram of an unknown flow in such a slot is then passed to the nodes that may know it. */
 void hf_pools_read_udp_slots(struct hf_pools *pools, const struct hf_kv_access *kv);
-
-/* Internal to this folder. */
-
-/* The most KV entries that one call publishes. */
-#define HF_PUBLISH_BATCH_MAX 256
-
-/* Returns a drain that identifies the backend and its pool, for hf_publish_drain(). */
-struct hf_drain hf_pools_describe_member(const struct hf_pools *pools,
-					 const struct hf_membership *member);
-/* Publishes the drain, unless the KV store has it already or is full. Returns whether it did. */
-bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
-		      const struct hf_kv_access *kv);
-/* Returns the next unexpired KV entry that holds a drain, decoded into *drain; NULL at the end. */
-const struct hf_kv_entry *hf_next_drain_entry(const struct hf_kv_access *kv, uint64_t *cursor,
-					      struct hf_drain *drain);
 
 #endif

@@ -16,6 +16,7 @@
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lib/base/mix.h"
 #include "lib/config/budget.h"
 #include "lib/packet/flow_hash.h"
@@ -84,9 +85,19 @@ void hf_pools_set_shadow_mode(struct hf_pools *pools, bool is_shadow_mode)
 	pools->is_shadow_mode = is_shadow_mode;
 }
 
+bool hf_pools_is_shadow_mode(const struct hf_pools *p)
+{
+	return p->is_shadow_mode;
+}
+
 void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers)
 {
 	pools->has_peers = has_peers;
+}
+
+bool hf_pools_has_peers(const struct hf_pools *p)
+{
+	return p->has_peers;
 }
 
 /* Returns the id of the pool with this name and table size, or else the lowest free id. */
@@ -359,4 +370,30 @@ const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 	const struct hf_service key = hf_service_key(service);
 
 	return p->services ? hf_service_find_key(p->services, &key) : NULL;
+}
+
+const struct hf_service_table *hf_pools_services(const struct hf_pools *p)
+{
+	return p->services;
+}
+
+bool hf_pools_has_service_id(const struct hf_pools *p, uint32_t id)
+{
+	return p->service_ids.id[id].used;
+}
+
+const struct hf_service_drains *hf_pools_service_drains(const struct hf_pools *p)
+{
+	return &p->service_drains;
+}
+
+void hf_pools_end_service_drains(struct hf_pools *p, const struct hf_prefix *vips, struct hf_ms now)
+{
+	hf_service_drains_end(&p->service_drains, vips, now);
+}
+
+bool hf_pools_may_be_from_service_file(const struct hf_pools *p, uint16_t pool)
+{
+	/* A pool that was taken over has the name "?". */
+	return p->pool[pool].service_file || p->pool[pool].name[0] == '?';
 }

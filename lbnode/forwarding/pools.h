@@ -18,104 +18,16 @@
 #include <stdint.h>
 
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/homes/core/all_homes.h"
-#include "lbnode/homes/core/comparison.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
-#include "lbnode/plan/core/disagreement.h"
-#include "lbnode/plan/core/drain_kv.h"
-#include "lbnode/plan/core/memberships.h"
-#include "lbnode/plan/core/server_ids.h"
 #include "lbnode/plan/core/service_drains.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/time.h"
 #include "lib/config/config.h"
 
-/* The installed maps by which the data plane finds a backend from the server ID in a QUIC
- * connection ID or TCP cookie (plan/core/server_ids.h). */
-struct hf_server_id_maps {
-	const struct hf_config *config;	 /* the configuration of `keys`; NULL: no keys yet */
-	const struct hf_pool_keys *keys; /* one for each pool; must outlive the plans of `config` */
-	struct hf_server_ids installed;
-	struct hf_quic_formats formats[HF_MAX_POOLS];  /* by pool id; all 0: the pool has none */
-	struct hf_cookie_format cookies[HF_MAX_POOLS]; /* by pool id; all 0: the pool has none */
-};
-
-/* A bitmap of slots, indexed by slot number modulo 4,096. */
-struct hf_slot_set {
-	uint8_t byte[512];
-};
-
-/* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
-struct hf_udp_slots {
-	bool has_udp_service; /* the pool has a stateful service that is not TCP */
-	/* has_pins_of_unknown_slot: a UDP pin was found in a pool with client affinity, where a pin
-	 * does not reveal its slot. is_flagged_valid: `flagged` has been written to the table. */
-	bool has_pins_of_unknown_slot, is_flagged_valid;
-	/* Slots found in the current scan of this node's flow table. */
-	struct hf_slot_set found_here;
-	/* The slots that any node has published, and those that are flagged in the table. */
-	struct hf_slot_set found_anywhere, flagged;
-};
-
-/* A pool whose table is in the data plane. Its index in hf_pools.pool is its id. */
-struct installed_pool {
-	char name[HF_CONFIG_NAME_MAX + 1]; /* "": this id is free */
-	uint32_t size;
-	uint32_t service_file; /* the configuration file that defines it, as in hf_config_pool */
-	uint64_t inputs_hash;  /* hash of the inputs of the installed choices (choices.h) */
-	/* False while `slots` is still a table that lbnode created before its restart. */
-	bool is_own_table;
-	bool has_quic_lb; /* QUIC connection IDs may carry the server IDs of the pool's backends */
-	struct hf_slot *slots;	 /* the memory-mapped table; NULL: none is installed yet */
-	struct hf_ms changed_at; /* when slots last changed; 0: never, or long ago */
-	struct hf_address vip;	 /* VIP of one of the pool's TCP services, if it has any */
-	uint64_t name_hash;	 /* identifies the pool in KV entries; 0: its name is not known */
-	struct hf_udp_slots udp;
-	struct hf_pool_services services; /* the pool's stateful services, for KV entries */
-	uint64_t digest;		  /* the pool's digest in the plan; 0: not in the plan */
-	/* The digests that table_comparison and home_comparison currently have for the pool. */
-	uint32_t reported_table_digest, reported_home_digest;
-	/* Since when nodes have had different tables for the pool. */
-	struct hf_disagreement disagreement;
-};
-
-/* Other folders may read these fields, but only forwarding/ writes them. */
-struct hf_pools {
-	struct hf_ms first_applied_at; /* when the first tables were built */
-	/* Tables were adopted from the previous lbnode, so the slots know their earlier
-	 * backends. */
-	bool has_adopted_tables;
-	bool has_peers; /* there are other nodes that get this node's KV entries */
-	/* Creating a pool's summary (summary.h) failed; the next plan retries. */
-	bool has_summary_failed;
-	struct hf_dataplane *dataplane;
-	const struct hf_backends *backends;
-	struct hf_all_homes *homes;
-	/* Choices computed in advance for the next plan; NULL: none. */
-	const struct hf_choice_cache *precomputed_choices;
-	struct installed_pool pool[HF_MAX_POOLS];
-	struct hf_memberships memberships; /* which pools each backend is in */
-	bool is_purging[HF_MAX_BACKENDS];  /* backends that are being removed from the slots */
-	uint32_t pools_to_purge;	   /* number of pools that the purge has yet to visit */
-	struct hf_service_ids service_ids;
-	bool is_shadow_mode; /* the data plane gets no services (lib/system/shadow_mode.h) */
-	struct hf_service_table *services; /* the installed service table; NULL: none yet */
-	/* Removed services that drain; they are also in `services`. */
-	struct hf_service_drains service_drains;
-	struct hf_server_id_maps server_id_maps;
-	/* The previous lbnode's service table; NULL once the first plan is installed. */
-	struct hf_service_table *adopted_services;
-	uint64_t filters_hash; /* hash of the installed client allow and deny lists */
-	/* Digest of the KV store when its UDP slots were last read, with the lowest bit set. 0
-	 * forces the next read. */
-	uint64_t udp_store_digest;
-	uint64_t services_digest; /* the active plan's digest of all services */
-	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
-	struct hf_ms digests_published_at;
-	/* These find the pools whose tables, and whose homes, differ between nodes. */
-	struct hf_comparison table_comparison, home_comparison;
-};
+struct hf_all_homes;
+struct hf_pool_keys;
+struct hf_pools;
 
 /* The arguments are borrowed, and must outlive the pools. `backends` must have assigned ids to a
  * plan's backends before that plan is applied here. Returns NULL if out of memory. */
@@ -132,8 +44,10 @@ void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
 /* In shadow mode, the data plane gets an empty service table, and so forwards nothing. Takes effect
  * with the next plan. */
 void hf_pools_set_shadow_mode(struct hf_pools *pools, bool is_shadow_mode);
+bool hf_pools_is_shadow_mode(const struct hf_pools *pools);
 /* Sets whether there are other nodes that get this node's KV entries. */
 void hf_pools_set_has_peers(struct hf_pools *pools, bool has_peers);
+bool hf_pools_has_peers(const struct hf_pools *pools);
 
 /* Sets is_outdated[i] for each of the plan's pools that needs new choices. Returns how many do. */
 uint32_t hf_pools_find_outdated(const struct hf_pools *pools, const struct hf_plan *plan,
@@ -181,6 +95,19 @@ bool hf_pools_is_slot_stable(const struct hf_pools *pools, const struct hf_flow_
 /* Returns the name of the pool with this id; "" if there is none. */
 const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 
+/* Returns the installed service table; NULL before the first plan. */
+const struct hf_service_table *hf_pools_services(const struct hf_pools *pools);
+/* Returns whether a service has this id. */
+bool hf_pools_has_service_id(const struct hf_pools *pools, uint32_t id);
+/* Returns the removed services that drain. They are in the service table, too. */
+const struct hf_service_drains *hf_pools_service_drains(const struct hf_pools *pools);
+/* Ends the drain of the services with exactly these VIPs. The next plan drops them. */
+void hf_pools_end_service_drains(struct hf_pools *pools, const struct hf_prefix *vips,
+				 struct hf_ms now);
+/* Returns whether a service file may have defined the pool with this id. That is unknown for a pool
+ * that was taken over from the previous lbnode or from another node. */
+bool hf_pools_may_be_from_service_file(const struct hf_pools *pools, uint16_t pool);
+
 /* Returns the service table's entry for a configured service; NULL if it is not installed. */
 const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 					     const struct hf_config_service *service);
@@ -218,8 +145,8 @@ const char *hf_pools_pin_reason(const struct hf_pools *pools, const struct hf_co
 
 /* Returns the backend whose server ID is in a QUIC connection ID, as the data plane would;
  * HF_NO_BACKEND if it is none of the pool's. */
-uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *server_id_maps, uint16_t pool,
-				  const uint8_t *id, size_t length);
+uint16_t hf_pools_lookup_server_id(const struct hf_pools *pools, uint16_t pool, const uint8_t *id,
+				   size_t length);
 
 /* Returns the pool's id, or a free id if it has none. One is always free, since there are twice as
  * many ids as pools in a configuration. */
@@ -230,43 +157,5 @@ uint16_t hf_pools_find_id(const struct hf_pools *pools, const struct hf_config_p
 struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *pools);
 /* Returns a digest that changes when the result of hf_pools_list_tables() does. */
 uint64_t hf_pools_tables_digest(const struct hf_pools *pools);
-
-/* Internal to this folder. */
-
-void hf_pools_init_pool(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
-/* Returns the id of the pool with this name hash, or -1. */
-int hf_pools_find_by_hash(const struct hf_pools *pools, uint64_t name_hash);
-/* Sets or clears HF_SLOT_NEW_BACKEND in each of `slots`, the pool's current or next table. */
-void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
-/* Fills each pool's `services`. Call it after the service table is installed. */
-void hf_pools_collect_services(struct hf_pools *pools);
-/* Records which pools have UDP services. If `next` gives such a service another pool or affinity,
- * flags all slots of its new pool as recently changed. Call it before `next` is installed. */
-void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,
-			    struct hf_ms now);
-
-/* Sets the pool's digest from the plan; 0: the pool is not in the plan. */
-void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t digest, struct hf_ms now);
-/* Moves the homes that can move to their slots' choices, and removes the table of
- * hf_pools_retain_old_services() once no flow needs it. Returns a digest of the slots that still
- * wait. */
-uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
-
-/* Replaces the services' client allow and deny lists, if they have changed. Call it before the
- * service table is installed. */
-int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *config,
-			   const uint16_t *service_ids);
-
-/* If `next` maps existing connections to other slots, keeps the current service table installed
- * beside it, so that their homes can still be found. Call it before `next` is installed. */
-int hf_pools_retain_old_services(struct hf_pools *pools, const struct hf_service_table *next);
-/* Records which pools may have homes. ids[i] is the id of the configuration's i-th pool. Call it
- * after the service table is installed. */
-void hf_pools_configure_homes(struct hf_pools *pools, const struct hf_config *config,
-			      const uint16_t *ids);
-/* Installs the plan's server IDs, unless the keys belong to another configuration. Call it after
- * the service table is installed. */
-int hf_server_id_maps_apply(struct hf_pools *pools, const struct hf_plan *plan,
-			    const uint16_t *pool_ids);
 
 #endif

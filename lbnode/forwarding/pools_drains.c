@@ -16,6 +16,7 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/plan/core/drain_kv.h"
 
 #define MS_PER_STAMP (1000 / HF_STAMPS_PER_SECOND)

@@ -15,6 +15,7 @@
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/homes/core/summary.h"
 #include "lib/packet/flow_hash.h"
 

@@ -15,6 +15,7 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/forwarding/pools_internal.h"
 
 struct adoption {
 	struct hf_pools *pools;

@@ -17,6 +17,7 @@
 
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lib/packet/flow_hash.h"
 
 /* An entry is renewed after half of this time. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/plan/core/quic_lb.h"
 
 /* Writes the pool's QUIC-LB and cookie formats, if they have changed. `pool` is NULL if no pool has
@@ -62,9 +63,10 @@ int hf_server_id_maps_apply(struct hf_pools *p, const struct hf_plan *plan,
 
 /* Returns the backend whose server ID is in the QUIC connection ID `bytes`, as the data plane would
  * find it; HF_NO_BACKEND if there is none. */
-uint16_t hf_server_id_maps_lookup(const struct hf_server_id_maps *maps, uint16_t pool,
-				  const uint8_t *bytes, size_t length)
+uint16_t hf_pools_lookup_server_id(const struct hf_pools *p, uint16_t pool, const uint8_t *bytes,
+				   size_t length)
 {
+	const struct hf_server_id_maps *maps = &p->server_id_maps;
 	const struct hf_quic_format *format;
 	const struct hf_server_id_entry *found;
 	struct hf_server_id key = { .pool = pool };

@@ -16,6 +16,7 @@
 #include <sys/param.h>
 
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 
 /* An entry is renewed after half of this time. */
 #define ENTRY_LIFETIME_STAMPS (120 * HF_STAMPS_PER_SECOND)

@@ -408,8 +408,8 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 		return;
 	}
 	/* Look up the service as the data plane would for a packet to that VIP and port. */
-	service = hf_service_find_by_destination(pools->services, key->vip.word, key->vip.family,
-						 htons(key->port), IPPROTO_TCP);
+	service = hf_service_find_by_destination(hf_pools_services(pools), key->vip.word,
+						 key->vip.family, htons(key->port), IPPROTO_TCP);
 	if (service && service->pool == pool)
 		add_penalty_entry(passive,
 				  hf_port_penalty_key(service->id, htons(key->port), backend),

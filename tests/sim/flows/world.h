@@ -8,6 +8,7 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/sync/sync_client.h"
 #include "syncd/core/random.h"

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_internal.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
