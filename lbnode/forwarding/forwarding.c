@@ -491,10 +491,6 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 	}
 	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
 	hf_pools_expire_change_flags(f->pools, now);
-	/* When a removed service has drained, applying the same plan again drops it from the
-	 * service table. */
-	if (hf_service_drains_any_expired(&f->pools->service_drains, now))
-		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
 		write_member_states(f);
 }

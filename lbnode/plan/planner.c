@@ -241,6 +241,15 @@ int hf_planner_reapply(struct hf_planner *planner, struct hf_ms now)
 	return hf_forwarding_apply(planner->deps.forwarding, planner->plan, NULL, now);
 }
 
+void hf_planner_drop_drained_services(struct hf_planner *planner, struct hf_ms now)
+{
+	struct hf_pools *pools = hf_forwarding_pools(planner->deps.forwarding);
+
+	/* Applying the same plan again builds a service table without them. */
+	if (hf_service_drains_any_expired(hf_pools_service_drains(pools), now))
+		hf_pools_apply(pools, planner->plan, now);
+}
+
 static void on_members_changed(void *context)
 {
 	struct hf_planner *planner = context;
