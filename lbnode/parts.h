@@ -10,10 +10,12 @@
 #include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
+#include "lbnode/cluster/core/presence.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/node_metrics.h"
 #include "lbnode/control/service_probes.h"
 #include "lbnode/control/traffic_history.h"
+#include "lbnode/drains/drain_sync.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/health/setup.h"
 #include "lbnode/lbnode.h"
@@ -21,8 +23,6 @@
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/own_backend/own_backend.h"
-#include "lbnode/cluster/core/presence.h"
-#include "lbnode/drains/drain_sync.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/cluster/keys.h"
@@ -57,8 +57,7 @@ struct hf_parts {
 
 	/* The flow table, and the state shared with other nodes: */
 	struct hf_flows flows;
-	/* Which backend has the existing connections of each Maglev bucket, and what keeps that up
-	 * to date. */
+	/* Homes: which backend has the existing connections of each Maglev bucket. */
 	struct hf_all_homes *homes;
 	struct hf_home_updater *home_updater;
 	/* Exchanges draining services and backends with the other nodes. */

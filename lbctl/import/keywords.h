@@ -101,8 +101,8 @@ bool hf_import_has_word(const struct hf_statement *s, const char *word);
 /* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
 const char *hf_import_find_address(const char *text, const char *address);
 
-/* Returns the first statement of the block with this keyword and, unless that is NULL, this value.
- */
+/* Returns the first statement of the block with this keyword and, unless that is NULL, this
+ * value. */
 const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
 					  const char *value);
 

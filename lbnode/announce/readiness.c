@@ -52,14 +52,14 @@ bool hf_readiness_is_shadow_mode(const struct hf_readiness *r)
  * file is gone. If the data plane can't be updated, the next call tries again. */
 void hf_readiness_poll_shadow_mode(struct hf_readiness *r)
 {
-	struct hf_forwarding *f = r->deps.forwarding;
+	struct hf_pools *pools = hf_forwarding_pools(r->deps.forwarding);
 
-	if (!hf_pools_is_shadow_mode(hf_forwarding_pools(f)) ||
+	if (!hf_pools_is_shadow_mode(pools) ||
 	    access(HF_SHADOW_MODE_FILE(r->deps.lbnode->instance), F_OK) == 0)
 		return;
-	hf_pools_set_shadow_mode(hf_forwarding_pools(f), false);
+	hf_pools_set_shadow_mode(pools, false);
 	if (hf_planner_reapply(r->deps.planner, hf_now()) < 0) {
-		hf_pools_set_shadow_mode(hf_forwarding_pools(f), true);
+		hf_pools_set_shadow_mode(pools, true);
 		return;
 	}
 	hf_notice("no longer standing aside: this node forwards packets for VIPs");
@@ -90,12 +90,14 @@ static bool is_catching_up(const struct hf_readiness *r)
  * other nodes have the same backends. */
 static const struct hf_config_pool *find_unconfirmed_pool(const struct hf_forwarding *f)
 {
-	for (uint32_t i = 0; i < hf_forwarding_plan(f)->config->pool_count; i++) {
-		const struct hf_plan_pool *pool = &hf_forwarding_plan(f)->pools[i];
+	const struct hf_plan *plan = hf_forwarding_plan(f);
+	const struct hf_pools *pools = hf_forwarding_pools(f);
+
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &plan->pools[i];
 
 		if (pool->source.is_unconfirmed &&
-		    hf_pools_differ(hf_forwarding_pools(f),
-				    hf_pools_find_id(hf_forwarding_pools(f), pool->config)))
+		    hf_pools_differ(pools, hf_pools_find_id(pools, pool->config)))
 			return pool->config;
 	}
 	return NULL;

@@ -14,8 +14,8 @@
 
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/bpf/maps/service_key.h"
-#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/cluster/core/shared_state.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/persist/kv_file.h"
 #include "lbnode/plan/core/address_kv.h"

@@ -8,8 +8,8 @@
  * - Backends that only some nodes have, as while a new configuration spreads.
  * - UDP slots: Maglev table entries that have UDP flows on another backend than their own.
  *
- * Whenever this node learns a drain or a backend, the planner rebuilds the data plane's tables
- * with it.
+ * Whenever this node learns a drain or a backend, the planner rebuilds the data plane's tables with
+ * it.
  */
 #include "lbnode/drains/drain_sync.h"
 

@@ -30,8 +30,8 @@
 
 struct hf_forwarding;
 
-/* Creates the module, and reads the kernel's links and neighbours. The arguments are
- * borrowed, and must outlive it. Returns NULL if reading fails, or if out of memory. */
+/* Creates the module, and reads the kernel's links and neighbours. The arguments are borrowed, and
+ * must outlive it. Returns NULL if reading fails, or if out of memory. */
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 					struct hf_backends *backends, struct hf_all_homes *homes);
 void hf_forwarding_delete(struct hf_forwarding *forwarding);
@@ -65,8 +65,8 @@ struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
 const struct hf_plan *hf_forwarding_plan(const struct hf_forwarding *forwarding);
 /* Returns the kernel's links and neighbours. */
 const struct hf_network *hf_forwarding_network(const struct hf_forwarding *forwarding);
-/* Returns the uplinks. The caller may mark them as failed, and then calls hf_forwarding_reroute().
- */
+/* Returns the uplinks. The caller may mark them as failed, and then calls
+ * hf_forwarding_reroute(). */
 struct hf_uplinks *hf_forwarding_uplinks(struct hf_forwarding *forwarding);
 /* These two return the table of peers: as it should be, and as it was last written. */
 const struct hf_cluster *hf_forwarding_peers(const struct hf_forwarding *forwarding);

@@ -119,10 +119,9 @@ static bool is_attached_or_declined(const struct hf_interfaces *ifaces, uint32_t
 /* Adds an interface that leads to a router, or the device below it if it is a VLAN device. */
 void hf_auto_interfaces_add_uplink(struct hf_interfaces *ifaces, uint32_t ifindex)
 {
-	const uint32_t device =
-		hf_network_base_device(hf_forwarding_network(ifaces->forwarding), ifindex);
-	const struct hf_link *link =
-		hf_network_link(hf_forwarding_network(ifaces->forwarding), device);
+	const struct hf_network *network = hf_forwarding_network(ifaces->forwarding);
+	const uint32_t device = hf_network_base_device(network, ifindex);
+	const struct hf_link *link = hf_network_link(network, device);
 	char name[IF_NAMESIZE];
 
 	if (ifaces->are_names_configured || !link || !link->ethernet ||

@@ -8,8 +8,7 @@
  * - One for a VIP of its pool, which it must not answer. A backend that does draws the VIP's
  *   traffic away from the nodes, and `lbctl backends` reports it.
  *
- * `monitor->backend` is indexed by backend id, and the id 0 means no
- * backend.
+ * `monitor->backend` is indexed by backend id, and the id 0 means no backend.
  */
 #include "lbnode/network/direct_monitor.h"
 
@@ -34,9 +33,9 @@ void hf_direct_monitor_init(struct hf_direct_monitor *monitor,
  * resolved. */
 static const uint8_t *find_mac(const struct hf_forwarding *forwarding, uint16_t id)
 {
+	const struct hf_route *route = hf_forwarding_route(forwarding, id);
 	const struct hf_neighbour *neighbour = hf_network_neighbour(
-		hf_forwarding_network(forwarding), hf_forwarding_route(forwarding, id)->ifindex,
-		&hf_forwarding_route(forwarding, id)->via);
+		hf_forwarding_network(forwarding), route->ifindex, &route->via);
 
 	return neighbour && neighbour->usable ? neighbour->mac : NULL;
 }
@@ -106,6 +105,7 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 
 		for (uint32_t k = 0; k < plan->pools[i].backend_count; k++) {
 			const struct hf_pool_member *member = &plan->pools[i].backends[k].member;
+			bool is_on_segment;
 			uint16_t id;
 
 			/* Spread the backends over the ticks of a round: the n-th direct backend is
@@ -121,10 +121,8 @@ void hf_direct_monitor_tick(struct hf_direct_monitor *monitor, const struct hf_p
 			if (!queried_in_pool++ && (ifaddrs || getifaddrs(&ifaddrs) == 0))
 				vip = find_on_link_vip(plan->config, i, ifaddrs, &own, &ifindex);
 			/* Query for the VIP only if the backend is on the VIP's segment. */
-			query_backend(monitor, id,
-				      ifindex == hf_forwarding_route(forwarding, id)->ifindex ? vip
-											      : 0,
-				      &own);
+			is_on_segment = ifindex == hf_forwarding_route(forwarding, id)->ifindex;
+			query_backend(monitor, id, is_on_segment ? vip : 0, &own);
 		}
 	}
 	freeifaddrs(ifaddrs);

@@ -21,8 +21,8 @@
 
 #include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/drains/auto_drain.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/runner.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/lbnode.h"

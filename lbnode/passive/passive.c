@@ -19,6 +19,7 @@
 #include <stdlib.h>
 
 #include "lbnode/bpf/maps/service_key.h"
+#include "lbnode/cluster/core/presence.h"
 #include "lbnode/dataplane/penalty_map.h"
 #include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/arrivals.h"
@@ -29,7 +30,6 @@
 #include "lbnode/passive/reports.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
-#include "lbnode/cluster/core/presence.h"
 #include "lbnode/plan/planner.h"
 #include "lib/base/log.h"
 

@@ -10,8 +10,8 @@
 #include "lbnode/plan/node_tunnels.h"
 
 #include "lbnode/bpf/maps/backend_entry.h"
-#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/cluster/core/shared_state.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/verdict.h"
 #include "lib/kernel/subnet.h"
 

@@ -61,8 +61,8 @@ struct hf_shared_state *hf_shared_new(const struct hf_shared_callbacks *callback
 				      struct hf_stamp stamp, struct hf_ms now);
 void hf_shared_delete(struct hf_shared_state *shared);
 
-/* Sets the one subscriber, which is borrowed. It must be set before any entry is merged or
- * restored, and before the clock is set. */
+/* Sets the one subscriber, which is borrowed. It must exist whenever an entry is merged or
+ * restored, or the clock is set. */
 void hf_shared_subscribe(struct hf_shared_state *shared,
 			 const struct hf_shared_subscriber *subscriber, void *context);
 

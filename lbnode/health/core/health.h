@@ -12,14 +12,14 @@
  *
  * The caller sets the members with hf_health_configure(), and calls hf_health_tick() by
  * hf_health_deadline(), which any call with a `now` parameter may move, also one that merges
- * entries into the shared state. After each on_change(), it
- * gets the new weights from hf_health_compute_weights().
+ * entries into the shared state. After each on_change(), it gets the new weights from
+ * hf_health_compute_weights().
  */
 #ifndef HF_LBNODE_HEALTH_HEALTH_H
 #define HF_LBNODE_HEALTH_HEALTH_H
 
-#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/cluster/core/node_presence.h"
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/target.h"
 #include "lbnode/health/core/verdict.h"

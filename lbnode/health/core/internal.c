@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * The functions that all other files of the health checker use, and the queries of
- * health.h that only read its state. A **target** is a backend with a health check. The nodes agree
- * on its **verdict**, up or down. An **override** is an operator's drain, disable or weight.
+ * The functions that all other files of the health checker use, and the queries of health.h that
+ * only read its state. A **target** is a backend with a health check. The nodes agree on its
+ * **verdict**, up or down. An **override** is an operator's drain, disable or weight.
  */
 #include "lbnode/health/core/internal.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The state of a **target**: a backend in a pool, with a health check. A **probe** is a single
- * check of it. Its **verdict**, up or down, is the result on which the nodes that check it agree.
- */
+ * check of it. Its **verdict**, up or down, is the result on which the nodes that check it
+ * agree. */
 #ifndef HF_LBNODE_HEALTH_TARGET_H
 #define HF_LBNODE_HEALTH_TARGET_H
 

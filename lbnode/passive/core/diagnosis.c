@@ -336,8 +336,8 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 	return check->type && key->vip.family && key->port;
 }
 
-/* Explains a failed health check. "Silent" means that the check got no
- * answer at all. `s->check` is what lbhost has seen of the last check through the tunnel. */
+/* Explains a failed health check. "Silent" means that the check got no answer at all. `s->check` is
+ * what lbhost has seen of the last check through the tunnel. */
 static bool explain_check(struct hf_diagnosis *out, const struct hf_cause *cause,
 			  const struct hf_config_pool *pool, const struct hf_evidence *e)
 {

@@ -13,8 +13,8 @@
 #define HF_TESTS_SIM_FAILOVER_WORLD_H
 
 #include "lbnode/announce/core/l2_election.h"
-#include "lbnode/health/core/health.h"
 #include "lbnode/cluster/core/presence.h"
+#include "lbnode/health/core/health.h"
 #include "tests/sim/sim.h"
 
 #define NODES_MOST 5

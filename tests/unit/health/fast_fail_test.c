@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* How soon a backend is found down when the node on its host has gone. */
+#include "lbnode/cluster/core/presence.h"
 #include "lbnode/health/core/health.h"
 #include "lbnode/plan/core/cluster.h"
-#include "lbnode/cluster/core/presence.h"
 #include "tests/health_node.h"
 #include "tests/unit/unit.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* With `slow_start`, the weight of a backend that comes back rises gradually, alike on all nodes.
- */
+/* With `slow_start`, the weight of a backend that comes back rises gradually, alike on all
+ * nodes. */
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
