@@ -155,7 +155,7 @@ add_library(lbnode_plan STATIC
     plan/planner.c)
 target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health lbnode_sync)
 
-# Drains that no operator of this node has requested: those of other nodes, and automatic ones.
+# Shares drains between nodes, and starts and ends automatic ones.
 add_library(lbnode_drains STATIC
     drains/auto_drain.c
     drains/drain_sync.c)

@@ -5,7 +5,7 @@
 
 #include "lbctl/config/comparison.h"
 
-/* Needs the running configuration, c->old. */
+/* Adds these changes to the comparison, which must have the running configuration (`old`). */
 void hf_diff_overrides(const struct hf_comparison *c);
 
 #endif

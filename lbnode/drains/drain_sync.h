@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * This folder handles the drains that no operator of this node has requested. Start here;
- * auto_drain.h has those that a node begins by itself.
+ * This folder shares drains between nodes, and starts and ends automatic ones. Start here, and then
+ * read auto_drain.h.
  *
  * This module shares forwarding state with other nodes through the cluster's key-value (KV) store,
  * which the daemon syncd replicates:

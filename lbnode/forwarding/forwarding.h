@@ -86,12 +86,11 @@ const struct hf_route *hf_forwarding_route(const struct hf_forwarding *forwardin
 /* Returns the measured MTU of the path to the backend; 0: the next hop's MTU applies. */
 uint16_t hf_forwarding_path_mtu(const struct hf_forwarding *forwarding, uint16_t backend);
 
-/* A frame to a backend with direct routing has no tunnel, so only its MAC addresses identify the
- * backend. The first function returns the next hop that has these, for a backend's address, or NULL
- * if no backend with direct routing has it. The second stores the address of the frame's backend in
- * *to, if the frame goes to such a backend. */
+/* Returns the next hop of the backend that has this address and direct routing, or NULL. */
 const struct hf_nexthop *hf_forwarding_direct_nexthop(const struct hf_forwarding *forwarding,
 						      const struct hf_address *address);
+/* If the frame goes to a backend with direct routing, stores that backend's address in *to. Such a
+ * frame has no tunnel, so only its MAC addresses identify the backend. */
 void hf_forwarding_find_direct_backend(const struct hf_forwarding *forwarding, const uint8_t *frame,
 				       struct hf_address *to);
 

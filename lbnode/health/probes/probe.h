@@ -29,7 +29,7 @@ struct hf_probe_target {
 	/* For probes through a tunnel: */
 	uint32_t mark;		      /* socket mark that selects the tunnel; 0: no tunnel */
 	const struct hf_address *vip; /* the packets' destination inside the tunnel */
-	/* Unless its code is 0, nothing is sent, and the probe fails at once with this cause. */
+	/* If this cause has a code, nothing is sent, and the probe fails at once with it. */
 	struct hf_cause known_failure;
 };
 
