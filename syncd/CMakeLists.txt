@@ -16,6 +16,7 @@ add_library(sync_core STATIC
     core/membership.c
     core/message.c
     core/kv_gossip.c
+    core/outbox.c
     core/owners.c
     core/probe.c
     core/random.c

@@ -62,65 +62,26 @@ static void send_owners(struct hf_node_client *c)
 		c->owners_due = false;
 }
 
-void hf_record_outbox_add(struct hf_record_outbox *k, const struct hf_record *record)
-{
-	uint32_t shard = hf_shard_of(record->key);
-
-	/* Skips the record if its whole shard is already due to be sent, and sending it has not
-	 * begun. */
-	if (hf_shard_set_has(&k->due, shard) && !(shard == k->shard && k->cursor))
-		return;
-	if (k->count < HF_NODE_RECORDS_MAX) {
-		k->record[k->count++] = *record;
-		return;
-	}
-	hf_shard_set_add(&k->due, shard);
-	if (shard == k->shard)
-		k->cursor = 0;
-}
-
-/* Fills k->record with records of the shards that are due, up to one packet. Returns the number of
- * records in it. The caller sets k->count to 0 after sending them. */
-static uint32_t prepare_records(struct hf_record_outbox *k, const struct hf_sync *sync)
-{
-	while (k->count < HF_NODE_RECORDS_MAX) {
-		uint32_t next = hf_shard_set_next(&k->due, k->shard), got;
-
-		if (next == HF_SHARDS)
-			next = hf_shard_set_next(&k->due, 0);
-		if (next == HF_SHARDS)
-			break;
-		if (next != k->shard)
-			k->cursor = 0;
-		k->shard = next;
-		got = hf_record_store_read(sync->store, next, &k->cursor, k->record + k->count,
-					   HF_NODE_RECORDS_MAX - k->count);
-		k->count += got;
-		if (!got) {
-			hf_shard_set_remove(&k->due, next);
-			k->cursor = 0;
-		}
-	}
-	return k->count;
-}
-
 #define MAX_PACKETS_PER_FLUSH 64
 
 static void send_records(struct hf_node_client *c)
 {
 	const struct hf_sync *sync = c->syncd->sync;
 	Holdfast__Keep body = HOLDFAST__KEEP__INIT;
-	uint8_t packed[HF_PACKED_SIZE(HF_NODE_RECORDS_MAX)];
+	uint8_t packed[HF_PACKED_SIZE(HF_OUTBOX_PACKET)];
+	const struct hf_record *records;
 	uint32_t count = 0;
 
 	body.packed.data = packed;
-	for (int i = 0; i < MAX_PACKETS_PER_FLUSH && (count = prepare_records(&c->outbox, sync));
-	     i++) {
-		body.packed.len = hf_records_pack(c->outbox.record, count,
-						  hf_stamp_at(sync, hf_now_us()), packed);
+	for (int i = 0; i < MAX_PACKETS_PER_FLUSH; i++) {
+		count = hf_record_outbox_peek(&c->outbox, sync->store, &records);
+		if (!count)
+			break;
+		body.packed.len =
+			hf_records_pack(records, count, hf_stamp_at(sync, hf_now_us()), packed);
 		if (hf_connection_send_body(c->connection, &body.base) < 0)
 			break;
-		c->outbox.count = 0;
+		hf_record_outbox_pop(&c->outbox, count);
 	}
 	c->outbox_due = count > 0;
 }
@@ -182,7 +143,7 @@ void hf_node_client_set_lbnode(struct hf_node_client *c)
 	c->export_again = hf_all_shards;
 	c->credit = 0;
 	c->kv_groups_due = UINT64_MAX;
-	c->outbox.count = c->outbox.shard = c->outbox.cursor = 0;
+	hf_record_outbox_clear(&c->outbox);
 	c->outbox.due = hf_all_shards;
 }
 

@@ -6,19 +6,8 @@
 #define HF_SYNCD_NODE_CLIENT_H
 
 #include "lib/socket/server.h"
+#include "syncd/core/outbox.h"
 #include "syncd/daemon_state.h"
-
-#define HF_NODE_RECORDS_MAX 2048 /* records in a packet */
-
-/* The flow records that syncd must still send to lbnode. New records are buffered one by one. If
- * the buffer is full, their shards are marked in `due` and sent whole later, which bounds the
- * memory for a slow lbnode. */
-struct hf_record_outbox {
-	struct hf_record record[HF_NODE_RECORDS_MAX]; /* the next packet */
-	uint32_t count;
-	struct hf_shard_set due;
-	uint32_t shard, cursor; /* where to continue with the shards that are due */
-};
 
 struct hf_node_client {
 	struct hf_connection *connection;
@@ -37,8 +26,6 @@ struct hf_node_client {
  * all KV entries. */
 void hf_node_client_set_lbnode(struct hf_node_client *client);
 
-/* Adds a new record, to be sent later. */
-void hf_record_outbox_add(struct hf_record_outbox *outbox, const struct hf_record *record);
 /* Sends a new KV entry, now or later. */
 void hf_node_client_send_kv(struct hf_node_client *client, const struct hf_kv_entry *entry);
 

@@ -57,6 +57,7 @@ static void on_client_gone(void *context, struct hf_connection *connection, cons
 		n->grace_until.ms = hf_us_to_ms(hf_now_us()).ms + GRACE_MS;
 		uv_timer_start(&n->grace, on_grace_timer, GRACE_MS, 0);
 	}
+	hf_record_outbox_clear(&c->outbox);
 	free(c);
 	connection->data = NULL;
 }
