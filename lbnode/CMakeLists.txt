@@ -176,10 +176,12 @@ add_library(lbnode_flows_core STATIC
     flows/core/fragmenter.c
     flows/core/query_retries.c
     flows/core/fragment_queue.c
-    flows/core/export_state.c
     flows/core/offers.c
     flows/core/sharing.c
-    flows/core/sweeper.c)
+    flows/core/sweep_counts.c
+    flows/core/sweeper.c
+    flows/core/table_scans.c
+    flows/core/visit_filter.c)
 target_link_libraries(lbnode_flows_core PUBLIC holdfast)
 
 # The flow table on the event loop.

@@ -34,6 +34,8 @@
 #include "lib/base/time.h"
 #include "lib/bpf/tc_filter.h"
 
+#define TICK_MS (HF_SWEEP_PASS_MS / HF_SWEEP_SLICES)
+
 /* Signals, netlink notifications and the periodic tick. */
 
 static void on_reload_signal(void *context)
@@ -177,6 +179,16 @@ static void on_tick(uv_timer_t *timer)
 		run_once_a_second(p);
 }
 
+/* A large flow table has more slices than there are ticks. */
+static void on_sweep_timer(uv_timer_t *timer)
+{
+	HF_TIMED_STEP("doing periodic work");
+	struct hf_parts *p = timer->data;
+
+	if (hf_flows_sweep(&p->flows))
+		run_once_a_second(p);
+}
+
 /* Runs after each iteration of the event loop. Any handler may have changed a table, so this
  * invalidates the data plane's per-CPU caches of forwarding decisions. */
 static void on_loop_prepare(uv_prepare_t *handle)
@@ -188,6 +200,8 @@ static void on_loop_prepare(uv_prepare_t *handle)
 
 int hf_events_start(struct hf_parts *p)
 {
+	const struct hf_ms slice_interval = hf_sweeper_slice_interval(&p->flows.sweeper);
+
 	p->signals = (struct hf_signals){ .reload = on_reload_signal,
 					  .stop = on_stop_signal,
 					  .context = p };
@@ -195,9 +209,13 @@ int hf_events_start(struct hf_parts *p)
 	hf_reconcile_add_changes(&p->reconcile, &HF_NETLINK_ALL_CHANGED);
 	uv_poll_init(&p->loop, &p->netlink_poll, hf_netlink_fd(p->netlink));
 	uv_timer_init(&p->loop, &p->tick_timer);
+	uv_timer_init(&p->loop, &p->sweep_timer);
 	uv_prepare_init(&p->loop, &p->loop_prepare);
-	p->netlink_poll.data = p->tick_timer.data = p->loop_prepare.data = p;
-	uv_timer_start(&p->tick_timer, on_tick, 0, HF_SWEEP_PASS_MS / HF_SWEEP_SLICES);
+	p->netlink_poll.data = p->tick_timer.data = p->sweep_timer.data = p->loop_prepare.data = p;
+	uv_timer_start(&p->tick_timer, on_tick, 0, TICK_MS);
+	if (slice_interval.ms < TICK_MS)
+		uv_timer_start(&p->sweep_timer, on_sweep_timer, slice_interval.ms,
+			       slice_interval.ms);
 	uv_prepare_start(&p->loop_prepare, on_loop_prepare);
 	return uv_poll_start(&p->netlink_poll, UV_READABLE, on_netlink_readable);
 }
@@ -206,6 +224,7 @@ void hf_events_stop(struct hf_parts *p)
 {
 	uv_close((uv_handle_t *)&p->loop_prepare, NULL);
 	uv_close((uv_handle_t *)&p->tick_timer, NULL);
+	uv_close((uv_handle_t *)&p->sweep_timer, NULL);
 	uv_close((uv_handle_t *)&p->netlink_poll, NULL);
 	hf_signals_stop(&p->signals);
 }

@@ -40,7 +40,7 @@ struct hf_parts {
 	uv_loop_t loop;
 	struct hf_signals signals;
 	uv_poll_t netlink_poll;
-	uv_timer_t tick_timer;
+	uv_timer_t tick_timer, sweep_timer;
 	uv_prepare_t loop_prepare;
 
 	/* The data plane, and what builds its tables: */

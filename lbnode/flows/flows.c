@@ -3,7 +3,7 @@
  * Connects the flow table's logic (core/) to the data plane, to the event loop, and to syncd, the
  * daemon that communicates with other nodes. There are three jobs:
  *
- * - hf_flows_tick() runs the sweeper, which visits all pins (flow table entries) once a second. It
+ * - hf_flows_tick() runs the sweeper, which passes all pins (flow table entries) once a second. It
  *   ages them, and exports them: syncd sends a copy, a record, to the flow's owners, the nodes that
  *   the flow hash selects.
  * - If the data plane gets a packet of an unknown flow, lbnode queries the owners. If none knows
@@ -365,7 +365,7 @@ static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t position, ui
 	return hf_sharing_expire(&f->sharing, bucket, position, pin);
 }
 
-/* Called for each pin that survives a sweep. Records which Maglev slots have UDP flows.
+/* Called for each pin that survives a visit. Records which Maglev slots have UDP flows.
  * hf_pin_marks_renew_and_export() keeps the pin visible to the data plane, and exports it if that
  * is due. */
 static void visit_pin(void *context, uint32_t bucket, uint32_t position)
@@ -472,8 +472,23 @@ static void update_peer_flags(struct hf_flows *f)
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.all_nodes_upgraded);
 }
 
-/* Returns true if a pass over the whole flow table has ended. */
-bool hf_flows_tick(struct hf_flows *f)
+static void end_pass(struct hf_flows *f)
+{
+	const struct hf_sweep_counts *counts = &f->sweeper.last;
+	const bool has_cycle_ended = !f->sweeper.pass_in_cycle;
+
+	if (has_cycle_ended)
+		hf_pin_marks_end_cycle(f->homes);
+	hf_pools_on_udp_pass_done(f->pools, has_cycle_ended);
+	f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
+	hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
+			hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
+	if (f->flood.connections)
+		sample_flood(f);
+	hf_forwarding_on_sweep_done(f->forwarding, counts->backend, counts->began, hf_now());
+}
+
+bool hf_flows_sweep(struct hf_flows *f)
 {
 	HF_TIMED_STEP("sweeping the flow table");
 	const struct hf_sweep_callbacks callbacks = {
@@ -485,34 +500,31 @@ bool hf_flows_tick(struct hf_flows *f)
 		is_pin_counted,
 		f,
 	};
-	const struct hf_sweep_counts *counts = &f->sweeper.last;
 	bool has_pass_ended;
+
+	export_urgent_pins(f);
+	f->tick_began = hf_now();
+	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
+	if (has_pass_ended)
+		end_pass(f);
+	hf_sync_client_flush(f->sync);
+	return has_pass_ended;
+}
+
+bool hf_flows_tick(struct hf_flows *f)
+{
+	HF_TIMED_STEP("reading counters");
 
 	retry_queries(f);
 	read_next_counters(f);
-	export_urgent_pins(f);
 	/* A flow may have no pin here if it is on another node, or if its pool needs none for most
 	 * connections. */
 	hf_backends_set_may_lack_pins(f->backends,
 				      f->sync->status.connected || f->homes->any_pool_has_homes);
-	f->tick_began = hf_now();
-	f->expired_udp_new = 0;
-	has_pass_ended = hf_sweeper_tick(&f->sweeper, f->tick_began, &callbacks);
 	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
-	if (has_pass_ended) {
-		hf_pin_marks_end_pass(f->homes);
-		f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
-		hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
-				hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW),
-				hf_now());
-		if (f->flood.connections)
-			sample_flood(f);
-		hf_forwarding_on_sweep_done(f->forwarding, counts->backend, counts->began,
-					    hf_now());
-	}
-	hf_sync_client_flush(f->sync);
-	return has_pass_ended;
+	f->expired_udp_new = 0;
+	return hf_flows_sweep(f);
 }
 
 void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
@@ -542,6 +554,7 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 					  &output,
 					  .context = f,
 					  .on_pinned = on_pinned };
+	f->sweeper.filter.sharing = &f->sharing;
 	hf_flows_set_timeouts(f, config);
 }
 

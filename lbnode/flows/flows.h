@@ -90,6 +90,9 @@ void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_report
 /* Does the periodic work, and sweeps a part of the table. Call this 20 times a second. Returns true
  * if a pass over the whole table has ended, as it does every second. */
 bool hf_flows_tick(struct hf_flows *flows);
+/* Only sweeps, and returns the same. If hf_sweeper_slice_interval() is shorter than a tick, call
+ * this at that interval, too. */
+bool hf_flows_sweep(struct hf_flows *flows);
 
 /* Call this when a new plan (the tables for a configuration) has been applied. */
 void hf_flows_on_plan_change(struct hf_flows *flows);

@@ -69,9 +69,11 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *pools, struct hf_backen
 /* pools_udp.c */
 
 /* Records the slot of a UDP pin (flow table entry) if the pin is an exception: its backend differs
- * from the slot's. Call it for each UDP pin in each pass of the sweeper, which periodically scans
+ * from the slot's. Call it for each UDP pin in each cycle of the sweeper, which periodically scans
  * the flow table. */
 void hf_pools_collect_udp_slot(struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
+/* Call it after each pass of the sweeper. A cycle, which visits all pins, may have several. */
+void hf_pools_on_udp_pass_done(struct hf_pools *pools, bool has_cycle_ended);
 /* Publishes which slots have UDP exception pins on this node. Call it after each pass of the
  * sweeper. */
 void hf_pools_publish_udp_slots(struct hf_pools *pools, const struct hf_kv_access *kv);

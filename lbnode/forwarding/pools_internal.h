@@ -33,8 +33,8 @@ struct hf_udp_slots {
 	/* has_pins_of_unknown_slot: a UDP pin was found in a pool with client affinity, where a pin
 	 * does not reveal its slot. is_flagged_valid: `flagged` has been written to the table. */
 	bool has_pins_of_unknown_slot, is_flagged_valid;
-	/* Slots found in the current scan of this node's flow table. */
-	struct hf_slot_set found_here;
+	/* Slots found in the current scan of this node's flow table, and in the last whole one. */
+	struct hf_slot_set found_here, found_before;
 	/* The slots that any node has published, and those that are flagged in the table. */
 	struct hf_slot_set found_anywhere, flagged;
 };
@@ -90,6 +90,7 @@ struct hf_pools {
 	/* Digest of the KV store when its UDP slots were last read, with the lowest bit set. 0
 	 * forces the next read. */
 	uint64_t udp_store_digest;
+	bool is_udp_scan_partial; /* the scan for UDP slots has not seen all pins yet */
 	uint64_t services_digest; /* the active plan's digest of all services */
 	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
 	struct hf_ms digests_published_at;

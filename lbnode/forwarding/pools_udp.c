@@ -104,21 +104,29 @@ static bool needs_publishing(const struct hf_slot_set *found, const struct hf_kv
 	return missing;
 }
 
-static void publish_udp_slots(struct installed_pool *pool, const struct hf_kv_access *kv)
+/* If clients' addresses select the slots, a pin does not reveal its slot. So this adds all slots
+ * that have ever changed. */
+static void add_slots_for_affinity(struct installed_pool *pool)
 {
-	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
-	const struct hf_kv_entry entry = { (const uint8_t *)&key, pool->udp.found_here.byte,
-					   sizeof(key), sizeof(pool->udp.found_here),
-					   .expires = HF_STAMP(kv->stamp.tenths +
-							       ENTRY_LIFETIME_STAMPS) };
-	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
-
-	/* If clients' addresses select the slots, a pin does not reveal its slot. So add all slots
-	 * that have ever changed. */
 	for (uint32_t i = 0; pool->udp.has_pins_of_unknown_slot && i < pool->size; i++)
 		if (has_ever_changed(&pool->slots[i]))
 			add_slot(&pool->udp.found_here, i);
-	if (needs_publishing(&pool->udp.found_here, published, kv->stamp) &&
+	pool->udp.has_pins_of_unknown_slot = false;
+}
+
+static void publish_udp_slots(const struct installed_pool *pool, const struct hf_kv_access *kv)
+{
+	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
+	struct hf_slot_set found = pool->udp.found_here;
+	const struct hf_kv_entry entry = {
+		(const uint8_t *)&key, found.byte, sizeof(key), sizeof(found),
+		.expires = HF_STAMP(kv->stamp.tenths + ENTRY_LIFETIME_STAMPS)
+	};
+	const struct hf_kv_entry *published = hf_kv_find(kv->store, entry.key, entry.key_length);
+
+	for (size_t i = 0; i < sizeof(found); i++)
+		found.byte[i] |= pool->udp.found_before.byte[i];
+	if (needs_publishing(&found, published, kv->stamp) &&
 	    (published || hf_kv_count(kv->store) < 2 * HF_POOL_KV_ENTRIES_MAX))
 		kv->publish(kv->context, entry, kv->now);
 }
@@ -177,14 +185,25 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 			flag_udp_slots(pool);
 }
 
+void hf_pools_on_udp_pass_done(struct hf_pools *p, bool has_cycle_ended)
+{
+	p->is_udp_scan_partial = !has_cycle_ended;
+}
+
+/* What a partial scan has found is published at once, together with the result of the last whole
+ * scan. */
 void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 {
-	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes->pool_end; pool++)
-		if (serves_udp(pool)) {
-			publish_udp_slots(pool, kv);
+	for (struct installed_pool *pool = p->pool; pool < p->pool + p->homes->pool_end; pool++) {
+		if (!serves_udp(pool))
+			continue;
+		add_slots_for_affinity(pool);
+		if (!p->is_udp_scan_partial) {
+			pool->udp.found_before = pool->udp.found_here;
 			memset(&pool->udp.found_here, 0, sizeof(pool->udp.found_here));
-			pool->udp.has_pins_of_unknown_slot = false;
 		}
+		publish_udp_slots(pool, kv);
+	}
 }
 
 /* Returns whether the service had another pool or affinity in `old_table`, so that its flows now

@@ -389,10 +389,10 @@ void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const u
 
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t id)
 {
-	const struct hf_sweep_counts *pins = &u->deps.flows->sweeper.last;
+	const struct hf_sweeper *sweeper = &u->deps.flows->sweeper;
 
-	return hf_agent_count_flows(&u->agents->by_backend[id], u->rank, pins->backend[id],
-				    pins->counted[id]);
+	return hf_agent_count_flows(&u->agents->by_backend[id], u->rank, sweeper->last.backend[id],
+				    hf_sweeper_counted_pins(sweeper, id));
 }
 
 bool hf_home_updater_has_flows(const struct hf_home_updater *u, uint16_t id)

@@ -35,6 +35,18 @@
 				.field = (body) }                                                \
 				 .base) == 0)
 
+/* Refreshes leave this much of syncd's credit to new flows. syncd grants up to 16,384 records. */
+#define RESERVED_CREDIT 2048
+
+static void set_credit(struct hf_sync_client *c, uint32_t credit)
+{
+	c->credit = credit;
+	if (credit > RESERVED_CREDIT)
+		c->sharing->credit = HF_CREDIT_AMPLE;
+	else
+		c->sharing->credit = credit ? HF_CREDIT_LOW : HF_CREDIT_NONE;
+}
+
 /* Sends this node's state: as a hello, which starts a session, if `is_first`, and otherwise as an
  * update. */
 static bool send_hello(struct hf_sync_client *c, bool is_first)
@@ -86,7 +98,7 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 	c->records[c->record_count++] =
 		(struct hf_aged_record){ record->key, record->backend, age };
 	if (c->credit)
-		c->credit--;
+		set_credit(c, c->credit - 1);
 	return true;
 }
 
@@ -165,7 +177,7 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	/* syncd answers a hello with all its records and KV entries, and with new credit. */
 	if (c->hello_due && c->status.connected && send_hello(c, true)) {
 		c->hello_due = false;
-		c->credit = 0;
+		set_credit(c, 0);
 	}
 	if (c->state_due && c->status.connected && send_hello(c, false))
 		c->state_due = false;
@@ -394,7 +406,8 @@ static void on_syncd_gone(void *context, int err)
 	c->status.live_peer_count = 0;
 	c->sharing->can_export = false;
 	hf_flow_queries_clear(&c->queries);
-	c->credit = c->record_count = 0;
+	set_credit(c, 0);
+	c->record_count = 0;
 	c->callbacks.on_connection(c->callbacks.context, false);
 }
 
@@ -424,7 +437,7 @@ static void handle_message(void *context, const ProtobufCMessage *any)
 
 	switch (message->body_case) {
 	case HOLDFAST__FROM_SYNC__BODY_CREDIT:
-		c->credit += message->credit->records;
+		set_credit(c, c->credit + message->credit->records);
 		break;
 	case HOLDFAST__FROM_SYNC__BODY_EXPORT_AGAIN:
 		handle_export_again(c, message->export_again);

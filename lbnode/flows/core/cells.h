@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Helpers that sharing.c and offers.c use on single cells of the flow table. A cell holds one pin
- * (flow table entry), and has an export state beside it.
+ * Helpers that the files behind sharing.h use on single cells of the flow table. A cell holds one
+ * pin (flow table entry), and has an export state beside it.
  *
  * To export a pin is to give the daemon syncd a copy for other nodes, a record. A node exports its
  * local pins, and refreshes their records each minute. Other nodes make replica pins from them. The
@@ -13,6 +13,7 @@
 
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/flows/core/export_state.h"
+#include "lbnode/flows/core/pin_status.h"
 #include "lbnode/flows/core/sharing.h"
 
 /* A pin's idle count rises with time, and a packet resets it. A replica reaches this count 73 to 91
@@ -28,6 +29,14 @@ struct hf_cell {
 static inline struct hf_flow_table hf_sharing_table(const struct hf_sharing *s)
 {
 	return (struct hf_flow_table){ s->buckets, s->bucket_count };
+}
+
+static inline struct hf_cell hf_cell_read(const struct hf_sharing *s, uint32_t bucket,
+					  uint32_t position)
+{
+	__u64 *at = &s->buckets[bucket].pin[position];
+
+	return (struct hf_cell){ at, hf_pin_read(at) };
 }
 
 static inline struct hf_cell hf_cell_find(const struct hf_sharing *s, uint64_t flow_hash)
@@ -79,14 +88,11 @@ static inline void hf_cell_mark_silent(struct hf_cell cell)
 		hf_pin_swap(cell.address, cell.pin, hf_pin_as_silent(cell.pin));
 }
 
-static inline uint64_t hf_pin_with_idle(uint64_t pin, uint64_t idle)
-{
-	return (pin & ~HF_PIN_IDLE_MASK) | idle;
-}
-
 /* Gives syncd a record of the pin, dated `age` ago. Returns false if syncd can't accept it now. */
 bool hf_cell_export(struct hf_sharing *sharing, struct hf_cell cell, struct hf_age age);
 /* Exports a local pin if that is due. Returns false if syncd has no capacity now. */
 bool hf_cell_export_if_due(struct hf_sharing *sharing, struct hf_cell cell);
+/* Likewise, but only if the pin's backend is not the Maglev table's, and not for a refresh. */
+bool hf_cell_export_if_exception(struct hf_sharing *sharing, struct hf_cell cell);
 
 #endif

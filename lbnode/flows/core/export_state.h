@@ -6,6 +6,9 @@
  *
  * The state is packed into 32 bits beside the pin (struct hf_export_state in bpf/maps/pin.h). That
  * form outlives lbnode, so the previous and the next release must be able to read it. No I/O.
+ *
+ * The functions are inline, since a visit of a pin unpacks its state several times, and uses only a
+ * part of the result each time.
  */
 #ifndef HF_LBNODE_FLOWS_EXPORT_STATE_H
 #define HF_LBNODE_FLOWS_EXPORT_STATE_H
@@ -44,12 +47,101 @@ struct hf_export_info {
 	bool has_expired;
 };
 
+/* Hashes the pin's flow and backend, but not its lowest byte, which changes during the flow. Bit 0
+ * is always set, so that a zeroed state matches no pin. Bit 1 flips when the connection is closed,
+ * so that its end is seen as something new to export. */
+static inline uint16_t hf_export_fingerprint(uint64_t pin)
+{
+	return ((pin >> 8) * 0x9e3779b97f4a7c15ULL >> 48 | 1) ^ hf_pin_is_closed(pin) << 1;
+}
+
+/*
+ * `when` has one of these values:
+ *
+ *	HF_WHEN_FIRST          a local pin whose first export is due
+ *	1 to HF_WHEN_RANGE     a local pin, last exported in this second; wraps around
+ *	HF_WHEN_AGAIN          a local pin of which another export is due
+ *	HF_WHEN_AGAIN + n      a local pin whose first export waits for n passes over the table
+ *	HF_WHEN_EXPIRED        a local pin that has timed out; treated like one from a record
+ *	HF_WHEN_LIST           a pin from a list
+ *	HF_WHEN_RECORD_AGAIN   a pin from a record, of which an export is due
+ *	HF_WHEN_RECORD         a pin from a record
+ */
+#define HF_WHEN_FIRST	     0
+#define HF_WHEN_RANGE	     60000
+#define HF_WHEN_AGAIN	     0xff00
+#define HF_WHEN_EXPIRED	     0xfffc
+#define HF_WHEN_LIST	     0xfffd
+#define HF_WHEN_RECORD_AGAIN 0xfffe
+#define HF_WHEN_RECORD	     0xffff
+
+static inline uint16_t hf_export_second(struct hf_ms now)
+{
+	return now.ms / 1000 % HF_WHEN_RANGE + 1;
+}
+
 /* The data plane replaces pins without touching their states. So a packed state has a fingerprint
  * of its pin's flow, its backend, and whether it is closed. If `pin` does not match, the result is
  * HF_ORIGIN_UNSEEN. */
-struct hf_export_info hf_export_state_unpack(struct hf_export_state packed, uint64_t pin,
-					     struct hf_ms now);
-struct hf_export_state hf_export_state_pack(struct hf_export_info info, uint64_t pin,
-					    struct hf_ms now);
+static inline struct hf_export_info hf_export_state_unpack(struct hf_export_state packed,
+							   uint64_t pin, struct hf_ms now)
+{
+	struct hf_export_info info = { .origin = HF_ORIGIN_LOCAL };
+
+	/* The state is an earlier pin's, so lbnode has not seen this one yet. */
+	if (packed.fingerprint != hf_export_fingerprint(pin))
+		return (struct hf_export_info){ HF_ORIGIN_UNSEEN, .due = HF_DUE_FIRST };
+	if (packed.when >= HF_WHEN_EXPIRED) {
+		info.has_expired = packed.when == HF_WHEN_EXPIRED;
+		info.origin = packed.when == HF_WHEN_LIST ? HF_ORIGIN_LIST : HF_ORIGIN_RECORD;
+		info.due = packed.when == HF_WHEN_RECORD_AGAIN ? HF_DUE_AGAIN : HF_DUE_NOTHING;
+	} else if (packed.when >= HF_WHEN_AGAIN) {
+		info.postponed_passes = packed.when - HF_WHEN_AGAIN;
+		info.due = info.postponed_passes ? HF_DUE_FIRST : HF_DUE_AGAIN;
+	} else if (packed.when == HF_WHEN_FIRST) {
+		info.due = HF_DUE_FIRST;
+	} else {
+		info.seconds_since_export =
+			(hf_export_second(now) + HF_WHEN_RANGE - packed.when) % HF_WHEN_RANGE;
+	}
+	return info;
+}
+
+static inline struct hf_export_state hf_export_state_pack(struct hf_export_info info, uint64_t pin,
+							  struct hf_ms now)
+{
+	struct hf_export_state packed = { .fingerprint = hf_export_fingerprint(pin) };
+
+	if (info.has_expired)
+		packed.when = HF_WHEN_EXPIRED;
+	else if (info.origin == HF_ORIGIN_LIST)
+		packed.when = HF_WHEN_LIST;
+	else if (info.origin == HF_ORIGIN_RECORD)
+		packed.when = info.due ? HF_WHEN_RECORD_AGAIN : HF_WHEN_RECORD;
+	else if (info.due == HF_DUE_AGAIN || info.postponed_passes)
+		packed.when = HF_WHEN_AGAIN + info.postponed_passes;
+	else
+		packed.when = info.due ? HF_WHEN_FIRST : hf_export_second(now);
+	return packed;
+}
+
+/* Whether hf_export_state_unpack() would find an export due for any pin of the bucket. Branch-free,
+ * since a scan of the whole table calls it, and empty cells are unpredictable. */
+static inline bool hf_bucket_has_export_due(const struct hf_bucket *bucket,
+					    const struct hf_bucket_export_state *states)
+{
+	bool is_any_due = false;
+
+	for (uint32_t i = 0; i < HF_BUCKET_PINS; i++) {
+		const uint64_t pin = hf_pin_read(&bucket->pin[i]);
+		const uint16_t when = states->cell[i].when;
+		const bool is_unseen = states->cell[i].fingerprint != hf_export_fingerprint(pin);
+		const bool is_due = (when == HF_WHEN_FIRST) | (when == HF_WHEN_RECORD_AGAIN) |
+				    ((when >= HF_WHEN_AGAIN) & (when < HF_WHEN_EXPIRED));
+
+		is_any_due |= (pin != 0) & (is_unseen | is_due);
+	}
+	return is_any_due;
+}
 
 #endif

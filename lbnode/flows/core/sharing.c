@@ -4,8 +4,8 @@
  * syncd, which sends it to the flow's owner nodes. The export is repeated each minute, as a
  * refresh.
  *
- * The main entry point is hf_sharing_visit(), which the sweeper calls for each pin once a second.
- * What it does depends on the pin's origin, which is stored beside it:
+ * The main entry point is hf_sharing_visit(), which the sweeper calls once a second. What it does
+ * depends on the pin's origin, which is stored beside it:
  *
  *	UNSEEN   just made by the data plane; becomes LOCAL
  *	LOCAL    this node exports it, and refreshes its record
@@ -37,13 +37,6 @@ _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE_MASK,
 	       "a record has room for each state of a pin");
 _Static_assert(HF_RECORD_CLOSED_STATES == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET),
 	       "syncd knows them");
-
-static struct hf_cell read_cell(const struct hf_sharing *s, uint32_t bucket, uint32_t position)
-{
-	__u64 *at = &s->buckets[bucket].pin[position];
-
-	return (struct hf_cell){ at, hf_pin_read(at) };
-}
 
 static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cell)
 {
@@ -128,22 +121,47 @@ static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enu
 	return s->all_nodes_upgraded && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
 }
 
+static enum hf_export_phase phase_of_local_pin(struct hf_export_info info)
+{
+	if (info.due == HF_DUE_FIRST)
+		return HF_PHASE_FIRST_DUE;
+	if (info.due || info.seconds_since_export >= REFRESH_S)
+		return HF_PHASE_REFRESH_DUE;
+	/* Dividing by 2 makes this a window of two seconds, since the sweeper's passes drift and
+	 * may skip a second. */
+	if (info.seconds_since_export / 2 == (REFRESH_S - MARK_SILENT_S) / 2)
+		return HF_PHASE_MARK_DUE;
+	return HF_PHASE_EXPORTED;
+}
+
+enum hf_export_phase hf_sharing_phase(struct hf_export_info info)
+{
+	if (info.origin == HF_ORIGIN_UNSEEN)
+		return HF_PHASE_UNSEEN;
+	if (info.origin == HF_ORIGIN_LOCAL)
+		return phase_of_local_pin(info);
+	if (info.origin == HF_ORIGIN_LIST)
+		return HF_PHASE_LISTED;
+	if (info.has_expired)
+		return HF_PHASE_EXPIRED;
+	return info.due ? HF_PHASE_REPLICA_DUE : HF_PHASE_REPLICA;
+}
+
 /* Exports a local pin if an export or its refresh is due. Returns false if that failed. */
 bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 {
 	const struct hf_export_info info = hf_cell_get_info(s, cell);
+	const enum hf_export_phase phase = phase_of_local_pin(info);
 	bool is_exception;
 
-	if (!info.due && info.seconds_since_export < REFRESH_S) {
-		/* Shortly before the refresh, mark the pin as silent, to detect further packets.
-		 * Dividing by 2 makes this a window of two seconds, since the sweeper's passes
-		 * drift and may skip a second. */
-		if (s->all_nodes_upgraded &&
-		    info.seconds_since_export / 2 == (REFRESH_S - MARK_SILENT_S) / 2)
-			hf_cell_mark_silent(cell);
+	/* Shortly before the refresh, mark the pin as silent, to detect further packets. */
+	if (phase == HF_PHASE_MARK_DUE && s->all_nodes_upgraded)
+		hf_cell_mark_silent(cell);
+	if (phase == HF_PHASE_MARK_DUE || phase == HF_PHASE_EXPORTED)
 		return true;
-	}
 	is_exception = holds_exception(s, cell);
+	if (phase == HF_PHASE_REFRESH_DUE && s->credit != HF_CREDIT_AMPLE && !is_exception)
+		return false;
 	if (!export_pin(s, cell, is_exception, age_of_record(s, cell.pin, info.due)))
 		return false;
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
@@ -153,13 +171,30 @@ bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 	return true;
 }
 
+/* Exports the pin if it is an exception whose export is due. Returns false if syncd had no
+ * capacity. */
+bool hf_cell_export_if_exception(struct hf_sharing *s, struct hf_cell cell)
+{
+	struct hf_export_info info;
+
+	if (!is_exportable(s, cell.pin))
+		return true;
+	info = hf_cell_get_info(s, cell);
+	/* The export also fails if the backend has no identity for records. That is no lack of
+	 * capacity. */
+	return !info.due || info.origin == HF_ORIGIN_RECORD || !holds_exception(s, cell) ||
+	       hf_cell_export_if_due(s, cell) ||
+	       !s->callbacks->identity_of_backend(s->context, hf_pin_backend(cell.pin));
+}
+
 /* Handles a pin from a record or a connection list. It becomes local as soon as a packet has reset
  * its idle count. Until then, it is exported only on request. */
 static void visit_imported(struct hf_sharing *s, struct hf_cell cell, struct hf_export_info info)
 {
 	if ((cell.pin & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT)
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
-	else if (info.due && export_pin(s, cell, false, HF_SILENT_AGE))
+	else if (info.due && s->credit == HF_CREDIT_AMPLE &&
+		 export_pin(s, cell, false, HF_SILENT_AGE))
 		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_NOTHING);
 }
 
@@ -210,10 +245,10 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
 }
 
-/* The sweeper calls this for each pin. Exports the pin if that is due. */
+/* Exports the pin if that is due. hf_sharing_visit_need() must cover each case that has work. */
 void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t position, struct hf_ms now)
 {
-	const struct hf_cell cell = read_cell(s, bucket, position);
+	const struct hf_cell cell = hf_cell_read(s, bucket, position);
 	struct hf_export_info info;
 
 	s->now = now;
@@ -239,10 +274,15 @@ void hf_sharing_nodes_changed(struct hf_sharing *s, struct hf_ms now)
 	s->takeover_deadline.ms = now.ms + HF_REPLICA_TIMEOUT_MS;
 }
 
+/* Returns the idle count from which a replica's refresh is overdue. */
+static uint64_t overdue_idle(bool has_expired)
+{
+	return has_expired ? HF_PIN_IDLE_EXPIRED - 1 : HF_IDLE_OVERDUE;
+}
+
 static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return (cell.pin & HF_PIN_IDLE_MASK) >=
-	       (hf_cell_get_info(s, cell).has_expired ? HF_PIN_IDLE_EXPIRED - 1 : HF_IDLE_OVERDUE);
+	return (cell.pin & HF_PIN_IDLE_MASK) >= overdue_idle(hf_cell_get_info(s, cell).has_expired);
 }
 
 /* Makes a replica this node's own pin if nodes have changed lately, its refresh is overdue, and
@@ -250,7 +290,7 @@ static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
  * and so is evicted first, because its flow may have ended unseen. */
 void hf_sharing_take_over_refresh(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
-	const struct hf_cell cell = read_cell(s, bucket, position);
+	const struct hf_cell cell = hf_cell_read(s, bucket, position);
 
 	if (s->now.ms >= s->takeover_deadline.ms || !is_refresh_overdue(s, cell) ||
 	    hf_pin_is_closed(cell.pin) || !hf_sharing_is_replica(s, bucket, position, cell.pin) ||
@@ -259,6 +299,46 @@ void hf_sharing_take_over_refresh(struct hf_sharing *s, uint32_t bucket, uint32_
 	if (hf_pin_swap(cell.address, cell.pin,
 			hf_pin_with_idle(cell.pin, HF_PIN_IDLE_UNASSURED + 1)))
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
+}
+
+/* For visit_closed(). */
+static enum hf_visit_need closed_pin_need(enum hf_export_phase phase, uint8_t status)
+{
+	const bool is_active = hf_pin_is_assured(status) && !hf_pin_is_silent(status);
+	const bool has_recent_record = phase == HF_PHASE_EXPORTED || phase == HF_PHASE_MARK_DUE;
+
+	return phase == HF_PHASE_UNSEEN || (is_active && !has_recent_record) ? HF_VISIT_NEEDED
+									     : HF_VISIT_NOT_NEEDED;
+}
+
+/* Whether a replica has just become overdue. It keeps that idle count for 18 s. Most replicas that
+ * get older are of shards that this node no longer owns. */
+static bool may_need_takeover(const struct hf_sharing *s, enum hf_export_phase phase,
+			      uint8_t status)
+{
+	return phase >= HF_PHASE_REPLICA && s->now.ms < s->takeover_deadline.ms &&
+	       (status & HF_PIN_IDLE_MASK) == overdue_idle(phase == HF_PHASE_EXPIRED);
+}
+
+enum hf_visit_need hf_sharing_visit_need(const struct hf_sharing *s, enum hf_export_phase phase,
+					 uint8_t status)
+{
+	const bool is_imported = phase >= HF_PHASE_LISTED;
+
+	if (hf_pin_is_closed(status))
+		return closed_pin_need(phase, status);
+	if (may_need_takeover(s, phase, status))
+		return HF_VISIT_NEEDED;
+	if (!is_exportable(s, status) || (!s->can_export && phase < HF_PHASE_REPLICA))
+		return HF_VISIT_NOT_NEEDED;
+	if (phase == HF_PHASE_UNSEEN || (phase == HF_PHASE_MARK_DUE && !hf_pin_is_silent(status)) ||
+	    (is_imported && (status & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT))
+		return HF_VISIT_NEEDED;
+	if (phase == HF_PHASE_FIRST_DUE)
+		return HF_VISIT_WITH_ANY_CREDIT;
+	if (s->can_export && (phase == HF_PHASE_REFRESH_DUE || phase == HF_PHASE_REPLICA_DUE))
+		return HF_VISIT_WITH_AMPLE_CREDIT;
+	return HF_VISIT_NOT_NEEDED;
 }
 
 /* Returns the replacement for a pin that has timed out, or 0. The flow may have moved to another
@@ -281,7 +361,7 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t posit
  * lists. */
 void hf_sharing_schedule_listed_export(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
-	const struct hf_cell cell = read_cell(s, bucket, position);
+	const struct hf_cell cell = hf_cell_read(s, bucket, position);
 
 	if (hf_cell_get_info(s, cell).origin == HF_ORIGIN_LIST)
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
@@ -291,7 +371,7 @@ void hf_sharing_schedule_listed_export(struct hf_sharing *s, uint32_t bucket, ui
  * POSTPONED_PASSES, and returns true while the export waits. */
 bool hf_sharing_postpone_export(struct hf_sharing *s, uint32_t bucket, uint32_t position)
 {
-	const struct hf_cell cell = read_cell(s, bucket, position);
+	const struct hf_cell cell = hf_cell_read(s, bucket, position);
 	struct hf_export_info info = hf_cell_get_info(s, cell);
 
 	if (info.origin == HF_ORIGIN_UNSEEN)
@@ -301,83 +381,6 @@ bool hf_sharing_postpone_export(struct hf_sharing *s, uint32_t bucket, uint32_t 
 	info.postponed_passes--;
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 	return true;
-}
-
-void hf_sharing_tables_changed(struct hf_sharing *s)
-{
-	s->is_scan_pending = true;
-	s->scan_bucket = 0;
-}
-
-/* Exports the pin if it is an exception whose export is due. Returns true if the scan must stop
- * here, because syncd had no capacity. */
-static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t position)
-{
-	const struct hf_cell cell = read_cell(s, bucket, position);
-	struct hf_export_info info;
-
-	if (!is_exportable(s, cell.pin))
-		return false;
-	info = hf_cell_get_info(s, cell);
-	/* The export also fails if the backend has no identity for records. That must not stop the
-	 * scan. */
-	return info.due && info.origin != HF_ORIGIN_RECORD && holds_exception(s, cell) &&
-	       !hf_cell_export_if_due(s, cell) &&
-	       s->callbacks->identity_of_backend(s->context, hf_pin_backend(cell.pin));
-}
-
-/* Continues the scan for exceptions that hf_sharing_tables_changed() has started. Returns false if
- * it had to pause because syncd had no capacity. */
-bool hf_sharing_export_exceptions(struct hf_sharing *s, struct hf_ms now)
-{
-	s->now = now;
-	if (!s->can_export)
-		return true;
-	for (; s->is_scan_pending && s->scan_bucket < s->bucket_count; s->scan_bucket++)
-		for (uint32_t position = 0; position < HF_BUCKET_PINS; position++)
-			if (export_exception(s, s->scan_bucket, position))
-				return false;
-	s->is_scan_pending = false;
-	return true;
-}
-
-/* Returns the shard of the lowest flow hash that has this primary bucket. */
-static uint32_t shard_of_bucket(const struct hf_sharing *s, uint32_t bucket)
-{
-	return hf_shard_of(hf_bucket_first_hash(bucket, s->bucket_count) << 32);
-}
-
-static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
-{
-	struct hf_export_info info;
-
-	if (!cell.pin || hf_pin_is_closed(cell.pin))
-		return;
-	info = hf_cell_get_info(s, cell);
-	if (!info.due)
-		hf_cell_set_info(s, cell, info.origin, HF_DUE_AGAIN);
-}
-
-/* Schedules another export of the pins in these shards. The table is sorted by flow hash, as shards
- * are, and a pin never leaves its page of HF_PAGE_BUCKETS buckets. So pages that overlap none of
- * the shards are skipped, and all pins in the other pages are marked. */
-void hf_sharing_reexport(struct hf_sharing *s, const struct hf_shard_set *shards)
-{
-	for (uint32_t bucket = 0; bucket < s->bucket_count; bucket++) {
-		uint32_t page_end = bucket | (HF_PAGE_BUCKETS - 1);
-		uint32_t first = shard_of_bucket(s, bucket & ~(HF_PAGE_BUCKETS - 1));
-		uint32_t last = hf_shard_of(
-			(hf_bucket_first_hash(page_end + 1, s->bucket_count) - 1) << 32);
-
-		while (first <= last && !hf_shard_set_has(shards, first))
-			first++;
-		if (first > last) {
-			bucket = page_end;
-			continue;
-		}
-		for (uint32_t i = 0; i < HF_BUCKET_PINS; i++)
-			mark_due_again(s, read_cell(s, bucket, i));
-	}
 }
 
 /* Exports the flow's pin at once, as that of a new flow. */

@@ -5,7 +5,8 @@
  * flow's owners: the nodes that own its shard, a range of flow hashes. There the record becomes a
  * replica pin. No I/O.
  *
- * The sweeper calls hf_sharing_visit() for each pin once a second. A pin is exported
+ * The sweeper calls hf_sharing_visit() once a second, at least for each pin that needs it
+ * (hf_sharing_visit_need()). A pin is exported
  *
  * - after a pass of the sweeper, and again every HF_REFRESH_MS;
  * - at once if it is an exception: its backend is not the Maglev table's;
@@ -27,6 +28,7 @@
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/flows/core/arbiter.h"
+#include "lbnode/flows/core/export_state.h"
 #include "lbnode/flows/core/start_times.h"
 #include "lib/base/time.h"
 #include "lib/cluster/record.h"
@@ -72,6 +74,19 @@ struct hf_deferred_record {
 	struct hf_ms created;
 };
 
+/* How many more records syncd accepts. Exceptions need no credit. */
+enum hf_credit {
+	HF_CREDIT_AMPLE,
+	HF_CREDIT_LOW, /* the rest is left to new flows; refreshes and repeated exports wait */
+	HF_CREDIT_NONE,
+};
+
+/* A scan of the flow table, which is done in steps. It wraps around at the table's end. */
+struct hf_table_scan {
+	uint32_t next_bucket;
+	uint32_t buckets_left; /* 0: no scan is in progress */
+};
+
 /* The caller sets the fields up to `context`, and owns what they point to. The rest starts as 0. */
 struct hf_sharing {
 	struct hf_bucket *buckets;
@@ -80,8 +95,9 @@ struct hf_sharing {
 	uint32_t bucket_count; /* number of elements in `buckets` and `export_states` */
 	const struct hf_sharing_callbacks *callbacks;
 	void *context;
-	struct hf_ms now; /* the time of the current call */
-	bool can_export;  /* set by the caller: syncd is connected */
+	struct hf_ms now;      /* the time of the current call */
+	bool can_export;       /* set by the caller: syncd is connected */
+	enum hf_credit credit; /* set by the caller */
 	/* Set by the caller: the flow table is fuller than planned (sweeper.h). Only flows that
 	 * have had packets more than a second apart are exported then, so that a flood can't fill
 	 * the owners' tables, too. */
@@ -96,9 +112,10 @@ struct hf_sharing {
 	struct hf_shard_set counted_elsewhere;
 	/* Until then, hf_sharing_take_over_refresh() has an effect. Set when nodes change. */
 	struct hf_ms takeover_deadline;
-	/* The table must be scanned for pins that have become exceptions. */
-	bool is_scan_pending;
-	uint32_t scan_bucket; /* the next bucket to scan for exceptions */
+	/* Scans of the table in progress: for pins that have become exceptions, and for the pins of
+	 * `reexport_shards`. */
+	struct hf_table_scan exception_scan, reexport_scan;
+	struct hf_shard_set reexport_shards;
 	struct {
 		uint64_t flow_hash;
 		struct hf_ms due;
@@ -113,7 +130,36 @@ struct hf_sharing {
 	void (*on_pinned)(void *context, uint64_t flow_hash, uint64_t pin);
 };
 
-/* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */
+/* What an export state (export_state.h) means for the next visit of its pin. */
+enum hf_export_phase {
+	HF_PHASE_UNSEEN,      /* the data plane has made or closed the pin since the last visit */
+	HF_PHASE_FIRST_DUE,   /* the first export is due, or postponed */
+	HF_PHASE_EXPORTED,    /* a local pin whose record is recent */
+	HF_PHASE_MARK_DUE,    /* a local pin that is to be marked as silent before its refresh */
+	HF_PHASE_REFRESH_DUE, /* a local pin whose refresh or repeated export is due */
+	HF_PHASE_LISTED,      /* a pin from a connection list */
+	/* The remaining phases are those of replicas. */
+	HF_PHASE_REPLICA,
+	HF_PHASE_REPLICA_DUE, /* a repeated export is due */
+	HF_PHASE_EXPIRED,     /* the replica was a local pin, which has timed out */
+	HF_EXPORT_PHASES,
+};
+
+/* A bit for each enum hf_credit with which a visit has work. */
+enum hf_visit_need {
+	HF_VISIT_NOT_NEEDED = 0,
+	HF_VISIT_WITH_AMPLE_CREDIT = 1 << HF_CREDIT_AMPLE,
+	HF_VISIT_WITH_ANY_CREDIT = HF_VISIT_WITH_AMPLE_CREDIT | 1 << HF_CREDIT_LOW,
+	HF_VISIT_NEEDED = HF_VISIT_WITH_ANY_CREDIT | 1 << HF_CREDIT_NONE,
+};
+
+enum hf_export_phase hf_sharing_phase(struct hf_export_info info);
+/* Returns whether hf_sharing_visit() or hf_sharing_take_over_refresh() may have work with a pin of
+ * this phase and status (pin_status.h). */
+enum hf_visit_need hf_sharing_visit_need(const struct hf_sharing *sharing,
+					 enum hf_export_phase phase, uint8_t status);
+
+/* Exports the pin in the cell if that is due. */
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t position,
 		      struct hf_ms now);
 
@@ -152,12 +198,13 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *sharing, uint32_t bucke
 				uint32_t position, uint64_t pin);
 
 /* Call hf_sharing_tables_changed() when Maglev tables have changed. hf_sharing_export_exceptions()
- * then scans for pins that have become exceptions, and exports them. It returns false if syncd had
- * no capacity for all of them; then call it again. */
+ * then scans for pins that have become exceptions, and exports them. It returns false if it has not
+ * finished, because the table is large or syncd had no capacity; then call it again. */
 void hf_sharing_tables_changed(struct hf_sharing *sharing);
 bool hf_sharing_export_exceptions(struct hf_sharing *sharing, struct hf_ms now);
 
-/* Schedules another export of the pins in these shards, including replicas. */
+/* Schedules another export of the pins in these shards, including replicas. In a large table,
+ * hf_sharing_export_exceptions() finishes that. */
 void hf_sharing_reexport(struct hf_sharing *sharing, const struct hf_shard_set *shards);
 
 /* Imports a record of another node's flow. The record's stamp is ignored. */

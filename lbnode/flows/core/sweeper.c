@@ -13,8 +13,6 @@
  */
 #include "lbnode/flows/core/sweeper.h"
 
-#include <stddef.h>
-#include <string.h>
 #include <sys/param.h>
 
 /* The number of steps that make up a timeout. The whole range from HF_PIN_IDLE_SILENT has 13 steps,
@@ -26,9 +24,14 @@
 /* Even in a full table, a quota is at least 1/256 of the planned size. */
 #define MIN_QUOTA_DIVISOR 256
 
-/* The maximum number of slices in one tick. In the largest table they take 70 ms, after which
- * lbnode does its other work. An lbnode that runs every 250 ms still keeps up. */
+/* A slice of this size has some 350,000 pins, and takes 20 ms if all are visited. lbnode gets new
+ * credit for exports only between slices. */
+#define SLICE_BUCKETS_MAX 65536
+
+/* A tick ends after this many slices or visits, so that lbnode does its other work. With a table of
+ * the default size, an lbnode that runs every 250 ms still keeps up. */
 #define SLICES_PER_TICK 5
+#define VISITS_PER_TICK 250000
 
 void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now)
@@ -36,6 +39,7 @@ void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t c
 	s->buckets = buckets;
 	s->bucket_count = count;
 	s->next_bucket = 0;
+	s->visits_per_pass = HF_SWEEP_VISITS;
 	s->pass_began = HF_MS(now.ms - HF_SWEEP_PASS_MS);
 }
 
@@ -46,11 +50,15 @@ uint64_t hf_sweeper_capacity(const struct hf_sweeper *s)
 
 bool hf_sweeper_is_under_pressure(const struct hf_sweeper *s)
 {
-	uint64_t pins = 0;
+	return hf_sweep_counts_total(&s->last) > hf_sweeper_capacity(s) * 2 / 3;
+}
 
-	for (int state = HF_PIN_NONE + 1; state < HF_PIN_STATES; state++)
-		pins += s->last.state[state];
-	return pins > hf_sweeper_capacity(s) * 2 / 3;
+uint32_t hf_sweeper_counted_pins(const struct hf_sweeper *s, uint16_t backend)
+{
+	const struct hf_cycle_count *cycle = &s->last_cycle.backend[backend];
+	const uint64_t pins = s->last.backend[backend];
+
+	return cycle->pins ? pins * cycle->counted / cycle->pins : pins;
 }
 
 void hf_sweeper_count_added(struct hf_sweeper *s, uint32_t pins)
@@ -87,21 +95,11 @@ static int64_t steps_in_timeout(int kind)
 	return has_split_idle_counts(kind) ? STEPS_IN_HALF_RANGE : STEPS_IN_TIMEOUT;
 }
 
-/* Copies the statistics to `to`, and clears `from`. Touches only the used part of the per-backend
- * arrays: they have most of a megabyte, of which most nodes use a few bytes. */
-static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from)
+static uint32_t choose_cycle_passes(const struct hf_sweeper *s)
 {
-	const size_t totals = offsetof(struct hf_sweep_counts, backend);
-	const size_t used = MAX(to->backend_end, from->backend_end) * sizeof(*from->backend);
+	const uint64_t passes = howmany(hf_sweep_counts_total(&s->last), s->visits_per_pass);
 
-	memcpy(to, from, totals);
-	memcpy(to->backend, from->backend, used);
-	memcpy(to->unanswered, from->unanswered, used);
-	memcpy(to->counted, from->counted, used);
-	memset(from, 0, totals);
-	memset(from->backend, 0, used);
-	memset(from->unanswered, 0, used);
-	memset(from->counted, 0, used);
+	return s->filter.sharing ? MIN(MAX(passes, 1), HF_SWEEP_CYCLE_MAX) : 1;
 }
 
 /* Advances the sweeper's clock, but by two passes at most, so that a stall of lbnode expires no
@@ -123,6 +121,8 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 	s->is_under_pressure = hf_sweeper_is_under_pressure(s);
 	s->running.added = 0;
 	s->running.began = now;
+	if (!s->pass_in_cycle)
+		s->cycle_passes = choose_cycle_passes(s);
 }
 
 /* A pin's position in the table. */
@@ -140,21 +140,12 @@ static bool must_stay_tentative(const struct hf_sweeper *s,
 	       callbacks->must_stay_tentative(callbacks->context, flow_hash, hf_pin_backend(pin));
 }
 
-/* Whether the connection is half-open, or has been silent since its handshake, as in a flood. */
-bool hf_sweeper_is_unproven(uint64_t pin)
-{
-	return hf_pin_state(pin) == HF_PIN_EMBRYONIC ||
-	       (hf_pin_state(pin) == HF_PIN_ESTABLISHED && !hf_pin_is_assured(pin));
-}
-
 /* Returns which timeout applies to the pin. A replica, which is stored for another node's flow, has
  * its own. So has an unassured connection while the table is under pressure (overfull). Any other
  * pin has that of its state. */
-static int timeout_kind_of(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
-			   struct pin_position at, uint64_t pin)
+static int timeout_kind_of(const struct hf_sweeper *s, uint64_t pin, bool is_replica)
 {
-	if (callbacks->is_replica &&
-	    callbacks->is_replica(callbacks->context, at.bucket, at.cell, pin))
+	if (is_replica)
 		return HF_SWEEP_REPLICA;
 	if (s->is_under_pressure && hf_pin_state(pin) == HF_PIN_ESTABLISHED &&
 	    !hf_pin_is_assured(pin))
@@ -186,101 +177,189 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
+static bool is_unconfirmed(uint64_t pin)
+{
+	return hf_pin_state(pin) == HF_PIN_TENTATIVE || hf_pin_state(pin) == HF_PIN_UDP_NEW;
+}
+
+/* Whether the pin is unconfirmed, but a packet has arrived since it was armed. */
+static bool is_to_confirm(uint64_t pin)
+{
+	return is_unconfirmed(pin) && (pin & HF_PIN_IDLE_MASK) == 0;
+}
+
+/* Returns the pin with the idle count that it must have after this pass, or 0 if it has timed
+ * out. */
+static uint64_t advance_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
+{
+	/* Packets don't reset the idle count of a new pin. So "arm" it now, however long its steps
+	 * are: raise the count, so that the next packet resets it, and can be detected. */
+	if ((pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW &&
+	    (is_unconfirmed(pin) || has_split_idle_counts(hf_pin_state(pin))))
+		return hf_pin_armed(pin);
+	return raise_idle(s, pin, kind);
+}
+
 /* Returns the pin as it must be after this pass, or 0 to remove it. */
 static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callbacks *callbacks,
 			struct pin_position at, uint64_t pin)
 {
-	enum hf_pin_state state = hf_pin_state(pin);
-	uint64_t idle = pin & HF_PIN_IDLE_MASK;
-	bool is_unconfirmed = state == HF_PIN_TENTATIVE || state == HF_PIN_UDP_NEW;
-	int kind = timeout_kind_of(s, callbacks, at, pin);
+	const bool is_replica = callbacks->is_replica &&
+				callbacks->is_replica(callbacks->context, at.bucket, at.cell, pin);
+	const int kind = timeout_kind_of(s, pin, is_replica);
 	uint64_t next;
 
-	/* Packets don't reset the idle count of a new pin. So "arm" it now, however long its steps
-	 * are: raise the count, so that the next packet resets it, and can be detected. */
-	if (idle == HF_PIN_IDLE_NEW && (is_unconfirmed || has_split_idle_counts(state)))
-		return hf_pin_armed(pin);
-	/* A tentative pin is a guess, which further packets normally confirm. While it must stay
-	 * tentative, arm it again, so that these packets can't confirm it later. */
-	if (idle == 0 && must_stay_tentative(s, callbacks, at, pin))
-		return hf_pin_armed(pin);
-	/* A packet has arrived since the pin was armed, which confirms it. */
-	if (idle == 0 && is_unconfirmed)
-		pin = hf_pin_with_state(pin,
-					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
-	next = raise_idle(s, pin, kind);
+	if (is_to_confirm(pin)) {
+		/* A tentative pin is a guess, which further packets normally confirm. While it must
+		 * stay tentative, arm it again, so that these packets can't confirm it later. */
+		if (must_stay_tentative(s, callbacks, at, pin))
+			return hf_pin_armed(pin);
+		pin = hf_pin_with_state(
+			pin, hf_pin_state(pin) == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
+	}
+	next = advance_idle(s, pin, kind);
 	return !next && callbacks->expire
 		       ? callbacks->expire(callbacks->context, at.bucket, at.cell, pin)
 		       : next;
 }
 
-/* Whether a half-open connection seems to get no answer. The idle count 0 means that the client has
- * repeated its SYN. A count that has risen by two steps means that it has sent nothing more; one
- * step is not enough, since the first may come at once. */
-static bool is_unanswered(uint64_t pin)
+/* Gives the filter the results of age_pin() that depend on no callback but is_replica(). */
+static void update_filter(struct hf_sweeper *s, struct hf_ms now)
 {
-	uint64_t idle = pin & HF_PIN_IDLE_MASK;
+	struct hf_aged_statuses aged = { { 0 }, { 0 } };
 
-	return hf_pin_state(pin) == HF_PIN_EMBRYONIC && (idle == 0 || idle > HF_PIN_IDLE_NEW + 1);
+	for (uint32_t status = 0; status < HF_PIN_STATUSES; status++) {
+		if (is_to_confirm(status))
+			continue;
+		aged.of_replica[status] = advance_idle(s, status, timeout_kind_of(s, status, true));
+		aged.of_other_pin[status] =
+			advance_idle(s, status, timeout_kind_of(s, status, false));
+	}
+	hf_visit_filter_update(&s->filter, &aged, now);
 }
 
-static void sweep_pin(struct hf_sweeper *s, struct pin_position at,
-		      const struct hf_sweep_callbacks *callbacks)
+/* Returns the pin after it has aged, or 0 if the cell is empty now. */
+static uint64_t visit_pin(struct hf_sweeper *s, struct pin_position at,
+			  const struct hf_sweep_callbacks *callbacks)
 {
 	__u64 *cell = &s->buckets[at.bucket].pin[at.cell];
 	uint64_t pin = hf_pin_read(cell), next;
 
 	if (!pin)
-		return;
+		return 0;
+	s->visits++;
 	next = callbacks->is_backend_gone(callbacks->context, hf_pin_backend(pin))
 		       ? 0
 		       : age_pin(s, callbacks, at, pin);
 	/* If a packet has changed the pin at this moment, leave it to the next pass. */
 	if (next != pin && !hf_pin_swap(cell, pin, next))
 		next = pin;
-	if (!next) {
+	if (!next)
 		s->running.expired++;
-		return;
-	}
-	s->running.state[hf_pin_state(next)]++;
-	s->running.unproven += hf_sweeper_is_unproven(next);
-	s->running.backend_end = MAX(s->running.backend_end, hf_pin_backend(next) + 1U);
-	s->running.backend[hf_pin_backend(next)]++;
-	s->running.unanswered[hf_pin_backend(next)] += is_unanswered(next);
-	if (callbacks->is_counted &&
-	    callbacks->is_counted(callbacks->context, at.bucket, at.cell, next))
-		s->running.counted[hf_pin_backend(next)]++;
-	if (callbacks->visit)
+	else if (callbacks->visit)
 		callbacks->visit(callbacks->context, at.bucket, at.cell);
+	return next;
 }
 
-/* Most buckets are empty, in most tables. */
-static bool is_empty(const struct hf_bucket *bucket)
+static struct pin_position position_of(uint32_t cell_index)
 {
-	const __u64 *pin = bucket->pin;
+	return (struct pin_position){ cell_index / HF_BUCKET_PINS, cell_index % HF_BUCKET_PINS };
+}
 
-	return !(pin[0] | pin[1] | pin[2] | pin[3] | pin[4] | pin[5] | pin[6] | pin[7]);
+/* Stores the indexes of the cells that have a pin, and returns their number. */
+static uint32_t find_used_cells(const struct hf_sweeper *s, uint32_t first, uint32_t end,
+				uint32_t cells[HF_PAGE_CELLS])
+{
+	uint32_t count = 0;
+
+	for (uint32_t bucket = first; bucket < end; bucket++) {
+		if (hf_bucket_is_empty(&s->buckets[bucket]))
+			continue;
+		for (uint32_t i = 0; i < HF_BUCKET_PINS; i++) {
+			cells[count] = bucket * HF_BUCKET_PINS + i;
+			count += s->buckets[bucket].pin[i] != 0;
+		}
+	}
+	return count;
+}
+
+static void visit_all_pins(struct hf_sweeper *s, uint32_t first, uint32_t end,
+			   const struct hf_sweep_callbacks *callbacks)
+{
+	uint32_t cells[HF_PAGE_CELLS];
+	const uint32_t count = find_used_cells(s, first, end, cells);
+
+	for (uint32_t i = 0; i < count; i++) {
+		const struct pin_position at = position_of(cells[i]);
+		const uint64_t pin = visit_pin(s, at, callbacks);
+
+		if (pin && callbacks->is_counted)
+			hf_cycle_counts_add(
+				&s->running_cycle, hf_pin_backend(pin),
+				callbacks->is_counted(callbacks->context, at.bucket, at.cell, pin));
+	}
+}
+
+static void visit_filtered_pins(struct hf_sweeper *s, uint32_t first, uint32_t end,
+				const struct hf_sweep_callbacks *callbacks)
+{
+	uint32_t cells[HF_PAGE_CELLS];
+	const uint32_t count = hf_visit_filter_run(&s->filter, first, end, cells);
+
+	for (uint32_t i = 0; i < count; i++)
+		visit_pin(s, position_of(cells[i]), callbacks);
+}
+
+/* Sweeps the buckets from `first` to before `end`, which are in one page. */
+static void sweep_page(struct hf_sweeper *s, uint32_t first, uint32_t end,
+		       const struct hf_sweep_callbacks *callbacks)
+{
+	if (first / HF_PAGE_BUCKETS % s->cycle_passes == s->pass_in_cycle)
+		visit_all_pins(s, first, end, callbacks);
+	else
+		visit_filtered_pins(s, first, end, callbacks);
+	hf_running_counts_add(&s->running, &s->buckets[first], end - first);
+}
+
+static void end_pass(struct hf_sweeper *s)
+{
+	hf_running_counts_finish(&s->last, &s->running);
+	s->pass_in_cycle = (s->pass_in_cycle + 1) % s->cycle_passes;
+	if (!s->pass_in_cycle)
+		hf_cycle_counts_finish(&s->last_cycle, &s->running_cycle);
+}
+
+static uint32_t slice_count(const struct hf_sweeper *s)
+{
+	return MAX(HF_SWEEP_SLICES, howmany(s->bucket_count, SLICE_BUCKETS_MAX));
 }
 
 static uint32_t slice_size(const struct hf_sweeper *s)
 {
-	return (s->bucket_count + HF_SWEEP_SLICES - 1) / HF_SWEEP_SLICES;
+	return howmany(s->bucket_count, slice_count(s));
+}
+
+struct hf_ms hf_sweeper_slice_interval(const struct hf_sweeper *s)
+{
+	return HF_MS(HF_SWEEP_PASS_MS / slice_count(s));
 }
 
 static bool is_slice_due(const struct hf_sweeper *s, struct hf_ms now)
 {
 	/* At bucket 0, the next slice starts a new pass, which is due a whole pass after the last
 	 * one began. */
-	uint32_t number = s->next_bucket ? s->next_bucket / slice_size(s) : HF_SWEEP_SLICES;
+	uint32_t number = s->next_bucket ? s->next_bucket / slice_size(s) : slice_count(s);
 
-	return now.ms - s->pass_began.ms >= (int64_t)number * HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
+	return now.ms - s->pass_began.ms >= (int64_t)number * HF_SWEEP_PASS_MS / slice_count(s);
 }
 
 /* Sweeps the slices that are due. Returns true if a pass has ended. */
 bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks)
 {
-	for (int i = 0; i < SLICES_PER_TICK && is_slice_due(s, now); i++)
+	const uint64_t visits_end = s->visits + VISITS_PER_TICK;
+
+	for (int i = 0; i < SLICES_PER_TICK && s->visits < visits_end && is_slice_due(s, now); i++)
 		if (hf_sweeper_sweep_slice(s, now, callbacks))
 			return true;
 	return false;
@@ -294,14 +373,17 @@ bool hf_sweeper_sweep_slice(struct hf_sweeper *s, struct hf_ms now,
 
 	if (s->next_bucket == 0)
 		begin_pass(s, now);
-	for (uint32_t i = s->next_bucket; i < end; i++) {
-		if (is_empty(&s->buckets[i]))
-			continue;
-		for (uint32_t cell = 0; cell < HF_BUCKET_PINS; cell++)
-			sweep_pin(s, (struct pin_position){ i, cell }, callbacks);
+	if (s->cycle_passes > 1)
+		update_filter(s, now);
+	while (s->next_bucket < end) {
+		const uint32_t page_end = MIN(roundup(s->next_bucket + 1, HF_PAGE_BUCKETS), end);
+
+		sweep_page(s, s->next_bucket, page_end, callbacks);
+		s->next_bucket = page_end;
 	}
-	s->next_bucket = end == s->bucket_count ? 0 : end;
-	if (s->next_bucket == 0)
-		move_counts(&s->last, &s->running);
-	return s->next_bucket == 0;
+	if (end < s->bucket_count)
+		return false;
+	s->next_bucket = 0;
+	end_pass(s);
+	return true;
 }

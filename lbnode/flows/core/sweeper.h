@@ -6,6 +6,12 @@
  * packets, and gathers statistics. The caller drives it with hf_sweeper_tick(). bpf/maps/pin.h
  * draws the states.
  *
+ * To visit a pin is to run the callbacks for it, which is costly. So with many pins, a pass visits
+ * only those that a filter finds work for (visit_filter.h), such as new, ended and expiring ones.
+ * It also visits all pins of some pages, so that each pin is visited once in a cycle of up to
+ * HF_SWEEP_CYCLE_MAX passes. What depends on more than the pin itself, such as whether its backend
+ * is gone, may wait for that. With few pins, each pass is a whole cycle.
+ *
  * A pin is assured once its flow has had packets both before and after a pass. Established pins
  * that are still unassured live as long as assured ones while the table has space: a client may log
  * in within a moment, and send nothing for an hour. In a table under pressure (overfull) they live
@@ -17,8 +23,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/bpf/maps/pin.h"
-#include "lbnode/bpf/maps/types.h"
+#include "lbnode/flows/core/sweep_counts.h"
+#include "lbnode/flows/core/visit_filter.h"
 #include "lib/base/time.h"
 
 /* The timeout of a replica (a pin stored for another node's flow) is divided into this many steps
@@ -26,8 +32,13 @@
 #define HF_SWEEP_REPLICA_STEPS 11
 
 #define HF_SWEEP_PASS_MS 1000 /* the duration of a pass, and the accuracy of a pin's age */
-/* Per pass, so one every 50 ms; with 1 M flows, each costs some 0.2 ms. */
+/* The minimum number of slices in a pass, so one every 50 ms. Large tables have more. */
 #define HF_SWEEP_SLICES 20
+/* A cycle has as many passes as it takes to visit all pins at HF_SWEEP_VISITS in each, but at most
+ * HF_SWEEP_CYCLE_MAX. It must be shorter than the 30 s for which a slot counts as recently changed
+ * (forwarding/pools.c). */
+#define HF_SWEEP_VISITS	   500000
+#define HF_SWEEP_CYCLE_MAX 20
 
 /* Kinds of timeouts. Each pin state is one kind. HF_SWEEP_REPLICA is for replicas, and
  * HF_SWEEP_PRESSURE for unassured pins of established connections in a table under pressure. */
@@ -47,7 +58,7 @@ struct hf_sweep_callbacks {
 	bool (*must_stay_tentative)(void *context, uint64_t flow_hash, uint16_t backend);
 	/* Whether the pin is a replica of another node's pin. If NULL, none is. */
 	bool (*is_replica)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
-	/* Called for each pin that stays. May be NULL. */
+	/* Called for each visited pin that stays. May be NULL. */
 	void (*visit)(void *context, uint32_t bucket, uint32_t position);
 	/* Returns the replacement for a pin that has timed out, or 0 to remove it. May be NULL. */
 	uint64_t (*expire)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
@@ -55,27 +66,6 @@ struct hf_sweep_callbacks {
 	 * have a pin for a flow, only one does. If NULL, none is included. */
 	bool (*is_counted)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	void *context;
-};
-
-/* The statistics of one pass. */
-struct hf_sweep_counts {
-	struct hf_ms began; /* when the pass began */
-	/* Number of pins in each state. */
-	uint64_t state[HF_PIN_STATES];
-	uint64_t unproven; /* number of pins that are half-open, or established and unassured */
-	/* Number of pins that the pass has removed. */
-	uint64_t expired;
-	/* Number of pins added from backends' lists of their connections, which the pass may have
-	 * missed. */
-	uint64_t added;
-	uint32_t backend_end; /* from this id on, no backend has a pin */
-	/* By backend: the number of pins. */
-	uint32_t backend[HF_MAX_BACKENDS];
-	/* By backend: the number of connections that seem to get no answer. The node sees no
-	 * replies, but the client has repeated its SYN, or has sent nothing more for 5 s. */
-	uint32_t unanswered[HF_MAX_BACKENDS];
-	/* By backend: the number of pins for which is_counted() is true. */
-	uint32_t counted[HF_MAX_BACKENDS];
 };
 
 struct hf_sweeper {
@@ -92,8 +82,16 @@ struct hf_sweeper {
 	 * pins. */
 	struct hf_ms clock;
 	struct hf_ms pass_began;
-	struct hf_sweep_counts running; /* counts of the current pass */
-	struct hf_sweep_counts last;	/* counts of the last complete pass */
+	/* The caller sets `filter.sharing`. While that is NULL, each pass visits all pins. */
+	struct hf_visit_filter filter;
+	uint32_t visits_per_pass; /* HF_SWEEP_VISITS, unless the caller changes it */
+	uint32_t cycle_passes;	  /* number of passes in the current cycle */
+	uint32_t pass_in_cycle;	  /* counts from 0; 0 after a pass means that the cycle has ended */
+	uint64_t visits;	  /* number of visits so far */
+	/* The counts of the current pass and cycle, and of the last complete ones. */
+	struct hf_running_counts running;
+	struct hf_sweep_counts last;
+	struct hf_cycle_counts running_cycle, last_cycle;
 };
 
 /* The sweeper must be zeroed before this call. `buckets` is the flow table, with `count` buckets.
@@ -111,8 +109,12 @@ bool hf_sweeper_tick(struct hf_sweeper *sweeper, struct hf_ms now,
 bool hf_sweeper_sweep_slice(struct hf_sweeper *sweeper, struct hf_ms now,
 			    const struct hf_sweep_callbacks *callbacks);
 
-/* Whether the pin is half-open, or established and unassured. */
-bool hf_sweeper_is_unproven(uint64_t pin);
+/* Returns the time between two slices. */
+struct hf_ms hf_sweeper_slice_interval(const struct hf_sweeper *sweeper);
+
+/* Returns for how many of the backend's pins is_counted() is true. If a cycle has several passes,
+ * that is an estimate: the pins of the last pass, times the share that the last cycle found. */
+uint32_t hf_sweeper_counted_pins(const struct hf_sweeper *sweeper, uint16_t backend);
 
 /* Returns the number of pins that the flow table can hold. */
 uint64_t hf_sweeper_capacity(const struct hf_sweeper *sweeper);

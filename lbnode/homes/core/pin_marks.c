@@ -263,9 +263,9 @@ static void rebalance_pool_bit(struct hf_all_homes *homes, uint16_t pool,
 	marks_by_bit[best] += pool_marks->mark_count;
 }
 
-/* Ends a pass of the sweeper: expires old marks, completes the moves of pools to other bits, and
+/* Ends a cycle of the sweeper: expires old marks, completes the moves of pools to other bits, and
  * starts new moves. */
-void hf_pin_marks_end_pass(struct hf_all_homes *homes)
+void hf_pin_marks_end_cycle(struct hf_all_homes *homes)
 {
 	uint32_t marks_by_bit[HF_POOL_BITS] = { 0 };
 

@@ -20,8 +20,8 @@ struct hf_all_homes;
 
 /* How one pool uses the filter. Zero-initialize it. */
 struct hf_pool_pin_marks {
-	uint32_t mark_count; /* ranges marked for the pool in the sweeper's current pass */
-	/* While the pool changes to another bit: the mask of that bit. Otherwise 0. For one pass,
+	uint32_t mark_count; /* ranges marked for the pool in the sweeper's current cycle */
+	/* While the pool changes to another bit: the mask of that bit. Otherwise 0. For one cycle,
 	 * the pool's ranges are marked with both bits, so that no mark is missing when it
 	 * switches. */
 	uint8_t next_bit;
@@ -33,8 +33,8 @@ struct hf_pool_pin_marks {
 void hf_pin_marks_renew_and_export(struct hf_all_homes *homes, struct hf_sharing *sharing,
 				   uint32_t bucket, uint32_t index, struct hf_ms now);
 /* Expires the marks that were not renewed, and moves pools to less used bits. Call it after each
- * pass of the sweeper. */
-void hf_pin_marks_end_pass(struct hf_all_homes *homes);
+ * cycle of the sweeper, in which it has visited all pins. */
+void hf_pin_marks_end_cycle(struct hf_all_homes *homes);
 
 /* Marks the range of a new pin at once, without waiting for the sweeper, if its backend may differ
  * from its slot's. */

@@ -183,10 +183,10 @@ static void a_shared_flow_is_counted_only_by_its_first_owner(void **state)
 	put(digest_of(2), HF_PIN_UDP, BACKEND);
 	hf_sharing_import(&sharing, &kept, HF_AGE(0));
 	sweep_for(3000);
-	assert_int_equal(sweeper.last.counted[BACKEND], 3);
+	assert_int_equal(hf_sweeper_counted_pins(&sweeper, BACKEND), 3);
 	memset(&sharing.counted_elsewhere, 0xff, sizeof(sharing.counted_elsewhere));
 	sweep_for(1000);
-	assert_int_equal(sweeper.last.counted[BACKEND], 0);
+	assert_int_equal(hf_sweeper_counted_pins(&sweeper, BACKEND), 0);
 	assert_int_equal(sweeper.last.backend[BACKEND], 3);
 }
 
@@ -199,7 +199,7 @@ static void an_open_flow_without_a_record_is_counted_where_it_arrives(void **sta
 	put(digest_of(2), HF_PIN_UDP_NEW, BACKEND);
 	put(digest_of(3), HF_PIN_CLOSING, BACKEND);
 	sweep_for(3000);
-	assert_int_equal(sweeper.last.counted[BACKEND], 2);
+	assert_int_equal(hf_sweeper_counted_pins(&sweeper, BACKEND), 2);
 }
 
 static void a_flow_is_shared_when_it_is_older_than_a_second(void **state)

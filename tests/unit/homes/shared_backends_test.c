@@ -19,7 +19,7 @@ static void sweep(int passes)
 		for (uint32_t i = 0; i < n.sharing.bucket_count * HF_BUCKET_PINS; i++)
 			hf_pin_marks_renew_and_export(&n.settled, &n.sharing, i / HF_BUCKET_PINS,
 						      i % HF_BUCKET_PINS, n.now);
-		hf_pin_marks_end_pass(&n.settled);
+		hf_pin_marks_end_cycle(&n.settled);
 	}
 }
 
