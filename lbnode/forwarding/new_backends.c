@@ -29,21 +29,29 @@
 #define STORE_LIMIT_FOR_NEW	    (HF_POOL_KV_ENTRIES_MAX / 2)
 #define STORE_LIMIT_FOR_ESTABLISHED (HF_POOL_KV_ENTRIES_MAX / 4)
 
+enum novelty { NOVELTY_UNKNOWN, NOVELTY_OLD, NOVELTY_NEW };
+
+static enum novelty find_novelty(const struct hf_pools *p, uint16_t pool, uint16_t backend)
+{
+	const struct hf_membership *member = hf_memberships_find(&p->memberships, pool, backend);
+
+	if (!p->has_peers || backend == HF_NO_BACKEND)
+		return NOVELTY_OLD;
+	return member && !hf_membership_has_left(member) && !member->new_since.ms ? NOVELTY_OLD
+										  : NOVELTY_NEW;
+}
+
 /* Sets HF_SLOT_NEW_BACKEND in the slots (Maglev buckets) whose backend other nodes may not know
  * yet, and clears it in the rest. */
 void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
 {
-	bool is_known[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
+	uint8_t novelty[HF_MAX_BACKENDS] = { NOVELTY_UNKNOWN };
+	struct hf_slot *const end = slots + p->pool[pool].size;
 
-	for (uint32_t i = 1; p->has_peers && i <= p->memberships.count; i++) {
-		const struct hf_membership *member = &p->memberships.all[i];
-
-		if (member->pool == pool && !hf_membership_has_left(member) &&
-		    !member->new_since.ms)
-			is_known[member->backend] = true;
-	}
-	for (struct hf_slot *slot = slots; slot < slots + p->pool[pool].size; slot++) {
-		if (p->has_peers && !is_known[slot->backend])
+	for (struct hf_slot *slot = slots; slot < end; slot++) {
+		if (novelty[slot->backend] == NOVELTY_UNKNOWN)
+			novelty[slot->backend] = find_novelty(p, pool, slot->backend);
+		if (novelty[slot->backend] == NOVELTY_NEW)
 			slot->flags |= HF_SLOT_NEW_BACKEND;
 		else if (slot->flags & HF_SLOT_NEW_BACKEND)
 			slot->flags &= ~HF_SLOT_NEW_BACKEND;

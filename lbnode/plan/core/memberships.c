@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "lbnode/plan/core/plan.h"
+#include "lib/base/mix.h"
 
 /* How long a pool remembers a backend after its drain. If it did so for ever, pods that move would
  * in time make every Kubernetes worker a past member of every pool. */
@@ -35,33 +36,61 @@ const struct hf_membership *hf_memberships_next(const struct hf_memberships *m,
 	return membership->next ? &m->all[membership->next] : NULL;
 }
 
+/* `capacity` is a power of two. */
+static uint32_t *find_chain(const struct hf_memberships *m, uint16_t pool, uint16_t backend)
+{
+	return &m->all[hf_hash_mix64((uint32_t)pool << 16 | backend) & (m->capacity - 1)].chain;
+}
+
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
 						uint16_t backend)
 {
-	const struct hf_membership *membership = hf_memberships_first(m, backend);
+	uint32_t i = m->first[backend] ? *find_chain(m, pool, backend) : 0;
 
-	while (membership && membership->pool != pool)
-		membership = hf_memberships_next(m, membership);
-	return membership;
+	while (i && (m->all[i].pool != pool || m->all[i].backend != backend))
+		i = m->all[i].next_in_chain;
+	return i ? &m->all[i] : NULL;
+}
+
+static void add_to_chain(struct hf_memberships *m, uint32_t i)
+{
+	uint32_t *chain = find_chain(m, m->all[i].pool, m->all[i].backend);
+
+	m->all[i].next_in_chain = *chain;
+	*chain = i;
+}
+
+static int grow_memberships(struct hf_memberships *m)
+{
+	const uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
+	struct hf_membership *all = realloc(m->all, capacity * sizeof(*all));
+
+	if (!all)
+		return -ENOMEM;
+	memset(all + m->capacity, 0, (capacity - m->capacity) * sizeof(*all));
+	for (uint32_t i = 0; i < m->capacity; i++)
+		all[i].chain = 0;
+	m->all = all;
+	m->capacity = capacity;
+	for (uint32_t i = 1; i <= m->count; i++)
+		add_to_chain(m, i);
+	return 0;
 }
 
 int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *membership)
 {
+	struct hf_membership added = *membership;
+
 	if (hf_memberships_find(m, membership->pool, membership->backend))
 		return 0;
-	if (m->count + 1 >= m->capacity) {
-		uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
-		struct hf_membership *all = realloc(m->all, capacity * sizeof(*all));
-
-		if (!all)
-			return -ENOMEM;
-		memset(all + m->capacity, 0, (capacity - m->capacity) * sizeof(*all));
-		m->all = all;
-		m->capacity = capacity;
-	}
-	m->all[++m->count] = *membership;
-	m->all[m->count].next = m->first[membership->backend];
-	m->first[membership->backend] = m->count;
+	if (m->count + 1 >= m->capacity && grow_memberships(m) < 0)
+		return -ENOMEM;
+	m->count++;
+	added.next = m->first[added.backend];
+	added.chain = m->all[m->count].chain;
+	m->all[m->count] = added;
+	m->first[added.backend] = m->count;
+	add_to_chain(m, m->count);
 	return 0;
 }
 

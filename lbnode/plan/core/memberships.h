@@ -27,6 +27,10 @@ struct hf_membership {
 	/* When the drain ends (HF_IN_POOL_DRAINING), or when it ended (HF_IN_POOL_REMOVED). */
 	struct hf_ms drain_end;
 	uint32_t next; /* index of the backend's next membership; 0: it has no more */
+	/* The array is also a hash table by pool and backend, with chains. `chain` is the index of
+	 * the first membership whose hash is this index, and `next_in_chain` that of the next one.
+	 */
+	uint32_t chain, next_in_chain;
 	/* For a draining backend: no program answers UDP there, so UDP flows should move away.
 	 * Either its server process has stopped, or it is a Kubernetes worker that has left the
 	 * pool. */

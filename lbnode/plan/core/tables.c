@@ -177,15 +177,18 @@ static struct hf_source_prefix build_source_match(const struct hf_prefix *prefix
 	return match;
 }
 
-/* Returns the id that the service already has, or HF_MAX_SERVICES if it has none. */
-static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config_service *s)
+/* Returns the id that the service already has, or HF_MAX_SERVICES if it has none. The search starts
+ * at `likely_id`. */
+static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config_service *s,
+			uint16_t likely_id)
 {
-	uint16_t i;
+	for (uint32_t i = 0; i < HF_MAX_SERVICES; i++) {
+		const uint16_t id = (likely_id + i) % HF_MAX_SERVICES;
 
-	for (i = 0; i < HF_MAX_SERVICES; i++)
-		if (ids->id[i].used && hf_config_is_same_service(&ids->id[i].service, s))
-			break;
-	return i;
+		if (ids->id[id].used && hf_config_is_same_service(&ids->id[id].service, s))
+			return id;
+	}
+	return HF_MAX_SERVICES;
 }
 
 /* Sets assigned[i] to the id of the i-th service, which selects its traffic counters. A service
@@ -197,7 +200,8 @@ void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *c
 	uint16_t next = 0;
 
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		assigned[i] = find_id(ids, &config->services[i]);
+		/* Ids mostly follow the order of the configuration. */
+		assigned[i] = find_id(ids, &config->services[i], i ? assigned[i - 1] + 1 : 0);
 		is_new[i] = assigned[i] == HF_MAX_SERVICES;
 		if (!is_new[i])
 			is_used[assigned[i]] = true;
