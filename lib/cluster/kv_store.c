@@ -43,6 +43,7 @@ struct hf_kv_store {
 	unsigned char chain_key[crypto_shorthash_KEYBYTES];
 	uint64_t digest[HF_KV_GROUPS];
 	uint64_t kind_digest[UINT8_MAX + 1];
+	uint32_t kind_count[UINT8_MAX + 1];
 	uint32_t count;
 	/* The number of entries of each author, by open addressing. A cell whose count is 0 is
 	 * free. */
@@ -193,6 +194,7 @@ static void remove_item(struct hf_kv_store *store, struct chain_item **at)
 
 	store->digest[hf_kv_group_of_key(e->bytes, e->entry.key_length)] -= e->digest;
 	store->kind_digest[e->bytes[0]] -= e->digest;
+	store->kind_count[e->bytes[0]]--;
 	store->count--;
 	if (by_author && *by_author)
 		--*by_author;
@@ -218,6 +220,7 @@ enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_en
 		remove_item(store, at);
 	e->next = *at;
 	*at = e;
+	store->kind_count[e->bytes[0]]++;
 	store->count++;
 	by_author = author_count(store, entry->author);
 	if (by_author)
@@ -227,11 +230,20 @@ enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_en
 	return HF_KV_PUT_STORED;
 }
 
+bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind)
+{
+	return store->kind_count[kind];
+}
+
 const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint8_t *key,
 				     size_t length)
 {
-	struct chain_item *const *at = find_item((struct hf_kv_store *)store, key, length);
+	struct chain_item *const *at;
 
+	/* Each plan looks up several kinds for each backend, and most have no entry at all. */
+	if (!length || !hf_kv_has_kind(store, key[0]))
+		return NULL;
+	at = find_item((struct hf_kv_store *)store, key, length);
 	return *at ? &(*at)->entry : NULL;
 }
 

@@ -98,5 +98,7 @@ uint32_t hf_kv_count(const struct hf_kv_store *store);
 uint64_t hf_kv_digest(const struct hf_kv_store *store);
 uint64_t hf_kv_group_digest(const struct hf_kv_store *store, uint32_t group);
 uint64_t hf_kv_kind_digest(const struct hf_kv_store *store, enum hf_kv_kind kind);
+/* Whether the store has any entry of this kind. */
+bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind);
 
 #endif

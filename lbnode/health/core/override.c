@@ -432,6 +432,8 @@ struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, 
 	const char *const pools[] = { pool, ALL_POOLS };
 	struct hf_override best = { .action = HF_OVERRIDE_NONE }, candidate;
 
+	if (!hf_kv_has_kind(store, HF_KV_OVERRIDE))
+		return best;
 	for (int i = 0; i < 2; i++)
 		/* A withdrawn override for one pool does not cancel the one for all pools, nor the
 		 * reverse. */

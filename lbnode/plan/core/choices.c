@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/mix.h"
 #include "lib/cluster/maglev.h"
 
 struct hf_choice_cache {
@@ -80,24 +81,19 @@ int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 /* Returns the cache key: a hash of everything that the pool's Maglev table depends on. */
 uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 {
-	uint8_t hash[crypto_generichash_BYTES_MIN];
 	const uint32_t scale = find_weight_scale(pool);
-	crypto_generichash_state state;
-	uint64_t key;
+	uint64_t key = pool->config->table_size;
 
-	crypto_generichash_init(&state, NULL, 0, sizeof(hash));
-	crypto_generichash_update(&state, (const uint8_t *)&pool->config->table_size,
-				  sizeof(pool->config->table_size));
+	/* Each backend's name is hashed under a key made of its numbers, and of the hash so far. */
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_backend_status *u = &pool->backends[i];
-		const uint64_t inputs[] = { u->member.identity, scale_weight(u, scale) };
-		const char *name = u->member.name;
+		const uint64_t numbers[] = { hf_hash_mix64(key) + scale_weight(u, scale),
+					     u->member.identity };
 
-		crypto_generichash_update(&state, (const uint8_t *)inputs, sizeof(inputs));
-		crypto_generichash_update(&state, (const uint8_t *)name, strlen(name) + 1);
+		_Static_assert(sizeof(numbers) == crypto_shorthash_KEYBYTES, "they are the key");
+		crypto_shorthash((uint8_t *)&key, (const uint8_t *)u->member.name,
+				 strlen(u->member.name), (const uint8_t *)numbers);
 	}
-	crypto_generichash_final(&state, hash, sizeof(hash));
-	memcpy(&key, hash, sizeof(key));
 	return key;
 }
 
