@@ -328,6 +328,27 @@ struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_datapla
 					     hf_overflow_fds_of(&dp->more_counts), id);
 }
 
+/* In these two, the batch fails if some ids are beyond the array (backend_counts.h). */
+void hf_dataplane_read_traffic(const struct hf_dataplane *dp, uint16_t first, uint32_t count,
+			       struct hf_traffic *sums)
+{
+	if (hf_percpu_sum_range(bpf_map__fd(dp->bpf->maps.backend_traffic), first, count,
+				(uint64_t *)sums, sizeof(*sums) / sizeof(uint64_t)) == 0)
+		return;
+	for (uint32_t i = 0; i < count; i++)
+		sums[i] = hf_dataplane_backend_traffic(dp, first + i);
+}
+
+void hf_dataplane_read_connections(const struct hf_dataplane *dp, uint16_t first, uint32_t count,
+				   struct hf_conn_counters *sums)
+{
+	if (hf_percpu_sum_range(bpf_map__fd(dp->bpf->maps.connections), first, count,
+				(uint64_t *)sums, sizeof(*sums) / sizeof(uint64_t)) == 0)
+		return;
+	for (uint32_t i = 0; i < count; i++)
+		sums[i] = hf_dataplane_backend_connections(dp, first + i);
+}
+
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, uint16_t id)
 {
 	struct hf_traffic sum;

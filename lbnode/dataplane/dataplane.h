@@ -119,6 +119,14 @@ struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_datapla
 struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
 							 uint16_t id);
 
+/* Read the same for `count` backends from the id `first` on, which is cheaper than one by one.
+ * `count` is 1 to HF_COUNTER_BATCH. */
+#define HF_COUNTER_BATCH 128
+void hf_dataplane_read_traffic(const struct hf_dataplane *dataplane, uint16_t first, uint32_t count,
+			       struct hf_traffic *sums);
+void hf_dataplane_read_connections(const struct hf_dataplane *dataplane, uint16_t first,
+				   uint32_t count, struct hf_conn_counters *sums);
+
 /* Copies at most `max` entries of the CPUs' caches of recent flows, and returns their number. */
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
 				      struct hf_cached_flow *flows, uint32_t max);

@@ -404,16 +404,17 @@ void hf_flows_on_plan_change(struct hf_flows *f)
 	export_urgent_pins(f);
 }
 
-/* Returns false if the id is not in use. */
-static bool read_backend_counters(struct hf_flows *f, uint16_t id)
+/* Reads a batch of backends from this id on. Returns their number; 0 if the id is not in use. */
+static uint32_t read_backend_counters(struct hf_flows *f, uint16_t first)
 {
-	struct hf_conn_counters count;
+	const uint32_t count = hf_backends_count_in_use(f->backends, first, HF_COUNTER_BATCH);
+	struct hf_conn_counters sums[HF_COUNTER_BATCH];
 
-	if (id >= f->backends->id_end || hf_backends_get(f->backends, id)->state == HF_BACKEND_FREE)
-		return false;
-	count = hf_dataplane_backend_connections(f->dataplane, id);
-	hf_answer_rates_update(&f->answer_rates, id, &count);
-	return true;
+	if (count)
+		hf_dataplane_read_connections(f->dataplane, first, count, sums);
+	for (uint32_t i = 0; i < count; i++)
+		hf_answer_rates_update(&f->answer_rates, first + i, &sums[i]);
+	return count;
 }
 
 /* Returns false if the id is not in use. */
@@ -443,10 +444,13 @@ static void read_next_counters(struct hf_flows *f)
 		return;
 	if (!a->next)
 		a->began = hf_now();
-	for (; a->next < HF_MAX_BACKENDS && reads < COUNTER_READS_PER_TICK; a->next++) {
-		reads += read_backend_counters(f, a->next);
-		if (a->next % backends_per_service == 0)
-			reads += read_service_counters(f, a->next / backends_per_service);
+	while (a->next < HF_MAX_BACKENDS && reads < COUNTER_READS_PER_TICK) {
+		const uint32_t count = read_backend_counters(f, a->next);
+
+		reads += count;
+		for (const uint32_t end = a->next + (count ?: 1); a->next < end; a->next++)
+			if (a->next % backends_per_service == 0)
+				reads += read_service_counters(f, a->next / backends_per_service);
 	}
 	a->next %= HF_MAX_BACKENDS;
 }

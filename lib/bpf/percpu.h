@@ -12,4 +12,8 @@
  */
 int hf_percpu_sum(int map, uint32_t key, uint64_t *sums, size_t words);
 
+/* The same for the `count` entries of a per-CPU array from `first` on, in one system call. `sums`
+ * has `words` numbers for each. Returns 0, or a negative errno if not all could be read. */
+int hf_percpu_sum_range(int map, uint32_t first, uint32_t count, uint64_t *sums, size_t words);
+
 #endif

@@ -266,16 +266,45 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 	}
 }
 
+/* What hf_backends_apply() needs for a rollback. It has only the ids in use, since all of them
+ * would be 6 MB to copy for each plan. */
+struct snapshot {
+	uint16_t last_assigned;
+	uint32_t id_end;
+	bool has_cookie_pool;
+	struct hf_backend_info info[];
+};
+
+static struct snapshot *create_snapshot(const struct hf_backends *b)
+{
+	struct snapshot *saved = malloc(sizeof(*saved) + b->id_end * sizeof(b->info[0]));
+
+	if (!saved)
+		return NULL;
+	*saved = (struct snapshot){ b->last_assigned, b->id_end, b->has_cookie_pool };
+	memcpy(saved->info, b->info, b->id_end * sizeof(b->info[0]));
+	return saved;
+}
+
+static void restore_snapshot(struct hf_backends *b, const struct snapshot *saved)
+{
+	memset(b->info, 0, b->id_end * sizeof(b->info[0]));
+	memcpy(b->info, saved->info, saved->id_end * sizeof(b->info[0]));
+	b->last_assigned = saved->last_assigned;
+	b->id_end = saved->id_end;
+	b->has_cookie_pool = saved->has_cookie_pool;
+	index_rebuild(b);
+}
+
 /* Updates all ids and states from a new plan. On failure, rolls back and returns a negative
  * errno. */
 int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct hf_ms now)
 {
-	struct hf_backends *saved = malloc(sizeof(*saved));
+	struct snapshot *saved = create_snapshot(b);
 	int err = 0;
 
 	if (!saved)
 		return -ENOMEM;
-	memcpy(saved, b, sizeof(*saved));
 	drain_all(b, now, HF_MS(plan->config->timeouts.drain_ms));
 	b->has_cookie_pool = false;
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
@@ -284,7 +313,7 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 		for (uint32_t p = 0; p < plan->config->pool_count && !err; p++)
 			err = apply_pool(b, &plan->pools[p], pass, now);
 	if (err)
-		memcpy(b, saved, sizeof(*b));
+		restore_snapshot(b, saved);
 	free(saved);
 	return err;
 }
@@ -324,6 +353,16 @@ enum hf_pool_member_state hf_backend_member_state(const struct hf_backend_info *
 const struct hf_backend_info *hf_backends_get(const struct hf_backends *b, uint16_t id)
 {
 	return &b->info[id];
+}
+
+uint32_t hf_backends_count_in_use(const struct hf_backends *b, uint32_t first, uint32_t max)
+{
+	uint32_t count = 0;
+
+	while (count < max && first + count < b->id_end &&
+	       b->info[first + count].state != HF_BACKEND_FREE)
+		count++;
+	return count;
 }
 
 void hf_backends_set_may_lack_pins(struct hf_backends *b, bool may_lack_pins)

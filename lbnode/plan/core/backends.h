@@ -142,6 +142,9 @@ enum hf_pool_member_state hf_backend_member_state(const struct hf_backend_info *
 
 const struct hf_backend_info *hf_backends_get(const struct hf_backends *backends, uint16_t id);
 
+/* Returns how many ids in a row from `first` on are not FREE, but at most `max`. */
+uint32_t hf_backends_count_in_use(const struct hf_backends *backends, uint32_t first, uint32_t max);
+
 /*
  * Ends drains, and frees the ids that no pin holds any more. Call it after a whole sweep, which
  * began at `sweep_start` and counted pin_counts[id] pins for each backend. Calls on_gone() for each

@@ -88,10 +88,11 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *datapl
 	return (struct hf_traffic){ 0 };
 }
 
-struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dataplane,
-							 uint16_t id)
+void hf_dataplane_read_connections(const struct hf_dataplane *dataplane, uint16_t first,
+				   uint32_t count, struct hf_conn_counters *sums)
 {
-	return (struct hf_conn_counters){ 0 };
+	for (uint32_t i = 0; i < count; i++)
+		sums[i] = (struct hf_conn_counters){ 0 };
 }
 
 struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
