@@ -321,23 +321,34 @@ static void send_due_probes(struct hf_home_updater *u, uint32_t end, struct hf_m
 	}
 }
 
+static void start_fetch(struct hf_home_updater *u, struct list_fetch *fetch, uint16_t id)
+{
+	fetch->backend = id;
+	fetch->reader = (struct hf_conn_list_reader){ .count = 0 };
+	hf_conn_list_write_request(fetch->client.request, &fetch->import.request);
+	fetch->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
+	hf_home_updater_connect(u, &fetch->client, id, u->agents->by_backend[id].list_port);
+}
+
 static void start_due_fetches(struct hf_home_updater *u, uint32_t end, struct hf_ms now)
 {
 	struct list_fetch *fetch = find_free_fetch(u);
+	uint32_t id = u->fetch_cursor, visited = 0;
 
-	for (uint32_t i = 0, id = u->fetch_cursor; fetch && i < end; i++) {
+	for (uint32_t i = 0; fetch && i < end && visited < BACKENDS_PER_TICK; i++) {
 		id = id + 1 < end ? id + 1 : 0;
+		if (!u->secret[id])
+			continue;
+		visited++;
 		if (!u->agents->by_backend[id].list_port ||
 		    !hf_list_import_start(&fetch->import, id, now))
 			continue;
-		fetch->backend = id;
-		fetch->reader = (struct hf_conn_list_reader){ .count = 0 };
-		hf_conn_list_write_request(fetch->client.request, &fetch->import.request);
-		fetch->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
-		hf_home_updater_connect(u, &fetch->client, id, u->agents->by_backend[id].list_port);
+		start_fetch(u, fetch, id);
 		u->fetch_cursor = id;
 		fetch = find_free_fetch(u);
 	}
+	if (visited == BACKENDS_PER_TICK)
+		u->fetch_cursor = id;
 }
 
 /* Reports the node as ready to announce VIPs once the first probes and lists are in, or the wait

@@ -104,7 +104,7 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 }
 
 /* Advances the backend's search, and sends the ping that is due, if any. */
-static void probe_backend(struct hf_path_probes *probes, uint16_t id)
+static void probe_backend(struct hf_path_probes *probes, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_info *backend_info = hf_backends_get(probes->deps.backends, id);
 	uint16_t size;
@@ -116,12 +116,11 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 		probes->full_mtu[id] =
 			MIN(hf_forwarding_mtu(probes->deps.forwarding, id), PACKET_MAX);
 	probes->visited_count++;
-	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, hf_now());
+	hf_pmtu_search_start_if_idle(&probes->search[id], probes->interval_ms, now);
 	/* Ping a backend that is down continuously, which shows whether its machine is alive. */
 	if (backend_info->is_down)
-		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS,
-					     hf_now());
-	size = hf_pmtu_search_tick(&probes->search[id], probes->full_mtu[id], hf_now());
+		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS, now);
+	size = hf_pmtu_search_tick(&probes->search[id], probes->full_mtu[id], now);
 	if (size)
 		send_ping(probes, id, &backend_info->address, size);
 }
@@ -131,10 +130,11 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id)
 static void on_tick(uv_timer_t *timer)
 {
 	struct hf_path_probes *probes = timer->data;
+	const struct hf_ms now = hf_now();
 	uint32_t end = probes->deps.backends->id_end;
 
 	for (uint32_t id = 1 + probes->tick_in_round; id < end; id += TICKS_PER_ROUND)
-		probe_backend(probes, id);
+		probe_backend(probes, id, now);
 	probes->tick_in_round = (probes->tick_in_round + 1) % TICKS_PER_ROUND;
 	if (probes->tick_in_round)
 		return;

@@ -42,6 +42,14 @@
 #define LOG_INTERVAL_MS 300000 /* minimum time between log lines about one member's failures */
 #define LOGGED_MAX	65536
 
+/* What is_suspect() needs to know of a member. It runs twice a second for all of them, and would
+ * otherwise spend its time on look-ups and cache misses. */
+struct member_summary {
+	uint64_t key;
+	uint16_t id; /* valid with `has_weight` */
+	bool is_down, has_weight;
+};
+
 struct hf_passive {
 	struct hf_passive_deps deps;
 	struct hf_reports *reports;
@@ -54,6 +62,9 @@ struct hf_passive {
 	/* The entries for the data plane's map of penalties, collected in this round. */
 	struct hf_penalty_entry entries[HF_PENALTY_ENTRIES];
 	uint32_t entry_count;
+	/* The members of all pools, in the order of the plan of this hf_planner_generation(). */
+	struct member_summary *summaries;
+	uint64_t summaries_generation;
 
 	/* The pool that hf_passive_select_pool() has selected: */
 	const struct hf_plan_pool *pool;
@@ -216,25 +227,53 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 	return hf_penalties_summarise(&passive->penalties, &suspect);
 }
 
+/* Returns false if out of memory. */
+static bool update_summaries(struct hf_passive *passive, const struct hf_plan *plan)
+{
+	const uint64_t generation = hf_planner_generation(passive->deps.planner);
+	const struct hf_plan_pool *const end = plan->pools + plan->config->pool_count;
+	struct member_summary *summary;
+	size_t count = 0;
+
+	if (passive->summaries && passive->summaries_generation == generation)
+		return true;
+	for (const struct hf_plan_pool *pool = plan->pools; pool < end; pool++)
+		count += pool->backend_count;
+	free(passive->summaries);
+	summary = passive->summaries = calloc(count + 1, sizeof(*summary));
+	passive->summaries_generation = generation;
+	for (const struct hf_plan_pool *pool = plan->pools; summary && pool < end; pool++)
+		for (uint32_t i = 0; i < pool->backend_count; i++) {
+			const struct hf_backend_status *u = &pool->backends[i];
+
+			*summary++ =
+				(struct member_summary){ key_of_member(pool, u),
+							 id_of_member(passive, u),
+							 u->state == HF_USABLE_DOWN, u->weight };
+		}
+	return passive->summaries;
+}
+
 /* Whether the member's report is needed. */
 static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_pool *pool,
-		       const struct hf_backend_status *u)
+		       const struct member_summary *member)
 {
-	const uint16_t id = id_of_member(passive, u);
-	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
-	const struct hf_conn_counters *last = &passive->deps.answer_rates->backend[id].last;
+	const struct hf_agent_state *host =
+		hf_home_updater_agent(passive->deps.home_updater, member->id);
+	const struct hf_conn_counters *last = &passive->deps.answer_rates->backend[member->id].last;
 	const struct hf_health_target *t =
-		hf_health_find_target(passive->deps.health, key_of_member(pool, u));
+		pool->config->check.type ? hf_health_find_target(passive->deps.health, member->key)
+					 : NULL;
 	const struct hf_penalty *first;
 
 	/* The member is down, fails checks or has a penalty. The report explains why, even without
 	 * passive health. */
-	if (u->state == HF_USABLE_DOWN || (t && t->is_checked_here && t->check.failures) ||
-	    hf_penalties_find(&passive->penalties, key_of_member(pool, u), &first))
+	if (member->is_down || (t && t->is_checked_here && t->check.failures) ||
+	    hf_penalties_find(&passive->penalties, member->key, &first))
 		return true;
 	/* The member gets new connections, and its lbhost signals failures, or none of the recent
 	 * ones was answered. */
-	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
+	return member->has_weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
 	       (host->has_report_pending || (last->begun && !last->answered));
 }
 
@@ -439,13 +478,17 @@ static void visit_suspects(struct hf_passive *passive,
 					 const struct hf_backend_status *u))
 {
 	const struct hf_plan *plan = hf_planner_plan(passive->deps.planner);
+	const struct member_summary *summary;
 
+	if (!update_summaries(passive, plan))
+		return;
+	summary = passive->summaries;
 	for (uint32_t n = 0; n < plan->config->pool_count; n++) {
 		const struct hf_plan_pool *pool = &plan->pools[n];
 		bool is_selected = false;
 
 		for (uint32_t i = 0; i < pool->backend_count; i++) {
-			if (!is_suspect(passive, pool, &pool->backends[i]))
+			if (!is_suspect(passive, pool, summary++))
 				continue;
 			if (!is_selected)
 				hf_passive_select_pool(passive, pool);
@@ -498,7 +541,9 @@ void hf_passive_stop(struct hf_passive *passive)
 
 void hf_passive_delete(struct hf_passive *passive)
 {
-	if (passive)
-		hf_reports_delete(passive->reports);
+	if (!passive)
+		return;
+	hf_reports_delete(passive->reports);
+	free(passive->summaries);
 	free(passive);
 }

@@ -190,7 +190,7 @@ static void update_search_skipping(struct hf_agents *agents, uint16_t id, struct
 	    (may_answer && now.ms - agent->last_returning_at.ms < SEARCH_WAIT_MS))
 		return;
 	agent->is_skipped_by_search = true;
-	agents->change_count++;
+	agents->skip_count++;
 }
 
 /* Returns whether the backend has an agent, or may turn out to have one. Others are probed less

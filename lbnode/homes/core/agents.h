@@ -105,6 +105,8 @@ struct hf_agents {
 	struct hf_ms idle_timeout; /* set by the caller: how long an idle flow's pin lives */
 	/* Increases when slots that wait for a backend must be checked again. */
 	uint32_t change_count;
+	/* Increases when searches start to skip a backend, which matters to nothing else. */
+	uint32_t skip_count;
 	bool has_drain_changed; /* `has_drain_changed` is set for some backend */
 	/* Increases when a backend is given up. All slots must then be checked. */
 	uint32_t given_up_count;

@@ -23,6 +23,10 @@
 
 #define SLOTS_PER_TICK 1000000 /* visiting this many takes some 3 ms */
 
+/* Limit the work for skipped backends; see write_backends_for_searches(). */
+#define MEMBERSHIPS_PER_TICK 3000
+#define SKIP_WAIT_TICKS_MAX  20
+
 struct hf_all_homes *hf_all_homes_new(void)
 {
 	return calloc(1, sizeof(struct hf_all_homes));
@@ -296,6 +300,24 @@ static void write_unreconciled(struct hf_all_homes *homes)
 	memcpy(homes->unreconciled_backends, by_pool, homes->pool_end * sizeof(*by_pool));
 }
 
+/* `has_changed`: a pool or an agent's state has. If searches only skip further backends, that may
+ * wait for a second in the largest set-up, where it happens on each tick for minutes. */
+static void write_backends_for_searches(struct hf_all_homes *homes, bool has_changed)
+{
+	const bool may_write_skips =
+		homes->ticks_since_written++ >=
+		MIN(homes->memberships->count / MEMBERSHIPS_PER_TICK, SKIP_WAIT_TICKS_MAX);
+
+	if (has_changed)
+		write_unreconciled(homes);
+	else if (homes->written_skip_count == homes->agents.skip_count || !may_write_skips)
+		return;
+	hf_returning_backends_write(homes->returning_backends, homes->pool_end, homes->memberships,
+				    &homes->agents);
+	homes->written_skip_count = homes->agents.skip_count;
+	homes->ticks_since_written = 0;
+}
+
 /* Moves the homes that can move, in as many pools as fit into one tick. Returns a digest (hash) of
  * all that still waits, for comparison between nodes. */
 uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
@@ -310,12 +332,8 @@ uint64_t hf_all_homes_move(struct hf_all_homes *homes, struct hf_ms now)
 
 		visited_slots += hf_homes_move(pool, &homes->agents) ? pool->size : 0;
 	}
-	/* Rewrite the backends for searches if a pool or an agent's state has changed. */
-	if (visited_slots || homes->processed_change_count != homes->agents.change_count) {
-		write_unreconciled(homes);
-		hf_returning_backends_write(homes->returning_backends, homes->pool_end,
-					    homes->memberships, &homes->agents);
-	}
+	write_backends_for_searches(homes, visited_slots || homes->processed_change_count !=
+								    homes->agents.change_count);
 	homes->processed_change_count = homes->agents.change_count;
 	for (uint32_t id = 0; id < homes->pool_end; id++)
 		pending_digest += hf_homes_pending_digest(&homes->pool[id]);

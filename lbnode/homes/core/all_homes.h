@@ -53,6 +53,8 @@ struct hf_all_homes {
 	uint32_t processed_change_count, generation, move_cursor;
 	/* agents.change_count when the backends' `stability` was last set. */
 	uint32_t stability_change_count;
+	/* agents.skip_count when `returning_backends` was last written, and the ticks since. */
+	uint32_t written_skip_count, ticks_since_written;
 	struct hf_pool_pin_marks pin_marks[HF_MAX_POOLS];
 };
 
