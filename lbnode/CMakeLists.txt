@@ -60,6 +60,7 @@ add_library(lbnode_dataplane STATIC
     dataplane/probe_tunnel.c
     dataplane/program.c
     dataplane/resend.c
+    dataplane/spare_tables.c
     dataplane/rings.c
     dataplane/sampler.c
     dataplane/statistics.c

@@ -347,7 +347,7 @@ void hf_on_plan_applied(void *context, const struct hf_plan *plan)
 	/* The first plan comes before the balancer exists. */
 	if (p->balancer)
 		hf_balancer_on_plan_change(p->balancer, plan);
-	hf_sync_client_set_digests(&p->sync, hf_config_digest(plan->config), plan->digest);
+	hf_sync_client_set_digests(&p->sync, plan->config_digest, plan->digest);
 	hf_lease_client_renew_soon(&p->lease);
 }
 

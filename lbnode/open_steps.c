@@ -371,7 +371,6 @@ static int open_reload(struct hf_parts *p)
 		.planner = p->planner,
 		.plan_worker = p->plan_worker,
 		.forwarding = p->forwarding,
-		.health = p->health,
 		.shared = p->shared,
 		.own_backend = &p->own_backend,
 		.sync = &p->sync.status,

@@ -236,11 +236,11 @@ static void finish_change(struct hf_reload *r, int err)
 static void on_tables_ready(void *context)
 {
 	struct hf_reload *r = context;
-	int err = r->is_reloading ? apply_config_and_keys(r) : apply_config(r, r->next);
 
+	/* The planner builds a plan of its own, which can then reuse this one's memory. */
 	hf_plan_delete(r->plan);
 	r->plan = NULL;
-	finish_change(r, err);
+	finish_change(r, r->is_reloading ? apply_config_and_keys(r) : apply_config(r, r->next));
 }
 
 /* Computes the digests of the new text, and a summary of how it differs from the active one. */
@@ -287,7 +287,7 @@ static void on_watched_files_read(uv_work_t *work, int status)
 		return;
 	if (!r->work_err && !hf_reload_has_client_lists(r->next))
 		r->work_err = -EINVAL;
-	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->deps.health, hf_now());
+	r->plan = r->work_err ? NULL : hf_planner_preview(r->deps.planner, r->next);
 	if (r->plan)
 		hf_plan_worker_build_choices(r->deps.plan_worker, r->plan, on_tables_ready, r);
 	else

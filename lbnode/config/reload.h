@@ -29,7 +29,6 @@ struct hf_reload_deps {
 	struct hf_planner *planner;
 	struct hf_plan_worker *plan_worker;
 	struct hf_forwarding *forwarding;
-	struct hf_health *health;
 	struct hf_shared_state *shared;
 	struct hf_own_backend *own_backend;
 	const struct hf_sync_status *sync;

@@ -174,16 +174,25 @@ static int init_sources_from_old(struct hf_discovery *d, const struct hf_discove
 	return err;
 }
 
+struct hf_discovery *hf_discovery_preview(const struct hf_config *config,
+					  const struct hf_discovery *old)
+{
+	struct hf_discovery *d = allocate_discovery(config, old->instance);
+
+	if (!d || init_sources_from_old(d, old) == 0)
+		return d;
+	hf_discovery_delete(d);
+	return NULL;
+}
+
 struct hf_discovery *hf_discovery_new(const struct hf_config *config,
 				      const struct hf_discovery *old,
 				      void (*on_change)(void *context), void *context)
 {
-	struct hf_discovery *d = allocate_discovery(config, old->instance);
+	struct hf_discovery *d = hf_discovery_preview(config, old);
 
-	if (!d || init_sources_from_old(d, old) < 0) {
-		hf_discovery_delete(d);
+	if (!d)
 		return NULL;
-	}
 	d->on_change = on_change;
 	d->context = context;
 	for (uint32_t i = 0; i < config->pool_count; i++)
@@ -252,6 +261,15 @@ void hf_discovery_commit(struct hf_discovery *d)
 			hf_stored_list_save(s, d->instance);
 		s->info.is_saved = true;
 	}
+}
+
+uint32_t hf_discovery_count_uncommitted(const struct hf_discovery *d)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < d->config->pool_count; i++)
+		count += d->sources[i].is_uncommitted;
+	return count;
 }
 
 /* For new lists that together have too many backends: rolls back the longest uncommitted one.

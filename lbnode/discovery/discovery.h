@@ -56,4 +56,12 @@ const char *hf_discovery_error(const struct hf_discovery *discovery, uint32_t po
  * may be NULL. */
 bool hf_discovery_is_switching_source(const struct hf_discovery *discovery, uint32_t pool);
 
+/* Like hf_discovery_new(), but only carries the lists over, and reads no member file. The result
+ * must not be started. */
+struct hf_discovery *hf_discovery_preview(const struct hf_config *config,
+					  const struct hf_discovery *old);
+
+/* Returns the number of pools whose latest list is not in force yet. */
+uint32_t hf_discovery_count_uncommitted(const struct hf_discovery *discovery);
+
 #endif

@@ -68,9 +68,11 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p);
 }
 
-void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices)
+void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices,
+			  struct hf_spare_tables *spare_tables)
 {
 	pools->precomputed_choices = choices;
+	pools->spare_tables = spare_tables;
 }
 
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
@@ -100,13 +102,37 @@ bool hf_pools_has_peers(const struct hf_pools *p)
 	return p->has_peers;
 }
 
+static bool is_same_pool(const struct installed_pool *installed, const struct hf_config_pool *pool)
+{
+	return installed->size == pool->table_size && strcmp(installed->name, pool->name) == 0;
+}
+
+/* A name that starts with '?' is a placeholder for a removed pool whose real name is unknown. Its
+ * hash is 0. Other hashes cover the table size and the name. */
+static uint64_t hash_pool_name(const struct hf_config_pool *pool)
+{
+	uint64_t hash = pool->name[0] == '?' ? 0 : pool->table_size;
+
+	for (const char *c = pool->name; hash && *c; c++)
+		hash = hf_hash_mix64(hash ^ (uint8_t)*c);
+	return hash;
+}
+
+static uint32_t likely_id_index(const struct hf_pools *p, uint64_t name_hash)
+{
+	return name_hash % (sizeof(p->likely_id) / sizeof(p->likely_id[0]));
+}
+
 /* Returns the id of the pool with this name and table size, or else the lowest free id. */
 uint16_t hf_pools_find_id(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
+	const uint16_t likely_id = p->likely_id[likely_id_index(p, hash_pool_name(pool))];
 	uint16_t free_id = p->homes->pool_end;
 
+	if (is_same_pool(&p->pool[likely_id], pool))
+		return likely_id;
 	for (uint16_t i = p->homes->pool_end; i-- > 0;) {
-		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
+		if (is_same_pool(&p->pool[i], pool))
 			return i;
 		if (!p->pool[i].name[0])
 			free_id = i;
@@ -124,11 +150,8 @@ void hf_pools_init_pool(struct hf_pools *p, uint16_t id, const struct hf_config_
 	installed->size = pool->table_size;
 	installed->disagreement =
 		(struct hf_disagreement){ .have_tables_ever_agreed = p->has_any_pool_agreed };
-	/* A name that starts with '?' is a placeholder for a removed pool whose real name is
-	 * unknown. Its hash is 0. Other hashes cover the table size and the name. */
-	installed->name_hash = pool->name[0] == '?' ? 0 : installed->size;
-	for (const char *c = installed->name; installed->name_hash && *c; c++)
-		installed->name_hash = hf_hash_mix64(installed->name_hash ^ (uint8_t)*c);
+	installed->name_hash = hash_pool_name(pool);
+	p->likely_id[likely_id_index(p, installed->name_hash)] = id;
 }
 
 _Static_assert(HF_HELD_TABLES_MAX == HF_MAX_POOLS, "service files can't use up the ids");
@@ -164,6 +187,10 @@ struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 
 int hf_pools_find_by_hash(const struct hf_pools *p, uint64_t name_hash)
 {
+	const uint16_t likely_id = p->likely_id[likely_id_index(p, name_hash)];
+
+	if (name_hash && p->pool[likely_id].name_hash == name_hash && p->pool[likely_id].slots)
+		return likely_id;
 	for (int id = 0; name_hash && id < (int)p->homes->pool_end; id++)
 		if (p->pool[id].name_hash == name_hash && p->pool[id].slots)
 			return id;
@@ -319,11 +346,6 @@ bool hf_pools_is_slot_stable(const struct hf_pools *p, const struct hf_flow_quer
 bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 {
 	return pool >= HF_MAX_POOLS || p->homes->pool[pool].agreement == HF_TABLES_DIFFER;
-}
-
-static bool is_same_pool(const struct installed_pool *installed, const struct hf_config_pool *pool)
-{
-	return installed->size == pool->table_size && strcmp(installed->name, pool->name) == 0;
 }
 
 /* Sets differs[i] if the configuration's i-th pool has differed between nodes for `min_ms`. Ids

@@ -28,6 +28,7 @@
 struct hf_all_homes;
 struct hf_pool_keys;
 struct hf_pools;
+struct hf_spare_tables;
 
 /* The arguments are borrowed, and must outlive the pools. `backends` must have assigned ids to a
  * plan's backends before that plan is applied here. Returns NULL if out of memory. */
@@ -35,8 +36,10 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 			      struct hf_all_homes *homes);
 void hf_pools_delete(struct hf_pools *pools);
 
-/* Sets the choices that were computed in advance for the next plan, or NULL. They are borrowed. */
-void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices);
+/* Sets the choices and the empty tables that were made in advance for the next plan, or NULL. They
+ * are borrowed. */
+void hf_pools_set_choices(struct hf_pools *pools, const struct hf_choice_cache *choices,
+			  struct hf_spare_tables *spare_tables);
 /* Sets the keys that encrypt server IDs, for plans of this configuration. Both arguments are
  * borrowed. */
 void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,

@@ -16,6 +16,7 @@
 
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/dataplane/spare_tables.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/homes/core/summary.h"
@@ -101,7 +102,8 @@ static int stage_table(const struct hf_pools *p, const struct installed_pool *in
 		hf_error("can't build the table of pool %s: %s", pool->config->name,
 			 strerror(-err));
 	else if (!has_same_choices(installed, choices))
-		err = staged->table_fd = hf_kernel_table_create_slots(size, &staged->slots);
+		err = staged->table_fd =
+			hf_spare_tables_pop_or_create(p->spare_tables, size, &staged->slots);
 	if (staged->slots) {
 		hf_slots_fill(staged->slots, choices, installed->slots, size);
 		set_quic_lb_flags(staged->slots, size, pool->config->quic_count);

@@ -72,9 +72,12 @@ struct hf_pools {
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	struct hf_all_homes *homes;
-	/* Choices computed in advance for the next plan; NULL: none. */
+	/* Choices and empty tables made in advance for the next plan; NULL: none. */
 	const struct hf_choice_cache *precomputed_choices;
+	struct hf_spare_tables *spare_tables;
 	struct installed_pool pool[HF_MAX_POOLS];
+	/* By name hash, modulo the size: the id of the last pool that had it. It may be wrong. */
+	uint16_t likely_id[4 * HF_MAX_POOLS];
 	struct hf_memberships memberships; /* which pools each backend is in */
 	bool is_purging[HF_MAX_BACKENDS];  /* backends that are being removed from the slots */
 	uint32_t pools_to_purge;	   /* number of pools that the purge has yet to visit */

@@ -6,8 +6,9 @@
  * current state and weight.
  *
  * If the members change, the health checks are reconfigured, and the plan is applied synchronously.
- * If only states or weights change, a worker thread first computes the Maglev tables. Changes that
- * come close together are coalesced. If applying fails, the old plan stays active.
+ * If only states or weights change, or the members of many pools, a worker thread first computes
+ * the Maglev tables. Changes that come close together are coalesced. If applying fails, the old
+ * plan stays active.
  */
 #include "lbnode/plan/planner.h"
 
@@ -36,6 +37,9 @@
  * nodes. */
 #define COALESCE_MS	20
 #define MIN_INTERVAL_MS 250
+
+/* For up to this many pools with new lists, the tables are computed in the event loop. */
+#define SYNCHRONOUS_POOLS_MAX 16
 
 /* After each change, the nodes' tables differ for a moment. Only if a pool's tables differ for this
  * long are the nodes assumed to have different members in it. */
@@ -111,7 +115,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	err = hf_check_runner_configure(planner->deps.check_runner, members);
 	if (err)
 		return err;
-	plan = hf_plan_new(members, planner->health, hf_now());
+	plan = hf_plan_next(planner->plan, members, planner->health, hf_now());
 	err = plan ? hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now())
 		   : -ENOMEM;
 	if (err) {
@@ -189,7 +193,8 @@ static void on_maglev_tables_ready(void *context)
  * changed. */
 static void replan_same_members(struct hf_planner *planner)
 {
-	struct hf_plan *plan = hf_plan_new(planner->members, planner->health, hf_now());
+	struct hf_plan *plan =
+		hf_plan_next(planner->plan, planner->members, planner->health, hf_now());
 
 	planner->last_planned = hf_now();
 	/* This node's own check result may have changed without changing the cluster's verdict on
@@ -203,6 +208,61 @@ static void replan_same_members(struct hf_planner *planner)
 	hf_plan_worker_build_choices(planner->deps.worker, plan, on_maglev_tables_ready, planner);
 }
 
+static struct hf_plan *preview_discovery(struct hf_planner *planner,
+					 const struct hf_discovery *discovery)
+{
+	struct hf_all_members *members = hf_discovery_build_members(discovery, NULL);
+	struct hf_plan *plan =
+		members ? hf_plan_next(planner->plan, members, planner->health, hf_now()) : NULL;
+
+	hf_all_members_delete(members);
+	return plan;
+}
+
+struct hf_plan *hf_planner_preview(struct hf_planner *planner, const struct hf_config *config)
+{
+	struct hf_discovery *discovery = hf_discovery_preview(config, planner->discovery);
+	struct hf_plan *plan = discovery ? preview_discovery(planner, discovery) : NULL;
+
+	hf_discovery_delete(discovery);
+	return plan;
+}
+
+/* Saves the gossiped key-value store, which has the health verdicts, for the next lbnode
+ * process. */
+static void finish_planning(struct hf_planner *planner)
+{
+	planner->members_changed = false;
+	hf_kv_file_save(planner->deps.lbnode->instance, hf_shared_store(planner->deps.shared));
+	hf_check_runner_reschedule(planner->deps.check_runner);
+}
+
+static void on_preview_tables_ready(void *context)
+{
+	HF_TIMED_STEP("planning a change of backends");
+	struct hf_planner *planner = context;
+
+	hf_plan_delete(planner->pending_plan);
+	planner->pending_plan = NULL;
+	apply_discovery_with_retries(planner, planner->members);
+	finish_planning(planner);
+	hf_plan_worker_end(planner->deps.worker);
+}
+
+/* If many pools have new lists, has the worker compute their tables first, and returns true. */
+static bool start_preview(struct hf_planner *planner)
+{
+	if (hf_discovery_count_uncommitted(planner->discovery) <= SYNCHRONOUS_POOLS_MAX)
+		return false;
+	planner->pending_plan = preview_discovery(planner, planner->discovery);
+	if (!planner->pending_plan)
+		return false;
+	hf_plan_worker_begin(planner->deps.worker);
+	hf_plan_worker_build_choices(planner->deps.worker, planner->pending_plan,
+				     on_preview_tables_ready, planner);
+	return true;
+}
+
 static void on_plan_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("planning a change of backends");
@@ -211,6 +271,8 @@ static void on_plan_timer(uv_timer_t *timer)
 	/* If another change is in progress, the worker calls hf_planner_schedule() when it ends. */
 	if (hf_plan_worker_defer_if_busy(planner->deps.worker, hf_planner_schedule, planner))
 		return;
+	if (planner->members_changed && start_preview(planner))
+		return;
 	/* The members must also be rebuilt if other nodes report removed backends that this node
 	 * does not have yet. */
 	if (planner->members_changed ||
@@ -218,11 +280,7 @@ static void on_plan_timer(uv_timer_t *timer)
 		apply_discovery_with_retries(planner, planner->members);
 	else
 		replan_same_members(planner);
-	planner->members_changed = false;
-	/* Save the gossiped key-value store, which has the health verdicts, for the next lbnode
-	 * process. */
-	hf_kv_file_save(planner->deps.lbnode->instance, hf_shared_store(planner->deps.shared));
-	hf_check_runner_reschedule(planner->deps.check_runner);
+	finish_planning(planner);
 }
 
 void hf_planner_schedule(void *context)

@@ -83,4 +83,9 @@ const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner
  * happened to the configuration. */
 void hf_planner_log(const struct hf_planner *planner, const char *event);
 
+/* Returns a forecast of the plan that `config` would get, with the members that discovery has found
+ * so far. It serves to compute Maglev tables in advance. The caller deletes it. Returns NULL if out
+ * of memory. */
+struct hf_plan *hf_planner_preview(struct hf_planner *planner, const struct hf_config *config);
+
 #endif

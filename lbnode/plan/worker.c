@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/dataplane/spare_tables.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/core/choices.h"
@@ -39,6 +40,7 @@ struct hf_plan_worker {
 	const struct hf_plan *plan;
 	bool is_outdated[HF_CONFIG_POOLS_MAX]; /* by pool index in the plan: needs new choices */
 	struct hf_choice_cache *choices;
+	struct hf_spare_tables *spare_tables;
 	void (*on_built)(void *context);
 };
 
@@ -54,10 +56,18 @@ struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct
 	return w;
 }
 
+static void discard_results(struct hf_plan_worker *w)
+{
+	hf_choice_cache_delete(w->choices);
+	hf_spare_tables_delete(w->spare_tables);
+	w->choices = NULL;
+	w->spare_tables = NULL;
+}
+
 void hf_plan_worker_delete(struct hf_plan_worker *w)
 {
 	if (w)
-		hf_choice_cache_delete(w->choices);
+		discard_results(w);
 	free(w);
 }
 
@@ -87,9 +97,8 @@ void hf_plan_worker_end(struct hf_plan_worker *w)
 	struct waiter waiters[WAITERS_MAX];
 	uint32_t count = w->waiter_count;
 
-	hf_pools_set_choices(w->pools, NULL);
-	hf_choice_cache_delete(w->choices);
-	w->choices = NULL;
+	hf_pools_set_choices(w->pools, NULL, NULL);
+	discard_results(w);
 	w->is_busy = false;
 	/* Iterate over a copy: the first waiter may begin a new change, and the others then
 	 * register again. */
@@ -134,9 +143,14 @@ static void build_outdated_choices(uv_work_t *work)
 {
 	struct hf_plan_worker *w = work->data;
 
-	for (uint32_t i = 0; i < w->plan->config->pool_count; i++)
-		if (w->is_outdated[i])
-			hf_choice_cache_add_pool(w->choices, &w->plan->pools[i]);
+	for (uint32_t i = 0; i < w->plan->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &w->plan->pools[i];
+
+		if (!w->is_outdated[i])
+			continue;
+		hf_choice_cache_add_pool(w->choices, pool);
+		hf_spare_tables_add(w->spare_tables, pool->config->table_size);
+	}
 }
 
 static void on_choices_built(uv_work_t *work, int status)
@@ -146,7 +160,7 @@ static void on_choices_built(uv_work_t *work, int status)
 	(void)status;
 	if (!w->lbnode->is_running)
 		return;
-	hf_pools_set_choices(w->pools, w->choices);
+	hf_pools_set_choices(w->pools, w->choices, w->spare_tables);
 	w->on_built(w->context);
 }
 
@@ -158,10 +172,12 @@ void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan
 	w->plan = plan;
 	w->on_built = done;
 	w->context = context;
-	w->choices = count ? hf_choice_cache_new(count) : NULL;
-	/* If no pool is outdated or memory is short, skip the thread. Missing choices are computed
-	 * when the plan is applied. */
-	if (w->choices)
+	w->choices = hf_choice_cache_new(count);
+	w->spare_tables = hf_spare_tables_new(count);
+	/* If memory is short, skip the thread. Missing choices are computed when the plan is
+	 * applied. The thread runs even if no pool is outdated, so that the event loop has an
+	 * iteration between building a large plan and applying it. */
+	if (w->choices && w->spare_tables)
 		uv_queue_work(w->lbnode->loop, &w->work, build_outdated_choices, on_choices_built);
 	else
 		done(context);

@@ -38,8 +38,8 @@ void hf_plan_worker_read_config(struct hf_plan_worker *worker, const char *path,
 				void *context);
 
 /* Computes, in the thread, the choices of those pools of the plan whose installed tables are
- * outdated. Then calls done(); at once if there are none. The plan is borrowed, and must live until
- * then. Apply the plan before hf_plan_worker_end(), which discards the choices. */
+ * outdated, and creates empty tables for them. Then calls done(). The plan is borrowed, and must
+ * live until then. Apply the plan before hf_plan_worker_end(), which discards the results. */
 void hf_plan_worker_build_choices(struct hf_plan_worker *worker, const struct hf_plan *plan,
 				  void (*done)(void *context), void *context);
 

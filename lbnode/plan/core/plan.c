@@ -6,6 +6,7 @@
 
 #include <netinet/in.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lib/config/digest.h"
 
@@ -60,10 +61,10 @@ static bool is_wildcard(const struct hf_config_service *s)
 	       (s->protocol != IPPROTO_TCP && s->protocol != IPPROTO_UDP);
 }
 
-/* Computes each pool's digest from its backends and its services. Which flows a wildcard service
- * gets depends on all other services, so its pool's digest covers those, too. Hashes are added up,
- * so that the order of the services does not matter. */
-static void compute_pool_digests(struct hf_plan *plan)
+/* Computes the digests that depend only on the configuration. Which flows a wildcard service gets
+ * depends on all other services, so its pool's digest covers those, too. Hashes are added up, so
+ * that the order of the services does not matter. */
+static void compute_config_digests(struct hf_plan *plan)
 {
 	const struct hf_config *config = plan->config;
 	bool has_wildcard[HF_CONFIG_POOLS_MAX] = { false };
@@ -76,20 +77,72 @@ static void compute_pool_digests(struct hf_plan *plan)
 		hf_config_hash_init(&hash);
 		hf_config_hash_service(&hash, s, config->pools[s->pool].name);
 		digest = hf_config_hash_end(&hash);
-		plan->pools[s->pool].digest += digest;
+		plan->pools[s->pool].services_digest += digest;
 		plan->services_digest += digest;
 		has_wildcard[s->pool] |= is_wildcard(s);
 	}
-	for (uint32_t i = 0; i < config->pool_count; i++) {
-		hf_config_hash_init(&hash);
-		hash_planned_pool(&hash, &plan->pools[i]);
-		plan->pools[i].digest +=
-			hf_config_hash_end(&hash) + (has_wildcard[i] ? plan->services_digest : 0);
-	}
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		plan->pools[i].services_digest += has_wildcard[i] ? plan->services_digest : 0;
+	plan->config_digest = hf_config_digest(config);
 }
 
-struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
-			    struct hf_ms now)
+static void copy_config_digests(struct hf_plan *plan, const struct hf_plan *previous)
+{
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		plan->pools[i].services_digest = previous->pools[i].services_digest;
+	plan->services_digest = previous->services_digest;
+	plan->config_digest = previous->config_digest;
+}
+
+/* Whether hash_planned_pool() has the same result for two states of one pool. */
+static bool has_same_hash(const struct hf_plan_pool *a, const struct hf_plan_pool *b)
+{
+	if (a->backend_count != b->backend_count)
+		return false;
+	for (uint32_t i = 0; i < a->backend_count; i++) {
+		const struct hf_backend_status *x = &a->backends[i], *y = &b->backends[i];
+
+		if (hf_backend_apply_factor(x, x->weight) !=
+			    hf_backend_apply_factor(y, y->weight) ||
+		    !hf_address_equal(&x->member.address, &y->member.address) ||
+		    strcmp(x->member.name, y->member.name) != 0)
+			return false;
+	}
+	return true;
+}
+
+static uint64_t compute_backends_digest(const struct hf_plan_pool *pool)
+{
+	struct hf_config_hash hash;
+
+	hf_config_hash_init(&hash);
+	hash_planned_pool(&hash, pool);
+	return hf_config_hash_end(&hash);
+}
+
+/* `previous` is a plan of the same configuration, or NULL. */
+static void compute_digests(struct hf_plan *plan, const struct hf_plan *previous)
+{
+	bool has_changed = !previous;
+
+	if (previous)
+		copy_config_digests(plan, previous);
+	else
+		compute_config_digests(plan);
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		struct hf_plan_pool *pool = &plan->pools[i];
+		const bool is_same = previous && has_same_hash(pool, &previous->pools[i]);
+
+		pool->backends_digest = is_same ? previous->pools[i].backends_digest
+						: compute_backends_digest(pool);
+		pool->digest = pool->services_digest + pool->backends_digest;
+		has_changed |= !is_same;
+	}
+	plan->digest = has_changed ? compute_plan_digest(plan) : previous->digest;
+}
+
+struct hf_plan *hf_plan_next(const struct hf_plan *previous, const struct hf_all_members *members,
+			     struct hf_health *health, struct hf_ms now)
 {
 	struct hf_plan *plan = calloc(1, sizeof(*plan));
 	bool ok;
@@ -105,9 +158,14 @@ struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_heal
 		hf_plan_delete(plan);
 		return NULL;
 	}
-	plan->digest = compute_plan_digest(plan);
-	compute_pool_digests(plan);
+	compute_digests(plan, previous && previous->config == plan->config ? previous : NULL);
 	return plan;
+}
+
+struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
+			    struct hf_ms now)
+{
+	return hf_plan_next(NULL, members, health, now);
 }
 
 struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_health *health,

@@ -25,6 +25,8 @@ struct hf_plan_pool {
 	/* The state of the pool's service discovery. */
 	struct hf_source_state source;
 	uint64_t digest; /* hash of this pool and its services, for comparing nodes */
+	/* Its two parts. The first depends only on the configuration. */
+	uint64_t services_digest, backends_digest;
 };
 
 static inline uint32_t hf_plan_total_backends(const struct hf_plan_pool *pool)
@@ -38,6 +40,7 @@ struct hf_plan {
 	uint64_t digest; /* a hash that is the same on all nodes whose tables are equal */
 	/* A hash of all services. */
 	uint64_t services_digest;
+	uint64_t config_digest; /* hf_config_digest() */
 };
 
 /*
@@ -48,6 +51,9 @@ struct hf_plan {
  */
 struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
 			    struct hf_ms now);
+/* The same, but reuses the digests of what is as in `previous`, which may be NULL. */
+struct hf_plan *hf_plan_next(const struct hf_plan *previous, const struct hf_all_members *members,
+			     struct hf_health *health, struct hf_ms now);
 /* Builds a plan from the backends that the configuration lists, without discovered members. */
 struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_health *health,
 				  struct hf_ms now);
