@@ -292,7 +292,7 @@ static void on_list_done(void *context, int err)
 	if (err == -ECANCELED)
 		return;
 	if (agent->list_error && !old_error && agent->list_port &&
-	    !fetch->import.request.only_services)
+	    (!fetch->import.request.only_services || fetch->import.is_port_check))
 		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
 			  hf_endpoint_format(&hf_backends_get(u->backends, id)->address,
 					     agent->list_port, text),

@@ -31,6 +31,11 @@
  * other nodes. */
 #define RESTART_GRACE_MS 2000
 
+/* A list with more connections is too costly to fetch after each lost probe. */
+#define SHORT_LIST_MAX 1000
+/* After a list beyond its quota, the wait for the next one doubles this often, up to 64 s. */
+#define QUOTA_DOUBLINGS_MAX 6
+
 /* A node's rate limits, the same for any number of backends and connections: per second 500 probes,
  * and 200 lists or 50,000 list entries. Urgent lists are exempt. */
 #define MS_PER_PROBE   2
@@ -202,6 +207,20 @@ static bool is_agent_expected(const struct hf_agent_state *agent)
 	       (agent->is_unreachable && !agent->is_given_up);
 }
 
+/* Connects to the list port at once: a refused connection shows sooner than more probes that lbhost
+ * is gone. That is urgent, since a backend without lbhost would not return the packets that a
+ * search sends there. Version 1 of the protocol can only send whole lists. */
+static void on_first_probe_lost(struct hf_agent_state *agent)
+{
+	const bool has_long_list = agent->list_error == -EDQUOT ||
+				   (agent->sends_lists && agent->connections > SHORT_LIST_MAX);
+
+	if (has_long_list && agent->return_support >= HF_RETURNS_ERRORS_TOO)
+		agent->is_port_check_due = true;
+	else if (agent->sends_lists || !agent->list_error || has_long_list)
+		agent->list_due_at.ms = 0;
+}
+
 /* Returns whether a probe is due. If so, draws the conclusions from the unanswered ones, and counts
  * the new one as unanswered until it comes back. The caller must send it. */
 bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms now)
@@ -211,17 +230,15 @@ bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms n
 	if (now.ms < agent->probe_due_at.ms)
 		return false;
 	charge_budget(&agents->probe_budget_at, MS_PER_PROBE, now);
-	/* After the first lost probe, fetch a list at once: a refused connection shows sooner than
-	 * more probes that lbhost is gone. That is urgent, since a backend without lbhost would not
-	 * return the packets that a search sends there. */
-	if (agent->unanswered_probes == 1 && (agent->sends_lists || !agent->list_error))
-		agent->list_due_at.ms = 0;
+	if (agent->unanswered_probes == 1)
+		on_first_probe_lost(agent);
 	/* If that fetch gets no answer either, the whole machine is unreachable. */
 	if (agent->unanswered_probes > 1)
 		agent->is_unreachable |= agent->list_error == -ETIMEDOUT ||
 					 agent->list_error == -EHOSTUNREACH ||
 					 agent->list_error == -ENETUNREACH ||
-					 (agent->is_fetching && !agent->list_error);
+					 (agent->is_fetching &&
+					  (!agent->list_error || agent->list_error == -EDQUOT));
 	/* Stop relying on returns after MAX_UNANSWERED_PROBES. If the list port refuses
 	 * connections, one lost probe is proof enough. */
 	if (agent->unanswered_probes <
@@ -335,11 +352,12 @@ bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id)
 	return agent->list_port && (!agent->list_due_at.ms || agent->is_fetching);
 }
 
-/* Returns when the next list is due. An empty list signals that a drain has ended. So if the last
- * list was empty, but predates the last change of a pool, the next one comes early. */
+/* Returns when the next list is due. If the last one predates the last change of a pool, the next
+ * one comes early in two cases. The last one was empty, which signals that a drain has ended. Or it
+ * exceeded the quota, and fewer connections may need pins now. */
 static int64_t effective_list_due_ms(const struct hf_agent_state *agent)
 {
-	if (agent->sends_lists && !agent->connections &&
+	if (((agent->sends_lists && !agent->connections) || agent->list_error == -EDQUOT) &&
 	    !is_after_pool_changes(agent, agent->requested_as_of))
 		return MIN(agent->list_due_at.ms, agent->backoff_until.ms + LIST_INTERVAL_MS);
 	return agent->list_due_at.ms;
@@ -371,6 +389,7 @@ bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
 	request->max_age.ms = MIN(request->max_age.ms, now.ms - agent->stability.stable_at.ms);
 	agent->requested_as_of.ms = now.ms - request->max_age.ms;
 	agent->is_fetching = true;
+	agent->is_port_check_due = false;
 	/* Any value but 0, so that a demand for a list "at once" during this fetch can be
 	 * noticed. */
 	agent->list_due_at = now;
@@ -378,6 +397,26 @@ bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
 		charge_budget(&agents->list_budget_at,
 			      MS_PER_LIST + agent->connections / ENTRIES_PER_MS, now);
 	return true;
+}
+
+bool hf_agents_start_port_check(struct hf_agents *agents, uint16_t id,
+				struct hf_conn_list_request *request)
+{
+	struct hf_agent_state *agent = &agents->by_backend[id];
+
+	if (!agent->is_port_check_due || !agent->list_port || agent->is_fetching)
+		return false;
+	*request = (struct hf_conn_list_request){ .version = HF_RETURNS_ERRORS_TOO,
+						  .only_services = true,
+						  .ticket = agent->ticket };
+	agent->is_port_check_due = false;
+	agent->is_fetching = true;
+	return true;
+}
+
+void hf_agents_on_port_check_passed(struct hf_agents *agents, uint16_t id)
+{
+	agents->by_backend[id].is_fetching = false;
 }
 
 /* Returns true once when the backend has stopped sending lists. The caller then turns its last list
@@ -439,6 +478,16 @@ static int64_t time_to_next_list(const struct hf_fetch_result *result)
 	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
 }
 
+/* A list beyond its quota is fetched in vain, and the next one will hardly be shorter. */
+static int64_t time_to_retry(const struct hf_agent_state *agent)
+{
+	const int64_t normal = agent->has_ever_sent_list ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS;
+
+	return agent->list_error == -EDQUOT
+		       ? MAX(normal, PROBE_INTERVAL_MS << agent->lists_over_quota)
+		       : normal;
+}
+
 /* Records as of when the backend is reconciled, and makes waiting slots check again. */
 static void update_reconciled(struct hf_agents *agents, struct hf_agent_state *agent,
 			      const struct hf_fetch_result *result)
@@ -472,11 +521,13 @@ void hf_agents_on_fetch_done(struct hf_agents *agents, uint16_t id,
 		now.ms + MIN(result->entries / URGENT_ENTRIES_PER_MS, BACKOFF_MS_MAX);
 	/* If another list became due at once (0) during this fetch, leave it at that. */
 	if (agent->list_due_at.ms && result->error)
-		agent->list_due_at.ms =
-			agent->backoff_until.ms +
-			(agent->has_ever_sent_list ? PROBE_INTERVAL_MS : SLOW_INTERVAL_MS);
+		agent->list_due_at.ms = agent->backoff_until.ms + time_to_retry(agent);
 	else if (agent->list_due_at.ms)
 		agent->list_due_at.ms = now.ms + time_to_next_list(result);
+	if (!result->error)
+		agent->lists_over_quota = 0;
+	else if (result->error == -EDQUOT && agent->lists_over_quota < QUOTA_DOUBLINGS_MAX)
+		agent->lists_over_quota++;
 	/* A reply with `only_services` has no connections, and so is not a full list. */
 	set_sends_lists(agents, agent, !result->error && !request->only_services);
 	if (!result->error)

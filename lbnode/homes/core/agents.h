@@ -90,6 +90,9 @@ struct hf_agent_state {
 	 * list. */
 	uint8_t unanswered_probes, visibility_seq, listed_visibility_seq;
 	bool is_fetching, is_out_of_service, has_answered;
+	/* A port check is a fetch without connections, which only tests whether lbhost answers. */
+	bool is_port_check_due;
+	uint8_t lists_over_quota; /* how many lists in a row have exceeded the quota */
 	/* Lower bounds on when three lists were made: the last one requested, the last complete
 	 * one, and the one that reconciled the backend. 0: there is no such list. */
 	struct hf_ms requested_as_of, listed_as_of, reconciled_as_of;
@@ -162,6 +165,11 @@ void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_retur
  * list. */
 bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
 			   struct hf_conn_list_request *request, struct hf_ms now);
+/* The same for a port check, which replaces a long list after a lost probe. If it passes, call
+ * hf_agents_on_port_check_passed(). If it fails, it counts as a failed fetch. */
+bool hf_agents_start_port_check(struct hf_agents *agents, uint16_t id,
+				struct hf_conn_list_request *request);
+void hf_agents_on_port_check_passed(struct hf_agents *agents, uint16_t id);
 /* Returns whether the backend's first list, or the first after a change of its lbhost, is still to
  * come. */
 bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id);

@@ -29,26 +29,36 @@ static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 	       hf_homes_are_enabled(&homes->pool[pool]);
 }
 
-/* Starts an import if the backend's list is due, and returns whether it is. */
+/* Returns whether the backend is in pools, and none of them uses homes. */
+static bool needs_no_connections(const struct hf_all_homes *homes, uint16_t backend)
+{
+	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
+	bool needs_none = member;
+
+	for (; member; member = hf_memberships_next(homes->memberships, member))
+		needs_none &= !pool_needs_lists(homes, member->pool);
+	return needs_none;
+}
+
+/* Starts an import if the backend's list or a port check is due, and returns whether one is. */
 bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
 {
 	struct hf_all_homes *homes = import->homes;
-	const struct hf_membership *member = hf_memberships_first(homes->memberships, backend);
 	struct hf_conn_list_request request;
+	const bool is_list_due = hf_agents_start_fetch(&homes->agents, backend, &request, now);
 
-	if (!hf_agents_start_fetch(&homes->agents, backend, &request, now))
+	if (!is_list_due && !hf_agents_start_port_check(&homes->agents, backend, &request))
 		return false;
-	/* If the backend is in pools, and none of them uses homes, skip the connections. Request
-	 * only which services' sockets lbhost can see; those in a container are hidden from it. */
-	request.only_services = member;
-	for (; member; member = hf_memberships_next(homes->memberships, member))
-		request.only_services &= !pool_needs_lists(homes, member->pool);
+	/* Without connections, the list only shows which services' sockets lbhost can see; those in
+	 * a container are hidden from it. */
+	request.only_services |= needs_no_connections(homes, backend);
 	*import = (struct hf_list_import){
 		homes,
 		import->sharing,
 		import->sweeper,
 		backend,
 		request,
+		.is_port_check = !is_list_due,
 		.result.removed_vips.generation = homes->removed_vips.generation,
 		.list = { .as_of = now, .ticket = request.ticket },
 		.pools_generation = homes->agents.by_backend[backend].stability.generation,
@@ -391,7 +401,7 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 		error = -ESTALE;
 	if (!error && import->quota_used > hf_sweeper_list_quota(import->sweeper, import->backend))
 		error = -EDQUOT;
-	if (!error) {
+	if (!error && !import->is_port_check) {
 		offer_all_listed(import);
 		offer_missing(import, &agent->list);
 		import->result.visible_services = find_visible_bits(import);
@@ -403,7 +413,11 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 	hf_conn_list_free(&import->list);
 	hf_conn_list_free(&import->always_pinned_conns);
 	import->result.error = error;
-	hf_agents_on_fetch_done(agents, import->backend, &import->request, &import->result, now);
+	if (!error && import->is_port_check)
+		hf_agents_on_port_check_passed(agents, import->backend);
+	else
+		hf_agents_on_fetch_done(agents, import->backend, &import->request, &import->result,
+					now);
 	if (agent->has_ever_sent_list && !had_sent_list)
 		invalidate_pools(import->homes, import->backend);
 }

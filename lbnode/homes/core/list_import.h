@@ -24,6 +24,7 @@ struct hf_list_import {
 
 	uint16_t backend;
 	struct hf_conn_list_request request;
+	bool is_port_check; /* the answer is not used (agents.h) */
 	struct hf_fetch_result result;
 	/* The connections read so far. Those of pools without homes, where each connection gets a
 	 * pin anyway, are stored apart. */

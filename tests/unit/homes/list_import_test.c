@@ -390,6 +390,94 @@ static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **st
 	assert_true(hf_agents_is_reconciled(&n.settled.agents, OTHER));
 }
 
+/* Returns the seconds until the next fetch starts. */
+static int wait_for_fetch(uint16_t backend)
+{
+	int seconds = 0;
+
+	for (; !hf_list_import_start(&n.listing, backend, n.now); seconds++)
+		n.now.ms += 1000;
+	return seconds;
+}
+
+static void lists_beyond_their_quota_are_fetched_ever_less_often(void **state)
+{
+	static const int waits[] = { 1, 2, 4, 8, 16, 32, 64, 64 };
+
+	(void)state;
+	give_list(OTHER, 0, 0);
+	begin_list(OTHER);
+	for (size_t i = 0; i < sizeof(waits) / sizeof(waits[0]); i++) {
+		hf_list_import_finish(&n.listing, -EDQUOT, n.now);
+		assert_int_equal(wait_for_fetch(OTHER), waits[i]);
+	}
+	/* After a change of the pool, fewer connections may need pins. */
+	hf_list_import_finish(&n.listing, -EDQUOT, n.now);
+	change_pool(0, HF_TABLES_AGREE);
+	assert_int_equal(wait_for_fetch(OTHER), 5);
+	/* A list that fits ends the backoff. */
+	hf_list_import_finish(&n.listing, 0, n.now);
+	wait_for_fetch(OTHER);
+	hf_list_import_finish(&n.listing, -EDQUOT, n.now);
+	assert_int_equal(wait_for_fetch(OTHER), 1);
+}
+
+/* Loses a probe, and starts the fetch that follows from that. */
+static void lose_probe(uint16_t backend)
+{
+	for (int i = 0; i < 2; i++) {
+		n.now.ms += 1000;
+		assert_true(hf_agents_start_probe(&n.settled.agents, backend, n.now));
+	}
+	assert_true(hf_list_import_start(&n.listing, backend, n.now));
+}
+
+static void give_long_list(uint16_t backend)
+{
+	begin_list(backend);
+	for (uint32_t client = 1; client <= 2000; client++)
+		give_entry(HF_CONN_ENTRY_CONNECTION, client, 0);
+	hf_list_import_finish(&n.listing, 0, n.now);
+}
+
+static void a_lost_probe_fetches_no_long_list(void **state)
+{
+	const struct hf_agent_state *agent = &n.settled.agents.by_backend[HOME];
+
+	(void)state;
+	give_long_list(HOME);
+	lose_probe(HOME);
+	assert_true(n.listing.request.only_services);
+	hf_list_import_finish(&n.listing, 0, n.now);
+	assert_true(agent->sends_lists);
+	assert_int_equal(agent->connections, 2000);
+	assert_true(hf_agents_has_connection(&n.settled.agents, HOME, digest_of(1)));
+	assert_int_equal(wait_for_fetch(HOME), 3);
+	assert_false(n.listing.request.only_services);
+	hf_list_import_finish(&n.listing, 0, n.now);
+
+	give_list(OTHER, 1, 0);
+	lose_probe(OTHER);
+	assert_false(n.listing.request.only_services);
+	hf_list_import_finish(&n.listing, 0, n.now);
+}
+
+static void a_refused_port_check_ends_returns_after_one_lost_probe(void **state)
+{
+	(void)state;
+	give_long_list(HOME);
+	begin_list(OTHER);
+	hf_list_import_finish(&n.listing, -EDQUOT, n.now);
+	for (uint16_t backend = OTHER; backend >= HOME; backend--) {
+		lose_probe(backend);
+		hf_list_import_finish(&n.listing, -ECONNREFUSED, n.now);
+		assert_true(
+			hf_agents_start_probe(&n.settled.agents, backend, HF_MS(n.now.ms + 1000)));
+		assert_int_equal(n.settled.agents.by_backend[backend].return_support,
+				 HF_RETURNS_NOTHING);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -402,6 +490,9 @@ int main(void)
 		TEST(a_costly_list_is_fetched_less_often),
 		TEST(an_idle_backend_is_counted_soon_after_a_change),
 		TEST(a_list_is_refused_beyond_its_quota),
+		TEST(lists_beyond_their_quota_are_fetched_ever_less_often),
+		TEST(a_lost_probe_fetches_no_long_list),
+		TEST(a_refused_port_check_ends_returns_after_one_lost_probe),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(the_last_list_becomes_pins_at_once_when_returns_end),
 		TEST(a_list_from_before_a_change_removes_no_pin),
