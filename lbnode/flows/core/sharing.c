@@ -311,24 +311,29 @@ static enum hf_visit_need closed_pin_need(enum hf_export_phase phase, uint8_t st
 									     : HF_VISIT_NOT_NEEDED;
 }
 
-/* Whether a replica has just become overdue. It keeps that idle count for 18 s. Most replicas that
- * get older are of shards that this node no longer owns. */
-static bool may_need_takeover(const struct hf_sharing *s, enum hf_export_phase phase,
-			      uint8_t status)
+/* For hf_sharing_take_over_refresh(). A replica needs that when it has just become overdue; it
+ * keeps that idle count for 18 s. Most that get older are of shards that this node no longer owns.
+ * But a request for another export makes an expired pin an ordinary replica, which is overdue
+ * sooner. */
+static enum hf_visit_need takeover_need(const struct hf_sharing *s, enum hf_export_phase phase,
+					uint8_t status)
 {
-	return phase >= HF_PHASE_REPLICA && s->now.ms < s->takeover_deadline.ms &&
-	       (status & HF_PIN_IDLE_MASK) == overdue_idle(phase == HF_PHASE_EXPIRED);
+	const uint64_t idle = status & HF_PIN_IDLE_MASK;
+	const uint64_t overdue = overdue_idle(phase == HF_PHASE_EXPIRED);
+
+	if (phase < HF_PHASE_REPLICA || s->now.ms >= s->takeover_deadline.ms || idle < overdue)
+		return HF_VISIT_NOT_NEEDED;
+	if (idle == overdue)
+		return HF_VISIT_NEEDED;
+	return phase == HF_PHASE_REPLICA_DUE ? HF_VISIT_WITH_AMPLE_CREDIT : HF_VISIT_NOT_NEEDED;
 }
 
-enum hf_visit_need hf_sharing_visit_need(const struct hf_sharing *s, enum hf_export_phase phase,
-					 uint8_t status)
+/* For the rest of hf_sharing_visit(). */
+static enum hf_visit_need open_pin_need(const struct hf_sharing *s, enum hf_export_phase phase,
+					uint8_t status)
 {
 	const bool is_imported = phase >= HF_PHASE_LISTED;
 
-	if (hf_pin_is_closed(status))
-		return closed_pin_need(phase, status);
-	if (may_need_takeover(s, phase, status))
-		return HF_VISIT_NEEDED;
 	if (!is_exportable(s, status) || (!s->can_export && phase < HF_PHASE_REPLICA))
 		return HF_VISIT_NOT_NEEDED;
 	if (phase == HF_PHASE_UNSEEN || (phase == HF_PHASE_MARK_DUE && !hf_pin_is_silent(status)) ||
@@ -339,6 +344,14 @@ enum hf_visit_need hf_sharing_visit_need(const struct hf_sharing *s, enum hf_exp
 	if (s->can_export && (phase == HF_PHASE_REFRESH_DUE || phase == HF_PHASE_REPLICA_DUE))
 		return HF_VISIT_WITH_AMPLE_CREDIT;
 	return HF_VISIT_NOT_NEEDED;
+}
+
+enum hf_visit_need hf_sharing_visit_need(const struct hf_sharing *s, enum hf_export_phase phase,
+					 uint8_t status)
+{
+	if (hf_pin_is_closed(status))
+		return closed_pin_need(phase, status);
+	return takeover_need(s, phase, status) | open_pin_need(s, phase, status);
 }
 
 /* Returns the replacement for a pin that has timed out, or 0. The flow may have moved to another

@@ -188,14 +188,21 @@ static bool is_to_confirm(uint64_t pin)
 	return is_unconfirmed(pin) && (pin & HF_PIN_IDLE_MASK) == 0;
 }
 
+/* Whether the pin has entered a state that can be assured, and no pass has seen it since. */
+static bool is_newly_established(uint64_t pin)
+{
+	return (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW &&
+	       has_split_idle_counts(hf_pin_state(pin));
+}
+
 /* Returns the pin with the idle count that it must have after this pass, or 0 if it has timed
  * out. */
 static uint64_t advance_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 {
 	/* Packets don't reset the idle count of a new pin. So "arm" it now, however long its steps
 	 * are: raise the count, so that the next packet resets it, and can be detected. */
-	if ((pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW &&
-	    (is_unconfirmed(pin) || has_split_idle_counts(hf_pin_state(pin))))
+	if (is_newly_established(pin) ||
+	    ((pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW && is_unconfirmed(pin)))
 		return hf_pin_armed(pin);
 	return raise_idle(s, pin, kind);
 }
@@ -223,13 +230,14 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 		       : next;
 }
 
-/* Gives the filter the results of age_pin() that depend on no callback but is_replica(). */
+/* Gives the filter the results of age_pin() that depend on no callback but is_replica(). A newly
+ * established pin always gets a visit, since it may have an earlier connection's export state. */
 static void update_filter(struct hf_sweeper *s, struct hf_ms now)
 {
 	struct hf_aged_statuses aged = { { 0 }, { 0 } };
 
 	for (uint32_t status = 0; status < HF_PIN_STATUSES; status++) {
-		if (is_to_confirm(status))
+		if (is_to_confirm(status) || is_newly_established(status))
 			continue;
 		aged.of_replica[status] = advance_idle(s, status, timeout_kind_of(s, status, true));
 		aged.of_other_pin[status] =

@@ -6,7 +6,8 @@
  * Pools change at different times on each node, or on a canary alone. Routers rehash, agents stop
  * and restart, and nodes are drained, crash, lose routes and are replaced. Such storms alternate
  * with calms that outlast timers. The seed also selects the kind and number of backends, whether
- * there is a second pool, whether nodes are backends and, without --nodes, the number of nodes.
+ * there is a second pool, whether nodes are backends, whether they sweep in long cycles and,
+ * without --nodes, the number of nodes.
  *
  * Each schedule runs three ways: by hash alone, with pins, and by default. verdict.c compares them.
  * In the end all slots must be settled, and no listed connection at home may have a pin.
@@ -54,7 +55,8 @@ static void settle(void)
 		check_settled(&w.nodes[i]);
 }
 
-/* Any 360 seeds in a row have each combination with each kind of backends. */
+/* Any 360 seeds in a row have each combination with each kind of backends. Three rounds in seven
+ * have long cycles. */
 static struct layout choose_layout(const struct sim_seeds *options, unsigned long seed)
 {
 	const unsigned long round = seed / (BACKEND_KINDS + 1);
@@ -63,6 +65,7 @@ static struct layout choose_layout(const struct sim_seeds *options, unsigned lon
 				.kind = seed % (BACKEND_KINDS + 1),
 				.has_large_pool = (seed + round) % 2,
 				.has_second_pool = round % 4 >= 2,
+				.has_long_cycles = round % 7 >= 4,
 				.are_nodes_backends = (seed + round) % 3 == 1 };
 }
 

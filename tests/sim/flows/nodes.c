@@ -279,6 +279,8 @@ void start_agent(struct node *n)
 	forget_comparisons(n->pools);
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
+	if (w.has_long_cycles)
+		flows->sweeper.visits_per_pass = 1;
 	hf_mark_all_pin_ranges(&n->maps.ranges);
 	settled->agents.idle_timeout = HF_MS(n->node_config->timeouts.tcp_established_ms);
 	apply_config(n);

@@ -76,6 +76,7 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 		w.serving_second = layout.has_large_pool ? 0x1ffff00 : 0x7c;
 	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
 	w.node_count = layout.nodes;
+	w.has_long_cycles = layout.has_long_cycles;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));
 	must(w.nodes, "there is memory");
 	memset(w.nodes, 0, w.node_count * sizeof(*w.nodes));

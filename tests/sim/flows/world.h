@@ -64,6 +64,7 @@ struct layout {
 	enum backend_kind kind; /* BACKEND_KINDS: each backend is of any reliable kind */
 	bool has_large_pool;
 	bool has_second_pool;	 /* of the same machines, for the second TCP service */
+	bool has_long_cycles;	 /* nodes sweep as if they had millions of pins */
 	bool are_nodes_backends; /* the first node is also the first backend, and so on */
 };
 
@@ -172,7 +173,8 @@ extern struct world {
 	int64_t last_outage;	 /* of a route, a machine or an agent, that nodes could not avoid */
 	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
 	uint32_t serving_second; /* the same for the second pool; 0: there is none */
-	bool has_older_node;	 /* which can't compare tables pool by pool */
+	bool has_long_cycles;
+	bool has_older_node; /* which can't compare tables pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
 	uint32_t node_count, connections;
