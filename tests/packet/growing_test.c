@@ -126,6 +126,33 @@ static void server_ids_come_and_go_in_both_maps(void **state)
 	}
 }
 
+/* Batches start at 0, lie in the array, cross its end, and lie beyond it. */
+static void a_batch_of_counters_equals_single_reads(void **state)
+{
+	const uint32_t size = bpf_map__max_entries(dp->bpf->maps.backend_traffic);
+	const uint32_t starts[] = { 0, 1, size - HF_COUNTER_BATCH, size - 10, size, size + 10 };
+	const int cpus = libbpf_num_possible_cpus();
+	struct hf_traffic sums[HF_COUNTER_BATCH], values[cpus];
+
+	(void)state;
+	for (uint32_t id = 0; id < size; id++) {
+		for (int cpu = 0; cpu < cpus; cpu++)
+			values[cpu] = (struct hf_traffic){ .packets = id + 1, .bytes = cpu };
+		assert_int_equal(bpf_map_update_elem(bpf_map__fd(dp->bpf->maps.backend_traffic),
+						     &id, values, BPF_ANY),
+				 0);
+	}
+	for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++) {
+		hf_dataplane_read_traffic(dp, starts[i], HF_COUNTER_BATCH, sums);
+		for (uint32_t id = starts[i]; id < starts[i] + HF_COUNTER_BATCH; id++) {
+			const struct hf_traffic single = hf_dataplane_backend_traffic(dp, id);
+
+			assert_int_equal(single.packets, id < size ? (id + 1) * cpus : 0);
+			assert_memory_equal(&sums[id - starts[i]], &single, sizeof(single));
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -134,6 +161,7 @@ int main(void)
 		cmocka_unit_test(the_next_agent_gets_each_standing_once),
 		cmocka_unit_test(an_extension_from_before_a_downgrade_is_ignored),
 		cmocka_unit_test(server_ids_come_and_go_in_both_maps),
+		cmocka_unit_test(a_batch_of_counters_equals_single_reads),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);

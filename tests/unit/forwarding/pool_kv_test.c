@@ -196,11 +196,41 @@ static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
 	assert_int_equal(posts, before);
 }
 
+/* Ends a pass that has found a UDP exception in this slot, if that is not negative. Returns the
+ * first eight slots that are published afterwards, a bit each. */
+static uint8_t end_udp_pass(int slot, bool has_cycle_ended)
+{
+	const struct hf_kv_access access = access_of(CANARY);
+	struct hf_pools *pools = nodes[CANARY].pools;
+	const struct hf_kv_entry *entry;
+	uint64_t cursor = 0;
+
+	pools->pool[0].udp.has_udp_service = true;
+	pools->pool[0].udp.found_here.byte[0] |= slot < 0 ? 0 : 1 << slot;
+	hf_pools_on_udp_pass_done(pools, has_cycle_ended);
+	hf_pools_publish_udp_slots(pools, &access);
+	entry = hf_kv_next(board, &cursor);
+	return entry ? entry->body[0] : 0;
+}
+
+static void udp_slots_are_published_at_once_and_stay_for_a_whole_cycle(void **state)
+{
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	assert_int_equal(end_udp_pass(0, false), 0x01);
+	assert_int_equal(end_udp_pass(1, true), 0x03);
+	assert_int_equal(end_udp_pass(2, false), 0x07);
+	end_udp_pass(-1, true);
+	assert_int_equal(end_udp_pass(3, false), 0x0c);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		T(a_backend_follows_its_services_into_other_pools),
+		T(udp_slots_are_published_at_once_and_stay_for_a_whole_cycle),
 		T(nodes_that_swap_pools_both_get_heard),
 		T(the_canary_reports_its_checks),
 		T(any_node_ends_a_report_of_a_backend_that_is_up),

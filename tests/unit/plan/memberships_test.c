@@ -267,6 +267,50 @@ static void a_fallback_keeps_its_id_without_flows(void **state)
 	assert_int_not_equal(id_of(2), HF_NO_BACKEND);
 }
 
+static void each_of_many_memberships_is_found(void **state)
+{
+	(void)state;
+	for (uint32_t i = 0; i < 60000; i++)
+		hf_memberships_add(
+			m, &(struct hf_membership){ .pool = i / 20 % 2000, .backend = 1 + i % 20 });
+	assert_int_equal(m->count, 40000);
+	hf_memberships_remove_backend(m, 20);
+	for (uint32_t i = 0; i < 40000; i++)
+		assert_ptr_equal(hf_memberships_find(m, i / 20, 1 + i % 20),
+				 i % 20 == 19 ? NULL : &m->all[i + 1]);
+	assert_null(hf_memberships_find(m, 2000, 1));
+	assert_null(hf_memberships_find(m, 0, HF_NO_BACKEND));
+}
+
+static void a_plan_that_reuses_digests_has_the_same(void **state)
+{
+	struct hf_all_members *members = hf_all_members_new(&config, NULL, NULL);
+	struct hf_plan *previous = hf_plan_new(members, NULL, HF_MS(0));
+	struct hf_pool_member *changed = &members->pools[DNS].member[1];
+
+	(void)state;
+	for (int change = 0; change < 5; change++) {
+		struct hf_plan *fresh, *next;
+
+		changed->weight += change == 1;
+		changed->name[0] += change == 2 ? 10 : 0;
+		changed->address.word[0] += change == 3 ? 10 : 0;
+		members->pools[DNS].count -= change == 4;
+		fresh = hf_plan_new(members, NULL, HF_MS(0));
+		next = hf_plan_next(previous, members, NULL, HF_MS(0));
+		assert_int_equal(next->digest == previous->digest, change == 0);
+		assert_int_equal(next->digest, fresh->digest);
+		assert_int_equal(next->config_digest, hf_config_digest(&config));
+		assert_int_equal(next->pools[WEB].digest, fresh->pools[WEB].digest);
+		assert_int_equal(next->pools[DNS].digest, fresh->pools[DNS].digest);
+		hf_plan_delete(fresh);
+		hf_plan_delete(previous);
+		previous = next;
+	}
+	hf_plan_delete(previous);
+	hf_all_members_delete(members);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -285,6 +329,9 @@ int main(void)
 						begin, end),
 		cmocka_unit_test_setup_teardown(a_reset_also_ends_the_drain_of_a_former_tunnel,
 						begin, end),
+		cmocka_unit_test_setup_teardown(each_of_many_memberships_is_found, begin, end),
+		cmocka_unit_test_setup_teardown(a_plan_that_reuses_digests_has_the_same, begin,
+						end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
