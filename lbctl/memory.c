@@ -7,7 +7,7 @@
 
 #include "lib/base/text.h"
 
-static void *exit_if_null(void *memory)
+void *hf_exit_if_null(void *memory)
 {
 	if (memory)
 		return memory;
@@ -17,12 +17,12 @@ static void *exit_if_null(void *memory)
 
 void *hf_allocate(size_t count, size_t size)
 {
-	return exit_if_null(calloc(count ? count : 1, size));
+	return hf_exit_if_null(calloc(count ? count : 1, size));
 }
 
 void *hf_resize_array(void *list, size_t count, size_t size)
 {
-	return exit_if_null(reallocarray(list, count ? count : 1, size));
+	return hf_exit_if_null(reallocarray(list, count ? count : 1, size));
 }
 
 void hf_free_nothing(void *entry)
@@ -36,7 +36,7 @@ char *hf_vformat_text(const char *format, va_list arguments)
 
 	if (vasprintf(&text, format, arguments) < 0)
 		text = NULL;
-	exit_if_null(text);
+	hf_exit_if_null(text);
 	hf_text_sanitize(text);
 	return text;
 }

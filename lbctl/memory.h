@@ -14,6 +14,9 @@ static inline void hf_free_indirect(void *pointer)
 	free(*(void **)pointer);
 }
 
+/* Returns the result of another allocator, or exits if it is NULL. */
+void *hf_exit_if_null(void *memory);
+
 /* Returns zeroed memory, like calloc(3). */
 void *hf_allocate(size_t count, size_t size);
 

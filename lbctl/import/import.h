@@ -14,6 +14,7 @@
  *                 audit_vrrp.c find those that it has, and audit_marks.c marks them
  *   write.c       virtual servers -> holdfast.yaml
  *   model.h       virtual servers; vrrp_group.h: groups of VRRP
+ *   map.h         lookups by name or address
  *   diagnostics.h diagnostics for the operator
  *
  * Only files.c, this_host.c, script_host.c and import.c do I/O.

@@ -9,6 +9,7 @@
 
 #include "lbctl/import/files.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/map.h"
 
 /* ipvsadm's options. One without a short form gets a made-up letter, listed in WITHOUT_SHORT. */
 static const struct option_name {
@@ -55,9 +56,28 @@ static const struct option_name {
 #define SERVICE_NAMES "tuSf6"
 #define WITHOUT_SHORT "SPTOncR" /* internal letters of the options that have only a long form */
 
+struct service_key {
+	struct hf_address address;
+	uint32_t port;
+	uint32_t protocol; /* HF_VIRTUAL_NONE: a firewall mark */
+};
+
+struct real_key {
+	uint32_t service; /* index in import->servers */
+	struct hf_address address;
+	uint32_t port;
+};
+
+/* The positions of services and real servers in their arrays, from 1; 0: missing or deleted. A
+ * deleted service stays in its array with `is_left_out`, so that the others don't move. */
+struct positions {
+	struct hf_import_map services, reals;
+};
+
 /* The options of one line. */
 struct line {
 	struct hf_import *import;
+	struct positions *positions;
 	struct hf_location place;
 	char command; /* 0: none yet */
 	enum hf_virtual_protocol protocol;
@@ -261,14 +281,11 @@ static uint32_t parse_word(struct line *l, const char *word, const char *next)
 	return 0;
 }
 
-static struct hf_virtual_server *find_service(const struct line *l)
+static uint32_t *find_service_position(const struct line *l)
 {
-	HF_EACH_IN (s, l->import->servers, l->import->server_count)
-		if (s->protocol == l->protocol && s->uses_fwmark == l->is_marked &&
-		    s->addresses[0].port == l->port &&
-		    hf_address_equal(&s->addresses[0].vips.address, &l->address))
-			return s;
-	return NULL;
+	const struct service_key key = { l->address, l->port, l->protocol };
+
+	return &hf_import_map_at(&l->positions->services, &key, sizeof(key))->number;
 }
 
 static void set_service(const struct line *l, struct hf_virtual_server *s)
@@ -276,6 +293,7 @@ static void set_service(const struct line *l, struct hf_virtual_server *s)
 	if (!s) {
 		s = hf_import_add_server(l->import, l->place);
 		hf_import_add_address(s, l->place, &l->address, l->port);
+		*find_service_position(l) = l->import->server_count;
 	}
 	s->protocol = l->protocol;
 	s->uses_fwmark = l->is_marked;
@@ -285,17 +303,18 @@ static void set_service(const struct line *l, struct hf_virtual_server *s)
 	s->is_one_packet = l->is_one_packet;
 }
 
-static struct hf_real_server *find_server(const struct line *l, const struct hf_virtual_server *s)
+static uint32_t *find_real_position(const struct line *l, const struct hf_virtual_server *s,
+				    const struct hf_address *address, uint32_t port)
 {
-	HF_EACH_IN (real, s->reals, s->real_count)
-		if (real->port == l->real_port && hf_address_equal(&real->address, &l->real))
-			return real;
-	return NULL;
+	const struct real_key key = { (uint32_t)(s - l->import->servers), *address, port };
+
+	return &hf_import_map_at(&l->positions->reals, &key, sizeof(key))->number;
 }
 
 static void set_server(struct line *l, struct hf_virtual_server *s)
 {
-	struct hf_real_server *real = find_server(l, s);
+	uint32_t *position = find_real_position(l, s, &l->real, l->real_port);
+	struct hf_real_server *real = *position ? &s->reals[*position - 1] : NULL;
 
 	if (!real != (l->command == 'a')) {
 		refuse_option(l, "real-server", real ? "one that is new" : "one that is there");
@@ -303,29 +322,48 @@ static void set_server(struct line *l, struct hf_virtual_server *s)
 	}
 	if (l->command == 'd') {
 		*real = s->reals[--s->real_count];
+		*find_real_position(l, s, &real->address, real->port) = *position;
+		*position = 0;
 		return;
 	}
-	if (!real)
+	if (!real) {
 		real = hf_import_add_real(s, l->place);
+		*position = s->real_count;
+	}
 	real->address = l->real;
 	real->port = l->real_port;
 	real->weight = l->weight;
 	real->method = l->method;
 }
 
+static void clear_positions(struct positions *positions)
+{
+	hf_import_map_clear(&positions->services);
+	hf_import_map_clear(&positions->reals);
+}
+
+static void delete_all_services(const struct line *l)
+{
+	HF_EACH_IN (s, l->import->servers, l->import->server_count)
+		s->is_left_out = true;
+	hf_import_remove_left_out(l->import);
+	clear_positions(l->positions);
+}
+
 static void apply_line(struct line *l)
 {
-	struct hf_virtual_server *s = find_service(l);
+	uint32_t *position = find_service_position(l);
+	struct hf_virtual_server *s = *position ? &l->import->servers[*position - 1] : NULL;
 
 	if (l->command == 'C') {
-		while (l->import->server_count)
-			hf_import_remove_server(l->import, l->import->servers);
+		delete_all_services(l);
 	} else if (!l->command || !l->has_service) {
 		refuse_option(l, "the line", "a command and a service, such as -A -t");
 	} else if (!s != (l->command == 'A')) {
 		refuse_option(l, "service", s ? "one that is new" : "one that a line before adds");
 	} else if (l->command == 'D') {
-		hf_import_remove_server(l->import, s);
+		s->is_left_out = true;
+		*position = 0;
 	} else if (l->command == 'A' || l->command == 'E') {
 		set_service(l, s);
 	} else if (!l->has_real) {
@@ -397,11 +435,12 @@ static void report_unused_options(const struct line *l)
 	}
 }
 
-static void parse_line(struct hf_import *import, struct hf_location place, const char *text,
-		       size_t length)
+static void parse_line(struct hf_import *import, struct positions *positions,
+		       struct hf_location place, const char *text, size_t length)
 {
 	struct line l = {
 		.import = import,
+		.positions = positions,
 		.place = place,
 		.weight = 1,
 		.persistence = HF_NO_PERSISTENCE,
@@ -424,14 +463,18 @@ static void parse_line(struct hf_import *import, struct hf_location place, const
 void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text)
 {
 	struct hf_location place = { .file = name };
+	struct positions positions = { 0 };
 
 	while (*text) {
 		size_t length = strcspn(text, "\n");
 
 		place.line++;
-		parse_line(import, place, text, length - (length && text[length - 1] == '\r'));
+		parse_line(import, &positions, place, text,
+			   length - (length && text[length - 1] == '\r'));
 		text += length + (text[length] == '\n');
 	}
+	clear_positions(&positions);
+	hf_import_remove_left_out(import);
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
 		HF_REPORT_LOST(import, ((struct hf_location){ .file = name }),
 			       "no virtual servers: no line adds one (-A) that stays; run `ipvsadm "

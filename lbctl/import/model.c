@@ -53,13 +53,18 @@ struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *serve
 	return a;
 }
 
-void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server)
+void hf_import_remove_left_out(struct hf_import *import)
 {
-	size_t following = (size_t)(&import->servers[--import->server_count] - server);
+	uint32_t kept = 0;
 
-	free(server->addresses);
-	free(server->reals);
-	memmove(server, server + 1, following * sizeof(*server));
+	HF_EACH_IN (server, import->servers, import->server_count)
+		if (server->is_left_out) {
+			free(server->addresses);
+			free(server->reals);
+		} else {
+			import->servers[kept++] = *server;
+		}
+	import->server_count = kept;
 }
 
 void hf_import_free(struct hf_import *import)

@@ -150,8 +150,8 @@ struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *serve
 						 struct hf_location place,
 						 const struct hf_address *address, uint32_t port);
 
-/* Removes a virtual server from the array, and moves the following ones up. */
-void hf_import_remove_server(struct hf_import *import, struct hf_virtual_server *server);
+/* Removes the virtual servers that have `is_left_out`. The others keep their order. */
+void hf_import_remove_left_out(struct hf_import *import);
 
 /* Frees all that the import owns: virtual servers, diagnostics and other memory. */
 void hf_import_free(struct hf_import *import);
