@@ -574,7 +574,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbctl/setup/dependents.c ${PROJECT_SOURCE_DIR}/lbctl/setup/pair.c ${PROJECT_SOURCE_DIR}/lbctl/message.c)
     target_link_libraries(dependents_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/diagnostics.c
-            ${import}/model.c ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
+            ${import}/map.c ${import}/model.c ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
             ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/net/protocol.c ${lib}/base/text.c)
     target_link_libraries(metallb_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(join ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${PROJECT_SOURCE_DIR}/lbctl/setup/handshake.c ${lib}/config/sections.c)

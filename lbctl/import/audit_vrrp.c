@@ -7,6 +7,7 @@
 
 #include "lbctl/import/audit_marks.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/services.h"
 #include "lbctl/import/vips.h"
 
 static bool has_script_interval(const struct hf_audit_context *r, const struct hf_statement *s)
@@ -249,15 +250,6 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 	}
 }
 
-static bool has_service(const struct hf_import *import, const struct hf_address *vip)
-{
-	HF_EACH_IN (s, import->servers, import->server_count)
-		HF_EACH_IN (a, s->addresses, s->address_count)
-			if (!s->is_left_out && hf_prefix_contains(&a->vips, vip))
-				return true;
-	return false;
-}
-
 static bool audit_served_vips(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	struct hf_address vip;
@@ -265,7 +257,7 @@ static bool audit_served_vips(const struct hf_audit_context *r, const struct hf_
 	for (const struct hf_statement *line = s->first; line; line = line->next)
 		if (!hf_import_vrrp_address(line->words[0], &vip))
 			hf_import_skip(r->import, line, "this is not an address");
-		else if (has_service(r->import, &vip))
+		else if (hf_import_is_vip(r->import, &vip))
 			audit_vip_line(r->import, NULL, line);
 		else
 			HF_REPORT_LOST(r->import, line->place,

@@ -48,15 +48,6 @@ static void convert_scheduler(struct hf_import *import, const struct hf_virtual_
 			"scheduler %s: Holdfast spreads connections by a hash and weights", name);
 }
 
-static bool is_vip(const struct hf_import *import, const struct hf_address *address)
-{
-	HF_EACH_IN (s, import->servers, import->server_count)
-		for (uint32_t i = 0; i < s->address_count && !s->is_left_out; i++)
-			if (hf_prefix_contains(&s->addresses[i].vips, address))
-				return true;
-	return false;
-}
-
 /* Adds a diagnostic that says whether a real server with the IPVS forwarding method `m` must be
  * reconfigured for the encapsulation of its `pool`. */
 static void convert_method(struct hf_import *import, const struct hf_forwarding_method *m,
@@ -160,7 +151,7 @@ static const char *find_fault(const struct hf_import *import, struct hf_real_ser
 {
 	if (!hf_address_is_routable(&real->address))
 		return "is not a single host's address";
-	if (is_vip(import, &real->address))
+	if (hf_import_is_vip(import, &real->address))
 		return "is a VIP, too: give the backend an address of its own";
 	if (*(struct hf_real_server **)tsearch(real, seen, compare_reals) != real)
 		return "is in this pool already; run one server there, with their weights together";
@@ -429,7 +420,7 @@ static void convert_server(struct hf_import *import, struct hf_virtual_server *s
 	tdestroy(seen, hf_free_nothing);
 	if (before == import->backend_count) {
 		HF_REPORT_LOST(import, server->place, "no backend is left, so it is not written");
-		server->is_left_out = true;
+		hf_import_leave_out(import, server);
 		return;
 	}
 	convert_methods(import, server);

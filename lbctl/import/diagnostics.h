@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "lbctl/import/map.h"
 #include "lbctl/import/statement.h"
 #include "lib/net/address.h"
 
@@ -53,6 +54,8 @@ struct hf_import {
 	struct hf_lvs_timeouts timeouts;
 	/* The different prefix lengths that VIPs use, which are limited; 0: free entry. */
 	uint32_t vip_lengths[8];
+	/* The number of services that are not left out, by their struct hf_prefix. */
+	struct hf_import_map service_counts;
 	/* Callback: whether this host has the address. If it is NULL, the host has none. */
 	bool (*is_own_address)(const struct hf_address *address);
 	/* This host's addresses, without the loopback device. */

@@ -77,6 +77,7 @@ void hf_import_free(struct hf_import *import)
 	}
 	for (size_t i = 0; i < import->memory_count; i++)
 		free(import->memory[i]);
+	hf_import_map_clear(&import->service_counts);
 	free(import->diagnostics);
 	free(import->servers);
 	free(import->memory);

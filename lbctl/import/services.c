@@ -21,6 +21,10 @@ struct services {
 	struct service list[HF_CONFIG_SERVICES_MAX];
 	uint32_t count;
 	void *tree; /* a tsearch(3) tree of the list, sorted by compare_services() */
+	bool is_tunnel_port[UINT16_MAX + 1]; /* services can't have these ports for UDP */
+	struct hf_import_map pool_names;     /* 1: in use */
+	/* By protocol: how many numbers have been tried for names such as tcp-2. */
+	uint32_t numbers_tried[HF_VIRTUAL_SCTP + 1];
 };
 
 #define NAME(a)                                                                            \
@@ -47,16 +51,13 @@ static bool has_protocol(struct hf_import *import, struct hf_virtual_server *ser
 	return true;
 }
 
-/* Whether GUE tunnels use the port. Services can't have it for UDP. */
-static bool is_tunnel_port(const struct hf_import *import, uint32_t port)
+static void find_tunnel_ports(struct services *s)
 {
-	if (port == HF_GUE_PORT)
-		return true;
-	for (uint32_t i = 0; i < import->server_count && port; i++)
-		for (uint32_t r = 0; r < import->servers[i].real_count; r++)
-			if (import->servers[i].reals[r].method.port == port)
-				return true;
-	return false;
+	s->is_tunnel_port[HF_GUE_PORT] = true;
+	HF_EACH_IN (server, s->import->servers, s->import->server_count)
+		HF_EACH_IN (real, server->reals, server->real_count)
+			if (real->method.port)
+				s->is_tunnel_port[real->method.port] = true;
 }
 
 static int compare_services(const void *left, const void *right)
@@ -123,7 +124,7 @@ static bool can_add_service(struct services *s, const struct service *service)
 	if (!hf_address_is_routable(&a->vips.address))
 		HF_REPORT_LOST(s->import, a->place,
 			       "%s can't be a VIP: it is not a single host's address", text);
-	else if (service->server->protocol == HF_VIRTUAL_UDP && is_tunnel_port(s->import, a->port))
+	else if (service->server->protocol == HF_VIRTUAL_UDP && s->is_tunnel_port[a->port])
 		HF_REPORT_LOST(s->import, a->place,
 			       "%s: UDP port %u is that of GUE tunnels; use another", text,
 			       a->port);
@@ -135,6 +136,11 @@ static bool can_add_service(struct services *s, const struct service *service)
 	else
 		return true;
 	return false;
+}
+
+static uint32_t *find_service_count(struct hf_import *import, const struct hf_prefix *vips)
+{
+	return &hf_import_map_at(&import->service_counts, vips, sizeof(*vips))->number;
 }
 
 static void add_service(struct services *s, const struct service *service)
@@ -149,6 +155,7 @@ static void add_service(struct services *s, const struct service *service)
 		compare_ports(s->import, service, &s->list[i]);
 		compare_ports(s->import, &s->list[i], service);
 	}
+	(*find_service_count(s->import, &service->address->vips))++;
 	s->list[s->count] = *service;
 	tsearch(&s->list[s->count++], &s->tree, compare_services);
 }
@@ -170,16 +177,19 @@ static void convert_addresses(struct services *s, struct hf_virtual_server *serv
 	server->is_left_out = !kept;
 }
 
-static bool is_name_in_use(const struct hf_import *import, const struct hf_virtual_server *server)
+/* Returns false if another pool has the name. */
+static bool reserve_pool_name(struct services *s, const char *name)
 {
-	for (const struct hf_virtual_server *s = import->servers; s < server; s++)
-		if (strcmp(s->name, server->name) == 0)
-			return true;
-	return false;
+	uint32_t *is_used = &hf_import_map_at(&s->pool_names, name, strlen(name))->number;
+
+	if (*is_used)
+		return false;
+	*is_used = 1;
+	return true;
 }
 
 /* Names the pool by its group or first address, and the protocol. */
-static void name_pool(const struct hf_import *import, struct hf_virtual_server *server)
+static void name_pool(struct services *s, struct hf_virtual_server *server)
 {
 	const char *protocol = hf_import_name_protocol(server->protocol);
 	char text[HF_ADDRESS_TEXT] = "none";
@@ -197,8 +207,9 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-",
 			    *c))
 			*c = '-';
-	for (uint32_t i = 2; is_name_in_use(import, server); i++)
-		snprintf(server->name, sizeof(server->name), "%s-%u", protocol, i);
+	while (!reserve_pool_name(s, server->name))
+		snprintf(server->name, sizeof(server->name), "%s-%u", protocol,
+			 2 + s->numbers_tried[server->protocol]++);
 }
 
 void hf_import_convert_services(struct hf_import *import)
@@ -206,11 +217,35 @@ void hf_import_convert_services(struct hf_import *import)
 	HF_SCOPED struct services *s = hf_allocate(1, sizeof(*s));
 
 	s->import = import;
+	find_tunnel_ports(s);
 	HF_EACH_IN (server, import->servers, import->server_count) {
 		server->is_left_out = !has_protocol(import, server);
-		name_pool(import, server);
+		name_pool(s, server);
 		if (!server->is_left_out)
 			convert_addresses(s, server);
 	}
 	tdestroy(s->tree, hf_free_nothing);
+	hf_import_map_clear(&s->pool_names);
+}
+
+void hf_import_leave_out(struct hf_import *import, struct hf_virtual_server *server)
+{
+	HF_EACH_IN (a, server->addresses, server->address_count)
+		(*find_service_count(import, &a->vips))--;
+	server->is_left_out = true;
+}
+
+static bool has_service_for(const struct hf_import *import, struct hf_prefix vips)
+{
+	return hf_import_map_get(&import->service_counts, &vips, sizeof(vips)).number;
+}
+
+bool hf_import_is_vip(const struct hf_import *import, const struct hf_address *address)
+{
+	const uint32_t *lengths = import->vip_lengths;
+
+	for (size_t i = 0; i < sizeof(import->vip_lengths) / sizeof(lengths[0]) && lengths[i]; i++)
+		if (has_service_for(import, hf_prefix_of(address, lengths[i])))
+			return true;
+	return has_service_for(import, hf_prefix_of_host(address));
 }

@@ -8,4 +8,10 @@
 /* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */
 void hf_import_convert_services(struct hf_import *import);
 
+/* Leaves out a virtual server whose addresses have become services. */
+void hf_import_leave_out(struct hf_import *import, struct hf_virtual_server *server);
+
+/* Whether the address belongs to a service that is not left out. */
+bool hf_import_is_vip(const struct hf_import *import, const struct hf_address *address);
+
 #endif

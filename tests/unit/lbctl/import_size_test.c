@@ -25,10 +25,54 @@ static void test_ipvsadm_finds_entries_after_deletions(void **state)
 	hf_import_free(&import);
 }
 
+#define SERVER(address, lines) "virtual_server " address " {\nprotocol TCP\n" lines "}\n"
+#define REAL(address)	       "real_server " address " {\n}\n"
+
+static void test_pools_get_the_first_free_number(void **state)
+{
+	static const char *const names[] = { "tcp-192.0.2.1-80", "tcp-2", "udp-192.0.2.1-80",
+					     "udp-2", "tcp-3" };
+	struct hf_import import = { 0 };
+
+	(void)state;
+	import_text(&import,
+		    /* clang-format off */
+		    SERVER("192.0.2.1 80", REAL("10.0.0.1"))
+		    SERVER("192.0.2.1 80", "")
+		    SERVER("192.0.2.1 80", "protocol UDP\n")
+		    SERVER("192.0.2.1 80", "protocol UDP\n")
+		    SERVER("192.0.2.1 80", ""));
+	/* clang-format on */
+	for (size_t i = 0; i < COUNT(names); i++)
+		assert_string_equal(import.servers[i].name, names[i]);
+	hf_import_free(&import);
+}
+
+static void test_only_written_services_have_vips(void **state)
+{
+	struct hf_import import = { 0 };
+
+	(void)state;
+	import_text(&import,
+		    /* clang-format off */
+		    "virtual_server_group g {\n198.51.100.0/24 80\n}\n"
+		    SERVER("192.0.2.1 80", "")
+		    SERVER("192.0.2.2 80", "")
+		    SERVER("192.0.2.2 81", REAL("10.0.0.1"))
+		    SERVER("group g", REAL("192.0.2.1") REAL("192.0.2.2") REAL("198.51.100.7")));
+	/* clang-format on */
+	assert_false(import.servers[3].reals[0].is_left_out);
+	assert_true(import.servers[3].reals[1].is_left_out);
+	assert_true(import.servers[3].reals[2].is_left_out);
+	hf_import_free(&import);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_ipvsadm_finds_entries_after_deletions),
+		cmocka_unit_test(test_pools_get_the_first_free_number),
+		cmocka_unit_test(test_only_written_services_have_vips),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
