@@ -233,7 +233,7 @@ static const struct {
 void hf_import_checker(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_real_server *real = target;
-	struct hf_checker *c = hf_import_allocate(import, sizeof(*c)), **end = &real->checkers;
+	struct hf_checker *c = hf_import_allocate(import, sizeof(*c));
 	size_t i = 0;
 
 	while (strcmp(checkers[i].name, s->words[0]) != 0)
@@ -247,7 +247,9 @@ void hf_import_checker(struct hf_import *import, void *target, const struct hf_s
 		hf_import_refuse(import, s, "a url");
 	if (c->type == HF_CHECKER_MISC && !c->command_count)
 		hf_import_refuse(import, s, "a misc_path");
-	while (*end)
-		end = &(*end)->next;
-	*end = c;
+	if (real->last_checker)
+		real->last_checker->next = c;
+	else
+		real->checkers = c;
+	real->last_checker = c;
 }

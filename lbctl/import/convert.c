@@ -105,11 +105,31 @@ static bool has_more_ports(const struct hf_virtual_server *server,
 	return false;
 }
 
-static void convert_port(struct hf_import *import, const struct hf_virtual_server *server,
-			 struct hf_real_server *real)
+/* The first two addresses of a virtual server that have different ports. Every real server's port
+ * differs from one of them. */
+struct service_ports {
+	const struct hf_virtual_address *addresses[2]; /* NULL: there is none */
+	bool has_more[2];			       /* the result of has_more_ports() */
+};
+
+static struct service_ports find_service_ports(const struct hf_virtual_server *server)
 {
-	const struct hf_virtual_address *a =
-		real->port ? find_other_port(server, real->port) : NULL;
+	const struct hf_virtual_address *first = find_other_port(server, 0);
+	const struct hf_virtual_address *second =
+		first ? find_other_port(server, first->port) : NULL;
+
+	return (struct service_ports){
+		{ first, second },
+		{ first && has_more_ports(server, first),
+		  second && has_more_ports(server, second) },
+	};
+}
+
+static void convert_port(struct hf_import *import, const struct hf_virtual_server *server,
+			 const struct service_ports *ports, struct hf_real_server *real)
+{
+	const size_t i = ports->addresses[0] && ports->addresses[0]->port == real->port ? 1 : 0;
+	const struct hf_virtual_address *a = real->port ? ports->addresses[i] : NULL;
 
 	if (!a)
 		return;
@@ -120,7 +140,7 @@ static void convert_port(struct hf_import *import, const struct hf_virtual_serve
 			real->port, a->port);
 		return;
 	}
-	if (server->protocol == HF_VIRTUAL_SCTP || has_more_ports(server, a)) {
+	if (server->protocol == HF_VIRTUAL_SCTP || ports->has_more[i]) {
 		HF_REPORT_LOST(
 			import, real->place,
 			"real port %u: packets keep the service's port %u; let the server listen "
@@ -159,7 +179,8 @@ static const char *find_fault(const struct hf_import *import, struct hf_real_ser
 }
 
 static void convert_real_server(struct hf_import *import, const struct hf_virtual_server *server,
-				struct hf_real_server *real, void **seen)
+				const struct service_ports *ports, struct hf_real_server *real,
+				void **seen)
 {
 	const char *fault = find_fault(import, real, seen);
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
@@ -177,7 +198,7 @@ static void convert_real_server(struct hf_import *import, const struct hf_virtua
 			       text, server->name, hf_import_name_backend(&real->address, name));
 	} else {
 		import->backend_count++;
-		convert_port(import, server, real);
+		convert_port(import, server, ports, real);
 	}
 	if (real->is_sorry && !fault)
 		HF_REPORT_CHANGED(
@@ -411,12 +432,13 @@ static void convert_affinity(struct hf_import *import, struct hf_virtual_server 
 
 static void convert_server(struct hf_import *import, struct hf_virtual_server *server)
 {
+	const struct service_ports ports = find_service_ports(server);
 	void *seen = NULL;
 	uint32_t before = import->backend_count;
 
 	convert_scheduler(import, server);
 	HF_EACH_IN (real, server->reals, server->real_count)
-		convert_real_server(import, server, real, &seen);
+		convert_real_server(import, server, &ports, real, &seen);
 	tdestroy(seen, hf_free_nothing);
 	if (before == import->backend_count) {
 		HF_REPORT_LOST(import, server->place, "no backend is left, so it is not written");

@@ -100,20 +100,26 @@ static void convert_http(struct hf_import *import, struct hf_checker *c)
 }
 
 /* Whether all check commands of the pool are the same. */
-static bool is_only_command(const struct hf_virtual_server *server, const struct hf_checker *c)
+static bool has_one_command(const struct hf_virtual_server *server)
 {
+	const struct hf_checker *first = NULL;
+
 	HF_EACH_IN (real, server->reals, server->real_count)
-		for (const struct hf_checker *other = real->checkers; other && !real->is_left_out;
-		     other = other->next)
-			if (other->type == HF_CHECKER_MISC && !is_same_command(other, c))
+		for (const struct hf_checker *c = real->checkers; c && !real->is_left_out;
+		     c = c->next) {
+			if (c->type != HF_CHECKER_MISC)
+				continue;
+			first = first ?: c;
+			if (!is_same_command(c, first))
 				return false;
+		}
 	return true;
 }
 
 static bool convert_command(struct hf_import *import, const struct hf_virtual_server *server,
 			    const struct hf_checker *c)
 {
-	if (!is_only_command(server, c)) {
+	if (!server->has_one_command) {
 		HF_REPORT_LOST(
 			import, c->place,
 			"misc_path %s: a pool has one command, and these differ; write one that "
@@ -411,6 +417,7 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 			complete_checker(server, &server->reals[i], c);
 			share_command(import, &server->reals[i].address, c);
 		}
+	server->has_one_command = has_one_command(server);
 	HF_EACH_IN (real, server->reals, server->real_count) {
 		for (struct hf_checker *c = real->checkers; c && !real->is_left_out; c = c->next) {
 			struct hf_checker first = *c;

@@ -81,7 +81,7 @@ struct hf_real_server {
 	struct hf_forwarding_method method; /* place.line 0: not set */
 	struct hf_check_times times;
 	const char *host; /* for HTTP checks */
-	struct hf_checker *checkers;
+	struct hf_checker *checkers, *last_checker;
 	bool is_left_out;
 	bool is_drained; /* keepalived gave it weight 0 */
 	bool is_sorry;	 /* the sorry_server */
@@ -139,6 +139,7 @@ struct hf_virtual_server {
 	bool has_this_host;	  /* this host is among its real servers, by direct routing */
 	bool resets_on_down;	  /* the pool ends the connections of a backend that goes down */
 	struct hf_checker *check; /* the pool's check; NULL: none */
+	bool has_one_command;	  /* the commands of all its checkers are the same */
 	bool is_left_out;
 };
 
