@@ -160,6 +160,7 @@ add_library(lbctl_import STATIC
     import/keepalived.c
     import/keywords.c
     import/lexer.c
+    import/lookup.c
     import/map.c
     import/metallb.c
     import/model.c

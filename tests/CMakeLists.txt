@@ -563,7 +563,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
     set(keepalived audit.c audit_marks.c audit_servers.c audit_vrrp.c checks.c convert.c group.c health.c keepalived.c keywords.c lexer.c
-        map.c model.c diagnostics.c programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
+        lookup.c map.c model.c diagnostics.c
+        programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
     list(TRANSFORM keepalived PREPEND ${import}/)
     list(APPEND keepalived ${config} ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/vrrp.conf,${golden}/by_hand.rules,${golden}/saved.rules

@@ -2,8 +2,6 @@
 /* Marks the statements of keepalived.conf whose settings the result has. */
 #include "lbctl/import/audit_marks.h"
 
-#include <string.h>
-
 #include "lbctl/import/keywords.h"
 
 void hf_audit_mark_carried(struct hf_import *import, const struct hf_statement *s, uint32_t values)
@@ -29,10 +27,7 @@ void hf_audit_block(const struct hf_audit_context *result, const struct hf_compa
 bool hf_audit_is_last(const struct hf_audit_context *result, const struct hf_statement *s)
 {
 	(void)result;
-	for (const struct hf_statement *later = s->next; later; later = later->next)
-		if (strcmp(later->words[0], s->words[0]) == 0)
-			return false;
-	return true;
+	return !s->next_same;
 }
 
 static void report_difference(struct hf_import *import, const struct hf_statement *s,

@@ -230,11 +230,10 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 	const struct hf_audit_context r = { import, .group = g };
 
 	hf_audit_block(&r, instance_comparisons, g->place.statement);
-	for (const struct hf_statement *s = import->root->first; s && members; s = s->next) {
+	for (const struct hf_statement *s = hf_import_find(import->root, "vrrp_instance", NULL);
+	     s && members; s = s->next_same) {
 		const struct hf_statement *member =
-			hf_import_is_keyword(s, "vrrp_instance")
-				? hf_import_find(members, hf_import_value(s), NULL)
-				: NULL;
+			hf_import_find(members, hf_import_value(s), NULL);
 
 		if (!member)
 			continue;

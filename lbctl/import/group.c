@@ -196,11 +196,9 @@ static void add_range(struct hf_import *import, struct hf_virtual_server *server
 void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *server,
 			 const struct hf_statement *root)
 {
-	const struct hf_statement *group = root->first;
+	const struct hf_statement *group =
+		hf_import_find(root, "virtual_server_group", server->group);
 
-	while (group && (strcmp(group->words[0], "virtual_server_group") != 0 ||
-			 strcmp(hf_import_value(group), server->group) != 0))
-		group = group->next;
 	if (!group) {
 		HF_REPORT_LOST(import, server->place,
 			       "there is no virtual_server_group %s, so this is not used",

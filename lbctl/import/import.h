@@ -2,7 +2,7 @@
 /*
  * Converts configurations of IPVS, from keepalived or ipvsadm, to holdfast.yaml.
  *
- *   lexer.c       keepalived's lines: statements with blocks
+ *   lexer.c       keepalived's lines: statements with blocks; lookup.c: their index
  *   keepalived.c  statements -> virtual servers; checks.c: their checkers
  *   vrrp.c        statements -> groups of VRRP; vrrp_checks.c: their track scripts
  *   vips.c        the addresses of VRRP

@@ -31,11 +31,6 @@ void hf_import_skip_value(struct hf_import *import, const struct hf_statement *s
 		hf_import_skip(import, s, HF_FORMAT("this is not %s", expected));
 }
 
-const char *hf_import_value(const struct hf_statement *s)
-{
-	return s->word_count > 1 ? s->words[1] : "";
-}
-
 bool hf_import_number(const char *text, uint32_t min, uint32_t max, uint32_t *number)
 {
 	unsigned long value;
@@ -113,21 +108,12 @@ const char *hf_import_find_address(const char *text, const char *address)
 	return NULL;
 }
 
-const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
-					  const char *value)
-{
-	for (const struct hf_statement *s = block->first; s; s = s->next)
-		if (strcmp(s->words[0], keyword) == 0 &&
-		    (!value || strcmp(hf_import_value(s), value) == 0))
-			return s;
-	return NULL;
-}
-
 const struct hf_statement *hf_import_find_global(const struct hf_import *import,
 						 const char *keyword)
 {
-	for (const struct hf_statement *s = import->root->first; s; s = s->next)
-		if (hf_import_is_keyword(s, "global_defs") && hf_import_find(s, keyword, NULL))
+	for (const struct hf_statement *s = hf_import_find(import->root, "global_defs", NULL); s;
+	     s = s->next_same)
+		if (hf_import_find(s, keyword, NULL))
 			return hf_import_find(s, keyword, NULL);
 	return NULL;
 }

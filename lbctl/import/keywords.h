@@ -5,6 +5,7 @@
 #define HF_LBCTL_IMPORT_KEYWORDS_H
 
 #include "lbctl/import/lexer.h"
+#include "lbctl/import/lookup.h"
 #include "lbctl/import/model.h"
 
 /* The kind of value that a keyword has, and the type of its field. As in keepalived, further words
@@ -101,11 +102,6 @@ bool hf_import_has_word(const struct hf_statement *s, const char *word);
 /* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
 const char *hf_import_find_address(const char *text, const char *address);
 
-/* Returns the first statement of the block with this keyword and, unless that is NULL, this
- * value. */
-const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
-					  const char *value);
-
 /* Returns the first statement of global_defs with this keyword, or NULL. */
 const struct hf_statement *hf_import_find_global(const struct hf_import *import,
 						 const char *keyword);
@@ -118,8 +114,5 @@ struct hf_location hf_import_locate(struct hf_location block, const char *keywor
 /* Parses a time in seconds, with an optional fraction, into milliseconds. If `min` is not 0, a time
  * of 0 is invalid. */
 bool hf_import_time(const char *text, uint32_t min, uint32_t *ms);
-
-/* Returns the statement's second word, or "". */
-const char *hf_import_value(const struct hf_statement *s);
 
 #endif

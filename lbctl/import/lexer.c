@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "lbctl/import/files.h"
+#include "lbctl/import/lookup.h"
 #include "lib/base/text.h"
 
 #define BLANKS	     " \t"
@@ -86,6 +87,7 @@ static void add_statement(struct lexer *l, const char *text, size_t length)
 	s->word_count = hf_import_split(l->import, text, length, &s->words);
 	if (!s->word_count)
 		return;
+	s->position = l->block->last ? l->block->last->position + 1 : 0;
 	if (l->block->last)
 		l->block->last->next = s;
 	else
@@ -109,6 +111,7 @@ static void open_block(struct lexer *l)
 static void close_block(struct lexer *l)
 {
 	if (l->block->parent) {
+		hf_import_index_block(l->import, l->block);
 		l->block = l->block->parent;
 		return;
 	}
@@ -459,6 +462,8 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 	if (id)
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
 	parse_file(&l, name, text);
+	for (struct hf_statement *block = l.block; block; block = block->parent)
+		hf_import_index_block(import, block);
 	if (l.block != root && !l.has_failed)
 		HF_REPORT_CHANGED(
 			import,

@@ -24,6 +24,11 @@ struct hf_statement {
 	bool is_carried, is_reported;
 	struct hf_statement *first, *last; /* first and last statement of this statement's block */
 	struct hf_statement *next, *parent;
+	struct hf_statement *next_same; /* the next one in the parent's block with this keyword */
+	uint32_t position;		/* in the parent's block, from 0 */
+	/* The statements of this one's block, sorted by keyword, and by keyword and value. Equal
+	 * ones keep their order (lookup.h). */
+	struct hf_statement **by_keyword, **by_value;
 };
 
 #endif

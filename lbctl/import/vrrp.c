@@ -307,8 +307,9 @@ static bool is_member(const struct hf_statement *sync_group, const struct hf_sta
 
 static bool is_in_sync_group(const struct hf_statement *root, const struct hf_statement *instance)
 {
-	for (const struct hf_statement *s = root->first; s; s = s->next)
-		if (hf_import_is_keyword(s, "vrrp_sync_group") && is_member(s, instance))
+	for (const struct hf_statement *s = hf_import_find(root, "vrrp_sync_group", NULL); s;
+	     s = s->next_same)
+		if (is_member(s, instance))
 			return true;
 	return false;
 }
@@ -329,9 +330,9 @@ static void parse_group(struct hf_import *import, const struct hf_statement *roo
 	r.group->priority = 100; /* keepalived's default */
 	name_group(import, r.group, hf_import_value(block));
 	parse_instance(&r, block);
-	for (const struct hf_statement *s = root->first;
-	     s && hf_import_is_keyword(block, "vrrp_sync_group"); s = s->next)
-		if (hf_import_is_keyword(s, "vrrp_instance") && is_member(block, s))
+	for (const struct hf_statement *s = hf_import_find(root, "vrrp_instance", NULL);
+	     s && hf_import_is_keyword(block, "vrrp_sync_group"); s = s->next_same)
+		if (is_member(block, s))
 			parse_instance(&r, s);
 	list_servers(&r);
 	report_further_peers(&r);

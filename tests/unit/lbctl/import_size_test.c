@@ -2,6 +2,8 @@
 /* The limits of an import, and the indexes that keep large imports fast. */
 #include "tests/unit/lbctl/imported.h"
 
+#include "lbctl/import/lexer.h"
+#include "lbctl/import/lookup.h"
 #include "lbctl/memory.h"
 
 static void test_ipvsadm_finds_entries_after_deletions(void **state)
@@ -67,12 +69,31 @@ static void test_only_written_services_have_vips(void **state)
 	hf_import_free(&import);
 }
 
+static void test_lookup_finds_the_first_statement(void **state)
+{
+	struct hf_import import = { 0 };
+	const struct hf_statement *root =
+		hf_import_read(&import, "test", "b 2\na\nb 1\nb 1\nunclosed {\nb 3\n", NULL);
+
+	(void)state;
+	assert_int_equal(hf_import_find(root, "b", NULL)->place.line, 1);
+	assert_int_equal(hf_import_find(root, "b", NULL)->next_same->place.line, 3);
+	assert_int_equal(hf_import_find(root, "b", "1")->place.line, 3);
+	assert_null(hf_import_find(root, "a", "")->next_same);
+	assert_null(hf_import_find(root, "b", "3"));
+	assert_null(hf_import_find(root, "z", NULL));
+	assert_null(hf_import_find(root->first, "b", NULL));
+	assert_int_equal(hf_import_find(root->last, "b", "3")->place.line, 6);
+	hf_import_free(&import);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_ipvsadm_finds_entries_after_deletions),
 		cmocka_unit_test(test_pools_get_the_first_free_number),
 		cmocka_unit_test(test_only_written_services_have_vips),
+		cmocka_unit_test(test_lookup_finds_the_first_statement),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
