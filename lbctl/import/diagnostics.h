@@ -64,6 +64,7 @@ struct hf_import {
 	/* Inspects this host's files and processes; NULL: check scripts are not reviewed. */
 	const struct hf_script_host *script_host;
 	struct hf_listed_vip *vips; /* the addresses in virtual_ipaddress blocks (vips.h) */
+	struct hf_import_map vips_by_address;
 	/* VRRP groups (vrrp_group.h); only for a file without virtual servers. */
 	struct hf_vrrp_group *groups;
 	/* The addresses that the operator has given by --backend, for VRRP servers that the file

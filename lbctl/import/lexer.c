@@ -26,16 +26,14 @@
 #define BYTES_MAX    (64UL << 20) /* limit of the total size of expanded lines */
 
 struct definition {
-	const char *name;
 	char *value; /* lines, separated by '\n' */
 	size_t length, capacity;
-	struct definition *next;
 };
 
 struct lexer {
 	struct hf_import *import;
-	const char *id; /* the ID that `keepalived -i` gives; NULL: none */
-	struct definition *definitions;
+	const char *id;			  /* the ID that `keepalived -i` gives; NULL: none */
+	struct hf_import_map definitions; /* by name */
 	/* A $NAME= definition that continues on the next line; NULL: none. */
 	struct definition *open_definition;
 	struct hf_statement *block;
@@ -146,11 +144,7 @@ static void add_statements(struct lexer *l, const char *text)
 
 static struct definition *find_definition(struct lexer *l, const char *name, size_t length)
 {
-	struct definition *d = l->definitions;
-
-	while (d && (strlen(d->name) != length || memcmp(d->name, name, length) != 0))
-		d = d->next;
-	return d;
+	return hf_import_map_get(&l->definitions, name, length).pointer;
 }
 
 static struct definition *define(struct lexer *l, const char *name, size_t length,
@@ -160,9 +154,7 @@ static struct definition *define(struct lexer *l, const char *name, size_t lengt
 
 	if (!d) {
 		d = hf_import_allocate(l->import, sizeof(*d));
-		d->name = hf_import_copy(l->import, name, length);
-		d->next = l->definitions;
-		l->definitions = d;
+		hf_import_map_at(&l->definitions, name, length)->pointer = d;
 	}
 	d->value = hf_import_copy(l->import, value, value_length);
 	d->length = value_length;
@@ -462,6 +454,7 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 	if (id)
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
 	parse_file(&l, name, text);
+	hf_import_map_clear(&l.definitions);
 	for (struct hf_statement *block = l.block; block; block = block->parent)
 		hf_import_index_block(import, block);
 	if (l.block != root && !l.has_failed)

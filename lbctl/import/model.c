@@ -78,6 +78,7 @@ void hf_import_free(struct hf_import *import)
 	for (size_t i = 0; i < import->memory_count; i++)
 		free(import->memory[i]);
 	hf_import_map_clear(&import->service_counts);
+	hf_import_map_clear(&import->vips_by_address);
 	free(import->diagnostics);
 	free(import->servers);
 	free(import->memory);

@@ -127,14 +127,15 @@ static const char *skip_short_options(const char *word)
 
 static void review_argument(struct review *r, const char *word)
 {
-	const struct hf_listed_vip *vip = hf_vips_find_in(r->import, word);
+	const struct hf_listed_vip *vip =
+		r->import->groups ? hf_vips_find_in(r->import, word) : NULL;
 	const char *value = strpbrk(word, "=:");
 
 	if (refers_to_keepalived(value ? value + 1 : word))
 		report_loss(
 			r, "depends on keepalived, which will not run; let it exit with 1 when the "
 			   "service fails");
-	if (vip && r->import->groups)
+	if (vip)
 		report_loss(r,
 			    "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
 			    HF_ADDRESS_STR(&vip->address));

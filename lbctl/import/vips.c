@@ -32,6 +32,8 @@ static void list_block(struct hf_import *import, const struct hf_statement *bloc
 		vip->interface = hf_vips_interface(line);
 		vip->next = import->vips;
 		import->vips = vip;
+		hf_import_map_at(&import->vips_by_address, &vip->address, sizeof(vip->address))
+			->pointer = vip;
 	}
 }
 
@@ -46,14 +48,13 @@ void hf_vips_list(struct hf_import *import)
 const struct hf_listed_vip *hf_vips_find(const struct hf_import *import,
 					 const struct hf_address *address)
 {
-	for (const struct hf_listed_vip *vip = import->vips; vip; vip = vip->next)
-		if (hf_address_equal(&vip->address, address))
-			return vip;
-	return NULL;
+	return hf_import_map_get(&import->vips_by_address, address, sizeof(*address)).pointer;
 }
 
 const struct hf_listed_vip *hf_vips_find_in(const struct hf_import *import, const char *text)
 {
+	if (!strpbrk(text, ".:"))
+		return NULL;
 	for (const struct hf_listed_vip *vip = import->vips; vip; vip = vip->next)
 		if (hf_import_find_address(text, HF_ADDRESS_STR(&vip->address)))
 			return vip;
