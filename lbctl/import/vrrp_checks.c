@@ -75,15 +75,27 @@ static const char *find_signalled(const char *command)
 	return is_plain_name(at + strlen(killall)) ? at + strlen(killall) : NULL;
 }
 
+/* Returns the statement's values with blanks between them. The caller frees the text. */
+static char *join_values(const struct hf_statement *s)
+{
+	size_t size = 1;
+	char *text, *end;
+
+	for (uint32_t i = 1; i < s->word_count; i++)
+		size += strlen(s->words[i]) + 1;
+	end = text = hf_allocate(size, 1);
+	for (uint32_t i = 1; i < s->word_count; i++)
+		end = stpcpy(stpcpy(end, i > 1 ? " " : ""), s->words[i]);
+	return text;
+}
+
 /* Returns the shell command that tests a vrrp_script or vrrp_track_process, which the caller frees.
  * Returns NULL if there is neither a script nor a usable process name. */
 static char *write_tracked(struct hf_import *import, const struct tracked *t)
 {
 	const char *process = t->process;
-	char *command = NULL, *search = NULL;
+	char *command = t->script ? join_values(t->script) : NULL, *search = NULL;
 
-	for (uint32_t i = 1; t->script && i < t->script->word_count; i++)
-		hf_append_text(&command, "%s%s", i > 1 ? " " : "", t->script->words[i]);
 	if (command && (process = find_signalled(command)))
 		HF_REPORT_CHANGED(
 			import, t->script->place,
