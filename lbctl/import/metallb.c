@@ -371,18 +371,19 @@ static bool uses_bgp(const struct metallb *m)
 	return json_array_size(m->peers) && json_object_size(m->by_bgp);
 }
 
-static bool has_peer_for(const struct metallb *m, const char *addresses)
+static bool has_peer_of_family(const struct metallb *m, bool is_ipv6)
 {
 	const json_t *peer;
 
 	EACH_OF (peer, m->peers)
-		if (!strchr(hf_json_text(peer, "address"), ':') == !strchr(addresses, ':'))
+		if ((strchr(hf_json_text(peer, "address"), ':') != NULL) == is_ipv6)
 			return true;
 	return false;
 }
 
 static void compare_announcements(struct metallb *m, json_t *spec)
 {
+	const bool has_ipv4 = has_peer_of_family(m, false), has_ipv6 = has_peer_of_family(m, true);
 	const char *name = name_resource(m->resource);
 	const json_t *entry;
 
@@ -393,7 +394,8 @@ static void compare_announcements(struct metallb *m, json_t *spec)
 	else if (!uses_bgp(m) && !GET(m->by_arp, name))
 		REPORT(m, CHANGED, "it has no L2Advertisement, but nodes will answer ARP for it");
 	EACH_OF (entry, GET(spec, "addresses"))
-		if (GET(m->by_bgp, name) && !has_peer_for(m, json_string_value(entry) ?: ""))
+		if (GET(m->by_bgp, name) &&
+		    !(strchr(json_string_value(entry) ?: "", ':') ? has_ipv6 : has_ipv4))
 			REPORT(m, LOST,
 			       "a session carries one family, and some of its addresses have none; "
 			       "add a "
