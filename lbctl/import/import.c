@@ -8,19 +8,22 @@
 #include "lbctl/import/files.h"
 #include "lbctl/import/metallb.h"
 #include "lbctl/import/this_host.h"
+#include "lbctl/memory.h"
 #include "lbctl/message.h"
 
 static void print_json_diagnostics(const struct hf_import *import)
 {
 	json_auto_t *list = json_array();
+	HF_SCOPED char *text = NULL;
 
 	HF_EACH_IN (n, import->diagnostics, import->diagnostic_count)
 		HF_JSON_APPEND(list, "{s:o, s:i, s:s, s:o}", "file",
 			       hf_json_sanitized(n->place.file), "line", (int)n->place.line,
 			       "verdict", hf_import_verdict_name(n->verdict), "text",
 			       hf_json_sanitized(n->text));
-	json_dumpf(list, stderr, JSON_INDENT(2));
-	fputc('\n', stderr);
+	/* Standard error is unbuffered, so json_dumpf() would make a system call for each token. */
+	text = hf_exit_if_null(json_dumps(list, JSON_INDENT(2)));
+	fprintf(stderr, "%s\n", text);
 }
 
 static void report(const struct hf_context *context, struct hf_import *import, const char *objects,
