@@ -466,7 +466,8 @@ uint32_t hf_import_convert(struct hf_import *import)
 {
 	uint32_t services = 0;
 
-	hf_import_convert_services(import);
+	if (!hf_import_convert_services(import))
+		return 0;
 	HF_EACH_IN (server, import->servers, import->server_count) {
 		if (!server->is_left_out)
 			convert_server(import, server);

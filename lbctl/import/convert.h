@@ -6,7 +6,7 @@
 #include "lbctl/import/model.h"
 
 /* Removes what Holdfast does not support, and adds diagnostics. Returns how many services
- * remain. */
+ * remain, or 0 if it refuses the input. */
 uint32_t hf_import_convert(struct hf_import *import);
 
 #endif

@@ -45,6 +45,14 @@ void hf_import_report(struct hf_import *import, struct hf_location place,
 	va_end(arguments);
 }
 
+void hf_import_clear_diagnostics(struct hf_import *import)
+{
+	HF_EACH_IN (n, import->diagnostics, import->diagnostic_count)
+		free(n->text);
+	import->diagnostic_count = 0;
+	memset(import->count_of, 0, sizeof(import->count_of));
+}
+
 const char *hf_import_verdict_name(enum hf_import_verdict verdict)
 {
 	static const char *const names[] = {

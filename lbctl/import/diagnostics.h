@@ -94,6 +94,13 @@ void hf_import_report(struct hf_import *import, struct hf_location place,
 #define HF_REPORT_CHANGED(import, place, ...) \
 	hf_import_report(import, place, HF_IMPORT_CHANGED, __VA_ARGS__)
 
+/* Refuses an input that is too large. This diagnostic replaces all earlier ones, among which it
+ * would be hard to find. */
+#define HF_REFUSE_TOO_LARGE(import, place, ...) \
+	(hf_import_clear_diagnostics(import),   \
+	 hf_import_report(import, place, HF_IMPORT_REFUSED, __VA_ARGS__))
+
+void hf_import_clear_diagnostics(struct hf_import *import);
 /* Sorts diagnostics by line, and removes duplicates. */
 void hf_import_sort_diagnostics(struct hf_import *import);
 /* Prints each diagnostic on a line: "FILE:LINE: VERDICT: TEXT". */

@@ -69,8 +69,7 @@ void hf_import_remove_left_out(struct hf_import *import)
 
 void hf_import_free(struct hf_import *import)
 {
-	for (uint32_t i = 0; i < import->diagnostic_count; i++)
-		free(import->diagnostics[i].text);
+	hf_import_clear_diagnostics(import);
 	for (uint32_t i = 0; i < import->server_count; i++) {
 		free(import->servers[i].addresses);
 		free(import->servers[i].reals);

@@ -11,6 +11,10 @@
 #include "lib/config/sorting.h"
 #include "lib/packet/base.h"
 
+/* Services beyond HF_CONFIG_SERVICES_MAX are reported as lost, and the others are written. If more
+ * virtual servers than this are affected, such a partial result is useless. */
+#define EXCESS_SERVERS_MAX 100000
+
 struct service {
 	const struct hf_virtual_server *server;
 	const struct hf_virtual_address *address;
@@ -20,6 +24,7 @@ struct services {
 	struct hf_import *import;
 	struct service list[HF_CONFIG_SERVICES_MAX];
 	uint32_t count;
+	uint32_t excess_services, excess_servers; /* those that did not fit into the list */
 	void *tree; /* a tsearch(3) tree of the list, sorted by compare_services() */
 	bool is_tunnel_port[UINT16_MAX + 1]; /* services can't have these ports for UDP */
 	struct hf_import_map pool_names;     /* 1: in use */
@@ -113,6 +118,13 @@ static void report_duplicate(struct hf_import *import, const struct service *ser
 				  NAME(a), duplicate->address->place.line);
 }
 
+static void report_excess(struct services *s, const struct hf_virtual_address *a)
+{
+	s->excess_services++;
+	HF_REPORT_LOST(s->import, a->place, "%s: Holdfast has at most %d services", NAME(a),
+		       HF_CONFIG_SERVICES_MAX);
+}
+
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,
  * but must not be equal. */
 static bool can_add_service(struct services *s, const struct service *service)
@@ -131,8 +143,7 @@ static bool can_add_service(struct services *s, const struct service *service)
 	else if (duplicate)
 		report_duplicate(s->import, service, *duplicate);
 	else if (s->count == HF_CONFIG_SERVICES_MAX)
-		HF_REPORT_LOST(s->import, a->place, "%s: Holdfast has at most %d services", text,
-			       HF_CONFIG_SERVICES_MAX);
+		report_excess(s, a);
 	else
 		return true;
 	return false;
@@ -162,6 +173,7 @@ static void add_service(struct services *s, const struct service *service)
 
 static void convert_addresses(struct services *s, struct hf_virtual_server *server)
 {
+	const uint32_t excess_before = s->excess_services;
 	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < server->address_count; i++) {
@@ -175,6 +187,7 @@ static void convert_addresses(struct services *s, struct hf_virtual_server *serv
 	}
 	server->address_count = kept;
 	server->is_left_out = !kept;
+	s->excess_servers += s->excess_services > excess_before;
 }
 
 /* Returns false if another pool has the name. */
@@ -212,7 +225,7 @@ static void name_pool(struct services *s, struct hf_virtual_server *server)
 			 2 + s->numbers_tried[server->protocol]++);
 }
 
-void hf_import_convert_services(struct hf_import *import)
+bool hf_import_convert_services(struct hf_import *import)
 {
 	HF_SCOPED struct services *s = hf_allocate(1, sizeof(*s));
 
@@ -226,6 +239,14 @@ void hf_import_convert_services(struct hf_import *import)
 	}
 	tdestroy(s->tree, hf_free_nothing);
 	hf_import_map_clear(&s->pool_names);
+	if (s->excess_servers <= EXCESS_SERVERS_MAX)
+		return true;
+	HF_REFUSE_TOO_LARGE(import, ((struct hf_location){ .file = import->servers[0].place.file }),
+			    "%u virtual servers need %u services, but Holdfast has at most %d; "
+			    "split the file among several clusters",
+			    import->server_count, s->count + s->excess_services,
+			    HF_CONFIG_SERVICES_MAX);
+	return false;
 }
 
 void hf_import_leave_out(struct hf_import *import, struct hf_virtual_server *server)

@@ -5,8 +5,9 @@
 
 #include "lbctl/import/model.h"
 
-/* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */
-void hf_import_convert_services(struct hf_import *import);
+/* Names the pools. Removes addresses that can't be a service, and virtual servers without any.
+ * Returns false, with a diagnostic, if the input is refused for having far too many. */
+bool hf_import_convert_services(struct hf_import *import);
 
 /* Leaves out a virtual server whose addresses have become services. */
 void hf_import_leave_out(struct hf_import *import, struct hf_virtual_server *server);

@@ -116,6 +116,8 @@ bool hf_survey_run(struct hf_survey *survey, const struct hf_option_values *othe
 	if (import->count_of[HF_IMPORT_REFUSED])
 		return true;
 	survey->services = hf_import_convert(import);
+	if (import->count_of[HF_IMPORT_REFUSED])
+		return true;
 	HF_EACH_IN (listing, listings, sizeof(listings) / sizeof(listings[0]))
 		read_listing(survey, listing);
 	hf_dependents_forwarding(import, 4, has_forwarded(4));

@@ -87,6 +87,56 @@ static void test_lookup_finds_the_first_statement(void **state)
 	hf_import_free(&import);
 }
 
+/* Imports ipvsadm's rules for `count` services, of which the first `addresses` have a VIP, and the
+ * others a firewall mark. Only the first has a real server. Returns the number of services that
+ * would be written. */
+static uint32_t import_services(struct hf_import *import, uint32_t count, uint32_t addresses)
+{
+	HF_SCOPED char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	for (uint32_t i = 0; i < count; i++)
+		if (i < addresses)
+			fprintf(out, "-A -t 10.%u.%u.%u:80\n", i >> 16, i >> 8 & 255, i & 255);
+		else
+			fprintf(out, "-A -f %u\n", i);
+	fputs("-a -t 10.0.0.0:80 -r 192.0.2.1\n", out);
+	fclose(out);
+	hf_import_ipvsadm(import, "test", text);
+	return hf_import_convert(import);
+}
+
+/* Frees the import. */
+static void expect_refusal(struct hf_import *import, const char *text)
+{
+	assert_int_equal(import->count_of[HF_IMPORT_REFUSED], 1);
+	assert_int_equal(import->diagnostic_count, 1);
+	if (!strstr(import->diagnostics[0].text, text))
+		fail_msg("%s", import->diagnostics[0].text);
+	hf_import_free(import);
+}
+
+static void test_far_too_many_servers_are_refused(void **state)
+{
+	struct hf_import import = { 0 };
+
+	(void)state;
+	assert_int_equal(import_services(&import, 104097, 104097), 0);
+	expect_refusal(
+		&import,
+		"104097 virtual servers need 104097 services, but Holdfast has at most 4096");
+}
+
+static void test_skipped_servers_do_not_count(void **state)
+{
+	struct hf_import import = { 0 };
+
+	(void)state;
+	assert_int_equal(import_services(&import, 104097, 4097), 1);
+	expect_loss(&import, "10.0.16.0 port 80: Holdfast has at most 4096 services", "marks");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -94,6 +144,8 @@ int main(void)
 		cmocka_unit_test(test_pools_get_the_first_free_number),
 		cmocka_unit_test(test_only_written_services_have_vips),
 		cmocka_unit_test(test_lookup_finds_the_first_statement),
+		cmocka_unit_test(test_far_too_many_servers_are_refused),
+		cmocka_unit_test(test_skipped_servers_do_not_count),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
