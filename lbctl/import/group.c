@@ -5,10 +5,15 @@
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/keywords.h"
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
+
+/* Limit of the addresses that groups give to all virtual servers together. A small file can use a
+ * large group many times. */
+#define EXPANDED_MAX 1000000
 
 /* Consecutive addresses. */
 struct range {
@@ -193,17 +198,17 @@ static void add_range(struct hf_import *import, struct hf_virtual_server *server
 	}
 }
 
-void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *server,
-			 const struct hf_statement *root)
+/* Returns the number of added addresses, or of the group's entries if that is higher. */
+static uint32_t expand_group(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_statement *group =
-		hf_import_find(root, "virtual_server_group", server->group);
+		hf_import_find(import->root, "virtual_server_group", server->group);
 
 	if (!group) {
 		HF_REPORT_LOST(import, server->place,
 			       "there is no virtual_server_group %s, so this is not used",
 			       server->group);
-		return;
+		return 0;
 	}
 	for (const struct hf_statement *s = group->first; s; s = s->next)
 		if (is_mark(s))
@@ -213,4 +218,22 @@ void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *ser
 				       hf_import_value(s));
 		else
 			add_range(import, server, s);
+	return MAX(server->address_count, group->last ? group->last->position + 1 : 0);
+}
+
+void hf_import_expand_groups(struct hf_import *import)
+{
+	uint32_t count = 0;
+
+	HF_EACH_IN (server, import->servers, import->server_count) {
+		count += server->group ? expand_group(import, server) : 0;
+		if (count <= EXPANDED_MAX)
+			continue;
+		HF_REFUSE_TOO_LARGE(
+			import, server->place,
+			"group %s: groups expand to %u addresses up to here, and the limit is %d; "
+			"write ranges as prefixes, which need one service each",
+			server->group, count, EXPANDED_MAX);
+		return;
+	}
 }

@@ -8,8 +8,8 @@
 /* Checks a virtual_server_group, and refuses invalid entries. */
 void hf_import_group_check(struct hf_import *import, const struct hf_statement *group);
 
-/* Adds the addresses of the server's group, which may be anywhere in the file, to the server. */
-void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *server,
-			 const struct hf_statement *root);
+/* Adds the addresses of its group, which may be anywhere in the file, to each virtual server.
+ * Refuses the file if there are too many. */
+void hf_import_expand_groups(struct hf_import *import);
 
 #endif

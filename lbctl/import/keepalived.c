@@ -409,9 +409,7 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 	hf_vips_list(import);
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		parse_top_level(import, s);
-	HF_EACH_IN (server, import->servers, import->server_count)
-		if (server->group)
-			hf_import_group_use(import, server, root);
+	hf_import_expand_groups(import);
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
 		parse_without_servers(import, name, root, is_incomplete);
 }

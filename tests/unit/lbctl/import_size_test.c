@@ -137,6 +137,23 @@ static void test_skipped_servers_do_not_count(void **state)
 	expect_loss(&import, "10.0.16.0 port 80: Holdfast has at most 4096 services", "marks");
 }
 
+static void test_groups_expand_to_a_limit(void **state)
+{
+	HF_SCOPED char *text = NULL;
+	struct hf_import below = { 0 }, beyond = { 0 };
+
+	(void)state;
+	hf_append_text(&text, "virtual_server_group g { 10.0.0.1-10.0.15.160 80 } ");
+	for (int i = 0; i < 250; i++)
+		hf_append_text(&text, "virtual_server group g { } ");
+	hf_import_keepalived(&below, "test", text, NULL);
+	assert_int_equal(below.diagnostic_count, 0);
+	hf_import_free(&below);
+	hf_append_text(&text, "virtual_server group g { } virtual_server group g { }");
+	hf_import_keepalived(&beyond, "test", text, NULL);
+	expect_refusal(&beyond, "group g: groups expand to 1004000 addresses");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -146,6 +163,7 @@ int main(void)
 		cmocka_unit_test(test_lookup_finds_the_first_statement),
 		cmocka_unit_test(test_far_too_many_servers_are_refused),
 		cmocka_unit_test(test_skipped_servers_do_not_count),
+		cmocka_unit_test(test_groups_expand_to_a_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
