@@ -24,6 +24,7 @@
 #define USES_MAX     1000	  /* nested definitions */
 #define REPLACED_MAX 100000	  /* limit of the lines that $NAME and ~SEQ expand to */
 #define BYTES_MAX    (64UL << 20) /* limit of the total size of expanded lines */
+#define REREAD_MB    64		  /* limit of the size of all repeated includes */
 
 struct definition {
 	char *value; /* lines, separated by '\n' */
@@ -39,7 +40,8 @@ struct lexer {
 	struct hf_statement *block;
 	struct hf_location place;
 	uint32_t includes, files, uses, replaced;
-	size_t bytes;
+	size_t bytes, reread_bytes;
+	struct hf_import_map include_counts; /* by file name */
 	struct hf_location condition; /* the first line with an @ID condition; line 0: none */
 	bool has_odd_blanks;	      /* no-break spaces were found, and have been reported */
 	bool has_failed;
@@ -335,6 +337,25 @@ static bool replace_use(struct lexer *l, const char *line)
 
 static void parse_file(struct lexer *l, const char *name, const char *text);
 
+/* `place` is that of the include statement. */
+static void include_file(struct lexer *l, struct hf_location place,
+			 const struct hf_import_file *file)
+{
+	const uint32_t count =
+		++hf_import_map_at(&l->include_counts, file->name, strlen(file->name))->number;
+
+	l->reread_bytes += count > 1 ? strlen(file->text) : 0;
+	if (l->reread_bytes <= (size_t)REREAD_MB << 20) {
+		parse_file(l, file->name, file->text);
+		return;
+	}
+	HF_REFUSE_TOO_LARGE(l->import, place,
+			    "%s is included %u times up to here, and repeated includes exceed %d "
+			    "MB; include it less often",
+			    file->name, count, REREAD_MB);
+	l->has_failed = true;
+}
+
 static bool parse_include(struct lexer *l, const char *line)
 {
 	struct hf_location place = l->place;
@@ -358,7 +379,7 @@ static bool parse_include(struct lexer *l, const char *line)
 			refuse_line(l, "files that include each other, or more than 1,000", "");
 			l->has_failed = true;
 		} else {
-			parse_file(l, file->name, file->text);
+			include_file(l, place, file);
 		}
 	}
 	l->includes--;
@@ -455,6 +476,7 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
 	parse_file(&l, name, text);
 	hf_import_map_clear(&l.definitions);
+	hf_import_map_clear(&l.include_counts);
 	for (struct hf_statement *block = l.block; block; block = block->parent)
 		hf_import_index_block(import, block);
 	if (l.block != root && !l.has_failed)

@@ -140,6 +140,11 @@ static void include_itself_twice(FILE *file, const char *path)
 	fprintf(file, "include %s\ninclude %s\n", path, path);
 }
 
+static void include_large_file_often(FILE *file, const char *path)
+{
+	fprintf(file, "#%*s\ninclude %s\n", 2 << 20, "x", path);
+}
+
 static void name_too_many(FILE *file, const char *path)
 {
 	(void)path;
@@ -163,6 +168,8 @@ static void test_endless_files_end(void **state)
 	} files[] = {
 		{ use_definitions_much, "lost: notify_up aaaa" },
 		{ include_itself_twice, "files that include each other, or more than 1,000" },
+		{ include_large_file_often,
+		  "33 times up to here, and repeated includes exceed 64 MB" },
 		{ name_too_many, "its braces stand for over 1,000 names" },
 		{ define_by_itself, "definitions that contain themselves, or too many" },
 	};
