@@ -149,9 +149,22 @@ static bool meets_selector(const json_t *labels, const json_t *selector)
 	return true;
 }
 
+/* Returns the set of the pool names that an advertisement lists. */
+static json_t *collect_pool_names(const json_t *spec)
+{
+	json_t *set = json_object();
+	const json_t *name;
+
+	EACH_OF (name, GET(spec, "ipAddressPools"))
+		if (json_is_string(name))
+			json_object_set(set, json_string_value(name), json_true());
+	return set;
+}
+
 /* Whether the advertisement with this `spec` applies to the resource, an IPAddressPool. An
- * advertisement without pool names and selectors applies to all pools. */
-static bool advertises(const json_t *spec, const json_t *resource)
+ * advertisement without pool names and selectors applies to all pools. `listed` comes from
+ * collect_pool_names(). */
+static bool advertises(const json_t *spec, const json_t *listed, const json_t *resource)
 {
 	const json_t *names = GET(spec, "ipAddressPools"),
 		     *selectors = GET(spec, "ipAddressPoolSelectors");
@@ -162,7 +175,7 @@ static bool advertises(const json_t *spec, const json_t *resource)
 	EACH_OF (selector, selectors)
 		if (meets_selector(GET(metadata, "labels"), selector))
 			return true;
-	return list_has(names, GET(metadata, "name")) ||
+	return GET(listed, json_string_value(GET(metadata, "name"))) ||
 	       json_array_size(names) + json_array_size(selectors) == 0;
 }
 
@@ -225,7 +238,7 @@ static void import_communities(struct metallb *m, json_t *spec)
 static void import_l2_advertisement(struct metallb *m, json_t *spec)
 {
 	static const char *const limits[] = { "interfaces", "nodeSelectors" };
-	json_auto_t *own = json_object();
+	json_auto_t *own = json_object(), *listed = collect_pool_names(spec);
 	const json_t *resource;
 
 	copy_texts(m, own, spec, "interfaces");
@@ -233,7 +246,7 @@ static void import_l2_advertisement(struct metallb *m, json_t *spec)
 	EACH_OF (resource, m->resources) {
 		json_t *pool = GET(m->pools, name_resource(resource));
 
-		if (!advertises(spec, resource))
+		if (!advertises(spec, listed, resource))
 			continue;
 		for (int i = 0; i < 2; i++)
 			if (!GET(own, limits[i]))
@@ -267,10 +280,11 @@ static void import_community(const struct metallb *m, json_t *pool, const char *
 
 static void import_bgp_advertisement(struct metallb *m, json_t *spec)
 {
+	json_auto_t *listed = collect_pool_names(spec);
 	const json_t *resource, *entry;
 
 	EACH_OF (resource, m->resources) {
-		if (!advertises(spec, resource))
+		if (!advertises(spec, listed, resource))
 			continue;
 		EACH_OF (entry, GET(spec, "communities"))
 			import_community(m, GET(m->pools, name_resource(resource)),
@@ -404,10 +418,11 @@ static void compare_announcements(struct metallb *m, json_t *spec)
 
 static void report_if_unused(struct metallb *m, json_t *spec)
 {
+	json_auto_t *listed = collect_pool_names(spec);
 	const json_t *resource;
 
 	EACH_OF (resource, m->resources)
-		if (advertises(spec, resource))
+		if (advertises(spec, listed, resource))
 			return;
 	REPORT(m, CHANGED, "left out; it selects no pool");
 }
