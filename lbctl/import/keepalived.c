@@ -394,7 +394,7 @@ static void parse_without_servers(struct hf_import *import, const char *name,
 		reason = "they may be in the included files that are missing";
 	else
 		hf_import_vrrp(import, root);
-	if (!import->groups)
+	if (!import->groups && !import->count_of[HF_IMPORT_REFUSED])
 		HF_REPORT_LOST(import, ((struct hf_location){ .file = name }),
 			       "no virtual servers: %s", reason);
 }

@@ -463,8 +463,10 @@ static void import_resources(struct metallb *m)
 	const struct hf_location whole = { .file = m->file };
 
 	if (json_array_size(m->resources) > RESOURCES_MAX) {
-		hf_import_report(m->import, whole, HF_IMPORT_REFUSED, "more than %d resources",
-				 RESOURCES_MAX);
+		hf_import_report(m->import, whole, HF_IMPORT_REFUSED,
+				 "%zu resources, but the limit is %d; export only MetalLB's own "
+				 "kinds, or split the file",
+				 json_array_size(m->resources), RESOURCES_MAX);
 		return;
 	}
 	import_each(m, "IPAddressPool", import_pool);

@@ -346,15 +346,20 @@ static void parse_group(struct hf_import *import, const struct hf_statement *roo
 
 void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root)
 {
+	const struct hf_statement *excess = NULL;
 	uint32_t count = 0;
 
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		if (hf_import_is_keyword(s, "vrrp_sync_group vrrp_instance") &&
-		    ++count > GROUPS_MAX) {
-			hf_import_report(import, s->place, HF_IMPORT_REFUSED,
-					 "more than %d instances and groups of VRRP", GROUPS_MAX);
-			return;
-		}
+		    ++count == GROUPS_MAX + 1)
+			excess = s;
+	if (excess) {
+		HF_REFUSE_TOO_LARGE(import, excess->place,
+				    "%u instances and groups of VRRP, but the limit is %d; split "
+				    "the file among several clusters",
+				    count, GROUPS_MAX);
+		return;
+	}
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		if (hf_import_is_keyword(s, "vrrp_sync_group") ||
 		    (hf_import_is_keyword(s, "vrrp_instance") && !is_in_sync_group(root, s)))

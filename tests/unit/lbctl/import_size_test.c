@@ -154,6 +154,15 @@ static void test_groups_expand_to_a_limit(void **state)
 	expect_refusal(&beyond, "group g: groups expand to 1004000 addresses");
 }
 
+static void test_refusal_counts_vrrp_instances(void **state)
+{
+	struct hf_import import = { 0 };
+
+	(void)state;
+	hf_import_keepalived(&import, "test", "~SEQ(N, 300) vrrp_instance v$N { }\n", NULL);
+	expect_refusal(&import, "300 instances and groups of VRRP, but the limit is 256");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -164,6 +173,7 @@ int main(void)
 		cmocka_unit_test(test_far_too_many_servers_are_refused),
 		cmocka_unit_test(test_skipped_servers_do_not_count),
 		cmocka_unit_test(test_groups_expand_to_a_limit),
+		cmocka_unit_test(test_refusal_counts_vrrp_instances),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
