@@ -213,9 +213,11 @@ bool hf_next_hop_is_neighbour(const struct hf_address *address)
 
 bool hf_next_hop_is_local(const struct hf_address *address)
 {
-	struct hf_next_hop hop;
+	struct route_answer answer = { .expires = false };
+	const int err = query_route(NULL, (struct route_query){ address, .from = NULL },
+				    read_route_answer, &answer);
 
-	return hf_next_hop_find(address, NULL, &hop) == 0 && hop.is_local;
+	return !err && answer.route.ifindex && answer.route.is_local;
 }
 
 struct interface_visitor {
