@@ -17,7 +17,7 @@ connect_to_switch() { # HOST LAST-BYTE...
 }
 ticks() { awk '{ print $14 + $15 }' "/proc/$1/stat"; } # PID: hundredths of a second
 since() { echo $(((${EPOCHREALTIME/./} - $1) / 1000)); } # ms since a time in us
-resident() { awk '/^VmRSS/ { print int($2 / 1024) }' "/proc/$1/status"; } # PID: MB
+resident() { awk '/^RssAnon/ { print int($2 / 1024) }' "/proc/$1/status"; } # PID: MB, without files and BPF maps
 
 # Asks lbnode for its state again and again, and says in ms what the longest answer took.
 watch_pauses() { # INSTANCE
