@@ -24,7 +24,6 @@
 #include "lbnode/lbnode.h"
 #include "lbnode/persist/kv_file.h"
 #include "lbnode/persist/saved_config.h"
-#include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/core/tables.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/planner.h"
@@ -61,7 +60,8 @@ void hf_reload_init(struct hf_reload *r, const struct hf_reload_deps *deps)
 
 void hf_reload_close(struct hf_reload *r)
 {
-	hf_plan_delete(r->plan);
+	if (r->next)
+		hf_planner_discard_preview(r->deps.planner);
 	hf_config_free(r->next);
 	free(r->tables_in_use);
 }
@@ -212,6 +212,7 @@ static void finish_change(struct hf_reload *r, int err)
 {
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
 
+	hf_planner_discard_preview(r->deps.planner);
 	r->files_loaded_at = hf_now();
 	if (!err)
 		log_faults(lbnode->config);
@@ -237,9 +238,6 @@ static void on_tables_ready(void *context)
 {
 	struct hf_reload *r = context;
 
-	/* The planner builds a plan of its own, which can then reuse this one's memory. */
-	hf_plan_delete(r->plan);
-	r->plan = NULL;
 	finish_change(r, r->is_reloading ? apply_config_and_keys(r) : apply_config(r, r->next));
 }
 
@@ -281,17 +279,16 @@ static void read_watched_files(uv_work_t *work)
 static void on_watched_files_read(uv_work_t *work, int status)
 {
 	struct hf_reload *r = work->data;
+	int err;
 
 	(void)status;
 	if (!r->deps.lbnode->is_running)
 		return;
 	if (!r->work_err && !hf_reload_has_client_lists(r->next))
 		r->work_err = -EINVAL;
-	r->plan = r->work_err ? NULL : hf_planner_preview(r->deps.planner, r->next);
-	if (r->plan)
-		hf_plan_worker_build_choices(r->deps.plan_worker, r->plan, on_tables_ready, r);
-	else
-		finish_change(r, r->work_err ? r->work_err : -ENOMEM);
+	err = r->work_err ?: hf_planner_prepare(r->deps.planner, r->next, on_tables_ready, r);
+	if (err)
+		finish_change(r, err);
 }
 
 /* Returns a digest of the watched files' inodes, sizes and times. Unlike inotify, polling works for

@@ -46,8 +46,6 @@ struct hf_reload {
 	const char *path;
 	const struct hf_config *next;
 	struct hf_text_digest next_digest;
-	/* The plan of `next`. Its Maglev tables are computed before `next` becomes active. */
-	struct hf_plan *plan;
 	/* The last reload: */
 	char error[512];	 /* why it was refused; "": it succeeded, or there was none */
 	struct hf_ms applied_at; /* when the active configuration was applied */

@@ -57,9 +57,11 @@ struct hf_planner {
 	struct hf_all_members *members; /* the members from which `plan` was built */
 	struct hf_plan *plan;		/* the active plan */
 	struct hf_plan *pending_plan;	/* waits for its Maglev tables; NULL: none does */
-	uint64_t generation;		/* number of plans applied so far */
-	struct hf_ms last_planned;	/* when the last plan was built */
-	bool members_changed;		/* members have changed since the last plan */
+	/* A forecast of the next plan, for the worker, which computes its tables; NULL: none. */
+	struct hf_plan *preview;
+	uint64_t generation;	   /* number of plans applied so far */
+	struct hf_ms last_planned; /* when the last plan was built */
+	bool members_changed;	   /* members have changed since the last plan */
 	uv_timer_t timer;
 	bool is_running;
 };
@@ -80,6 +82,7 @@ void hf_planner_delete(struct hf_planner *planner)
 	if (!planner)
 		return;
 	hf_discovery_delete(planner->discovery);
+	hf_plan_delete(planner->preview);
 	hf_plan_delete(planner->pending_plan);
 	hf_plan_delete(planner->plan);
 	hf_all_members_delete(planner->members);
@@ -115,7 +118,8 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	err = hf_check_runner_configure(planner->deps.check_runner, members);
 	if (err)
 		return err;
-	plan = hf_plan_next(planner->plan, members, planner->health, hf_now());
+	plan = hf_plan_next(planner->plan, planner->preview, members, planner->health, hf_now());
+	planner->preview = NULL;
 	err = plan ? hf_forwarding_apply(planner->deps.forwarding, plan, planner->plan, hf_now())
 		   : -ENOMEM;
 	if (err) {
@@ -194,7 +198,7 @@ static void on_maglev_tables_ready(void *context)
 static void replan_same_members(struct hf_planner *planner)
 {
 	struct hf_plan *plan =
-		hf_plan_next(planner->plan, planner->members, planner->health, hf_now());
+		hf_plan_next(planner->plan, NULL, planner->members, planner->health, hf_now());
 
 	planner->last_planned = hf_now();
 	/* This node's own check result may have changed without changing the cluster's verdict on
@@ -208,24 +212,35 @@ static void replan_same_members(struct hf_planner *planner)
 	hf_plan_worker_build_choices(planner->deps.worker, plan, on_maglev_tables_ready, planner);
 }
 
-static struct hf_plan *preview_discovery(struct hf_planner *planner,
-					 const struct hf_discovery *discovery)
+/* Has the worker compute the tables that these lists will probably need. Returns false if out of
+ * memory. */
+static bool prepare_tables(struct hf_planner *planner, const struct hf_discovery *discovery,
+			   void (*done)(void *context), void *context)
 {
 	struct hf_all_members *members = hf_discovery_build_members(discovery, NULL);
-	struct hf_plan *plan =
-		members ? hf_plan_next(planner->plan, members, planner->health, hf_now()) : NULL;
 
+	planner->preview = members ? hf_plan_preview(members, planner->health, hf_now()) : NULL;
 	hf_all_members_delete(members);
-	return plan;
+	if (!planner->preview)
+		return false;
+	hf_plan_worker_build_choices(planner->deps.worker, planner->preview, done, context);
+	return true;
 }
 
-struct hf_plan *hf_planner_preview(struct hf_planner *planner, const struct hf_config *config)
+int hf_planner_prepare(struct hf_planner *planner, const struct hf_config *config,
+		       void (*done)(void *context), void *context)
 {
 	struct hf_discovery *discovery = hf_discovery_preview(config, planner->discovery);
-	struct hf_plan *plan = discovery ? preview_discovery(planner, discovery) : NULL;
+	const bool has_started = discovery && prepare_tables(planner, discovery, done, context);
 
 	hf_discovery_delete(discovery);
-	return plan;
+	return has_started ? 0 : -ENOMEM;
+}
+
+void hf_planner_discard_preview(struct hf_planner *planner)
+{
+	hf_plan_delete(planner->preview);
+	planner->preview = NULL;
 }
 
 /* Saves the gossiped key-value store, which has the health verdicts, for the next lbnode
@@ -237,30 +252,22 @@ static void finish_planning(struct hf_planner *planner)
 	hf_check_runner_reschedule(planner->deps.check_runner);
 }
 
-static void on_preview_tables_ready(void *context)
+static void on_tables_of_lists_ready(void *context)
 {
 	HF_TIMED_STEP("planning a change of backends");
 	struct hf_planner *planner = context;
 
-	hf_plan_delete(planner->pending_plan);
-	planner->pending_plan = NULL;
 	apply_discovery_with_retries(planner, planner->members);
+	hf_planner_discard_preview(planner);
 	finish_planning(planner);
 	hf_plan_worker_end(planner->deps.worker);
 }
 
-/* If many pools have new lists, has the worker compute their tables first, and returns true. */
-static bool start_preview(struct hf_planner *planner)
+static void apply_many_lists(struct hf_planner *planner)
 {
-	if (hf_discovery_count_uncommitted(planner->discovery) <= SYNCHRONOUS_POOLS_MAX)
-		return false;
-	planner->pending_plan = preview_discovery(planner, planner->discovery);
-	if (!planner->pending_plan)
-		return false;
 	hf_plan_worker_begin(planner->deps.worker);
-	hf_plan_worker_build_choices(planner->deps.worker, planner->pending_plan,
-				     on_preview_tables_ready, planner);
-	return true;
+	if (!prepare_tables(planner, planner->discovery, on_tables_of_lists_ready, planner))
+		on_tables_of_lists_ready(planner);
 }
 
 static void on_plan_timer(uv_timer_t *timer)
@@ -271,8 +278,11 @@ static void on_plan_timer(uv_timer_t *timer)
 	/* If another change is in progress, the worker calls hf_planner_schedule() when it ends. */
 	if (hf_plan_worker_defer_if_busy(planner->deps.worker, hf_planner_schedule, planner))
 		return;
-	if (planner->members_changed && start_preview(planner))
+	if (planner->members_changed &&
+	    hf_discovery_count_uncommitted(planner->discovery) > SYNCHRONOUS_POOLS_MAX) {
+		apply_many_lists(planner);
 		return;
+	}
 	/* The members must also be rebuilt if other nodes report removed backends that this node
 	 * does not have yet. */
 	if (planner->members_changed ||
@@ -430,6 +440,7 @@ void hf_planner_start(struct hf_planner *planner)
 	uv_timer_init(planner->deps.lbnode->loop, &planner->timer);
 	planner->timer.data = planner;
 	planner->is_running = true;
+	hf_plan_worker_start(planner->deps.worker);
 	hf_discovery_start(planner->discovery, planner->deps.lbnode->loop);
 }
 
@@ -440,6 +451,7 @@ void hf_planner_stop(struct hf_planner *planner)
 	hf_kv_file_save(planner->deps.lbnode->instance, hf_shared_store(planner->deps.shared));
 	planner->is_running = false;
 	uv_close((uv_handle_t *)&planner->timer, NULL);
+	hf_plan_worker_stop(planner->deps.worker);
 	/* Delete discovery now, while the event loop still runs and can close its libuv handles. */
 	hf_discovery_delete(planner->discovery);
 	planner->discovery = NULL;

@@ -83,9 +83,12 @@ const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner
  * happened to the configuration. */
 void hf_planner_log(const struct hf_planner *planner, const char *event);
 
-/* Returns a forecast of the plan that `config` would get, with the members that discovery has found
- * so far. It serves to compute Maglev tables in advance. The caller deletes it. Returns NULL if out
- * of memory. */
-struct hf_plan *hf_planner_preview(struct hf_planner *planner, const struct hf_config *config);
+/* Has the worker, which the caller has reserved, compute the Maglev tables that `config` will
+ * probably need. Returns -ENOMEM, or else 0 and calls done() later. Then call
+ * hf_planner_configure(), or not, and in any case hf_planner_discard_preview() before `config` is
+ * freed. */
+int hf_planner_prepare(struct hf_planner *planner, const struct hf_config *config,
+		       void (*done)(void *context), void *context);
+void hf_planner_discard_preview(struct hf_planner *planner);
 
 #endif

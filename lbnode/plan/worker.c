@@ -26,6 +26,7 @@ struct hf_plan_worker {
 	const struct hf_lbnode *lbnode;
 	struct hf_pools *pools;
 	uv_work_t work;
+	uv_timer_t timer;
 	bool is_busy;
 	struct waiter waiters[WAITERS_MAX];
 	uint32_t waiter_count;
@@ -69,6 +70,17 @@ void hf_plan_worker_delete(struct hf_plan_worker *w)
 	if (w)
 		discard_results(w);
 	free(w);
+}
+
+void hf_plan_worker_start(struct hf_plan_worker *w)
+{
+	uv_timer_init(w->lbnode->loop, &w->timer);
+	w->timer.data = w;
+}
+
+void hf_plan_worker_stop(struct hf_plan_worker *w)
+{
+	uv_close((uv_handle_t *)&w->timer, NULL);
 }
 
 /* Returns whether a change is in progress. If so, registers the caller as a waiter, unless it is
@@ -153,15 +165,23 @@ static void build_outdated_choices(uv_work_t *work)
 	}
 }
 
+static void on_timer(uv_timer_t *timer)
+{
+	struct hf_plan_worker *w = timer->data;
+
+	hf_pools_set_choices(w->pools, w->choices, w->spare_tables);
+	w->on_built(w->context);
+}
+
+/* Building a large plan and applying it both take long. The timer lets the event loop answer the
+ * requests that have arrived in between, even if the thread had nothing to do. */
 static void on_choices_built(uv_work_t *work, int status)
 {
 	struct hf_plan_worker *w = work->data;
 
 	(void)status;
-	if (!w->lbnode->is_running)
-		return;
-	hf_pools_set_choices(w->pools, w->choices, w->spare_tables);
-	w->on_built(w->context);
+	if (w->lbnode->is_running)
+		uv_timer_start(&w->timer, on_timer, 0, 0);
 }
 
 void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan *plan,
@@ -175,8 +195,7 @@ void hf_plan_worker_build_choices(struct hf_plan_worker *w, const struct hf_plan
 	w->choices = hf_choice_cache_new(count);
 	w->spare_tables = hf_spare_tables_new(count);
 	/* If memory is short, skip the thread. Missing choices are computed when the plan is
-	 * applied. The thread runs even if no pool is outdated, so that the event loop has an
-	 * iteration between building a large plan and applying it. */
+	 * applied. */
 	if (w->choices && w->spare_tables)
 		uv_queue_work(w->lbnode->loop, &w->work, build_outdated_choices, on_choices_built);
 	else

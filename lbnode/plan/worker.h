@@ -20,6 +20,9 @@ struct hf_plan_worker;
 /* Returns NULL if out of memory. */
 struct hf_plan_worker *hf_plan_worker_new(const struct hf_lbnode *lbnode, struct hf_pools *pools);
 void hf_plan_worker_delete(struct hf_plan_worker *worker);
+/* The worker can be used only between these two. */
+void hf_plan_worker_start(struct hf_plan_worker *worker);
+void hf_plan_worker_stop(struct hf_plan_worker *worker);
 
 /* Returns false if no change is in progress. Otherwise returns true, and calls retry(context) once
  * when that change has ended. */

@@ -18,13 +18,15 @@ static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *me
 	const struct hf_pool_members *from = &members->pools[i];
 	struct hf_plan_pool *pool = &plan->pools[i];
 	const uint32_t total = hf_members_total(from);
+	struct hf_backend_status *backends =
+		reallocarray(pool->backends, total + 1, sizeof(*backends));
 	struct hf_stamp never = HF_STAMP(UINT32_MAX);
 
 	pool->config = from->config;
 	pool->source = from->source;
-	pool->backends = calloc(total + 1, sizeof(*pool->backends));
-	if (!pool->backends)
+	if (!backends)
 		return false;
+	pool->backends = memset(backends, 0, (total + 1) * sizeof(*backends));
 	pool->state =
 		health ? hf_health_compute_weights(health, members, i, pool->backends, now)
 		       : hf_pool_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);
@@ -141,31 +143,57 @@ static void compute_digests(struct hf_plan *plan, const struct hf_plan *previous
 	plan->digest = has_changed ? compute_plan_digest(plan) : previous->digest;
 }
 
-struct hf_plan *hf_plan_next(const struct hf_plan *previous, const struct hf_all_members *members,
-			     struct hf_health *health, struct hf_ms now)
+static struct hf_plan *allocate_plan(const struct hf_config *config)
 {
 	struct hf_plan *plan = calloc(1, sizeof(*plan));
-	bool ok;
 
 	if (!plan)
 		return NULL;
-	plan->config = members->config;
-	plan->pools = calloc(plan->config->pool_count + 1, sizeof(*plan->pools));
-	ok = plan->pools;
-	for (uint32_t i = 0; ok && i < plan->config->pool_count; i++)
-		ok = fill_plan_pool(plan, members, i, health, now);
-	if (!ok) {
+	plan->config = config;
+	plan->pools = calloc(config->pool_count + 1, sizeof(*plan->pools));
+	if (plan->pools)
+		return plan;
+	free(plan);
+	return NULL;
+}
+
+/* Computes all pools of the plan, and returns it. If out of memory, deletes it and returns NULL.
+ * `plan` may be NULL. */
+static struct hf_plan *fill_plan(struct hf_plan *plan, const struct hf_all_members *members,
+				 struct hf_health *health, struct hf_ms now)
+{
+	for (uint32_t i = 0; plan && i < plan->config->pool_count; i++) {
+		if (fill_plan_pool(plan, members, i, health, now))
+			continue;
 		hf_plan_delete(plan);
 		return NULL;
 	}
-	compute_digests(plan, previous && previous->config == plan->config ? previous : NULL);
+	return plan;
+}
+
+struct hf_plan *hf_plan_preview(const struct hf_all_members *members, struct hf_health *health,
+				struct hf_ms now)
+{
+	return fill_plan(allocate_plan(members->config), members, health, now);
+}
+
+struct hf_plan *hf_plan_next(const struct hf_plan *previous, struct hf_plan *preview,
+			     const struct hf_all_members *members, struct hf_health *health,
+			     struct hf_ms now)
+{
+	struct hf_plan *plan =
+		fill_plan(preview ?: allocate_plan(members->config), members, health, now);
+
+	if (plan)
+		compute_digests(plan,
+				previous && previous->config == plan->config ? previous : NULL);
 	return plan;
 }
 
 struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
 			    struct hf_ms now)
 {
-	return hf_plan_next(NULL, members, health, now);
+	return hf_plan_next(NULL, NULL, members, health, now);
 }
 
 struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_health *health,

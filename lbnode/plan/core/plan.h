@@ -51,9 +51,15 @@ struct hf_plan {
  */
 struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
 			    struct hf_ms now);
-/* The same, but reuses the digests of what is as in `previous`, which may be NULL. */
-struct hf_plan *hf_plan_next(const struct hf_plan *previous, const struct hf_all_members *members,
-			     struct hf_health *health, struct hf_ms now);
+/* The same, but leaves all digests at 0. A preview only serves to compute Maglev tables. */
+struct hf_plan *hf_plan_preview(const struct hf_all_members *members, struct hf_health *health,
+				struct hf_ms now);
+/* Like hf_plan_new(), but cheaper. It reuses the digests of what is as in `previous`. It consumes
+ * `preview`, which has the same configuration, and reuses its memory: most of a large plan's time
+ * goes into page faults. Both may be NULL. */
+struct hf_plan *hf_plan_next(const struct hf_plan *previous, struct hf_plan *preview,
+			     const struct hf_all_members *members, struct hf_health *health,
+			     struct hf_ms now);
 /* Builds a plan from the backends that the configuration lists, without discovered members. */
 struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_health *health,
 				  struct hf_ms now);

@@ -290,14 +290,14 @@ static void a_plan_that_reuses_digests_has_the_same(void **state)
 
 	(void)state;
 	for (int change = 0; change < 5; change++) {
-		struct hf_plan *fresh, *next;
+		struct hf_plan *preview = hf_plan_preview(members, NULL, HF_MS(0)), *fresh, *next;
 
 		changed->weight += change == 1;
 		changed->name[0] += change == 2 ? 10 : 0;
 		changed->address.word[0] += change == 3 ? 10 : 0;
 		members->pools[DNS].count -= change == 4;
 		fresh = hf_plan_new(members, NULL, HF_MS(0));
-		next = hf_plan_next(previous, members, NULL, HF_MS(0));
+		next = hf_plan_next(previous, preview, members, NULL, HF_MS(0));
 		assert_int_equal(next->digest == previous->digest, change == 0);
 		assert_int_equal(next->digest, fresh->digest);
 		assert_int_equal(next->config_digest, hf_config_digest(&config));
