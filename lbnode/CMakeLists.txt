@@ -257,6 +257,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/pools_apply.c
     forwarding/pools_drains.c
     forwarding/pools_homes.c
+    forwarding/member_states.c
     forwarding/new_backends.c
     forwarding/pools_takeover.c
     forwarding/pools_udp.c

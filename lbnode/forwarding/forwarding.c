@@ -278,43 +278,6 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	return err ? err : hf_nexthops_release_unclaimed(&f->nexthops);
 }
 
-/* A backend in several pools may have another state (active, down, draining) in each. If so, writes
- * these states into a separate map, and only then sets the flag in the backend's entry that makes
- * the data plane read them. */
-static int write_member_state(struct hf_forwarding *f, uint16_t id)
-{
-	const struct hf_memberships *memberships = &f->pools->memberships;
-	const struct hf_membership *member = hf_memberships_first(memberships, id);
-	struct hf_backend_info *info = &f->backends->info[id];
-	bool states_differ =
-		hf_memberships_has_state_other_than(memberships, id, hf_backend_member_state(info));
-	int err = 0;
-
-	for (; states_differ && member && !err; member = hf_memberships_next(memberships, member))
-		err = hf_dataplane_set_member_state(f->dataplane, member->pool, id,
-						    hf_membership_dataplane_state(member));
-	if (err)
-		return err;
-	info->has_per_pool_state = states_differ;
-	return hf_forwarding_update_backend(f, id);
-}
-
-static bool is_member_state_stale(void *context, uint16_t pool, uint16_t backend)
-{
-	const struct hf_forwarding *f = context;
-
-	return !hf_memberships_find(&f->pools->memberships, pool, backend) ||
-	       !hf_backends_get(f->backends, backend)->has_per_pool_state;
-}
-
-static int write_member_states(struct hf_forwarding *f)
-{
-	int err = for_each_backend(f, write_member_state);
-
-	hf_dataplane_prune_member_states(f->dataplane, is_member_state_stale, f);
-	return err;
-}
-
 static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_ms now)
 {
 	int err = hf_backends_apply(f->backends, plan, now);
@@ -332,7 +295,7 @@ static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struc
 		err = hf_forwarding_write(f);
 	if (!err)
 		err = hf_pools_apply(f->pools, plan, now);
-	return err ? err : write_member_states(f);
+	return err ? err : hf_member_states_write(f);
 }
 
 int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
@@ -492,5 +455,5 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 	f->needs_write |= hf_nexthops_check_devices(&f->nexthops);
 	hf_pools_expire_change_flags(f->pools, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
-		write_member_states(f);
+		hf_member_states_write(f);
 }

@@ -49,6 +49,10 @@ struct hf_forwarding {
 	struct hf_missing_address missing_addresses[HF_MISSING_ADDRESSES_MAX];
 	uint32_t missing_address_count;
 	bool is_missing_list_current; /* `missing_addresses` is up to date with the routes */
+	/* The number of entries in the data plane's map of member states. At the start it is not
+	 * known, since the previous lbnode has left some. */
+	uint32_t member_state_count;
+	bool is_member_state_count_known;
 };
 
 /* If the route's uplink has failed, replaces the route by another path, if there is one. */
@@ -63,5 +67,8 @@ int hf_peers_query_routes(struct hf_forwarding *forwarding);
  * writes the table of peers, and runs after the next hops are written. */
 void hf_peers_claim_nexthops(struct hf_forwarding *forwarding);
 int hf_peers_write(struct hf_forwarding *forwarding);
+
+/* Writes the states of the backends that have another one in each of their pools. */
+int hf_member_states_write(struct hf_forwarding *forwarding);
 
 #endif

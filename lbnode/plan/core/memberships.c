@@ -288,9 +288,9 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 	}
 }
 
-/* Sets `new_since` for the memberships that `old_set` lacks. Nothing counts as new in a node's
- * first plan. */
-static void mark_new_memberships(struct hf_memberships *m, const struct hf_memberships *old_set,
+/* Sets `new_since` for the memberships that `old_set` lacks, and retains what was written for the
+ * others. Nothing counts as new in a node's first plan. */
+static void compare_with_old_set(struct hf_memberships *m, const struct hf_memberships *old_set,
 				 struct hf_ms now)
 {
 	for (uint32_t i = 1; old_set->all && i <= m->count; i++) {
@@ -298,6 +298,7 @@ static void mark_new_memberships(struct hf_memberships *m, const struct hf_membe
 		const struct hf_membership *old =
 			hf_memberships_find(old_set, membership->pool, membership->backend);
 
+		membership->written_state_plus_1 = old ? old->written_state_plus_1 : 0;
 		if (old && !hf_membership_has_left(old))
 			membership->new_since = old->new_since;
 		else if (membership->is_in_plan)
@@ -338,7 +339,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		err = end_old_tunnels(&rebuilt, plan, pool_ids, backends, now);
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
 		mark_stopped(&rebuilt, &plan->pools[i], pool_ids[i], backends);
-	mark_new_memberships(&rebuilt, m, now);
+	compare_with_old_set(&rebuilt, m, now);
 	free(err ? rebuilt.all : m->all);
 	if (!err)
 		*m = rebuilt;

@@ -40,6 +40,9 @@ struct hf_membership {
 	bool is_down_elsewhere;
 	/* The current plan lists the backend in this pool. */
 	bool is_in_plan;
+	/* For the caller, who writes states into the data plane: what it has written there, plus 1;
+	 * 0: nothing. It survives hf_memberships_apply(). */
+	uint8_t written_state_plus_1;
 	/* When the membership was added; 0: it is old enough for other nodes to know it
 	 * (forwarding/new_backends.c). */
 	struct hf_ms new_since;
