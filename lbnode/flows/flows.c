@@ -335,7 +335,10 @@ static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, ui
 {
 	const struct hf_flows *f = context;
 
-	return hf_sharing_is_counted_here(&f->sharing, bucket, position, pin) &&
+	if (!hf_sharing_is_counted_here(&f->sharing, bucket, position, pin))
+		return false;
+	/* The first test only saves computing the flow hash. */
+	return !f->homes->agents.by_backend[hf_pin_backend(pin)].sends_lists ||
 	       !hf_agents_has_connection(&f->homes->agents, hf_pin_backend(pin),
 					 hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count));
 }
@@ -476,20 +479,27 @@ static void update_peer_flags(struct hf_flows *f)
 	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.all_nodes_upgraded);
 }
 
-static void end_pass(struct hf_flows *f)
+static void on_pins_counted(struct hf_flows *f)
 {
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
-	const bool has_cycle_ended = !f->sweeper.pass_in_cycle;
 
-	if (has_cycle_ended)
-		hf_pin_marks_end_cycle(f->homes);
-	hf_pools_on_udp_pass_done(f->pools, has_cycle_ended);
 	f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 	hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
 			hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
 	if (f->flood.connections)
 		sample_flood(f);
 	hf_forwarding_on_sweep_done(f->forwarding, counts->backend, counts->began, hf_now());
+}
+
+static void end_pass(struct hf_flows *f)
+{
+	const bool has_cycle_ended = !f->sweeper.pass_in_cycle;
+
+	if (has_cycle_ended)
+		hf_pin_marks_end_cycle(f->homes);
+	hf_pools_on_udp_pass_done(f->pools, has_cycle_ended);
+	if (f->sweeper.does_pass_count)
+		on_pins_counted(f);
 }
 
 bool hf_flows_sweep(struct hf_flows *f)

@@ -11,7 +11,7 @@
 
 #define RETRY_MS 100
 /* Messages per wakeup, so that the loop's other handles get to run. */
-#define MESSAGE_BATCH_MAX 64
+#define MESSAGE_BATCH_MAX 16
 
 struct hf_client {
 	const struct hf_client_callbacks *callbacks;

@@ -77,7 +77,7 @@ static inline uint16_t hf_export_fingerprint(uint64_t pin)
 
 static inline uint16_t hf_export_second(struct hf_ms now)
 {
-	return now.ms / 1000 % HF_WHEN_RANGE + 1;
+	return (uint64_t)now.ms / 1000 % HF_WHEN_RANGE + 1;
 }
 
 /* The data plane replaces pins without touching their states. So a packed state has a fingerprint
@@ -101,8 +101,10 @@ static inline struct hf_export_info hf_export_state_unpack(struct hf_export_stat
 	} else if (packed.when == HF_WHEN_FIRST) {
 		info.due = HF_DUE_FIRST;
 	} else {
+		const uint32_t second = hf_export_second(now);
+
 		info.seconds_since_export =
-			(hf_export_second(now) + HF_WHEN_RANGE - packed.when) % HF_WHEN_RANGE;
+			second + (second < packed.when ? HF_WHEN_RANGE : 0) - packed.when;
 	}
 	return info;
 }

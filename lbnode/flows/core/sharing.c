@@ -282,7 +282,11 @@ static uint64_t overdue_idle(bool has_expired)
 
 static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return (cell.pin & HF_PIN_IDLE_MASK) >= overdue_idle(hf_cell_get_info(s, cell).has_expired);
+	const uint64_t idle = cell.pin & HF_PIN_IDLE_MASK;
+
+	/* The first test only saves reading the export state. */
+	return idle >= HF_IDLE_OVERDUE &&
+	       idle >= overdue_idle(hf_cell_get_info(s, cell).has_expired);
 }
 
 /* Makes a replica this node's own pin if nodes have changed lately, its refresh is overdue, and

@@ -17,7 +17,7 @@ struct hf_sweep_counts {
 	/* Number of pins in each state. */
 	uint64_t state[HF_PIN_STATES];
 	uint64_t unproven; /* number of pins that are half-open, or established and unassured */
-	/* Number of pins that the pass has removed. */
+	/* Number of pins that were removed since the previous counts. */
 	uint64_t expired;
 	/* Number of pins added from backends' lists of their connections, which the pass may have
 	 * missed. */

@@ -28,10 +28,14 @@
  * credit for exports only between slices. */
 #define SLICE_BUCKETS_MAX 65536
 
-/* A tick ends after this many slices or visits, so that lbnode does its other work. With a table of
- * the default size, an lbnode that runs every 250 ms still keeps up. */
-#define SLICES_PER_TICK 5
-#define VISITS_PER_TICK 250000
+/* A tick ends after this many slices, buckets or visits, so that lbnode does its other work. With a
+ * table of the default size, an lbnode that runs every 250 ms still keeps up. */
+#define SLICES_PER_TICK	 5
+#define BUCKETS_PER_TICK (2 * SLICE_BUCKETS_MAX)
+#define VISITS_PER_TICK	 250000
+
+/* Counting costs half as much as the filter. So this many passes of a long cycle count. */
+#define COUNTS_PER_CYCLE 5
 
 void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now)
@@ -119,10 +123,11 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
 	}
 	s->is_under_pressure = hf_sweeper_is_under_pressure(s);
-	s->running.added = 0;
-	s->running.began = now;
 	if (!s->pass_in_cycle)
 		s->cycle_passes = choose_cycle_passes(s);
+	s->does_pass_count = s->pass_in_cycle % MAX(s->cycle_passes / COUNTS_PER_CYCLE, 1) == 0;
+	s->running.added = 0;
+	s->running.began = now;
 }
 
 /* A pin's position in the table. */
@@ -326,12 +331,14 @@ static void sweep_page(struct hf_sweeper *s, uint32_t first, uint32_t end,
 		visit_all_pins(s, first, end, callbacks);
 	else
 		visit_filtered_pins(s, first, end, callbacks);
-	hf_running_counts_add(&s->running, &s->buckets[first], end - first);
+	if (s->does_pass_count)
+		hf_running_counts_add(&s->running, &s->buckets[first], end - first);
 }
 
 static void end_pass(struct hf_sweeper *s)
 {
-	hf_running_counts_finish(&s->last, &s->running);
+	if (s->does_pass_count)
+		hf_running_counts_finish(&s->last, &s->running);
 	s->pass_in_cycle = (s->pass_in_cycle + 1) % s->cycle_passes;
 	if (!s->pass_in_cycle)
 		hf_cycle_counts_finish(&s->last_cycle, &s->running_cycle);
@@ -366,8 +373,9 @@ bool hf_sweeper_tick(struct hf_sweeper *s, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks)
 {
 	const uint64_t visits_end = s->visits + VISITS_PER_TICK;
+	const uint32_t slices = MIN(SLICES_PER_TICK, BUCKETS_PER_TICK / slice_size(s));
 
-	for (int i = 0; i < SLICES_PER_TICK && s->visits < visits_end && is_slice_due(s, now); i++)
+	for (uint32_t i = 0; i < slices && s->visits < visits_end && is_slice_due(s, now); i++)
 		if (hf_sweeper_sweep_slice(s, now, callbacks))
 			return true;
 	return false;

@@ -10,7 +10,8 @@
  * only those that a filter finds work for (visit_filter.h), such as new, ended and expiring ones.
  * It also visits all pins of some pages, so that each pin is visited once in a cycle of up to
  * HF_SWEEP_CYCLE_MAX passes. What depends on more than the pin itself, such as whether its backend
- * is gone, may wait for that. With few pins, each pass is a whole cycle.
+ * is gone, may wait for that. With few pins, each pass is a whole cycle. With millions, only
+ * every second to fourth pass counts them.
  *
  * A pin is assured once its flow has had packets both before and after a pass. Established pins
  * that are still unassured live as long as assured ones while the table has space: a client may log
@@ -87,6 +88,7 @@ struct hf_sweeper {
 	uint32_t visits_per_pass; /* HF_SWEEP_VISITS, unless the caller changes it */
 	uint32_t cycle_passes;	  /* number of passes in the current cycle */
 	uint32_t pass_in_cycle;	  /* counts from 0; 0 after a pass means that the cycle has ended */
+	bool does_pass_count;	  /* the current or last pass counts the pins */
 	uint64_t visits;	  /* number of visits so far */
 	/* The counts of the current pass and cycle, and of the last complete ones. */
 	struct hf_running_counts running;
@@ -101,7 +103,7 @@ void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint
 
 /* Sweeps the slices that are due, including overdue ones: passes also export pins to other nodes,
  * so they must keep their pace if lbnode runs late. Returns true if a pass has ended; `last` then
- * has its counts. */
+ * has its counts, if `does_pass_count` is set. */
 bool hf_sweeper_tick(struct hf_sweeper *sweeper, struct hf_ms now,
 		     const struct hf_sweep_callbacks *callbacks);
 
