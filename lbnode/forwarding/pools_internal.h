@@ -35,6 +35,7 @@ struct hf_udp_slots {
 	bool has_pins_of_unknown_slot, is_flagged_valid;
 	/* Slots found in the current scan of this node's flow table, and in the last whole one. */
 	struct hf_slot_set found_here, found_before;
+	struct hf_ms added_change_at; /* the pool's `changed_at` at the last add_changed_slots() */
 	/* The slots that any node has published, and those that are flagged in the table. */
 	struct hf_slot_set found_anywhere, flagged;
 };
@@ -93,7 +94,8 @@ struct hf_pools {
 	/* Digest of the KV store when its UDP slots were last read, with the lowest bit set. 0
 	 * forces the next read. */
 	uint64_t udp_store_digest;
-	bool is_udp_scan_partial; /* the scan for UDP slots has not seen all pins yet */
+	/* The scan for UDP slots has not seen all pins yet, and has more than one pass. */
+	bool is_udp_scan_partial, is_udp_scan_long;
 	uint64_t services_digest; /* the active plan's digest of all services */
 	bool has_any_pool_agreed; /* some pool has been the same on all nodes at some time */
 	struct hf_ms digests_published_at;

@@ -114,6 +114,18 @@ static void add_slots_for_affinity(struct installed_pool *pool)
 	pool->udp.has_pins_of_unknown_slot = false;
 }
 
+/* A node that starts just after a change has not seen it, and relies on the published slots. A long
+ * scan would find them too late for that. So this assumes that each changed slot has UDP flows. */
+static void add_changed_slots(struct installed_pool *pool)
+{
+	if (pool->udp.added_change_at.ms == pool->changed_at.ms)
+		return;
+	pool->udp.added_change_at = pool->changed_at;
+	for (uint32_t i = 0; i < pool->size; i++)
+		if (pool->slots[i].flags & HF_SLOT_RECENTLY_CHANGED)
+			add_slot(&pool->udp.found_here, i);
+}
+
 static void publish_udp_slots(const struct installed_pool *pool, const struct hf_kv_access *kv)
 {
 	const struct udp_slots_key key = { HF_KV_UDP_SLOTS, pool->name_hash, kv->self_id };
@@ -187,6 +199,7 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 
 void hf_pools_on_udp_pass_done(struct hf_pools *p, bool has_cycle_ended)
 {
+	p->is_udp_scan_long = p->is_udp_scan_partial || !has_cycle_ended;
 	p->is_udp_scan_partial = !has_cycle_ended;
 }
 
@@ -198,6 +211,8 @@ void hf_pools_publish_udp_slots(struct hf_pools *p, const struct hf_kv_access *k
 		if (!serves_udp(pool))
 			continue;
 		add_slots_for_affinity(pool);
+		if (p->is_udp_scan_long)
+			add_changed_slots(pool);
 		if (!p->is_udp_scan_partial) {
 			pool->udp.found_before = pool->udp.found_here;
 			memset(&pool->udp.found_here, 0, sizeof(pool->udp.found_here));

@@ -225,12 +225,32 @@ static void udp_slots_are_published_at_once_and_stay_for_a_whole_cycle(void **st
 	assert_int_equal(end_udp_pass(3, false), 0x0c);
 }
 
+static void only_a_long_cycle_publishes_changed_slots_without_a_flow(void **state)
+{
+	struct hf_slot slots[3] = { [1].flags = HF_SLOT_RECENTLY_CHANGED };
+	struct installed_pool *pool;
+
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	pool = &nodes[CANARY].pools->pool[0];
+	pool->slots = slots;
+	pool->size = 3;
+	pool->changed_at = HF_MS(1);
+	assert_int_equal(end_udp_pass(-1, true), 0);
+	assert_int_equal(end_udp_pass(-1, false), 0x02);
+	slots[2].flags = HF_SLOT_RECENTLY_CHANGED;
+	pool->changed_at = HF_MS(2);
+	assert_int_equal(end_udp_pass(-1, true), 0x06);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		T(a_backend_follows_its_services_into_other_pools),
 		T(udp_slots_are_published_at_once_and_stay_for_a_whole_cycle),
+		T(only_a_long_cycle_publishes_changed_slots_without_a_flow),
 		T(nodes_that_swap_pools_both_get_heard),
 		T(the_canary_reports_its_checks),
 		T(any_node_ends_a_report_of_a_backend_that_is_up),
