@@ -285,9 +285,11 @@ static void on_request_timer(uv_timer_t *timer)
 static void write_controller_metrics(const struct feed *f, FILE *out)
 {
 	hf_metric_write(out, "holdfast_feed_leader", HF_METRIC_GAUGE,
-			"1: this controller holds the Lease", f->is_leader);
-	hf_metric_write_header(out, "holdfast_feed_services", HF_METRIC_GAUGE,
-			       "Services of this controller's class, by state");
+			"1 if this feed is the one that allocates addresses in Kubernetes",
+			f->is_leader);
+	hf_metric_write_header(
+		out, "holdfast_feed_services", HF_METRIC_GAUGE,
+		"Kubernetes Services of this feed's class; bad if some stay pending");
 	hf_metric_write_value(out, "holdfast_feed_services", f->view.served, "state", "served",
 			      (char *)NULL);
 	hf_metric_write_value(out, "holdfast_feed_services", f->view.pending, "state", "pending",
@@ -305,29 +307,28 @@ static void write_metrics(void *context, FILE *out)
 		is_reporting &= !l->objects || !l->logged_error[0];
 	if (!settings->service)
 		write_controller_metrics(f, out);
-	hf_metric_write_header(out, "holdfast_feed_info", HF_METRIC_GAUGE,
-			       "always 1; the labels name feed, service, file and version");
+	hf_metric_write_header(out, "holdfast_feed_info", HF_METRIC_GAUGE, "always 1");
 	hf_metric_write_value(out, "holdfast_feed_info", 1, "name", settings->instance, "service",
 			      settings->service ? settings->service : "", "file", settings->file,
 			      "version", HF_VERSION, (char *)NULL);
-	hf_metric_write(
-		out, "holdfast_feed_reports", HF_METRIC_GAUGE,
-		"1: the source reports members; 0: it fails, and the file keeps the last valid "
-		"ones",
-		is_reporting);
+	hf_metric_write(out, "holdfast_feed_reports", HF_METRIC_GAUGE,
+			"1 if Kubernetes or Consul reports backends; at 0 (bad) the last valid "
+			"ones stay in use",
+			is_reporting);
 	hf_metric_write_header(out, "holdfast_feed_members", HF_METRIC_GAUGE,
-			       "members of the last valid report, by state");
+			       "backends in the last valid answer");
 	hf_metric_write_value(out, "holdfast_feed_members", source->members - source->drained,
 			      "state", "serving", (char *)NULL);
 	hf_metric_write_value(out, "holdfast_feed_members", source->drained, "state", "drained",
 			      (char *)NULL);
 	hf_metric_write(out, "holdfast_feed_requests_total", HF_METRIC_COUNTER,
-			"requests to the source", f->requests);
-	hf_metric_write(out, "holdfast_feed_failures_total", HF_METRIC_COUNTER,
-			"times that the source began to fail, or failed for another reason",
-			f->failures);
+			"requests to Kubernetes or Consul", f->requests);
+	hf_metric_write(
+		out, "holdfast_feed_failures_total", HF_METRIC_COUNTER,
+		"times that Kubernetes or Consul began to fail, or failed in a new way; bad",
+		f->failures);
 	hf_metric_write(out, "holdfast_feed_files_written_total", HF_METRIC_COUNTER,
-			"how often the member file was replaced", f->written);
+			"updates of the feed's file", f->written);
 }
 
 static void stop_feed(void *context)

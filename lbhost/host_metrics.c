@@ -39,12 +39,11 @@ void hf_host_metrics(void *context, FILE *out)
 	const struct hf_host *host = context;
 	char text[64];
 
-	hf_metric_write_header(out, "holdfast_lbhost_info", HF_METRIC_GAUGE,
-			       "always 1; its label names the version");
+	hf_metric_write_header(out, "holdfast_lbhost_info", HF_METRIC_GAUGE, "always 1");
 	hf_metric_write_value(out, "holdfast_lbhost_info", 1, "version", HF_VERSION, (char *)NULL);
-	hf_metric_write_header(
-		out, "holdfast_host_dropped_packets_total", HF_METRIC_COUNTER,
-		"packets from tunnels that were dropped; `lbhost --stats` explains the reasons");
+	hf_metric_write_header(out, "holdfast_host_dropped_packets_total", HF_METRIC_COUNTER,
+			       "tunnelled packets dropped; bad if from your nodes: `lbhost "
+			       "--stats` explains each reason");
 	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
 		if (strncmp(counters[i].name, DROP, strlen(DROP)) == 0)
 			hf_metric_write_value(out, "holdfast_host_dropped_packets_total",

@@ -76,10 +76,8 @@ static void print_problems(const struct hf_status *s)
 		found->count++;
 		count += found == next;
 	}
-	hf_metric_write_header(
-		stdout, name, HF_METRIC_GAUGE,
-		"problems that `lbctl status` lists, by severity, code and object; the worst "
-		"100 at most");
+	hf_metric_write_header(stdout, name, HF_METRIC_GAUGE,
+			       "problems that `lbctl status` lists; the worst 100 at most");
 	HF_EACH_IN (entry, all, count)
 		hf_metric_write_value(stdout, name, entry->count, "cluster", s->cluster->name,
 				      "severity", hf_severity_name(entry->problem->severity),
@@ -92,10 +90,9 @@ static void print_state(const struct hf_status *s)
 	static const char name[] = "holdfast_status_state";
 	const bool is_outage = hf_status_is_outage(s);
 
-	hf_metric_write_header(
-		stdout, name, HF_METRIC_GAUGE,
-		"1 for the heading of `lbctl status`, 0 for the other states; two nodes of a "
-		"cluster have it");
+	hf_metric_write_header(stdout, name, HF_METRIC_GAUGE,
+			       "1 for the state that `lbctl status` reports, 0 for the others; two "
+			       "nodes export it");
 	for (enum hf_state state = HF_STATE_FINE; state < HF_STATE_UNKNOWN; state++)
 		hf_metric_write_value(stdout, name, state == s->state && !is_outage, "cluster",
 				      s->cluster->name, "state", hf_state_name(state),
@@ -121,8 +118,7 @@ static void print_isolation(const struct hf_cluster *c)
 
 	hf_metric_write_header(
 		stdout, name, HF_METRIC_GAUGE,
-		"1: nodes are missing from this node's status, and the others in it get no "
-		"packets");
+		"1 (bad) if this node may be cut off, so alerts prefer the status of other nodes");
 	hf_metric_write_value(stdout, name, is_isolated(c), "cluster", c->name, (char *)NULL);
 }
 
@@ -130,10 +126,9 @@ static void print_rank(const struct hf_cluster *c)
 {
 	static const char name[] = "holdfast_status_rank";
 
-	hf_metric_write_header(
-		stdout, name, HF_METRIC_GAUGE,
-		"this node's place among the nodes, by name; an outage's alert has the labels "
-		"of the first");
+	hf_metric_write_header(stdout, name, HF_METRIC_GAUGE,
+			       "this node's position among the nodes, by name; alerts take their "
+			       "labels from the first");
 	HF_EACH_NODE (n, c)
 		if (n->local)
 			hf_metric_write_value(stdout, name, n - c->nodes, "cluster", c->name,

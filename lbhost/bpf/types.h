@@ -8,23 +8,24 @@
 /* The data plane's counters, as X(NAME, "explanation"). Every tunnel packet from a node, except
  * probes, increments exactly one of DECAPSULATED_*, LAST_CHANCES, RETURNED, DROP_* and
  * OTHER_TUNNELS. */
-#define HF_HOST_COUNTERS(X)                                                                       \
-	X(DECAPSULATED_IPIP, "IPIP packets decapsulated and passed to the host")                  \
-	X(DECAPSULATED_GUE, "GUE packets decapsulated and passed to the host")                    \
-	X(LAST_CHANCES, "packets of unknown connections forwarded to the backend that they name") \
-	X(RETURNED, "packets sent back to nodes, because this host has no such connection")       \
-	X(CLAIMS, "answers to nodes: the connection is here, or they may ask for connections")    \
-	X(DROP_SOURCE, "tunnel packets to a VIP from a source that --allow does not name")        \
-	X(DROP_MALFORMED, "tunnel packets whose headers contradict each other or the frame")      \
-	X(DROP_NESTED, "tunnel packets with another tunnel inside")                               \
-	X(DROP_CLIENT, "inner packets from a local address, or from one that no client can have") \
-	X(DROP_VIP, "GUE packets for an address that is not a VIP here: see --vip")               \
-	X(DROP_BACKEND, "packets to be forwarded to a host that is not a backend: see --backend") \
-	X(DROP_FRAGMENT, "fragments of IPIP packets, which are not reassembled")                  \
-	X(DROP_ECN, "marked congested outside, not ECN-capable inside (RFC 6040)")                \
-	X(DROP_INTERNAL, "internal error: the kernel could not remove the packet's outer header") \
-	X(MSS_CLAMPED, "SYN-ACKs whose MSS was lowered to what the tunnel carries")               \
-	X(COOKIES, "TCP segments whose timestamp says which backend they come from")              \
+#define HF_HOST_COUNTERS(X)                                                                        \
+	X(DECAPSULATED_IPIP, "IPIP packets decapsulated and passed to the host")                   \
+	X(DECAPSULATED_GUE, "GUE packets decapsulated and passed to the host")                     \
+	X(LAST_CHANCES,                                                                            \
+	  "packets of unknown connections passed to a second backend that the node named")         \
+	X(RETURNED, "packets of unknown connections sent back to the node; normal after a change") \
+	X(CLAIMS, "confirmations to nodes that a connection is here, and answers to their probes") \
+	X(DROP_SOURCE, "tunnel packets to a VIP from a source that --allow does not name")         \
+	X(DROP_MALFORMED, "tunnel packets whose headers contradict each other or the frame")       \
+	X(DROP_NESTED, "tunnel packets with another tunnel inside")                                \
+	X(DROP_CLIENT, "inner packets from a local address, or from one that no client can have")  \
+	X(DROP_VIP, "GUE packets for an address that is not a VIP here: see --vip")                \
+	X(DROP_BACKEND, "packets to be forwarded to a host that is not a backend: see --backend")  \
+	X(DROP_FRAGMENT, "fragments of IPIP packets, which are not reassembled")                   \
+	X(DROP_ECN, "marked congested outside, not ECN-capable inside (RFC 6040)")                 \
+	X(DROP_INTERNAL, "internal error: the kernel could not remove the packet's outer header")  \
+	X(MSS_CLAMPED, "SYN-ACKs whose MSS was lowered to what the tunnel carries")                \
+	X(COOKIES, "TCP segments sent with this backend's cookie in their timestamp")              \
 	X(OTHER_TUNNELS, "IPIP packets from nodes that are not for a VIP, left to the kernel")
 
 #define HF_HOST_COUNTER_ENUM(name, text) HF_HOST_##name,

@@ -53,7 +53,8 @@ static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 	char reason[HF_COUNTER_NAME_SIZE];
 
 	hf_metric_write_header(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
-			       "packets that were dropped; `lbctl counters` explains the reasons");
+			       "packets dropped; bad unless they are junk or denied, which `lbctl "
+			       "counters` explains for each reason");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (is_drop(i))
 			hf_metric_write_value(
@@ -87,15 +88,15 @@ static void put_flows(const struct hf_flows *flows, FILE *out)
 	const struct hf_sweep_counts *counts = &flows->sweeper.last;
 
 	hf_metric_write_header(out, "holdfast_flows", HF_METRIC_GAUGE,
-			       "pins in the flow table, by state");
+			       "entries in the flow table; most TCP connections need none");
 	for (int i = HF_PIN_NONE + 1; i < HF_PIN_STATES; i++)
 		hf_metric_write_value(out, "holdfast_flows", counts->state[i], "state",
 				      hf_pin_state_names[i], (char *)NULL);
 	hf_metric_write(out, "holdfast_flow_table_pins", HF_METRIC_GAUGE,
-			"pins that the flow table has room for",
+			"capacity of the flow table, which is at least 1.5 times tables.flows",
 			hf_sweeper_capacity(&flows->sweeper));
 	hf_metric_write(out, "holdfast_flood_connections", HF_METRIC_GAUGE,
-			"connections that a flood has left in the flow table; 0: there is no flood",
+			"flow entries left by a connection flood; bad above 0",
 			flows->flood.connections);
 }
 
@@ -202,34 +203,31 @@ static const struct backend_metric {
 	enum quantity quantity;
 } backend_metrics[] = {
 	{ "holdfast_backend_up", HF_METRIC_GAUGE,
-	  "1: up, 0: down, by the verdict of all nodes; holdfast_backend_weight tells whether it "
-	  "serves",
-	  UP },
+	  "1 if the nodes agree that the backend is healthy; 0 (bad) if it is down", UP },
 	{ "holdfast_backend_other_role", HF_METRIC_GAUGE,
-	  "1: the backend is down as its pool's role expects, which is no fault; absent otherwise",
+	  "1 if the backend fails the check as its pool's role expects, which is normal",
 	  OTHER_ROLE },
 	{ "holdfast_backend_weight", HF_METRIC_GAUGE,
-	  "current weight of the backend; 0: it gets no new flows", WEIGHT },
+	  "current weight of the backend; 0 if it gets no new flows", WEIGHT },
 	{ "holdfast_backend_penalties", HF_METRIC_GAUGE,
-	  "services whose new connections passive health keeps from the backend; absent if none",
-	  PENALTIES },
+	  "services from which passive health has ejected the backend; bad if present", PENALTIES },
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
-	  "1: this node's own checks contradict the verdict", DISSENT },
+	  "1 (bad) if this node's check of the backend disagrees with the other nodes", DISSENT },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
-	  "this node's share of the backend's open flows; a backend in several pools has them in "
-	  "each",
-	  OPEN_FLOWS },
+	  "this node's share of the backend's open flows; add up all nodes", OPEN_FLOWS },
 	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
-	  "open TCP connections through all nodes, by the backend's own list", LISTED_CONNECTIONS },
+	  "open TCP connections as the backend reports them; do not add up nodes",
+	  LISTED_CONNECTIONS },
 	{ "holdfast_backend_unanswered", HF_METRIC_GAUGE,
-	  "connections of the last minute whose client got no answer from the backend",
+	  "connections of the last minute that the backend did not answer; bad if many",
 	  UNANSWERED_CONNECTIONS },
-	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER, "new TCP connections",
-	  NEW_CONNECTIONS },
+	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER,
+	  "new TCP connections to the backend", NEW_CONNECTIONS },
 	{ "holdfast_backend_answered_connections_total", HF_METRIC_COUNTER,
-	  "of those, connections whose client got an answer and went on", ANSWERED_CONNECTIONS },
+	  "new TCP connections that completed their handshake; bad if far fewer than were begun",
+	  ANSWERED_CONNECTIONS },
 	{ "holdfast_backend_packets_total", HF_METRIC_COUNTER,
-	  "packets sent to the backend; one in several pools has them in each", PACKETS },
+	  "packets sent to the backend, for all its pools together", PACKETS },
 	{ "holdfast_backend_bytes_total", HF_METRIC_COUNTER,
 	  "bytes sent to the backend, without the tunnel's headers", BYTES },
 	{ "holdfast_backend_check_seconds", HF_METRIC_GAUGE,
@@ -275,13 +273,14 @@ static void put_backends(const struct hf_node_metrics_deps *deps,
 static void put_interfaces(const struct hf_interfaces *interfaces, FILE *out)
 {
 	hf_metric_write_header(out, "holdfast_interface_send_errors_total", HF_METRIC_COUNTER,
-			       "packets that the interface's driver could not send for XDP");
+			       "packets lost because the driver could not send them from XDP; bad");
 	for (uint32_t i = 0; i < interfaces->count; i++)
 		hf_metric_write_value(out, "holdfast_interface_send_errors_total",
 				      interfaces->losses[i].tx_errors.total, "interface",
 				      interfaces->names[i], (char *)NULL);
-	hf_metric_write_header(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
-			       "packets that the interface lost because its queues were full");
+	hf_metric_write_header(
+		out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
+		"packets lost because the interface's receive queues were full; bad");
 	for (uint32_t i = 0; i < interfaces->count; i++)
 		hf_metric_write_value(out, "holdfast_interface_missed_total",
 				      interfaces->losses[i].rx_missed.total, "interface",
@@ -292,9 +291,9 @@ static const struct service_metric {
 	const char *name, *text;
 	size_t offset; /* offset of the value in struct hf_traffic */
 } service_metrics[] = {
-	{ "holdfast_service_packets_total", "packets that the service's backends got",
+	{ "holdfast_service_packets_total", "packets forwarded for the service",
 	  offsetof(struct hf_traffic, packets) },
-	{ "holdfast_service_bytes_total", "bytes of these packets, without tunnels' headers",
+	{ "holdfast_service_bytes_total", "bytes forwarded for the service, without tunnel headers",
 	  offsetof(struct hf_traffic, bytes) },
 	{ "holdfast_service_flows_total", "new flows of the service",
 	  offsetof(struct hf_traffic, flows) },
@@ -340,10 +339,9 @@ static void put_reachability(const struct hf_blackhole_detector *blackhole,
 {
 	static const char name[] = "holdfast_service_reachable";
 
-	hf_metric_write_header(
-		out, name, HF_METRIC_GAUGE,
-		"1: routers deliver probes for the service to a node; 0: they don't; "
-		"missing: unknown");
+	hf_metric_write_header(out, name, HF_METRIC_GAUGE,
+			       "1 if routers deliver the nodes' probes of the service; 0 (bad) if "
+			       "they do not; absent if unknown");
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_watched_service *watched =
 			hf_blackhole_find(blackhole, &config->services[i]);
@@ -357,9 +355,9 @@ static void put_reachability(const struct hf_blackhole_detector *blackhole,
 
 static void put_pools(const struct hf_plan *plan, FILE *out)
 {
-	hf_metric_write_header(
-		out, "holdfast_pool_fail_open", HF_METRIC_GAUGE,
-		"1: all backends of the pool look dead, or too many at once, so all serve");
+	hf_metric_write_header(out, "holdfast_pool_fail_open", HF_METRIC_GAUGE,
+			       "1 (bad) if all backends fail their check, or too many at once, so "
+			       "all get traffic");
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		hf_metric_write_value(out, "holdfast_pool_fail_open",
 				      plan->pools[i].state != HF_POOL_NORMAL, "pool",
@@ -368,8 +366,9 @@ static void put_pools(const struct hf_plan *plan, FILE *out)
 
 static void put_primaries(const struct hf_plan *plan, FILE *out)
 {
-	hf_metric_write_header(out, "holdfast_pool_primaries", HF_METRIC_GAUGE,
-			       "backends that are up in a pool with role: primary");
+	hf_metric_write_header(
+		out, "holdfast_pool_primaries", HF_METRIC_GAUGE,
+		"backends that pass as primary in a pool with role: primary; bad unless 1");
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 		uint32_t count = 0;
@@ -388,9 +387,9 @@ static void put_discovery(const struct hf_planner *planner, FILE *out)
 	const struct hf_config *config = hf_planner_plan(planner)->config;
 	struct hf_discovery_problem problem;
 
-	hf_metric_write_header(
-		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
-		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
+	hf_metric_write_header(out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
+			       "1 (bad) if the pool's file, feed or DNS name fails, so its "
+			       "backends may be outdated");
 	for (const struct hf_config_pool *pool = config->pools;
 	     pool < config->pools + config->pool_count; pool++)
 		hf_metric_write_value(
@@ -402,15 +401,16 @@ static void put_discovery(const struct hf_planner *planner, FILE *out)
 static void put_health(const struct hf_health_counters *counters, uint64_t plans, FILE *out)
 {
 	hf_metric_write(out, "holdfast_checks_total", HF_METRIC_COUNTER,
-			"checks of backends that this node made", counters->probes);
+			"health checks that this node ran", counters->probes);
 	hf_metric_write(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
-			"checks of backends that failed", counters->failures);
+			"health checks that failed", counters->failures);
 	hf_metric_write(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
-			"checks that this node could not make", counters->not_run);
+			"health checks that this node could not start; bad", counters->not_run);
 	hf_metric_write(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
-			"verdicts that this node issued or repeated", counters->verdicts);
+			"agreed health results that this node announced to the others",
+			counters->verdicts);
 	hf_metric_write(out, "holdfast_plans_total", HF_METRIC_COUNTER,
-			"changes of the tables that were applied", plans);
+			"updates of the forwarding tables", plans);
 }
 
 /* Writes the virtual next hops and VIPs that this node holds, that is, for which it answers ARP or
@@ -420,13 +420,15 @@ static void put_held_addresses(const struct hf_l2_election *election, FILE *out)
 	char text[HF_ADDRESS_TEXT];
 
 	hf_metric_write(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
-			"virtual next hops of the cluster (bgp.steady)",
+			"virtual next hops that are configured",
 			election->count - election->vip_count);
-	hf_metric_write(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
-			"virtual next hops that this node holds",
-			hf_l2_election_count_held(election, false));
+	hf_metric_write(
+		out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
+		"virtual next hops that this node holds; bad if all nodes together hold too few",
+		hf_l2_election_count_held(election, false));
 	hf_metric_write_header(out, "holdfast_vip_held", HF_METRIC_GAUGE,
-			       "1: this node answers ARP or neighbour discovery for the VIP");
+			       "1 if this node answers ARP or neighbour discovery for the VIP; bad "
+			       "if no node does");
 	for (const struct hf_l2_addr *addr = election->addrs;
 	     addr < election->addrs + election->count; addr++)
 		if (addr->is_vip && addr->ifindex)
@@ -442,9 +444,8 @@ static void put_unused_port(const struct hf_config *config, FILE *out)
 {
 	static const char name[] = "holdfast_unused_metrics_port";
 
-	hf_metric_write_header(
-		out, name, HF_METRIC_GAUGE,
-		"1 on a node without BGP; the label is the port that lbbgp would have");
+	hf_metric_write_header(out, name, HF_METRIC_GAUGE,
+			       "1 on a node without BGP, so that alerts ignore the port of lbbgp");
 	if (!config->bgp.local_as)
 		hf_metric_write_value(out, name, 1, "port",
 				      HF_FORMAT("%u", config->metrics.port + HF_METRICS_LBBGP),
@@ -457,8 +458,7 @@ static void put_all(void *context, FILE *out)
 	const struct hf_node_metrics_deps *deps = &metrics->deps;
 	uint64_t config_age_s = (hf_now().ms - deps->reload->applied_at.ms) / 1000;
 
-	hf_metric_write_header(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
-			       "always 1; its labels name node and version");
+	hf_metric_write_header(out, "holdfast_lbnode_info", HF_METRIC_GAUGE, "always 1");
 	hf_metric_write_value(out, "holdfast_lbnode_info", 1, "node",
 			      deps->lbnode->config->node.name, "version", HF_VERSION, (char *)NULL);
 	hf_metric_write_reload_refused(out, deps->reload->error[0]);
@@ -467,14 +467,15 @@ static void put_all(void *context, FILE *out)
 	hf_metric_write_real(out, "holdfast_config_taken_timestamp_seconds",
 			     (double)(time(NULL) - config_age_s), (char *)NULL);
 	hf_metric_write(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
-			"1: this node is drained (`lbctl drain node`)", deps->readiness->draining);
-	hf_metric_write(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
-			deps->sync->connected);
+			"1 if this node is drained (`lbctl drain node`)",
+			deps->readiness->draining);
+	hf_metric_write(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE,
+			"1 if lbnode is connected to syncd; 0 is bad", deps->sync->connected);
 	hf_metric_write(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
-			"1: this node can serve; 0: `lbctl status` says why not",
+			"1 if this node can serve; 0 is bad, and `lbctl status` says why",
 			!hf_readiness_not_ready_reason(deps->readiness));
 	hf_metric_write(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
-			"next hops in use whose neighbour does not answer",
+			"routers or backends that do not answer this node's ARP; bad above 0",
 			hf_forwarding_count_unresolved(deps->forwarding));
 	put_held_addresses(deps->l2_election, out);
 	put_interfaces(deps->interfaces, out);

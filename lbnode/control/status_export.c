@@ -137,9 +137,9 @@ void hf_status_export_write(struct hf_status_export *export, FILE *out)
 	export->scraped_at = hf_now();
 	if (!export->lbctl && !uv_is_active((uv_handle_t *)&export->timer))
 		uv_timer_start(&export->timer, on_export_timer, 0, 0);
-	hf_metric_write_header(
-		out, name, HF_METRIC_GAUGE,
-		"1: this node or others export the cluster's status; 0: this node can't tell");
+	hf_metric_write_header(out, name, HF_METRIC_GAUGE,
+			       "1 if this node or others export the cluster's status; 0 (bad) if "
+			       "this node can't tell it");
 	hf_metric_write_value(out, name, export->is_known, "cluster",
 			      export->lbnode->config->cluster.name, (char *)NULL);
 	fwrite(export->text, 1, export->length, out);

@@ -67,8 +67,8 @@ void hf_metric_write(FILE *out, const char *name, enum hf_metric_type type, cons
 
 void hf_metric_write_reload_refused(FILE *out, bool is_refused)
 {
-	hf_metric_write(
-		out, "holdfast_reload_refused", HF_METRIC_GAUGE,
-		"1: the last reload was refused, and the previous configuration is in force",
-		is_refused);
+	hf_metric_write(out, "holdfast_reload_refused", HF_METRIC_GAUGE,
+			"1 (bad) if the last reload was refused, and the previous configuration is "
+			"in force",
+			is_refused);
 }

@@ -85,9 +85,10 @@ void hf_stalls_log_step_on_abort(void)
 void hf_stalls_write_metrics(FILE *out)
 {
 	hf_metric_write(out, "holdfast_loop_stalls_total", HF_METRIC_COUNTER,
-			"times that the event loop stood still for over a second", stalls.count);
+			"times that the daemon was unresponsive for over a second; bad if frequent",
+			stalls.count);
 	hf_metric_write_header(out, "holdfast_loop_stalled_seconds_total", HF_METRIC_COUNTER,
-			       "how long the event loop stood still, in stalls of over a second");
+			       "total duration of the daemon's stalls of over a second");
 	hf_metric_write_real(out, "holdfast_loop_stalled_seconds_total",
 			     (double)stalls.total.ms / 1000, (char *)NULL);
 }

@@ -95,48 +95,54 @@ struct hf_sync_output {
 /* Counters since the start: X(name, "explanation"). */
 /* clang-format off */
 #define HF_SYNC_COUNTERS(X) \
-	X(datagrams_sent, "datagrams sent") \
-	X(datagrams_received, "datagrams received") \
-	X(bytes_sent, "bytes sent in datagrams, without IP and UDP headers") \
-	X(bytes_received, "bytes received in datagrams, without IP and UDP headers") \
-	X(drop_malformed, "datagrams that are not gossip of this version") \
-	X(drop_cluster, "datagrams of another cluster") \
-	X(drop_key, "datagrams under an unknown key") \
-	X(drop_forged, "datagrams that are not authentic, or were sent to another node or life") \
-	X(drop_replayed, "datagrams received before") \
-	X(drop_protocol, "authentic datagrams of an unknown protocol version") \
-	X(drop_unknown_boot, "datagrams from an unknown life of a node, which is asked to say hello") \
-	X(drop_undecodable, "authentic datagrams with invalid contents") \
-	X(drop_limited, "requests not answered: too many unknown senders, or too many comparisons") \
-	X(probes, "pings sent") \
-	X(probes_failed, "pings without an answer") \
-	X(suspicions, "members that this node suspected") \
-	X(deaths, "members that this node declared dead") \
-	X(refutations, "suspicions of this node that it refuted") \
-	X(conflicts, "other nodes with the name of a member") \
-	X(records_exported, "records received from lbnode") \
-	X(records_sent, "records sent to their owners") \
-	X(records_resent, "records sent again, because they were not acknowledged") \
-	X(records_received, "records received from other nodes") \
-	X(records_applied, "records from other nodes that were stored") \
-	X(records_expired, "records forgotten, because nobody refreshed them") \
-	X(records_refused, "records without room here, too old or from the future") \
-	X(records_overflowed, "records dropped from a full queue") \
-	X(lookups, "flows that this node asked other nodes for") \
-	X(lookups_found, "of those, flows that an owner knew") \
-	X(lookups_timed_out, "owners that did not answer a look-up in time") \
-	X(lookups_answered, "flows that other nodes asked this one for") \
-	X(exchanges, "comparisons of records with another owner") \
-	X(exchanges_differing, "of those, comparisons that found differences") \
-	X(records_handed_on, "records sent because of such differences") \
-	X(snapshots_served, "snapshots sent to joining nodes") \
-	X(snapshot_records, "records that this node has fetched as a snapshot") \
-	X(snapshots_refused, "snapshots refused, because too many were being sent") \
-	X(requests_refused, "streams that did not begin with a valid request") \
-	X(notices_sent, "notices sent") \
-	X(notices_received, "notices received") \
-	X(notices_refused, "notices without room here, or expired") \
-	X(notices_pulls, "requests for missing notices")
+	X(datagrams_sent, "gossip packets sent") \
+	X(datagrams_received, "gossip packets received") \
+	X(bytes_sent, "gossip bytes sent, without IP and UDP headers") \
+	X(bytes_received, "gossip bytes received, without IP and UDP headers") \
+	X(drop_malformed, "packets dropped because they are not gossip of this version") \
+	X(drop_cluster, "gossip packets dropped for another cluster.name; bad if from your nodes") \
+	X(drop_key, "gossip packets dropped for an unknown key; bad if from your nodes") \
+	X(drop_forged, \
+	  "gossip packets that failed authentication; a few are normal after a restart") \
+	X(drop_replayed, "gossip packets dropped as duplicates") \
+	X(drop_protocol, "gossip packets dropped for an unknown version; bad: finish the upgrade") \
+	X(drop_unknown_boot, \
+	  "gossip packets dropped because their sender has restarted and must authenticate again") \
+	X(drop_undecodable, "authentic gossip packets dropped for invalid contents; bad") \
+	X(drop_limited, "requests of other nodes ignored because of a rate limit") \
+	X(probes, "liveness probes sent to other nodes") \
+	X(probes_failed, "liveness probes without an answer; bad while all nodes run") \
+	X(suspicions, "times that this node suspected another to be dead") \
+	X(deaths, "times that this node declared another dead") \
+	X(refutations, "times that this node was wrongly suspected; bad: packet loss or overload") \
+	X(conflicts, "times that two nodes had the same name; bad") \
+	X(records_exported, "flow entries received from this node's lbnode") \
+	X(records_sent, "flow entries sent to the nodes that keep their copies") \
+	X(records_resent, "flow entries sent again for lack of an acknowledgement") \
+	X(records_received, "flow entries received from other nodes") \
+	X(records_applied, "flow entries received and stored") \
+	X(records_expired, "copies of flow entries deleted after their timeout") \
+	X(records_refused, \
+	  "flow entries refused for lack of room, or for their age; bad if frequent") \
+	X(records_overflowed, \
+	  "flow entries dropped from a full queue, and shared later; bad if frequent") \
+	X(lookups, "flows that this node asked other nodes about") \
+	X(lookups_found, "flows asked about that another node knew") \
+	X(lookups_timed_out, "questions about flows that got no answer; bad while all nodes run") \
+	X(lookups_answered, "flows that other nodes asked this one about") \
+	X(exchanges, "comparisons of stored flow entries with another node") \
+	X(exchanges_differing, "comparisons of flow entries that found differences") \
+	X(records_handed_on, "flow entries sent to repair differences between nodes") \
+	X(snapshots_served, "bulk transfers of flow entries to joining nodes") \
+	X(snapshot_records, "flow entries received in bulk transfers") \
+	X(snapshots_refused, \
+	  "bulk transfers refused because too many were running; the node retries") \
+	X(requests_refused, "TCP connections without a valid request, such as port scans") \
+	X(notices_sent, "updates of shared state, such as health and drains, sent") \
+	X(notices_received, "updates of shared state received") \
+	X(notices_refused, \
+	  "updates of shared state refused as expired or for lack of room; bad if frequent") \
+	X(notices_pulls, "requests for missed updates of shared state")
 /* clang-format on */
 
 struct hf_sync_counters {
