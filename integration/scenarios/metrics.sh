@@ -19,10 +19,11 @@ are_well_formed() {
         /usr/bin/python3 integration/lint_metrics.py \
             packaging/prometheus/holdfast.rules.yml packaging/grafana/holdfast.json
 }
-is_in_manual() { # PORT...: prints the metrics that are not
+is_in_manual() { # PORT...: prints the metrics that it lacks, or lists with other labels
     local port
-    for port; do scrape "$port" | awk '$2 == "HELP" { print $3 }' | grep . || return; done >"$SCRATCH/names"
-    ! grep -vxFf <(grep -o '^| `[a-z_0-9]*' docs/reference/metrics.md | cut -c 4-) "$SCRATCH/names"
+    for port; do scrape "$port" | grep -v '^#\|^holdfast_visitors_' || return; done >"$SCRATCH/samples"
+    ! sed -E 's/="[^"]*"//g; s/ .*//' "$SCRATCH/samples" | sort -u |
+        grep -vxFf <(sed -n 's/^- `\([^`]*\)`.*/\1/p' docs/reference/metrics.md)
 }
 has_flows() { [ "$(value $lbnode 'holdfast_flows{state="established"}')" -gt 100 ]; }
 # Whatever exports a counter knows it by its former name, too.
@@ -44,7 +45,7 @@ start_load 1000
 expect_within 5 "a feed that learns no members says so" has_value $feed holdfast_feed_reports 0
 expect_within 10 "the status is among the metrics" has_ones $lbnode holdfast_status_state 1
 expect "metrics are well-formed, and have what alert rules and dashboard name" are_well_formed
-expect "the manual lists them all" is_in_manual $lbnode $syncd $lbbgp $feed
+expect "the manual lists them all, with their labels" is_in_manual $lbnode $syncd $lbbgp $feed
 expect_within 5 "flows are counted" has_flows
 expect_within 5 "counters are those of --stats" same_as_stats
 rehash

@@ -82,6 +82,9 @@ class Manual(unittest.TestCase):
         self.assertEqual(linked, alerts)
         self.assertEqual({title for title in titles if title.startswith("holdfast")}, set(alerts))
 
+    def test_metrics_are_those_of_the_code(self):
+        subprocess.run(["scripts/metrics-page", "--check"], check=True)
+
     def test_each_command_is_listed(self):
         commands = re.findall(r"^  ([a-z][a-z-]*)  ", lbctl("help", "all").stdout, re.M)
         page = read("docs/reference/commands.md")
