@@ -8,9 +8,10 @@ static void fill_vips(const struct hf_announcer *a, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	hf_metric_write_header(out, "holdfast_vip_announced", HF_METRIC_GAUGE,
-			       "1 if this node announces the VIP, or is draining it; 0 is bad "
-			       "unless it is drained or elsewhere");
+	hf_metric_write_header(
+		out, "holdfast_vip_announced", HF_METRIC_GAUGE,
+		"1 if this node tells BIRD to announce the VIP, even without a session; 0 is bad, "
+		"unless the VIP is drained or vip_nodes gives it to other nodes");
 	for (uint32_t i = 0; i < a->count; i++)
 		hf_metric_write_value(out, "holdfast_vip_announced",
 				      hf_vip_is_advertised(&a->vips[i]), "vip",
@@ -51,16 +52,16 @@ static void put_sessions(const struct hf_bgp *b, FILE *out)
 	uint32_t count = b->driver.poll.is_known ? s->count : 0;
 
 	hf_metric_write_header(out, "holdfast_bgp_session_up", HF_METRIC_GAUGE,
-			       "1 if the BGP session is established; 0 (bad) if it is down; absent "
-			       "while BIRD does not answer");
+			       "1 if the BGP session is established; 0 is bad; absent while BIRD "
+			       "does not answer, or if bgp.peers leaves it out");
 	for (uint32_t i = 0; i < count; i++)
 		if (s->session[i].is_expected && !s->session[i].has_child)
 			hf_metric_write_value(out, "holdfast_bgp_session_up",
 					      s->session[i].established, "session",
 					      s->session[i].name, (char *)NULL);
-	hf_metric_write_header(
-		out, "holdfast_bgp_exported_vips", HF_METRIC_GAUGE,
-		"VIPs that BIRD exports in the session; bad if fewer than the node announces");
+	hf_metric_write_header(out, "holdfast_bgp_exported_vips", HF_METRIC_GAUGE,
+			       "VIPs that BIRD exports in the session; bad if the node announces "
+			       "more of that family");
 	for (uint32_t i = 0; i < count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
 			if (s->session[i].channel[f].has_counts)

@@ -53,8 +53,8 @@ static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 	char reason[HF_COUNTER_NAME_SIZE];
 
 	hf_metric_write_header(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
-			       "packets dropped; bad unless they are junk or denied, which `lbctl "
-			       "counters` explains for each reason");
+			       "packets dropped; bad unless junk or denied; `lbctl counters` "
+			       "explains each reason");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (is_drop(i))
 			hf_metric_write_value(
@@ -203,7 +203,9 @@ static const struct backend_metric {
 	enum quantity quantity;
 } backend_metrics[] = {
 	{ "holdfast_backend_up", HF_METRIC_GAUGE,
-	  "1 if the nodes agree that the backend is healthy; 0 (bad) if it is down", UP },
+	  "1 if the nodes agree that the backend is healthy; 0 is bad, unless it is new or has "
+	  "holdfast_backend_other_role",
+	  UP },
 	{ "holdfast_backend_other_role", HF_METRIC_GAUGE,
 	  "1 if the backend fails the check as its pool's role expects, which is normal",
 	  OTHER_ROLE },
@@ -214,7 +216,9 @@ static const struct backend_metric {
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
 	  "1 (bad) if this node's check of the backend disagrees with the other nodes", DISSENT },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
-	  "this node's share of the backend's open flows; add up all nodes", OPEN_FLOWS },
+	  "this node's share of the backend's open flows, for all its pools together; add up all "
+	  "nodes",
+	  OPEN_FLOWS },
 	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
 	  "open TCP connections as the backend reports them; do not add up nodes",
 	  LISTED_CONNECTIONS },
@@ -222,7 +226,7 @@ static const struct backend_metric {
 	  "connections of the last minute that the backend did not answer; bad if many",
 	  UNANSWERED_CONNECTIONS },
 	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER,
-	  "new TCP connections to the backend", NEW_CONNECTIONS },
+	  "new TCP connections to the backend, for all its pools together", NEW_CONNECTIONS },
 	{ "holdfast_backend_answered_connections_total", HF_METRIC_COUNTER,
 	  "new TCP connections that completed their handshake; bad if far fewer than were begun",
 	  ANSWERED_CONNECTIONS },

@@ -107,7 +107,7 @@ struct hf_sync_output {
 	X(drop_replayed, "gossip packets dropped as duplicates") \
 	X(drop_protocol, "gossip packets dropped for an unknown version; bad: finish the upgrade") \
 	X(drop_unknown_boot, \
-	  "gossip packets dropped because their sender has restarted and must authenticate again") \
+	  "gossip packets dropped because their sender is new or restarted, and must authenticate") \
 	X(drop_undecodable, "authentic gossip packets dropped for invalid contents; bad") \
 	X(drop_limited, "requests of other nodes ignored because of a rate limit") \
 	X(probes, "liveness probes sent to other nodes") \

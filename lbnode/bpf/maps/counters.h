@@ -21,15 +21,15 @@
 	X(REJECTED, "packets refused because no backend could take them; bad")                     \
 	X(ICMP_ERRORS, "ICMP errors about a flow, forwarded to its backend")                       \
 	X(FLOWS_NEW, "new flows, and flows that got another backend")                              \
-	X(FLOWS_ADOPTED, "TCP packets without a flow entry that were forwarded by the hash")       \
+	X(FLOWS_ADOPTED, "open TCP connections without a flow entry that got one by a guess")      \
 	X(SECOND_CHANCES,                                                                          \
 	  "packets of unknown flows passed to another node; normal after a change")                \
-	X(SECOND_CHANCES_LIMITED, "packets of unknown flows forwarded by the hash, because of a "  \
-				  "rate limit; bad: flows may break")                              \
+	X(SECOND_CHANCES_LIMITED, "packets of unknown flows sent to the most likely backend "      \
+				  "without asking other nodes, because of a rate limit; bad")      \
 	X(ENVELOPES_KNOWN, "packets passed on by other nodes whose flow this node knows")          \
 	X(ENVELOPES_SENT_ON, "packets passed on by other nodes, and from here to a third node")    \
-	X(ENVELOPES_UNKNOWN,                                                                       \
-	  "packets passed on by other nodes whose flow no node knows, forwarded by the hash")      \
+	X(ENVELOPES_UNKNOWN, "packets passed on by other nodes whose flow no node knows, sent to " \
+			     "the most likely backend")                                            \
 	X(LAST_CHANCES,                                                                            \
 	  "packets sent with a second backend to try if the first lacks the connection")           \
 	X(CLAIMS, "backends' confirmations that they have a connection, and answers to probes")    \
@@ -49,7 +49,7 @@
 	X(PINS_DISPLACED,                                                                          \
 	  "flow entries of short or idle flows replaced by newer ones; the table is getting full") \
 	X(FRAGMENTS_PLACED, "later fragments forwarded to the backend of their first fragment")    \
-	X(FRAGMENTS_HELD, "fragments delayed until their first fragment arrived")                  \
+	X(FRAGMENTS_HELD, "fragments queued to wait for their first fragment")                     \
 	X(DROP_MALFORMED,                                                                          \
 	  "packets with inconsistent lengths, a bad IPv4 checksum or invalid TCP flags")           \
 	X(DROP_SOURCE,                                                                             \
@@ -89,22 +89,22 @@ enum hf_counter { HF_COUNTERS(HF_COUNTER_ENUM) HF_COUNTER_END };
 
 /* The counters of the daemon, lbnode, for the records and queries that it exchanges with other
  * nodes. The daemon syncd carries these messages. */
-#define HF_SHARING_COUNTERS(X)                                                                    \
-	X(RECORDS_EXPORTED, "flow entries of this node that were shared for the first time")      \
-	X(RECORDS_EXCEPTIONS, "shared flow entries whose backend differs from the hash's")        \
-	X(RECORDS_REFRESHED, "flow entries shared again because their flows are still active")    \
-	X(RECORDS_KEPT, "flow entries of other nodes that were added to the flow table")          \
-	X(RECORDS_STRANGE,                                                                        \
-	  "flow entries of other nodes that name an unknown backend; bad if it keeps rising")     \
-	X(RECORDS_NO_ROOM,                                                                        \
-	  "flow entries of other nodes that found no room in the flow table; raise tables.flows") \
-	X(FLOWS_ASKED, "unknown flows that this node asked other nodes about")                    \
-	X(FLOWS_TOLD, "unknown flows whose backend another node knew")                            \
-	X(FLOWS_GUESSED, "unknown flows that no node knew, and that got a backend by the hash")   \
-	X(FLOWS_CLAIMED,                                                                          \
-	  "flow entries made because a backend confirmed that it has the connection")             \
-	X(CLAIMS_REFUSED, "backends' confirmations of a connection that were ignored: the "       \
-			  "backend is unknown, or the flow has another one")                      \
+#define HF_SHARING_COUNTERS(X)                                                                     \
+	X(RECORDS_EXPORTED, "flow entries of this node that were shared for the first time")       \
+	X(RECORDS_EXCEPTIONS, "shared flow entries whose backend differs from the hash's")         \
+	X(RECORDS_REFRESHED, "flow entries shared again because their flows are still active")     \
+	X(RECORDS_KEPT, "flow entries of other nodes that were added to the flow table")           \
+	X(RECORDS_STRANGE,                                                                         \
+	  "flow entries of other nodes that name an unknown backend; bad if it keeps rising")      \
+	X(RECORDS_NO_ROOM,                                                                         \
+	  "flow entries from other nodes or backends that found no room; bad: raise tables.flows") \
+	X(FLOWS_ASKED, "unknown flows that this node asked other nodes about")                     \
+	X(FLOWS_TOLD, "unknown flows whose backend another node knew")                             \
+	X(FLOWS_GUESSED, "unknown flows that no node knew, and that got a backend by the hash")    \
+	X(FLOWS_CLAIMED,                                                                           \
+	  "flow entries made because a backend confirmed that it has the connection")              \
+	X(CLAIMS_REFUSED, "backends' confirmations of a connection that were ignored: the "        \
+			  "backend is unknown, or the flow has another one")                       \
 	X(FLOWS_LISTED, "flow entries made from a backend's list of connections")
 
 #define HF_SHARING_COUNTER_ENUM(name, text) HF_SHARING_##name,
