@@ -91,8 +91,8 @@ static void print_state(const struct hf_status *s)
 	const bool is_outage = hf_status_is_outage(s);
 
 	hf_metric_write_header(stdout, name, HF_METRIC_GAUGE,
-			       "1 for the state that `lbctl status` reports, 0 for the others; "
-			       "only some nodes export it");
+			       "1 for the heading of `lbctl status`: fine, doubtful, maintenance, "
+			       "degraded or outage; the cluster picks two nodes to export it");
 	for (enum hf_state state = HF_STATE_FINE; state < HF_STATE_UNKNOWN; state++)
 		hf_metric_write_value(stdout, name, state == s->state && !is_outage, "cluster",
 				      s->cluster->name, "state", hf_state_name(state),

@@ -53,8 +53,8 @@ static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 	char reason[HF_COUNTER_NAME_SIZE];
 
 	hf_metric_write_header(out, "holdfast_dropped_packets_total", HF_METRIC_COUNTER,
-			       "packets dropped; bad unless junk or denied; `lbctl counters` "
-			       "explains each reason");
+			       "packets dropped; bad for the reasons no_backend, no_nexthop, "
+			       "too_big, internal and envelope_tag; `lbctl counters` explains all");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (is_drop(i))
 			hf_metric_write_value(
@@ -216,8 +216,8 @@ static const struct backend_metric {
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
 	  "1 (bad) if this node's check of the backend disagrees with the other nodes", DISSENT },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
-	  "this node's share of the backend's open flows, for all its pools together; add up all "
-	  "nodes",
+	  "this node's share of the backend's open flows; each of its pools shows the total, so "
+	  "sum over nodes but not over pools",
 	  OPEN_FLOWS },
 	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
 	  "open TCP connections as the backend reports them; do not add up nodes",

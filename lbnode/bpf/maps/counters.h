@@ -27,7 +27,8 @@
 	X(SECOND_CHANCES_LIMITED, "packets of unknown flows sent to the most likely backend "      \
 				  "without asking other nodes, because of a rate limit; bad")      \
 	X(ENVELOPES_KNOWN, "packets passed on by other nodes whose flow this node knows")          \
-	X(ENVELOPES_SENT_ON, "packets passed on by other nodes, and from here to a third node")    \
+	X(ENVELOPES_SENT_ON,                                                                       \
+	  "packets that another node passed on, and that this node relayed to a third")            \
 	X(ENVELOPES_UNKNOWN, "packets passed on by other nodes whose flow no node knows, sent to " \
 			     "the most likely backend")                                            \
 	X(LAST_CHANCES,                                                                            \
