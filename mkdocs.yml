@@ -19,6 +19,7 @@ nav:
           - concepts/comparison.md
           - concepts/terms.md
     - Recipes:
+          - recipes/using.md
           - recipes/https.md
           - recipes/haproxy.md
           - recipes/ipv6.md
@@ -51,6 +52,7 @@ nav:
           - operation/alerts.md
           - operation/status-page.md
           - operation/outages.md
+          - operation/deployments.md
           - operation/changes.md
           - operation/maintenance.md
           - operation/decisions.md
@@ -74,6 +76,8 @@ nav:
           - internals/hosts.md
           - internals/feeds.md
           - internals/import.md
+          - internals/lbctl.md
+          - internals/limits.md
           - internals/glossary.md
           - internals/formats.md
           - internals/threat-model.md
@@ -81,6 +85,7 @@ nav:
           - internals/decisions.md
           - internals/lab.md
           - internals/stock-machines.md
+          - internals/benchmarks.md
           - internals/contributing.md
           - internals/dependencies.md
           - internals/releases.md

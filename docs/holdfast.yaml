@@ -64,7 +64,8 @@ services:
     - {address: "2001:db8:cafe::10", port: 443, protocol: tcp, pool: web}
     - {address: 203.0.113.10, port: 53, protocol: udp, pool: web, stateless: true}
     - {address: 203.0.113.10, port: 8443, protocol: tcp, pool: web, mptcp: true}
-    - {address: 203.0.113.12, port: 443, protocol: tcp, pool: web, vip_nodes: 4}
+    # Only four nodes announce this VIP. All services of a VIP must have the key.
+    - {address: 203.0.113.13, port: 443, protocol: tcp, pool: web, vip_nodes: 4}
     # A range of ports, all ports, and all addresses of a prefix.
     - {address: 203.0.113.11, port: 27000-27999, protocol: udp, pool: games}
     - {address: 203.0.113.11, port: all, protocol: tcp, pool: games}

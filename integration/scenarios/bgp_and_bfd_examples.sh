@@ -159,7 +159,7 @@ try_unnumbered() {
 }
 try_multihop() {
     start_router 's/local as 64601; bfd on;/local 198.51.100.1 as 64601; multihop 2;/; $aprotocol direct { ipv4; }' \
-        's/bfd 3.*/ebgp-multihop 2/; s/timers connect 1/update-source 198.51.100.1/'
+        '/bfd profile/d; s/ bfd$/ ebgp-multihop 2/; s/timers connect 1/update-source 198.51.100.1/'
     start_birds '/^# protocol bgp far/,/^# }/{s/^# //; s/192.0.2.2/198.51.100.1/; s/192.0.2.1;/192.0.2.1@N@;/}'
     expect_paths multihop $VIP
 }
