@@ -63,7 +63,7 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 # scenarios/NAME.sh is the test lab.NAME. These run in a lab that is up.
 set(scenarios_in_lab
     affinity agent all_start_anew announcements backend_agent backend_diagnostics balance bgp_and_bfd_faults
-    big_transfers bird_reconfigure canary_rollback client_acl containers cookies devices discovery drain
+    big_transfers bird_reconfigure canary_rollback client_acl containers cookies deployments devices discovery drain
     drain_with_foreign_route drain_without_ecmp draining ecmp enough_backends fragments gossip gue_firewall health image jumbo kernel_state
     lbctl_changes lbctl_explains lbctl_reports lbctl_rolls_out lbctl_shows lbctl_traces lbhost_coexistence lbhost_enable
     loopback_services lost_routes many_connections many_reloads memory metrics moved_vips mptcp mtus nexthops node_death

@@ -44,6 +44,7 @@ packages[lab]="${packages[gate]} dnsmasq-base ngtcp2-client ngtcp2-server mptcpi
 
 # A check of what the package provides. For all others it is `has_program PACKAGE`.
 declare -A checks=(
+    [ansible-core]="has_program ansible-playbook"
     [bird2]="has_program bird birdc"
     [bpftool]="has_tool bpftool"
     [clang]="has_tool clang"
@@ -79,6 +80,7 @@ declare -A checks=(
     [ngtcp2-client]="has_program gtlsclient"
     [ngtcp2-server]="has_program gtlsserver"
     [ninja-build]="has_working ninja"
+    [openssh-client]="has_program ssh"
     [pkg-config]="has_working pkg-config"
     [procps]="has_program sysctl pgrep pkill"
     [protobuf-c-compiler]="has_program protoc-gen-c"
