@@ -60,7 +60,6 @@ add_library(lbnode_dataplane STATIC
     dataplane/probe_tunnel.c
     dataplane/program.c
     dataplane/resend.c
-    dataplane/spare_tables.c
     dataplane/rings.c
     dataplane/sampler.c
     dataplane/statistics.c
@@ -259,6 +258,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/pools_homes.c
     forwarding/member_states.c
     forwarding/new_backends.c
+    forwarding/spare_tables.c
     forwarding/pools_takeover.c
     forwarding/pools_udp.c
     forwarding/queries.c

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/dataplane/spare_tables.h"
+#include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/core/choices.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Holds empty Maglev tables, which a thread has created in advance. */
-#include "lbnode/dataplane/spare_tables.h"
+#include "lbnode/forwarding/spare_tables.h"
 
 #include <stdlib.h>
 #include <string.h>
