@@ -477,8 +477,9 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 	parse_file(&l, name, text);
 	hf_import_map_clear(&l.definitions);
 	hf_import_map_clear(&l.include_counts);
-	for (struct hf_statement *block = l.block; block; block = block->parent)
+	for (struct hf_statement *block = l.block; block != root; block = block->parent)
 		hf_import_index_block(import, block);
+	hf_import_index_block(import, root);
 	if (l.block != root && !l.has_failed)
 		HF_REPORT_CHANGED(
 			import,

@@ -45,7 +45,7 @@ static uint32_t *find_chain(const struct hf_memberships *m, uint16_t pool, uint1
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
 						uint16_t backend)
 {
-	uint32_t i = m->first[backend] ? *find_chain(m, pool, backend) : 0;
+	uint32_t i = m->count && m->first[backend] ? *find_chain(m, pool, backend) : 0;
 
 	while (i && (m->all[i].pool != pool || m->all[i].backend != backend))
 		i = m->all[i].next_in_chain;
