@@ -16,9 +16,9 @@
 
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/forwarding/pools_internal.h"
+#include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/log.h"
 

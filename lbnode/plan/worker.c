@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/plan/core/choices.h"
 #include "lbnode/plan/core/plan.h"
