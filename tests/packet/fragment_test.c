@@ -138,23 +138,35 @@ static void follow_the_flow(void **state)
 	harness_apply(&h, SERVICES BE(1) BE(2) BE(3) BE(4));
 }
 
-/* Another port stands in for a decision that would now be another one. */
-static void a_part_of_the_first_follows_the_others(void **state)
+static int forwarded_from_lbnode(const struct frame *f)
 {
+	held = (struct hf_held_packet){ .ifindex = HARNESS_IFINDEX, .length = f->length };
+	memcpy(held.frame, f->bytes, f->length);
+	assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
+	assert_null(outer_decode(verdict_out, verdict_length, &o));
+	return o.destination[3];
+}
+
+/* Each connected socket of a Linux client has its own sequence of ids. So datagrams of several
+ * flows may wait in lbnode with the same id. */
+static void split_datagrams_with_one_id_follow_their_own_flows(void **state)
+{
+	uint32_t seen = 0;
 	struct frame f;
-	int backend;
 
 	(void)state;
-	first(&f, false, 3500, 350);
-	backend = forwarded(&f);
-	for (uint16_t port = 3501; port < 3520; port++) {
+	for (uint16_t port = 3500; port < 3540; port++) {
+		int backend;
+
+		frame_flow(&f, IPPROTO_UDP, CLIENT4, port, VIP4, 53, 0, 10);
+		backend = forwarded(&f);
+		seen |= 1U << backend;
 		first(&f, false, port, 350);
-		held = (struct hf_held_packet){ .ifindex = HARNESS_IFINDEX, .length = f.length };
-		memcpy(held.frame, f.bytes, f.length);
-		assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
-		assert_null(outer_decode(verdict_out, verdict_length, &o));
-		assert_int_equal(o.destination[3], backend);
+		assert_int_equal(forwarded_from_lbnode(&f), backend);
+		other(&f, false, 350, 126, false);
+		assert_int_equal(forwarded_from_lbnode(&f), backend);
 	}
+	assert_int_equal(seen, 0x1e);
 }
 
 static void wait_for_the_first(void **state)
@@ -329,7 +341,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(follow_the_first),
 		cmocka_unit_test(follow_the_flow),
-		cmocka_unit_test(a_part_of_the_first_follows_the_others),
+		cmocka_unit_test(split_datagrams_with_one_id_follow_their_own_flows),
 		cmocka_unit_test(wait_for_the_first),
 		cmocka_unit_test(datagrams_are_told_apart),
 		cmocka_unit_test(fragments_for_others_pass),

@@ -100,12 +100,6 @@ HF_INLINE const struct hf_datagram_entry *hf_lookup_datagram(const struct hf_pac
 	return NULL;
 }
 
-/* Whether the first fragment has gone to a backend that will not send it back. */
-HF_INLINE bool hf_has_final_backend(const struct hf_datagram_entry *entry)
-{
-	return entry && entry->backend && !entry->peer && !entry->ttl;
-}
-
 HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
 {
 	enum hf_parsed parsed = hf_parse_fragment_ports(ctx);
@@ -178,10 +172,7 @@ HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	meta->datagram_key = hf_datagram_key(p);
-	/* A part of a first fragment that lbnode has split may be from a retransmission. If the
-	 * datagram already has its backend, treat that part like a later fragment, so that it goes
-	 * there, too. */
-	if (p->fragment_offset || (is_held && hf_has_final_backend(hf_lookup_datagram(meta))))
+	if (p->fragment_offset)
 		return hf_handle_later_fragment(ctx, meta, is_held);
 	return hf_handle_first_fragment(ctx, meta);
 }

@@ -114,21 +114,11 @@ HF_INLINE bool hf_queue_for_lbnode(hf_context *ctx, const struct hf_packet_meta 
 	return hf_copy_oversized(ctx, meta, HF_OVERSIZED_MAX);
 }
 
-/* For an unfragmented packet that lbnode is about to fragment: deletes the entry of any earlier
- * datagram with the same id from the map `fragments`. The new fragments would otherwise go to that
- * datagram's backend. */
-HF_INLINE void hf_delete_datagram(struct hf_packet_meta *meta, const struct iphdr *ip)
-{
-	meta->packet.fragment_id = ip->id;
-	meta->datagram_key = hf_datagram_key(&meta->packet);
-	hf_growing_delete(fragments, &meta->datagram_key);
-}
-
 /* Gives the packet to lbnode to be fragmented, if that is allowed, and returns whether it did. Not
  * static, so that the verifier checks it only once. */
 __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 {
-	struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_packet_meta *meta = hf_current_packet();
 	struct iphdr ip = {};
 
 	if (!meta || meta->packet.family != 4 || lacks_fragmenter ||
@@ -136,12 +126,9 @@ __attribute__((noinline)) int hf_request_fragmentation(hf_context *ctx)
 	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
 	    hf_exceeds_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
-	/* This is a whole packet, which is about to become a datagram of fragments. */
-	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
-		hf_delete_datagram(meta, &ip);
 	/* This is a first fragment. `split_length` makes the datagram's other fragments queue
 	 * behind it in lbnode. */
-	else if (!meta->packet.fragment_offset)
+	if (ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT) && !meta->packet.fragment_offset)
 		hf_store_datagram(meta,
 				  (struct hf_datagram_entry){ .split_length = meta->max_length });
 	return hf_queue_for_lbnode(ctx, meta);
