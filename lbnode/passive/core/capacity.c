@@ -15,8 +15,9 @@
  * of overload only for this many seconds; if it lasts longer, it may be intended. */
 #define TLS_STALL_MAX_S 60
 /* An excess of failures is significant if it is more than DEVIATIONS standard deviations, and at
- * least EXCESS_FAILURES_MIN connections. */
-#define DEVIATIONS	    4
+ * least EXCESS_FAILURES_MIN connections. The test is repeated every second for several windows, so
+ * a lower limit is sometimes passed by a burst of bots. */
+#define DEVIATIONS	    5
 #define EXCESS_FAILURES_MIN 5
 
 static bool is_overloaded(const struct hf_service_report *s)
