@@ -369,6 +369,7 @@ endforeach()
 sim_test(passive_few_clients $<TARGET_FILE:sim_passive> 308 "always reads" bots) # before the penalty
 sim_test(passive_no_visitors $<TARGET_FILE:sim_passive> 113 "busy client" "long jobs") # for half a minute
 sim_test(passive_burst_of_bots $<TARGET_FILE:sim_passive> 2794 "second port" bots)
+sim_test(passive_moving_queue $<TARGET_FILE:sim_passive> 22116 "busy client" "long jobs")
 sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
 foreach(nodes 1 2 3)
     sim_test(failover_${nodes} $<TARGET_FILE:sim_failover> --nodes ${nodes} --seeds 1-15 --minutes 3)

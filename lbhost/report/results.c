@@ -234,6 +234,8 @@ static void learn_from_result(struct hf_results *r, struct hf_service_history *s
 			(int32_t)(w->answered_at - (w->request_at ? w->request_at : w->syn_at)), 0);
 
 		*known = tag;
+		/* The accept queue moves, even if new clients keep it from shrinking. */
+		s->queued_since = now;
 		store_latency(s, latency_ms, now);
 		hf_baseline_add_answer(&s->baseline, hf_client_bit(&client), latency_ms, now);
 	} else if (result == HF_RESULT_CUT && *known != tag) {

@@ -32,7 +32,7 @@ struct hf_service_history {
 	 * observed. */
 	bool has_unseen_answers;
 	uint32_t queued;	   /* length of the accept queue */
-	struct hf_ms queued_since; /* the accept queue has not shrunk since this time */
+	struct hf_ms queued_since; /* the accept queue has not moved since this time */
 	uint64_t cgroup;	   /* cgroup ID of the listener */
 };
 

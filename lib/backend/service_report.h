@@ -97,7 +97,7 @@ struct hf_service_report {
 	 * tunnel. */
 	uint16_t check;
 	uint16_t own_port; /* the port on which the service must listen on this host */
-	/* Connections that wait in an accept queue which has not shrunk for seconds. */
+	/* Connections that wait in an accept queue which has not moved for seconds. */
 	uint16_t unaccepted;
 	uint16_t unread; /* connections with a request that has not been read for seconds */
 	uint16_t half_open;
