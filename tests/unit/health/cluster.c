@@ -146,7 +146,7 @@ static void run_node(int i)
 	hf_health_tick(n->health, now);
 	if (now.ms % 1000 == 0)
 		hf_health_update_removed(n->health, n->members, find_flows, NULL, now);
-	if (hf_health_has_unknown_removed(n->health, n->members, now))
+	if (now.ms % 100 == 0 && hf_health_has_unknown_removed(n->health, n->members, now))
 		make_members(n, true);
 	plan(n);
 	hf_health_update_preferred(n->health, n->config->pools, n->usable, count_in_pool(n), true,
