@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tests/sim/seeds.h"
 
+#include <err.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "tests/sim/sim.h"
@@ -94,3 +97,19 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 }
 
 const struct argp sim_seeds_parser = { .options = options, .parser = take_option };
+
+void sim_parse_seeds_or_count(struct sim_seeds *seeds, int argc, char **argv)
+{
+	uint32_t first;
+
+	if (argc != 3 || strcmp(argv[1], "--draw") != 0) {
+		argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, seeds);
+		return;
+	}
+	if (getrandom(&first, sizeof(first), 0) < 0)
+		err(2, "cannot get random numbers");
+	seeds->first = first;
+	seeds->last = seeds->first + MAX(atoi(argv[2]), 1) - 1;
+	printf("to repeat this run: %s --seeds %lu-%lu\n", argv[0], seeds->first, seeds->last);
+	fflush(stdout); /* the run may crash */
+}

@@ -16,4 +16,8 @@ struct sim_seeds {
 /* A whole parser, or a child of another one. Its input is a struct sim_seeds with the defaults. */
 extern const struct argp sim_seeds_parser;
 
+/* Parses a command line by sim_seeds_parser, except that `--draw COUNT` draws COUNT seeds. That is
+ * for simulations in which each seed decides its own number of nodes. */
+void sim_parse_seeds_or_count(struct sim_seeds *seeds, int argc, char **argv);
+
 #endif

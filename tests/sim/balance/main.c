@@ -6,11 +6,7 @@
  *
  * With HF_TRACE=1, it prints each change of the factors.
  */
-#include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/param.h>
 
 #include "tests/sim/balance/world.h"
 #include "tests/sim/seeds.h"
@@ -53,14 +49,7 @@ int main(int argc, char **argv)
 	struct sim_seeds seeds = { .first = 1, .last = 1 };
 	uint32_t failed = 0;
 
-	if (argc == 3 && strcmp(argv[1], "--draw") == 0) {
-		seeds.first = randombytes_random();
-		seeds.last = seeds.first + MAX(atoi(argv[2]), 1) - 1;
-		printf("to repeat this run: %s --seeds %lu-%lu\n", argv[0], seeds.first,
-		       seeds.last);
-	} else {
-		argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &seeds);
-	}
+	sim_parse_seeds_or_count(&seeds, argc, argv);
 	for (unsigned long seed = seeds.first; seed <= seeds.last; seed++)
 		failed += !run_seed(seed);
 	printf("%u of %lu seeds failed\n", failed, seeds.last - seeds.first + 1);

@@ -10,8 +10,6 @@
  */
 #include <sodium.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/param.h>
 
 #include "tests/sim/seeds.h"
 #include "tests/sim/state/world.h"
@@ -47,14 +45,7 @@ int main(int argc, char **argv)
 	if (argc == 1)
 		return !run_cases();
 	argp_err_exit_status = 2;
-	if (argc == 3 && strcmp(argv[1], "--draw") == 0) {
-		seeds.first = randombytes_random();
-		seeds.last = seeds.first + MAX(atoi(argv[2]), 1) - 1;
-		printf("to repeat this run: %s --seeds %lu-%lu\n", argv[0], seeds.first,
-		       seeds.last);
-	} else {
-		argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &seeds);
-	}
+	sim_parse_seeds_or_count(&seeds, argc, argv);
 	if (seeds.nodes == 1 || seeds.nodes > NODES_MOST) {
 		fprintf(stderr, "--nodes takes 2 to %d\n", NODES_MOST);
 		return 2;
