@@ -134,8 +134,35 @@ static int attach_decapsulation(const struct hf_host_settings *s, const struct h
 	return err;
 }
 
-/* Attaches all programs to an interface. The bpffs pin of the other hook (XDP or tc) is removed
- * last, so that no packet misses decapsulation during a change of hooks. */
+static int attach_filters(const struct hf_host_settings *s, const struct host_bpf *bpf,
+			  const char *interface)
+{
+	const int err = hf_tc_filter_attach(&egress_filter, s->instance, interface,
+					    bpf_program__fd(bpf->progs.holdfast_out));
+
+	return err ? err
+		   : hf_tc_filter_attach(&ingress_filter, s->instance, interface,
+					 bpf_program__fd(bpf->progs.holdfast_ports));
+}
+
+/* Attaches all programs to an interface that has none. The filters come first, because they map the
+ * ports of what XDP decapsulates. */
+static int attach_first_programs(const struct hf_host_settings *s, const struct host_bpf *bpf,
+				 const char *interface)
+{
+	int err = attach_filters(s, bpf, interface);
+
+	if (!err)
+		err = attach_decapsulation(s, bpf, interface);
+	/* Without the bpffs pin of the decapsulation, hf_hooks_detach() would not find them. */
+	if (err)
+		detach_filters(s->instance, interface);
+	return err;
+}
+
+/* Attaches all programs to an interface that may have some. The decapsulation comes first, and the
+ * bpffs pin of the other hook (XDP or tc) is removed last, so that no packet misses decapsulation
+ * during a change of hooks. */
 static int attach_programs(const struct hf_host_settings *s, const struct host_bpf *bpf,
 			   const char *interface)
 {
@@ -143,11 +170,7 @@ static int attach_programs(const struct hf_host_settings *s, const struct host_b
 	int err = attach_decapsulation(s, bpf, interface);
 
 	if (!err)
-		err = hf_tc_filter_attach(&egress_filter, s->instance, interface,
-					  bpf_program__fd(bpf->progs.holdfast_out));
-	if (!err)
-		err = hf_tc_filter_attach(&ingress_filter, s->instance, interface,
-					  bpf_program__fd(bpf->progs.holdfast_ports));
+		err = attach_filters(s, bpf, interface);
 	if (!err)
 		unlink(hf_bpffs_path(s->instance,
 				     format_bpffs_pin(interface, !uses_tc(bpf), bpffs_pin), path));
@@ -187,13 +210,15 @@ int hf_hooks_probe_drivers(const struct hf_host_settings *s, const struct host_b
 
 int hf_hooks_attach(const struct hf_host_settings *s, struct host_bpf *bpf)
 {
+	const bool is_first_start = !hf_host_is_pinned(s->instance);
 	int err = hf_bpffs_unpin(s->instance, detach_if_unconfigured, (void *)s);
 
 	if (uses_tc(bpf))
 		hf_gro_splitter_start(s->instance, bpf);
 	for (uint32_t i = 0; i < s->interface_count && !err; i++)
 		if (if_nametoindex(s->interface[i]))
-			err = attach_programs(s, bpf, s->interface[i]);
+			err = is_first_start ? attach_first_programs(s, bpf, s->interface[i])
+					     : attach_programs(s, bpf, s->interface[i]);
 		else
 			hf_warning(
 				"there is no interface %s; its tunnels are taken when it is back",
