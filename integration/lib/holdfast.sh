@@ -123,7 +123,9 @@ start_lbnode() { # NODE
 # Takes the place of one that runs.
 BGP_USER=holdfast-bgp
 start_lbbgp() { # NODE
-    start_unit "$1" lbbgp "$BIN/bgp/lbbgp" --instance "$PREFIX$1" --replace --config "$RUN/$1/holdfast.yaml"
+    # lbbgp finds a bridge's ports in /sys, and `ip netns exec` mounts that of the node.
+    start_daemon "$1" lbbgp ip netns exec "$PREFIX$1" "$TOP/integration/as-unit" lbbgp \
+        "$BIN/bgp/lbbgp" --instance "$PREFIX$1" --replace --config "$RUN/$1/holdfast.yaml"
 }
 
 start_lbhost() { # BACKEND
