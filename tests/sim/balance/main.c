@@ -7,6 +7,7 @@
  * With HF_TRACE=1, it prints each change of the factors.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "tests/sim/balance/world.h"
 #include "tests/sim/seeds.h"
@@ -26,7 +27,8 @@ static void simulate(struct world *w, const struct scenario *scenario, bool is_b
 	cluster_delete(cluster);
 }
 
-static bool run_seed(uint64_t seed)
+/* Returns the rule that the seed breaks, or NULL. */
+static const char *run_seed(uint64_t seed)
 {
 	static struct scenario scenario;
 	static struct world balanced, fixed;
@@ -41,17 +43,25 @@ static bool run_seed(uint64_t seed)
 	printf(": lost %.2f %% (fixed: %.2f %%), %u changes (%u late)%s%s\n",
 	       100 * b->lost / b->offered, 100 * f->lost / f->offered, b->changes, b->late_changes,
 	       broken ? ": FAILED: " : "", broken ?: "");
-	return !broken;
+	return broken;
 }
 
 int main(int argc, char **argv)
 {
 	struct sim_seeds seeds = { .first = 1, .last = 1 };
+	char summary[512] = "";
 	uint32_t failed = 0;
 
 	sim_parse_seeds_or_count(&seeds, argc, argv);
-	for (unsigned long seed = seeds.first; seed <= seeds.last; seed++)
-		failed += !run_seed(seed);
-	printf("%u of %lu seeds failed\n", failed, seeds.last - seeds.first + 1);
+	for (unsigned long seed = seeds.first; seed <= seeds.last; seed++) {
+		const char *broken = run_seed(seed);
+		const size_t used = strlen(summary);
+
+		if (!broken)
+			continue;
+		failed++;
+		snprintf(summary + used, sizeof(summary) - used, "; %lu: %s", seed, broken);
+	}
+	printf("%u of %lu seeds failed%s\n", failed, seeds.last - seeds.first + 1, summary);
 	return failed > 0;
 }
