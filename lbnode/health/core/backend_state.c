@@ -25,12 +25,12 @@ struct hf_state_and_reason hf_backend_derive_state(const struct hf_backend_state
 	 * is up. Otherwise it counts as down, and the pool's `fail_open` setting decides whether it
 	 * serves. */
 	if (hf_verdict_awaits_first_result(in->verdict))
-		return in->is_another_up ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
+		return in->others_up != HF_OTHERS_NONE ? STATE(PENDING, ADDED) : STATE(DOWN, ADDED);
 	if (!hf_verdict_is_up(in->verdict))
 		return STATE(DOWN, CHECK);
-	/* The backend was drained or disabled, so it waits for a new check, unless that would leave
-	 * the pool without a backend. */
-	if (in->has_returned_from_drain && in->is_another_up)
+	/* The backend was drained or disabled, so it waits for a new check, unless the pool
+	 * needs it. */
+	if (in->has_returned_from_drain && in->others_up == HF_OTHERS_ENOUGH)
 		return STATE(PENDING, RETURNED);
 	return STATE(UP, NONE);
 }

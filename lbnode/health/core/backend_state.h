@@ -22,7 +22,8 @@
  * backend keeps its flows and gets no new ones; that state ends with a passed check that started
  * after the backend was added or undrained (pending.c). A backend without a check is never PENDING
  * or DOWN. A backend is also never PENDING if no other backend of its pool is up, since waiting
- * would leave clients without one.
+ * would leave clients without one. After a drain, the same holds below the pool's `min_backends`,
+ * since its VIPs would be withdrawn.
  *
  * weights.h turns the states of a pool into weights. It calls an UP backend STARTING during its
  * slow start.
@@ -47,12 +48,19 @@ enum hf_backend_reason {
 	HF_REASON_LIST, /* the pool's list marks the backend as drained, or no longer has it */
 };
 
+/* How many of a pool's backends are up, without those that wait for a check. */
+enum hf_others_up {
+	HF_OTHERS_NONE,
+	HF_OTHERS_TOO_FEW, /* fewer than `min_backends`, and no backup */
+	HF_OTHERS_ENOUGH,
+};
+
 struct hf_backend_state_inputs {
 	const struct hf_pool_member *member;
 	const struct hf_override *override;
 	const struct hf_verdict *verdict;
 	bool has_returned_from_drain; /* no check has passed since the drain or disable ended */
-	bool is_another_up;	      /* another backend of its pool is up */
+	enum hf_others_up others_up;
 	/* Removed from the pool's list, but serving again since the list is unusable. */
 	bool is_fallback;
 };

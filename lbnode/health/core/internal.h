@@ -162,6 +162,11 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Handles a passed probe. Returns whether that ends the target's pending state. */
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+/* Returns whether the probe that has just failed was a retry, between two regular probes. */
+bool hf_pending_is_failed_retry(const struct hf_health_target *t, const struct hf_cause *cause);
+/* After a failed probe, brings the next one forward if the target is back from a drain. */
+void hf_pending_schedule_retry(struct hf_health_target *t, const struct hf_cause *cause,
+			       struct hf_ms now);
 
 /* pool_silence.c */
 /* If the target is silent, schedules probes of other members of its pool, to learn whether they

@@ -18,7 +18,8 @@
 
 /* In tenths of a second: the time that checkers need to confirm their own connectivity, and to
  * spread a verdict to all nodes. */
-#define VERDICT_DELAY (3 * HF_STAMPS_PER_SECOND)
+#define VERDICT_DELAY	  (3 * HF_STAMPS_PER_SECOND)
+#define RETRY_INTERVAL_MS 500
 
 /* Whether the verdict was published at `since` or later. `stamp` is the current time on the
  * cluster's clock. A verdict from the future does not count: it was dated by a wrong clock, and may
@@ -60,7 +61,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
 		hf_shared_put_and_send(h->shared, &buf.entry);
 	} else {
-		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
+		t->pending = (struct hf_pending){ HF_REASON_ADDED, .since = stamp };
 	}
 }
 
@@ -109,4 +110,29 @@ bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, str
 	hf_shared_put_and_send(h->shared, &buf.entry);
 	t->pending.reason = HF_REASON_NONE;
 	return true;
+}
+
+/* A server often starts to listen just after its drain has ended, and must not wait a whole
+ * interval then. A silent one gets no retries, since their timeouts would delay regular probes. */
+static bool gets_retries(const struct hf_health_target *t, const struct hf_cause *cause)
+{
+	return t->pending.reason == HF_REASON_RETURNED &&
+	       hf_failure_classify(cause) != HF_FAILURE_SILENCE;
+}
+
+/* A retry's failure does not count towards `fall`. Otherwise a server that is a second late would
+ * be down, and would need `rise` intervals to return. */
+bool hf_pending_is_failed_retry(const struct hf_health_target *t, const struct hf_cause *cause)
+{
+	return gets_retries(t, cause) && t->check.probe_started.ms < t->pending.regular_probe_at.ms;
+}
+
+void hf_pending_schedule_retry(struct hf_health_target *t, const struct hf_cause *cause,
+			       struct hf_ms now)
+{
+	if (!gets_retries(t, cause))
+		return;
+	if (!hf_pending_is_failed_retry(t, cause))
+		t->pending.regular_probe_at = t->check.next_probe;
+	t->check.next_probe.ms = MIN(t->pending.regular_probe_at.ms, now.ms + RETRY_INTERVAL_MS);
 }

@@ -151,11 +151,14 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->probe_timeout_ms);
 	t->is_result_stale = false;
 	t->fast_retry_until.ms = 0;
-	if (passed ? count_pass(h, t, now) : count_failure(h, t, cause, now)) {
+	if (passed ? count_pass(h, t, now)
+		   : !hf_pending_is_failed_retry(t, cause) && count_failure(h, t, cause, now)) {
 		t->result_since = result_start_time(h, t, now);
 		hf_voting_update(h, t, now);
 		h->callbacks.on_change(h->context);
 	}
+	if (!passed)
+		hf_pending_schedule_retry(t, cause, now);
 	if (has_answered(t, passed, cause) && !t->is_own_host)
 		hf_connectivity_confirm(h, now);
 	/* Any answer shows that the pool as a whole is reachable, even if the check has failed. */

@@ -41,6 +41,8 @@ struct hf_pending {
 	enum hf_backend_reason reason; /* HF_REASON_NONE: the backend is not pending */
 	/* A check must pass at this time or later to end the pending state. */
 	struct hf_stamp since;
+	/* When the next regular probe is due. Probes that start earlier are retries. */
+	struct hf_ms regular_probe_at;
 };
 
 enum hf_verification_state {

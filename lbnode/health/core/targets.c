@@ -199,8 +199,8 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 	const uint32_t i = t->member - pool->member;
 
 	if (is_added_at_start(h, pool->config, old_pool, i)) {
-		t->pending =
-			(struct hf_pending){ HF_REASON_ADDED, hf_shared_stamp(h->shared, now) };
+		t->pending = (struct hf_pending){ HF_REASON_ADDED,
+						  .since = hf_shared_stamp(h->shared, now) };
 		return;
 	}
 	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);

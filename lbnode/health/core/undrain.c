@@ -30,7 +30,7 @@ static void update_out_of_service(struct hf_health *h, struct hf_health_target *
 		t->out_of_service_since = hf_shared_stamp(h->shared, now);
 	if (t->is_out_of_service || !was_out_of_service)
 		return;
-	t->pending = (struct hf_pending){ HF_REASON_RETURNED, since };
+	t->pending = (struct hf_pending){ HF_REASON_RETURNED, .since = since };
 	probe_at_once(h, t, now);
 	hf_voting_update(h, t, now);
 }

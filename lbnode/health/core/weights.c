@@ -156,24 +156,34 @@ static uint32_t apply_slow_start(struct hf_backend_status *s, uint32_t weight,
 	return (weight * steps + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
 }
 
-/* Sets each backend's state and reason, and returns whether any is up. Backends can be pending only
- * if `is_another_up` is set. */
-static bool set_states(struct hf_backend_status *statuses, uint32_t count, bool is_another_up)
+/* Sets each backend's state and reason. `others_up` decides whether it can be pending. */
+static void set_states(struct hf_backend_status *statuses, uint32_t count,
+		       enum hf_others_up others_up)
 {
-	bool is_any_up = false;
-
 	for (struct hf_backend_status *s = statuses; s < statuses + count; s++) {
 		const struct hf_backend_state_inputs inputs = {
-			&s->member,    &s->override,  &s->verdict, s->has_returned_from_drain,
-			is_another_up, s->is_fallback
+			&s->member, &s->override,  &s->verdict, s->has_returned_from_drain,
+			others_up,  s->is_fallback
 		};
 		const struct hf_state_and_reason derived = hf_backend_derive_state(&inputs);
 
 		s->state = derived.state;
 		s->reason = derived.reason;
-		is_any_up |= s->state == HF_USABLE_UP;
 	}
-	return is_any_up;
+}
+
+static enum hf_others_up count_up(const struct hf_backend_status *statuses,
+				  const struct hf_pool_members *pool)
+{
+	uint32_t up = 0;
+
+	for (const struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		if (s->state != HF_USABLE_UP)
+			continue;
+		if (s->member.is_backup || ++up >= pool->config->min_backends)
+			return HF_OTHERS_ENOUGH;
+	}
+	return up ? HF_OTHERS_TOO_FEW : HF_OTHERS_NONE;
 }
 
 /* Totals over the backends that are up, for the weights that they report in responses to health
@@ -480,13 +490,15 @@ static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuse
 					       uint32_t drain_ms, struct hf_stamp stamp,
 					       struct hf_stamp *next_change)
 {
+	enum hf_others_up others_up;
 	enum hf_pool_state state;
 	bool are_backups_spare;
 
-	/* First assume that some backend is up. If none is, repeat without letting any backend wait
-	 * as pending. */
-	if (!set_states(statuses, pool->count, true))
-		set_states(statuses, pool->count, false);
+	/* First assume that enough backends are up. If not, fewer may wait as pending. */
+	set_states(statuses, pool->count, HF_OTHERS_ENOUGH);
+	others_up = count_up(statuses, pool);
+	if (others_up != HF_OTHERS_ENOUGH)
+		set_states(statuses, pool->count, others_up);
 	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
 		s->drain_left = remaining_drain_time(s, drain_ms, stamp);
 		s->is_half_open &= s->state == HF_USABLE_DOWN;
@@ -527,7 +539,7 @@ enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
 	}
 	/* Fallbacks are moved in among the discovered members, and then count like listed ones. */
 	if (pool->removed_count) {
-		set_states(statuses, total, true);
+		set_states(statuses, total, HF_OTHERS_ENOUGH);
 		in_use.count += hf_fallback_select(statuses, pool);
 	}
 	state = compute_pool_weights(statuses, &in_use, drain_ms, stamp, next_change);

@@ -7,6 +7,7 @@
 #define CHECK		   "check: {type: tcp, interval: 5, timeout: 1, fall: 2, rise: 2}, "
 #define POOL(keys, others) "{name: web, " keys "backends: [{name: a, address: 10.0.0.1}" others "]}"
 #define B		   ", {name: b, address: 10.0.0.2}"
+#define C		   ", {name: c, address: 10.0.0.3}"
 #define DRAINED_B	   ", {name: b, address: 10.0.0.2, drained: true}"
 #define AT_ONCE_MS	   60
 
@@ -119,6 +120,32 @@ static void the_last_backend_and_one_without_a_check_do_not_wait(void **state)
 	assert_int_equal(count_serving_nodes("a"), NODES);
 }
 
+/* Otherwise a deployment that drains the next server at once would withdraw the VIP. */
+static void a_backend_does_not_wait_if_min_backends_needs_it(void **state)
+{
+	(void)state;
+	cluster_start(POOL(CHECK "min_backends: 2, ", B C));
+	node_override(0, "web/b", drain);
+	servers[2] = REFUSING;
+	node_override(0, "web/b", none);
+	assert_never_serves("b", 200);
+	node_override(0, "web/c", drain);
+	assert_int_equal(count_serving_nodes("b"), NODES);
+}
+
+static void a_server_that_listens_late_does_not_wait_for_an_interval(void **state)
+{
+	(void)state;
+	cluster_start(POOL(CHECK, B));
+	node_override(0, "web/b", drain);
+	servers[2] = REFUSING;
+	node_override(0, "web/b", none);
+	assert_never_serves("b", 2200);
+	servers[2] = HEALTHY;
+	cluster_run(600);
+	assert_int_equal(count_serving_nodes("b"), NODES);
+}
+
 /* One of the four nodes is not among its checkers. */
 static void no_node_gives_clients_to_an_added_backend_that_is_dead(void **state)
 {
@@ -167,6 +194,8 @@ int main(void)
 		TEST(a_node_that_cannot_check_follows_the_others),
 		TEST(a_slow_start_goes_on_after_the_drain),
 		TEST(the_last_backend_and_one_without_a_check_do_not_wait),
+		TEST(a_backend_does_not_wait_if_min_backends_needs_it),
+		TEST(a_server_that_listens_late_does_not_wait_for_an_interval),
 		TEST(no_node_gives_clients_to_an_added_backend_that_is_dead),
 		TEST(a_backend_that_was_mended_while_it_was_removed_serves_at_once),
 		TEST(a_node_that_hears_of_an_undrain_late_disturbs_nobody),
