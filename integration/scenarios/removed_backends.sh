@@ -28,7 +28,11 @@ answers() { client python3 "$TOP/integration/udp_flows.py" "$vip" $port 60; }
 flows_avoid() { ! answers | grep -qwE -e "$1|-"; } # BACKEND: and all are answered
 flows_are() { [ "$(answers)" = "$1" ]; } # ANSWERS
 is_removed() { has lb1 backends "each(.nodes[]; any(.removed[]?; .pool == \"ipip\" and .name == \"$1\"))"; }
-shows() { lbctl lb1 backends --pool ipip | grep -E "$1"; } # PATTERN
+shows() { lbctl lb1 backends --pool ipip --state removed | grep -E "$1"; } # PATTERN
+is_gone_for_scripts() { # BACKEND
+    ! lbctl lb1 backends --pool ipip | grep -w "$1" &&
+        is_refused 1 removed lbctl lb1 describe backend "ipip/$1"
+}
 at_exit 'rm -f "$RUN"/lb*/members'
 
 list be1 be2 be3 be4
@@ -39,6 +43,7 @@ grep -qw be3 <<<"$before" && grep -qw be4 <<<"$before" || fail "be3 and be4 have
 
 list be1 be2
 expect_within 3 "a removed backend is listed" is_removed be3
+expect "a script that waits for it to leave the pool ends" is_gone_for_scripts be3
 expect "it keeps its flows" flows_are "$before"
 restart_lbnode lb2 KILL
 expect_within 10 "a node that restarts learns of it" is_removed be3

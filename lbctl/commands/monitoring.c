@@ -39,7 +39,8 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show which backends serve, and why others don't",
 		.details = "A backend is a server in a pool. Other commands name it as POOL/NAME, "
 			   "or as NAME for all of its pools. Its address will do for its name. "
-			   "One that has left its pool is shown as removed while it has flows.\n"
+			   "One that has left its pool is shown as removed while it has flows, on "
+			   "a terminal or with `--state removed`.\n"
 			   "\"weight\" is the weight in force, and the configured one. In a pool "
 			   "with `balance`, \"why\" has the factor that scales it. \"flows\" "
 			   "counts each open flow once, and UDP flows until their timeout. "
@@ -69,7 +70,8 @@ const struct hf_command hf_monitoring_commands[] = {
 		.summary = "Show one backend, service or node in detail",
 		.details = "This shows its state, the reason, since when it holds, and its last "
 			   "changes. A backend's NAME is POOL/NAME, NAME or an address. A "
-			   "service's NAME is VIP[:PORT][/PROTOCOL], or a pool.",
+			   "service's NAME is VIP[:PORT][/PROTOCOL], or a pool. For a backend "
+			   "that has left its pool, the exit status is 1.",
 		.examples = "lbctl describe backend web/web1",
 	},
 	{

@@ -129,6 +129,13 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, reason);
 }
 
+/* A pipe gets removed backends only with --state, because scripts wait for a backend's row to
+ * disappear. */
+static bool is_shown(const struct hf_context *context, const struct hf_backend_sum *sum)
+{
+	return sum->node_count || context->state || hf_screen_width();
+}
+
 int hf_command_backends(const struct hf_context *context)
 {
 	/* Rates need a second sample 200 ms later. Show them only on a terminal, so that scripts
@@ -152,8 +159,10 @@ int hf_command_backends(const struct hf_context *context)
 	}
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < count; i++)
-		add_backend_row(t, &sums[i], is_complete,
-				!context->state && hf_backend_is_on_some_nodes(c, &sums[i]));
+		if (is_shown(context, &sums[i]))
+			add_backend_row(t, &sums[i], is_complete,
+					!context->state &&
+						hf_backend_is_on_some_nodes(c, &sums[i]));
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);
 	return status;

@@ -180,6 +180,9 @@ int hf_command_describe(const struct hf_context *c)
 	if (count) {
 		hf_view_check_members(status.cluster);
 		show_subjects(c, &status, subjects, count);
+		/* Scripts take this failure to mean that a backend has left its pool. */
+		if (subjects[0].is_removed)
+			exit_status = HF_EXIT_FAILED;
 	} else if (c->node && !status.cluster->count) {
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
 		exit_status = HF_EXIT_FAILED;

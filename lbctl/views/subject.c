@@ -81,9 +81,11 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_s
 }
 
 static void add_backend(struct hf_subject **list, uint32_t *count, const char *name,
-			const Holdfast__BackendState *b)
+			const Holdfast__BackendState *b, bool is_removed)
 {
-	struct hf_subject s = { .kind = HF_SUBJECT_BACKEND, .backend = b };
+	struct hf_subject s = { .kind = HF_SUBJECT_BACKEND,
+				.backend = b,
+				.is_removed = is_removed };
 
 	if (!matches_backend(name, b))
 		return;
@@ -100,10 +102,10 @@ static struct hf_subject *find_backends(const struct hf_cluster *c, const char *
 
 	for (uint32_t i = 0; i < c->count && !*count; i++)
 		HF_EACH (b, c->nodes[i].backends, backends)
-			add_backend(&list, count, name, b);
+			add_backend(&list, count, name, b, false);
 	for (uint32_t i = 0; i < c->count && !*count; i++)
 		HF_EACH (b, c->nodes[i].backends, removed)
-			add_backend(&list, count, name, b);
+			add_backend(&list, count, name, b, true);
 	return list;
 }
 

@@ -17,6 +17,7 @@ struct hf_subject {
 	const Holdfast__BackendState *backend;
 	const Holdfast__ServiceState *service;
 	const struct hf_node *node;
+	bool is_removed; /* the backend has left its pool on all nodes, but is still known */
 };
 
 const char *hf_subject_kind_name(enum hf_subject_kind kind);
