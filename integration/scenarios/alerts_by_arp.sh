@@ -26,6 +26,9 @@ add_service() { # ADDRESS PORT
     lbctl s1 apply $RUN/new.yaml >/dev/null
 }
 service_is_not_fine() { is_refused 1 "$2" lbctl s1 wait fine service "$1" --timeout 0; } # SERVICE PATTERN
+is_fine_with_warning() { # SERVICE
+    lbctl s1 wait fine service "$1" --timeout 0 2>&1 | grep "warning: .*has answered a probe"
+}
 
 write_small_config 'arp: true' $VIP4
 for n in 1 2; do echo "metrics: {address: 192.0.2.2$n}" >>$RUN/s$n.yaml; done
@@ -47,7 +50,7 @@ end_fault 1
 begin_fault "a new VIP answers nobody"
 filter "iifname != lo ip daddr $NEW tcp dport 80 drop"
 add_service $NEW 80
-expect "\`wait fine service\` fails before any client has come" service_is_not_fine $NEW:80 "has answered a probe"
+expect "\`wait fine service\` warns before any client has come" is_fine_with_warning $NEW:80
 start_clients "http://$NEW/"
 expect_outage "SERVICE_NOT_ANSWERING $NEW:80/tcp"
 expect "\`wait fine service\` names the cause" service_is_not_fine $NEW:80 "its firewall drops"

@@ -42,6 +42,7 @@ struct wait_state {
 	bool is_final;	    /* waiting can't help, so give up at once */
 	bool awaits_report; /* all that is missing is a backend's report on new connections */
 	char *missed;	    /* nodes that can't be queried; NULL: none */
+	char *failed_probe; /* what a probe of an unused service has found; NULL: no failure */
 };
 
 static void record_problem(struct wait_state *w, const struct hf_problem *p)
@@ -287,13 +288,15 @@ static bool has_any_node_seen_answers(const struct hf_cluster *c,
 }
 
 /* Probes the backends of a service that has had no answered client yet, since the status can't show
- * whether it works. Only root may send probes. */
+ * whether it works. Only root may send probes. A failure is only a warning, because the backends'
+ * firewalls may admit clients, but not the nodes. */
 static void probe_unused_service(struct wait_state *w, const Holdfast__ServiceState *service)
 {
 	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_SUBJECT_SERVICE);
 
-	if (!geteuid() && first->backends && !has_any_node_seen_answers(w->status.cluster, service))
-		w->unmet = hf_probe_find_failure(w->context->instance, first, service);
+	if (!w->failed_probe && !geteuid() && first->backends &&
+	    !has_any_node_seen_answers(w->status.cluster, service))
+		w->failed_probe = hf_probe_find_failure(w->context->instance, first, service);
 }
 
 static void check_subject(struct wait_state *w, const struct hf_subject *s)
@@ -345,6 +348,8 @@ static void poll_once(struct wait_state *w)
 
 	w->exit_status = HF_EXIT_FAILED;
 	w->awaits_report = false;
+	free(w->failed_probe);
+	w->failed_probe = NULL;
 	hf_status_collect(&w->status, w->context);
 	free(w->missed);
 	w->missed = w->context->node ? NULL : hf_name_unreached_nodes(s->cluster);
@@ -409,6 +414,10 @@ int hf_command_wait(const struct hf_context *c)
 			w.missed);
 	if (!w.is_final && w.goal == GOAL_DRAINED && w.kind == HF_SUBJECT_NODE)
 		hf_warn_of_other_route(c, w.name);
+	if (!w.unmet && w.failed_probe)
+		hf_warning("%s; unless firewalls keep only the nodes out, clients will fail, too",
+			   w.failed_probe);
+	free(w.failed_probe);
 	free(w.missed);
 	if (!w.unmet) {
 		hf_change_report(c, true, w.name, "%s", goal_names[w.goal]);

@@ -333,7 +333,7 @@ static void wait_probes_a_service_that_has_had_no_client(void **state)
 	(void)state;
 	fake_nodes[0].service.probes = "arrive";
 	fake_nodes[0].probe_result = "refuses";
-	must_print("all", wait, 1, "no backend of pool web accepts connections");
+	must_print("all", wait, 0, "no backend of pool web accepts connections");
 	fake_nodes[0].probe_result = "silent"; /* no other service shows that answers can arrive */
 	must_print("all", wait, 0, "web: fine");
 	fake_nodes[0].probe_result = "refuses";
