@@ -28,7 +28,7 @@ answers() { client python3 "$TOP/integration/udp_flows.py" "$vip" $port 60; }
 flows_avoid() { ! answers | grep -qwE -e "$1|-"; } # BACKEND: and all are answered
 flows_are() { [ "$(answers)" = "$1" ]; } # ANSWERS
 is_removed() { has lb1 backends "each(.nodes[]; any(.removed[]?; .pool == \"ipip\" and .name == \"$1\"))"; }
-shows() { lbctl lb1 backends --pool ipip --state removed | grep -E "$1"; } # PATTERN
+shows() { lbctl lb1 backends --pool ipip "${@:2}" | grep -E "$1"; } # PATTERN [OPTION...]
 is_gone_for_scripts() { # BACKEND
     ! lbctl lb1 backends --pool ipip | grep -w "$1" &&
         is_refused 1 removed lbctl lb1 describe backend "ipip/$1"
@@ -53,7 +53,7 @@ expect "that can be taken back" lbctl lb1 undrain backend "${TUNNEL_END[be3]}"
 kill_backend be4
 at_exit 'is_alive be4 responder || return_backend be4'
 expect_within 30 "the flows of a removed server move when it stops" flows_avoid be4
-expect "its check is shown" shows 'be4 .* removed .*its check fails'
+expect "its check is shown" shows 'be4 .* removed .*its check fails' --state removed
 return_backend be4
 
 list_on lb3 be1 be2 be4
