@@ -254,6 +254,17 @@ static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 	*buffer = uv_buf_init(room, sizeof(room));
 }
 
+/* If a reset closely follows data, libuv reports the end of the stream instead of an error. */
+static bool has_socket_error(const struct connection *c)
+{
+	int fd, error = 0;
+	socklen_t length = sizeof(error);
+
+	if (uv_fileno((const uv_handle_t *)&c->tcp, &fd) == 0)
+		getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &length);
+	return error;
+}
+
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
 	struct connection *c = stream->data;
@@ -266,7 +277,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 		return;
 	}
 	if (got < 0) {
-		end_connection(c, got == UV_EOF ? LOAD_CLOSED : LOAD_RESET);
+		end_connection(c, got == UV_EOF && !has_socket_error(c) ? LOAD_CLOSED : LOAD_RESET);
 		return;
 	}
 	verdict = c->asked_at ? answer_take(&c->answer, c->number, buffer->base, got)
