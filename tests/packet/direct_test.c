@@ -146,7 +146,7 @@ static void a_full_packet_goes_to_its_owner_without_an_envelope(void **state)
 
 static void samples_have_direct_packets_but_no_second_chances(void **state)
 {
-	struct hf_tap tap = { NULL };
+	struct hf_tap tap = { 0 };
 	struct samples s;
 	struct frame f;
 

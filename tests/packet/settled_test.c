@@ -217,7 +217,7 @@ static void a_silent_home_comes_last(void **state)
 
 static void a_returned_packet_is_sampled_once(void **state)
 {
-	struct hf_tap tap = { NULL };
+	struct hf_tap tap = { 0 };
 
 	(void)state;
 	set_slots(A, 0, A);

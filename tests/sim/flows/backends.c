@@ -138,7 +138,8 @@ uint32_t accept_syn(uint16_t b, const struct packet *syn)
 		.tuple = c->tuple,
 		.opened = w.turn,
 		.active = w.turn,
-		.end = { HF_TCP_HALF_OPEN, syn->numbers.sequence, 65535, first + early, early },
+		.end = { HF_TCP_HALF_OPEN, syn->numbers.sequence, 65535, first + early,
+			 .max_unacked = early },
 		.is_hidden = h->hides[service],
 	};
 	h->sockets_of[service] |= h->hides[service] ? HF_SOCKETS_HIDDEN : HF_SOCKETS_VISIBLE;

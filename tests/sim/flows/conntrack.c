@@ -49,8 +49,9 @@ struct hf_tcp_state visible_end(const struct backend *h, const struct socket *s)
 
 	if (h->kind == BEHIND_NAT)
 		return hf_ct_to_tcp_state(&entry);
-	return !s->connection || s->closed || s->is_hidden ? (struct hf_tcp_state){ HF_TCP_ABSENT }
-							   : s->end;
+	return !s->connection || s->closed || s->is_hidden
+		       ? (struct hf_tcp_state){ .phase = HF_TCP_ABSENT }
+		       : s->end;
 }
 
 void report_end(struct backend *h, const struct socket *s)
