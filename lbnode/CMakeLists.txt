@@ -299,12 +299,14 @@ add_library(lbnode_passive_core STATIC
     passive/core/diagnosis.c
     passive/core/evidence.c
     passive/core/outlier_detection.c
-    passive/core/penalty.c)
+    passive/core/penalty.c
+    passive/core/sockets.c)
 target_link_libraries(lbnode_passive_core PUBLIC lbnode_health_core)
 
 # Gathers the evidence on whether a backend fails its clients.
 add_library(lbnode_passive STATIC
-    passive/passive.c)
+    passive/passive.c
+    passive/removed_backends.c)
 target_link_libraries(lbnode_passive PUBLIC lbnode_homes lbnode_passive_core)
 
 # The factors by which load scales a pool's weights. Without I/O.

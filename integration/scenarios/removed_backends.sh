@@ -27,6 +27,10 @@ discover() {
 answers() { client python3 "$TOP/integration/udp_flows.py" "$vip" $port 60; }
 flows_avoid() { ! answers | grep -qwE -e "$1|-"; } # BACKEND: and all are answered
 flows_are() { [ "$(answers)" = "$1" ]; } # ANSWERS
+flows_stay() { # ANSWERS: for some rounds of the nodes' reports
+    local end=$((SECONDS + 5))
+    while ((SECONDS < end)); do flows_are "$1" || return; done
+}
 is_removed() { has lb1 backends "each(.nodes[]; any(.removed[]?; .pool == \"ipip\" and .name == \"$1\"))"; }
 shows() { lbctl lb1 backends --pool ipip "${@:2}" | grep -E "$1"; } # PATTERN [OPTION...]
 is_gone_for_scripts() { # BACKEND
@@ -50,10 +54,16 @@ expect_within 10 "a node that restarts learns of it" is_removed be3
 expect "it can be disabled by its address" lbctl lb2 disable "${TUNNEL_END[be3]}"
 expect_within 5 "then its flows move" flows_avoid be3
 expect "that can be taken back" lbctl lb1 undrain backend "${TUNNEL_END[be3]}"
+before=$(answers)
+in_ns be4 nft 'add table inet check; add chain inet check input { type filter hook input priority 0; };
+    add rule inet check input tcp dport 80 reject with tcp reset'
+at_exit 'in_ns be4 nft delete table inet check'
+expect_within 30 "a removed server closes the port of its check" shows 'be4 .* removed .*its check fails' --state removed
+expect "it keeps its UDP flows while it has their socket" flows_stay "$before"
 kill_backend be4
 at_exit 'is_alive be4 responder || return_backend be4'
 expect_within 30 "the flows of a removed server move when it stops" flows_avoid be4
-expect "its check is shown" shows 'be4 .* removed .*its check fails' --state removed
+in_ns be4 nft flush table inet check
 return_backend be4
 
 list_on lb3 be1 be2 be4

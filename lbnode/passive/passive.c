@@ -28,6 +28,7 @@
 #include "lbnode/homes/reports.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/diagnosis.h"
+#include "lbnode/passive/removed_backends.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -184,6 +185,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.connections_started = counts->last_two.begun,
 		.connections_answered = counts->last_two.answered,
 		.service_has_answered = passive->has_answered,
+		.has_hidden_sockets = host->has_hidden_sockets,
 	};
 	int ignored_error;
 
@@ -335,6 +337,12 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_b
 	}
 }
 
+void hf_passive_request_service(struct hf_passive *passive, const struct hf_backend_status *u,
+				const struct hf_report_key *key)
+{
+	hf_reports_request(passive->reports, id_of_member(passive, u), key);
+}
+
 static bool has_recent_clients(const struct hf_service_report *service)
 {
 	for (int second = 0; second < ARRIVALS_WINDOW_S; second++)
@@ -359,7 +367,7 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 
 		if (passive->services[i]->protocol != IPPROTO_TCP)
 			continue;
-		hf_reports_request(passive->reports, id_of_member(passive, u), &key);
+		hf_passive_request_service(passive, u, &key);
 		if (service && has_recent_clients(service))
 			arrivals = HF_ARRIVALS_SEEN;
 		else if (arrivals != HF_ARRIVALS_SEEN && !e.report_error)
@@ -513,6 +521,7 @@ void hf_passive_tick(struct hf_passive *passive)
 		passive->is_round_evaluated = false;
 		passive->round_started = hf_now();
 		visit_suspects(passive, request_member_reports);
+		hf_removed_backends_check_ports(passive, &passive->deps);
 	}
 	hf_reports_tick(passive->reports);
 }

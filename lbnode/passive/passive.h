@@ -55,6 +55,10 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_backend_status *member);
 
+/* Requests the member's next report, with a part about this service. */
+void hf_passive_request_service(struct hf_passive *passive, const struct hf_backend_status *member,
+				const struct hf_report_key *key);
+
 /* Whether new connections arrive at a backend. REQUESTED: its report is still awaited. UNKNOWN: no
  * report can be had. */
 enum hf_backend_arrivals {

@@ -5,6 +5,7 @@
 
 #include "lbnode/health/core/backend_state.h"
 #include "lbnode/health/core/reported_weight.h"
+#include "lbnode/health/core/udp_ports.h"
 #include "lib/base/time.h"
 
 /* A pool member with its current state and weight, whether it serves or not. */
@@ -30,6 +31,7 @@ struct hf_backend_status {
 	/* A removed member of a pool with `role: primary`, which a listed member has replaced as
 	 * the primary. */
 	bool is_replaced_primary;
+	enum hf_udp_ports udp_ports; /* of a removed member that fails its check */
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
 	/* The weight when the backend is fully up: the operator's, or else the one that it reports,

@@ -88,6 +88,8 @@ typedef bool (*hf_has_flows_fn)(void *context, const struct hf_config_pool *pool
  * second, with the members last passed to hf_health_configure(). */
 void hf_health_update_removed(struct hf_health *health, struct hf_all_members *members,
 			      hf_has_flows_fn has_flows, void *context, struct hf_ms now);
+/* Sets what is known of the UDP ports of the removed member with this key (hf_health_key()). */
+void hf_health_set_udp_ports(struct hf_health *health, uint64_t key, enum hf_udp_ports ports);
 /* Whether a removed member has flows on any node, or can serve as a fallback. */
 bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now);

@@ -57,6 +57,7 @@ static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_m
 		.is_fallback_candidate =
 			t && pool->member[i].is_removed && hf_removed_is_fallback_candidate(t, now),
 		.is_replaced_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
+		.udp_ports = t ? t->udp_ports : HF_UDP_PORTS_AWAITED,
 		.was_fallback = t && t->is_fallback,
 		.joined_at = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),

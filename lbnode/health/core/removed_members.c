@@ -109,6 +109,16 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 	       hf_checkers_are_requested(h, key);
 }
 
+void hf_health_set_udp_ports(struct hf_health *h, uint64_t key, enum hf_udp_ports ports)
+{
+	struct hf_health_target *t = hf_health_lookup_target(h, key);
+
+	if (!t || t->udp_ports == ports)
+		return;
+	t->udp_ports = ports;
+	h->callbacks.on_change(h->context);
+}
+
 /* Converts the published time limit for a fallback from the cluster's clock to local time. Returns
  * 0 if it has passed. */
 static struct hf_ms read_fallback_until(const struct hf_health *h,

@@ -8,6 +8,7 @@
 #include "lbnode/health/core/backend_state.h"
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/rise_fall.h"
+#include "lbnode/health/core/udp_ports.h"
 
 /* What the failures since a backend's last passed check have shown (failover_delay.h). A backend is
  * silent if its probes get no answer at all. */
@@ -138,6 +139,7 @@ struct hf_health_target {
 	struct hf_ms new_primary_since;
 	/* Another backend has been the primary for so long that this one must never serve again. */
 	bool is_replaced_primary;
+	enum hf_udp_ports udp_ports;
 };
 
 /* Whether this node can test only that the target's kernel answers. With `through: local`, the real

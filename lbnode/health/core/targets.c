@@ -58,6 +58,7 @@ static void inherit_server_state(struct hf_health_target *t, const struct hf_hea
 	t->fallback_until.ms = MAX(t->fallback_until.ms, old->fallback_until.ms);
 	t->new_primary_since = old->new_primary_since;
 	t->is_replaced_primary = old->is_replaced_primary;
+	t->udp_ports = old->udp_ports;
 }
 
 /* Copies the state of a target that this node checks, including its running probe if possible. */

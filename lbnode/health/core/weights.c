@@ -108,7 +108,7 @@ bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_
 	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
 	       a->is_half_open == b->is_half_open && a->index == b->index &&
 	       a->is_fallback_candidate == b->is_fallback_candidate &&
-	       a->reported.is_known == b->reported.is_known &&
+	       a->udp_ports == b->udp_ports && a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
 	       is_same_override(&a->override, &b->override);
@@ -439,17 +439,27 @@ static bool must_reset(const struct hf_backend_status *s, const struct hf_config
 	return has_really_failed(s) && !s->verdict.is_tentative && !may_be_finishing(s, pool);
 }
 
+/* Whether a removed backend that fails its check has stopped serving UDP. It may have closed only
+ * its check's port, so a refusal needs proof that its UDP ports are closed, too. Silence is enough,
+ * unless they are known to be open. A server that hangs has open ports, but serves nobody. */
+static bool has_removed_server_stopped(const struct hf_backend_status *s)
+{
+	const enum hf_failure failure = hf_failure_classify(&s->verdict.cause);
+
+	if (failure == HF_FAILURE_REFUSAL || failure == HF_FAILURE_COMMAND)
+		return s->udp_ports == HF_UDP_PORTS_CLOSED;
+	return failure == HF_FAILURE_SILENCE &&
+	       (s->udp_ports >= HF_UDP_PORTS_UNKNOWN || s->verdict.cause.code == HF_CAUSE_STALLED);
+}
+
 /* Whether the failed check of a drained or removed backend shows that it has shut down. One that
  * still answers with an HTTP status may be finishing its flows. */
 static bool has_server_stopped(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
-	const enum hf_failure failure = hf_failure_classify(&s->verdict.cause);
-
 	if (s->state == HF_USABLE_DRAINED)
 		return s->verdict.cause.code != HF_CAUSE_STATUS;
 	return s->state == HF_USABLE_REMOVED &&
-	       (failure == HF_FAILURE_SILENCE || failure == HF_FAILURE_REFUSAL ||
-		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
+	       (pool->role == HF_CONFIG_ROLE_PRIMARY || has_removed_server_stopped(s));
 }
 
 /* Sets has_stopped, which moves the UDP flows of a drained or removed backend elsewhere. Nothing is

@@ -32,7 +32,7 @@
  *
  * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
  * override, reported, is_preferred, has_returned_from_drain, joined_at, is_fallback_candidate,
- * was_fallback and is_replaced_primary.
+ * was_fallback, is_replaced_primary and udp_ports.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *

@@ -47,6 +47,9 @@ struct hf_evidence {
 	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
 	const bool *service_has_answered;
 
+	/* lbhost has found sockets that it can't see, as those of containers behind NAT. */
+	bool has_hidden_sockets;
+
 	/* Shorter windows for single services. They exclude failures from before a service's
 	 * ejection has ended. */
 	uint32_t limit_count;

@@ -53,7 +53,8 @@ static void set_listed(uint32_t server, bool is_listed)
 
 static void set_condition(uint32_t server, enum condition condition)
 {
-	static const char *const names[] = { "healthy", "shutting down", "refusing", "silent" };
+	static const char *const names[] = { "healthy", "shutting down", "finishing", "refusing",
+					     "silent" };
 
 	if (world.server[server].condition != condition)
 		world.server[server].since = now_ms().ms;
@@ -66,7 +67,7 @@ static void deploy(uint32_t server)
 {
 	set_listed(server, false);
 	run_for(draw(6000));
-	set_condition(server, SHUTTING_DOWN);
+	set_condition(server, draw(2) ? SHUTTING_DOWN : FINISHING);
 	run_for(draw(15000));
 	set_condition(server, draw(2) ? REFUSING : SILENT);
 	if (draw(2))

@@ -34,9 +34,9 @@ static void answer_probes(struct node *n)
 
 		if (condition != SILENT)
 			hf_health_on_probe_result(n->health, t, condition == HEALTHY,
-						  cause_of(condition == REFUSING
-								   ? "Connection refused"
-								   : "status 503"),
+						  cause_of(condition == SHUTTING_DOWN
+								   ? "status 503"
+								   : "Connection refused"),
 						  now_ms());
 	}
 }
@@ -181,6 +181,21 @@ static bool has_flows(void *context, const struct hf_config_pool *pool,
 	return now_ms().ms < world.server[server_of(member)].flows_until;
 }
 
+/* What the servers' lbhost reports. */
+static void report_udp_ports(struct node *n)
+{
+	for (uint32_t i = 0; i < hf_health_target_count(n->health); i++) {
+		const struct hf_health_target *t = hf_health_target(n->health, i);
+		const enum condition condition = server_of_target(n, i)->condition;
+
+		if (t->member->is_removed)
+			hf_health_set_udp_ports(n->health, t->key,
+						condition == SILENT	? HF_UDP_PORTS_UNKNOWN
+						: condition == REFUSING ? HF_UDP_PORTS_CLOSED
+									: HF_UDP_PORTS_OPEN);
+	}
+}
+
 static void do_slow_work(struct node *n)
 {
 	bool differs = false;
@@ -190,6 +205,7 @@ static void do_slow_work(struct node *n)
 	n->differs_since = differs ? n->differs_since ?: now_ms().ms : 0;
 	n->members->pools->may_differ = differs && now_ms().ms - n->differs_since >= DIFFER_MS;
 	hf_health_update_removed(n->health, n->members, has_flows, NULL, now_ms());
+	report_udp_ports(n);
 }
 
 /* Each turn runs when it is due, since one that is late would give probes more time. */

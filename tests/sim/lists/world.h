@@ -19,7 +19,13 @@
 #define TICK_MS	  50
 #define LAG_MS	  4000 /* at most, from the registry to a node */
 
-enum condition { HEALTHY, SHUTTING_DOWN /* answers with status 503 */, REFUSING, SILENT };
+enum condition {
+	HEALTHY,
+	SHUTTING_DOWN, /* answers with status 503 */
+	FINISHING,     /* refuses checks, but still has its UDP socket */
+	REFUSING,
+	SILENT,
+};
 
 struct server {
 	enum condition condition;

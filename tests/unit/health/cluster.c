@@ -18,6 +18,7 @@ enum server_condition servers[16];
 bool is_away[NODES], is_blocked[NODES];
 uint32_t lost_server[NODES];
 bool has_flows[16];
+enum hf_udp_ports udp_ports[16];
 uint32_t probes[16];
 
 static const uint64_t ids[NODES] = { 11, 12, 13, 14 };
@@ -137,6 +138,16 @@ static uint32_t count_in_pool(const struct node *n)
 	return hf_pool_count_in_use(n->usable, hf_members_total(n->members->pools));
 }
 
+static void report_udp_ports(struct hf_health *h)
+{
+	for (uint32_t i = 0; i < hf_health_target_count(h); i++) {
+		const struct hf_health_target *t = hf_health_target(h, i);
+
+		if (t->member->is_removed)
+			hf_health_set_udp_ports(h, t->key, udp_ports[server_of(t->member)]);
+	}
+}
+
 static void run_node(int i)
 {
 	struct node *n = &nodes[i];
@@ -144,8 +155,10 @@ static void run_node(int i)
 	if (!is_blocked[i])
 		answer_probes(n->health, lost_server[i]);
 	hf_health_tick(n->health, now);
-	if (now.ms % 1000 == 0)
+	if (now.ms % 1000 == 0) {
 		hf_health_update_removed(n->health, n->members, find_flows, NULL, now);
+		report_udp_ports(n->health);
+	}
 	if (now.ms % 100 == 0 && hf_health_has_unknown_removed(n->health, n->members, now))
 		make_members(n, true);
 	plan(n);
@@ -253,6 +266,8 @@ void node_restart(int node)
 void cluster_start(const char *pools)
 {
 	now = HF_MS(1000);
+	for (int i = 0; i < 16; i++)
+		udp_ports[i] = HF_UDP_PORTS_CLOSED;
 	for (int i = 0; i < NODES; i++) {
 		nodes[i].outbox = hf_kv_store_new(1);
 		create_health(i);

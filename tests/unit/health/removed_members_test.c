@@ -61,6 +61,29 @@ static void flows_stay_until_a_removed_server_stops_answering(void **state)
 	assert_flows("b", true, true);
 }
 
+static void udp_flows_stay_while_only_the_port_of_the_check_is_closed(void **state)
+{
+	static const struct {
+		enum hf_udp_ports ports;
+		bool move_if_refusing, move_if_silent;
+	} cases[] = {
+		{ HF_UDP_PORTS_AWAITED, false, false },
+		{ HF_UDP_PORTS_OPEN, false, false },
+		{ HF_UDP_PORTS_UNKNOWN, false, true },
+		{ HF_UDP_PORTS_CLOSED, true, true },
+	};
+
+	(void)state;
+	remove_listed_b(LISTED(CHECK, B), LISTED(CHECK, ""));
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		udp_ports[2] = cases[i].ports;
+		change_server(2, REFUSING);
+		assert_flows("b", cases[i].move_if_refusing, false);
+		change_server(2, SILENT);
+		assert_flows("b", cases[i].move_if_silent, false);
+	}
+}
+
 static void one_checker_cannot_call_a_removed_server_silent(void **state)
 {
 	(void)state;
@@ -361,6 +384,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(flows_stay_until_a_removed_server_stops_answering),
+		TEST(udp_flows_stay_while_only_the_port_of_the_check_is_closed),
 		TEST(one_checker_cannot_call_a_removed_server_silent),
 		TEST(udp_flows_leave_a_drained_server_that_stops_after_its_shutdown),
 		TEST(a_former_primary_loses_its_connections),
