@@ -49,6 +49,15 @@ expect "the server is undrained by its new name" changes undrain backend web2
 restore_config
 expect_json "the drain does not come back with the old name" lb1 overrides 'length == 0'
 
+for b in be2 be3; do changes drain backend $b; done
+for x in $NODE_NAMES; do edit_config "$x" 's/name: be2\b/name: web2/'; done
+changes reload
+expect "a script undrains the name that it has drained" changes undrain backend be2
+expect_json "that ends the drain of the renamed server alone" lb1 overrides 'map(.target) == ["+/be3"]'
+changes undrain backend be3
+restore_config
+expect_json "this drain does not come back either" lb1 overrides 'length == 0'
+
 for b in be1 be3 be4 be2; do changes drain backend gue/$b --hold all; done
 expect "the drain of the last backend warns, however fast it follows" printed 'be2 was the last usable backend of pool gue'
 for b in be1 be2 be3 be4; do changes undrain backend gue/$b --hold all; done

@@ -139,6 +139,16 @@ static bool is_overridden(const Holdfast__Overrides *overrides, const char *targ
 	return false;
 }
 
+/* Returns the override that was set under `target` before an edit renamed its backend, or NULL. */
+static const Holdfast__OverrideState *find_moved(const Holdfast__Overrides *overrides,
+						 const char *target)
+{
+	HF_EACH (o, overrides, moved)
+		if (strcmp(o->target, target) == 0 && !o->hold[0])
+			return o;
+	return NULL;
+}
+
 /* Whether the backend has a penalty (it is kept down for failing real clients). Older releases do
  * not report penalties; there, the sign is a backend that is down although its checks pass. */
 static bool shows_penalty(const Holdfast__BackendState *b)
@@ -178,7 +188,7 @@ static int end_override(const struct hf_context *c, const char *target,
 {
 	if (c->hold)
 		return end_hold(c, target, known);
-	if (is_overridden(known, target, ""))
+	if (is_overridden(known, target, "") || find_moved(known, target))
 		return publish_override(c, target, "none", 0, "override ended");
 	if (has_penalty(c, target))
 		return publish_override(c, target, "none", 0, "penalty ended");
@@ -206,25 +216,41 @@ int hf_override_end_target(const struct hf_context *c, const char *target)
 /* Removes the targets that have no override to end: a backend's address may resolve to several
  * names, of which only some were drained. If no target has an override, the first is kept, so that
  * the caller reports that. */
-static void filter_overridden(const struct hf_context *c, struct hf_targets *targets)
+static void filter_overridden(const struct hf_context *c, const Holdfast__Overrides *known,
+			      struct hf_targets *targets)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
-	const struct hf_node *local = hf_cluster_local(cluster);
 	uint32_t kept = 0;
 
-	for (uint32_t i = 0; local && i < targets->count; i++)
-		if (is_overridden(local->overrides, targets->text[i], c->hold ?: ""))
+	for (uint32_t i = 0; i < targets->count; i++)
+		if (is_overridden(known, targets->text[i], c->hold ?: ""))
 			memmove(targets->text[kept++], targets->text[i], sizeof(targets->text[i]));
 	targets->count = kept ?: 1;
+}
+
+/* If the first target is a backend's former name, adds the targets to which its override has moved.
+ * A script that drains a backend, applies an edit and undrains it, knows only the former name. An
+ * override that was set under the new name is another decision, and stays. */
+static void add_new_names(const Holdfast__Overrides *known, struct hf_targets *targets)
+{
+	const Holdfast__OverrideState *moved = find_moved(known, targets->text[0]);
+
+	HF_EACH (o, known, overrides)
+		if (moved && !o->hold[0] && o->set_at == moved->set_at &&
+		    strcmp(o->author, moved->author) == 0 && strcmp(o->action, moved->action) == 0)
+			hf_targets_add(targets, o->target);
 }
 
 int hf_override_end(const struct hf_context *c, const char *name)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
+	const struct hf_node *local = hf_cluster_local(cluster);
+	const Holdfast__Overrides *known = local ? local->overrides : NULL;
 	int status = HF_EXIT_OK;
 
-	if (targets.count > 1)
-		filter_overridden(c, &targets);
+	filter_overridden(c, known, &targets);
+	if (!c->hold)
+		add_new_names(known, &targets);
 	for (uint32_t i = 0; i < targets.count; i++) {
 		const int ended = hf_override_end_target(c, targets.text[i]);
 

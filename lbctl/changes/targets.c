@@ -39,15 +39,18 @@ static bool has_target(const struct hf_node *n, const char *target, const struct
 	return false;
 }
 
-static void add_target(struct hf_targets *t, const char *pool, const char *name)
+void hf_targets_add(struct hf_targets *t, const char *target)
 {
-	const char *target = HF_FORMAT("%s/%s", pool, name);
-
 	for (uint32_t i = 0; i < t->count; i++)
 		if (strcmp(t->text[i], target) == 0)
 			return;
 	t->text = hf_resize_array(t->text, t->count + 1, sizeof(*t->text));
 	snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
+}
+
+static void add_target(struct hf_targets *t, const char *pool, const char *name)
+{
+	hf_targets_add(t, HF_FORMAT("%s/%s", pool, name));
 }
 
 /* Adds a target for each backend with this address in `pool`, which is "+" for all pools. A target

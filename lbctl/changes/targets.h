@@ -17,6 +17,9 @@ struct hf_targets {
  * is named after that address, only that backend is returned. */
 struct hf_targets hf_targets_resolve(const char *instance, const char *name);
 
+/* Adds a target, unless it is there already. */
+void hf_targets_add(struct hf_targets *targets, const char *target);
+
 void hf_targets_free(struct hf_targets *targets);
 #define HF_SCOPED_TARGETS __attribute__((cleanup(hf_targets_free))) struct hf_targets
 

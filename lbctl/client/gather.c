@@ -62,6 +62,8 @@ static int64_t store_page(struct hf_node *n, const struct part *part,
 		hf_message_append_field(*stored, page, part->paged_field);
 		if (part->part == HF_PART_BACKENDS)
 			hf_message_append_field(*stored, page, "removed");
+		if (part->part == HF_PART_OVERRIDES)
+			hf_message_append_field(*stored, page, "moved");
 	} else {
 		*stored = page;
 		hf_message_set_body(q->answer, part->answer_field, NULL);

@@ -299,13 +299,18 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
-/* Whether lbctl lists the override. When a backend is renamed, its override is copied to the new
- * name, and the original is marked `is_moved`. The original is listed only while this node's
- * configuration still has the old name. */
-static bool should_list(const struct hf_plan *plan, const struct hf_override *override)
+/* When a backend is renamed, its override is copied to the new name, and the original is marked
+ * `is_moved`. The original counts as in force while this node's configuration has the old name. */
+static void add_to_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
+			const struct hf_override *override, Holdfast__Overrides *list)
 {
-	return override->action != HF_OVERRIDE_NONE &&
-	       (!override->is_moved || is_target_current(plan, override->target));
+	Holdfast__OverrideState *state = HF_NEW(override_state);
+
+	hf_overrides_fill(plan, shared, override, state);
+	if (override->is_moved && state->unknown)
+		HF_APPEND(list, moved, state);
+	else
+		HF_APPEND(list, overrides, state);
 }
 
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
@@ -319,12 +324,11 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared
 
 	/* Count the listable overrides, and skip those of earlier pages. An override that is not
 	 * used is overwritten by the next one. */
-	while (body.n_overrides < PAGE_ENTRIES &&
+	while (next_free < overrides + PAGE_ENTRIES &&
 	       (entry = hf_kv_next(hf_shared_store(shared), &cursor)))
-		if (hf_override_decode(entry, next_free) && should_list(plan, next_free) &&
+		if (hf_override_decode(entry, next_free) && next_free->action != HF_OVERRIDE_NONE &&
 		    index++ >= start)
-			hf_overrides_fill(plan, shared, next_free++,
-					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
-	body.next = body.n_overrides == PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
+			add_to_list(plan, shared, next_free++, &body);
+	body.next = next_free == overrides + PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }
