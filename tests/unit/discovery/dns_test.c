@@ -117,7 +117,10 @@ static size_t answer_many(uint8_t *message, size_t end, bool is_udp)
 
 /* _big.lab.test has the targets 0.lab.test and so on. The first one has two addresses. */
 static struct {
-	int targets, questions;
+	int targets;
+	/* How many different targets were asked for. c-ares may send a question twice. */
+	int questions;
+	bool is_asked[2000];
 	bool is_busy; /* every tenth target gets SERVFAIL */
 } big;
 
@@ -139,7 +142,8 @@ static size_t answer_target(uint8_t *message, size_t end, int target)
 {
 	static const uint8_t option[] = { 0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0 };
 
-	big.questions++;
+	big.questions += !big.is_asked[target];
+	big.is_asked[target] = true;
 	message[3] = big.is_busy && target % 10 == 9 ? 2 : 0;
 	for (; !message[3] && message[7] < 1 + !target; message[7]++) {
 		memcpy(message + end, record, sizeof(record));
@@ -466,6 +470,7 @@ static void only_failed_questions_are_repeated_within_the_ttl(void **state)
 	assert_string_not_equal(heard.why, "");
 	big.is_busy = false;
 	big.questions = 0;
+	memset(big.is_asked, 0, sizeof(big.is_asked));
 	await_round();
 	leave(dns);
 	assert_int_equal(members.count, 101);
