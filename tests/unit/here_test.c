@@ -329,6 +329,7 @@ static void wait_has_clear_exit_statuses(void **state)
 static void wait_probes_a_service_that_has_had_no_client(void **state)
 {
 	static const char wait[] = "wait fine service web --timeout 0";
+	int status;
 
 	(void)state;
 	fake_nodes[0].service.probes = "arrive";
@@ -339,6 +340,7 @@ static void wait_probes_a_service_that_has_had_no_client(void **state)
 	fake_nodes[0].probe_result = "refuses";
 	fake_nodes[1].service.has_answered = true;
 	must_print("all", wait, 0, "web: fine");
+	assert_null(strstr(run("LBCTL", "all", wait, &status), "accepts connections"));
 }
 
 static void the_status_is_exported_as_metrics(void **state)
