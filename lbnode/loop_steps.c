@@ -196,6 +196,7 @@ static int start_service_probes(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
+		.passive = p->passive,
 		.health_setup = &p->checks,
 	};
 
@@ -307,6 +308,7 @@ static struct hf_manual_probe_deps manual_probe_deps(struct hf_parts *p)
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.vip_probes = &p->vip_probes,
+		.passive = p->passive,
 		.health_setup = &p->checks,
 	};
 }

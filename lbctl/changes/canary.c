@@ -201,6 +201,6 @@ char *hf_canary_watch(const struct hf_context *context, const struct hf_node *ca
 	else if (w.report.unverified)
 		hf_warning("not verified: %s", w.report.unverified);
 	hf_evidence_report_free(&w.report);
-	free(w.probes.outcomes);
+	free(w.probes.results);
 	return reason;
 }

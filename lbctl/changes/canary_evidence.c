@@ -280,34 +280,42 @@ bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node 
 static bool has_remote_backend(const Holdfast__Probed *probed)
 {
 	HF_EACH (b, probed, backends)
-		if (!b->is_own && strcmp(b->state, hf_usable_state_name(HF_USABLE_UP)) == 0)
+		if (!b->is_own && !b->needs_config &&
+		    strcmp(b->state, hf_usable_state_name(HF_USABLE_UP)) == 0)
 			return true;
 	return false;
 }
 
-enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed)
+static enum hf_probe_outcome parse_outcome(const char *result)
 {
-	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
+	if (strcmp(result, "answers") == 0)
+		return HF_OUTCOME_ANSWERED;
+	if (strcmp(result, "refuses") == 0)
+		return HF_OUTCOME_REFUSED;
+	return strcmp(result, "silent") == 0 ? HF_OUTCOME_SILENT : HF_OUTCOME_NOT_SENT;
+}
 
+void hf_evidence_update_result(struct hf_probe_result *result, const Holdfast__Probed *probed)
+{
 	HF_EACH (b, probed, backends) {
+		const enum hf_probe_outcome outcome = parse_outcome(b->result);
+
 		/* Skip a backend on the probing node itself if a remote one is up: its answer
 		 * proves little, since firewalls that drop clients usually accept their own
 		 * machine's connections. */
 		if (is_drained_or_disabled(b->state) || (b->is_own && has_remote_backend(probed)))
 			continue;
-		if (strcmp(b->result, "answers") == 0)
-			return HF_OUTCOME_ANSWERED;
-		if (strcmp(b->result, "refuses") == 0)
-			best = HF_OUTCOME_REFUSED;
-		else if (strcmp(b->result, "silent") == 0)
-			best = MAX(best, HF_OUTCOME_SILENT);
+		if (b->needs_config && outcome != HF_OUTCOME_ANSWERED)
+			continue;
+		result->outcome = MAX(result->outcome, outcome);
+		result->is_unconfirmed |= outcome != HF_OUTCOME_NOT_SENT && !b->is_confirmed;
 	}
-	return best;
 }
 
 void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__ServiceState *s,
-			   enum hf_probe_outcome outcome, bool control_answered)
+			   struct hf_probe_result result, bool control_answered)
 {
+	const enum hf_probe_outcome outcome = result.outcome;
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
 	/* A failed probe proves something only for a single TCP port and address. In a range,
 	 * backends need not serve the port or address that was probed. */
@@ -316,7 +324,13 @@ void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__Service
 
 	if (outcome == HF_OUTCOME_ANSWERED)
 		return;
-	if (is_conclusive && outcome == HF_OUTCOME_REFUSED)
+	if (is_conclusive && result.is_unconfirmed)
+		hf_evidence_record(
+			&r->unverified,
+			"%s: no backend of pool %s accepts the canary's connections, but "
+			"firewalls may admit only clients; try it from a client",
+			name, s->pool);
+	else if (is_conclusive && outcome == HF_OUTCOME_REFUSED)
 		hf_evidence_record(&r->fault, "%s: no backend of pool %s accepts connections", name,
 				   s->pool);
 	else if (is_conclusive && outcome == HF_OUTCOME_SILENT && control_answered)

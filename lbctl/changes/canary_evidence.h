@@ -43,12 +43,20 @@ enum hf_probe_outcome {
 	HF_OUTCOME_ANSWERED,
 };
 
-enum hf_probe_outcome hf_evidence_probe_outcome(const Holdfast__Probed *probed);
+struct hf_probe_result {
+	enum hf_probe_outcome outcome;
+	/* Some backend has failed without a known cause. Its firewall may admit clients, but not
+	 * the nodes. */
+	bool is_unconfirmed;
+};
+
+/* Adds the backends of one answer to a service's result. */
+void hf_evidence_update_result(struct hf_probe_result *result, const Holdfast__Probed *probed);
 
 /* Adds the outcome of probing a service to the report. `control_answered` means that a control
  * probe, of an unchanged service, was answered. Only then does silence point to the backends, and
  * not to a router or firewall that drops the answers. */
 void hf_evidence_add_probe(struct hf_evidence_report *report, const Holdfast__ServiceState *service,
-			   enum hf_probe_outcome outcome, bool control_answered);
+			   struct hf_probe_result result, bool control_answered);
 
 #endif

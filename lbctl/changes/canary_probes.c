@@ -19,11 +19,11 @@
 
 /* Sends one probe request, which covers a page of the service's backends, to the node's lbnode.
  * Sets *next to the index of the first backend of the next page, or to 0 after the last page. */
-static enum hf_probe_outcome query_probe(const char *instance, const struct hf_node *n,
-					 const Holdfast__ProbeAsk *request, uint32_t *next)
+static struct hf_probe_result query_probe(const char *instance, const struct hf_node *n,
+					  const Holdfast__ProbeAsk *request, uint32_t *next)
 {
 	static struct hf_daemon_query q;
-	enum hf_probe_outcome outcome = HF_OUTCOME_NOT_SENT;
+	struct hf_probe_result result = { .outcome = HF_OUTCOME_NOT_SENT };
 	const Holdfast__Probed *probed;
 
 	hf_query_set_node(n, &q);
@@ -31,32 +31,32 @@ static enum hf_probe_outcome query_probe(const char *instance, const struct hf_n
 	hf_query_run(instance, &q, 1, HF_CHANGE_TIMEOUT_MS);
 	probed = hf_answer_body(&q, "probed");
 	if (probed && !probed->error[0])
-		outcome = hf_evidence_probe_outcome(probed);
+		hf_evidence_update_result(&result, probed);
 	*next = probed && probed->next > request->from ? probed->next : 0;
 	hf_query_free_answers(&q, 1);
-	return outcome;
+	return result;
 }
 
 /* Probes one page of backends, starting at request->from. Advances that to the next page, or to
  * 0. */
-static enum hf_probe_outcome probe_page(const char *instance, const struct hf_node *n,
-					Holdfast__ProbeAsk *request)
+static struct hf_probe_result probe_page(const char *instance, const struct hf_node *n,
+					 Holdfast__ProbeAsk *request)
 {
-	enum hf_probe_outcome outcome;
+	struct hf_probe_result result;
 	uint32_t next;
 
 	request->session = randombytes_random() | 1;
 	request->begin = true;
-	outcome = query_probe(instance, n, request, &next);
+	result = query_probe(instance, n, request, &next);
 	request->begin = false;
 	for (const int64_t deadline = hf_now().ms + ANSWER_TIMEOUT_MS;
-	     (outcome == HF_OUTCOME_SILENT || outcome == HF_OUTCOME_REFUSED) &&
+	     (result.outcome == HF_OUTCOME_SILENT || result.outcome == HF_OUTCOME_REFUSED) &&
 	     hf_now().ms < deadline;) {
 		usleep(POLL_MS * 1000);
-		outcome = query_probe(instance, n, request, &next);
+		result = query_probe(instance, n, request, &next);
 	}
 	request->from = next;
-	return outcome;
+	return result;
 }
 
 /* Whether the node's lbnode is new enough to send probes. Every release that reports `changes` is.
@@ -67,11 +67,11 @@ static bool can_probe(const struct hf_node *n, const Holdfast__ServiceState *s)
 	return s->probes[0] || (n->lbnode && n->lbnode->changes);
 }
 
-static enum hf_probe_outcome probe_service(const char *instance, const struct hf_node *n,
-					   const Holdfast__ServiceState *s)
+static struct hf_probe_result probe_service(const char *instance, const struct hf_node *n,
+					    const Holdfast__ServiceState *s)
 {
 	Holdfast__ProbeAsk request = HOLDFAST__PROBE_ASK__INIT;
-	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
+	struct hf_probe_result best = { .outcome = HF_OUTCOME_NOT_SENT };
 	struct hf_prefix vips;
 
 	if ((strcmp(s->protocol, "tcp") != 0 && strcmp(s->protocol, "all") != 0) ||
@@ -81,10 +81,11 @@ static enum hf_probe_outcome probe_service(const char *instance, const struct hf
 	request.port = s->port ?: DEFAULT_PORT;
 	request.protocol = IPPROTO_TCP;
 	do {
-		const enum hf_probe_outcome outcome = probe_page(instance, n, &request);
+		const struct hf_probe_result page = probe_page(instance, n, &request);
 
-		best = MAX(best, outcome);
-	} while (request.from && best != HF_OUTCOME_ANSWERED);
+		best.outcome = MAX(best.outcome, page.outcome);
+		best.is_unconfirmed |= page.is_unconfirmed;
+	} while (request.from && best.outcome != HF_OUTCOME_ANSWERED);
 	return best;
 }
 
@@ -106,7 +107,7 @@ static bool probe_control(const char *instance, const struct hf_node *before,
 		    is_same_family(s, silent) && (!control || strcmp(s->pool, silent->pool) == 0) &&
 		    !hf_evidence_needs_probe(before, n, s))
 			control = s;
-	return control && probe_service(instance, n, control) >= HF_OUTCOME_REFUSED;
+	return control && probe_service(instance, n, control).outcome >= HF_OUTCOME_REFUSED;
 }
 
 /* Sends a control probe (of an unchanged service) from the canary `now`, and if that fails, from
@@ -127,11 +128,13 @@ static bool probe_controls(const struct hf_canary_probes *p, const char *instanc
 char *hf_probe_find_failure(const char *instance, const struct hf_node *n,
 			    const Holdfast__ServiceState *s)
 {
-	const enum hf_probe_outcome outcome = probe_service(instance, n, s);
+	/* One probe is too short for a confirmation, so its failure counts without one. */
+	const struct hf_probe_result result = { .outcome = probe_service(instance, n, s).outcome };
 	struct hf_evidence_report report = { .fault = NULL };
 
-	hf_evidence_add_probe(&report, s, outcome,
-			      outcome == HF_OUTCOME_SILENT && probe_control(instance, n, n, s));
+	hf_evidence_add_probe(&report, s, result,
+			      result.outcome == HF_OUTCOME_SILENT &&
+				      probe_control(instance, n, n, s));
 	free(report.unverified);
 	return report.fault ?: report.missing;
 }
@@ -144,13 +147,16 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 	for (size_t done = 0; done < p->count && hf_now().ms < deadline; done++) {
 		const size_t i = p->next++ % p->count;
 		const Holdfast__ServiceState *s = now->services->services[i];
-		enum hf_probe_outcome outcome;
+		struct hf_probe_result *so_far = &p->results[i], result;
 
-		if (p->outcomes[i] == HF_OUTCOME_ANSWERED || !s->total)
+		if (so_far->outcome == HF_OUTCOME_ANSWERED || !s->total)
 			continue;
-		outcome = probe_service(instance, now, s);
-		p->outcomes[i] = MAX(p->outcomes[i], outcome);
-		if (outcome == HF_OUTCOME_SILENT && !p->control_answered)
+		result = probe_service(instance, now, s);
+		so_far->outcome = MAX(so_far->outcome, result.outcome);
+		/* Backends need a moment to confirm a failure, so the last probe decides. */
+		if (result.outcome != HF_OUTCOME_NOT_SENT)
+			so_far->is_unconfirmed = result.is_unconfirmed;
+		if (result.outcome == HF_OUTCOME_SILENT && !p->control_answered)
 			p->control_answered = probe_controls(p, instance, before, now, s);
 	}
 }
@@ -163,17 +169,17 @@ void hf_canary_probe(struct hf_canary_probes *p, const char *instance, const str
 	/* Start over if the number of services has changed: service files may add or remove some
 	 * between calls. */
 	if (p->count != now->services->n_services) {
-		free(p->outcomes);
+		free(p->results);
 		p->count = now->services->n_services;
-		p->outcomes = hf_allocate(p->count, sizeof(*p->outcomes));
+		p->results = hf_allocate(p->count, sizeof(*p->results));
 	}
 	for (size_t i = 0; i < p->count; i++)
-		if (services[i]->total && p->outcomes[i] != HF_OUTCOME_ANSWERED &&
+		if (services[i]->total && p->results[i].outcome != HF_OUTCOME_ANSWERED &&
 		    !hf_evidence_needs_probe(before, now, services[i]))
-			p->outcomes[i] = HF_OUTCOME_ANSWERED;
+			p->results[i].outcome = HF_OUTCOME_ANSWERED;
 	probe_round(p, instance, before, now);
 	for (size_t i = 0; i < p->count; i++)
 		if (services[i]->total)
-			hf_evidence_add_probe(report, services[i], p->outcomes[i],
+			hf_evidence_add_probe(report, services[i], p->results[i],
 					      p->control_answered);
 }

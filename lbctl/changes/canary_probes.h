@@ -10,11 +10,11 @@
 #include "lbctl/changes/canary_evidence.h"
 
 /* The progress of probing a node's new services. Must be zeroed before use. The caller frees
- * `outcomes`. */
+ * `results`. */
 struct hf_canary_probes {
 	/* Current state of the cluster; set it before each call of hf_canary_probe(). */
 	const struct hf_cluster *cluster;
-	enum hf_probe_outcome *outcomes; /* one for each service of the canary */
+	struct hf_probe_result *results; /* one for each service of the canary */
 	size_t count, next;
 	/* A probe of an unchanged service was answered, so the network lets answers through. */
 	bool control_answered;
@@ -26,9 +26,8 @@ void hf_canary_probe(struct hf_canary_probes *probes, const char *instance,
 		     const struct hf_node *before, const struct hf_node *now,
 		     struct hf_evidence_report *report);
 
-/* Makes a node probe one of its services now. Returns a message, which the caller frees, if the
- * probe proves that no backend serves it; otherwise NULL. The node must have reported its
- * backends. */
+/* Makes a node probe one of its services now. Returns a message, which the caller frees, if no
+ * backend accepts the probe; otherwise NULL. The node must have reported its backends. */
 char *hf_probe_find_failure(const char *instance, const struct hf_node *node,
 			    const Holdfast__ServiceState *service);
 

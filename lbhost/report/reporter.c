@@ -9,6 +9,7 @@
 #include "lbhost/doctor/examine.h"
 #include "lbhost/dataplane/programs.h"
 #include "lbhost/leave.h"
+#include "lbhost/report/firewall.h"
 #include "lbhost/report/queues.h"
 #include "lib/daemon/preflight.h"
 #include "lib/kernel/next_hop.h"
@@ -35,6 +36,7 @@ struct hf_reporter {
 	struct hf_ms queues_due; /* time of the next scan of connections; HF_NEVER during one */
 	struct hf_ms queues_started_at, examined_at, other_vips_until;
 	uint64_t other_vips;
+	struct hf_firewall firewall;
 	struct hf_host_report report; /* must be last: it ends with a flexible array of services */
 };
 
@@ -120,15 +122,29 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 	return found;
 }
 
+/* Whether a node's connection has failed at a service without clients, and only the firewall's
+ * rules can show whether clients would fail, too. */
+static bool needs_firewall_rules(const struct hf_service_report *s)
+{
+	return hf_result_fails_step(s->check, HF_CONN_STEP_ACCEPT) && !(s->facts & HF_HAS_OPENED) &&
+	       !hf_service_fails_any_client(s);
+}
+
 /* Adds a service to the report, unless it is full or has the service. The service's VIP and routes
  * are checked only here, when a node asks for a report. */
 static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 {
+	struct hf_service_report *added = &r->report.service[r->report.count];
+
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
 		return;
 	hf_results_set_obstacles(s, HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
 				 find_obstacles(r->host->settings, &s->report), hf_now());
-	r->report.service[r->report.count++] = s->report;
+	*added = s->report;
+	r->report.count++;
+	if (needs_firewall_rules(added) &&
+	    hf_firewall_ignores_source(&r->firewall, r->tick_timer.loop, hf_now()))
+		added->facts |= HF_FIREWALL_IGNORES_SOURCE;
 }
 
 /* Adds the services that seem to fail: with `has_opened` those that have ever had a client, else

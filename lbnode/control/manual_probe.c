@@ -21,6 +21,7 @@
 #include "lbnode/control/scratch.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/setup.h"
+#include "lbnode/passive/passive.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/reach/vip_probes.h"
 
@@ -136,12 +137,28 @@ static void fill_result(struct hf_manual_probe_backend *backend, Holdfast__Probe
 		to->error = strerror(backend->connection.error);
 }
 
+/* Whether the backend is another node that lacks the VIP, or may lack the mapping to its own port.
+ * A node sets up both when it loads the configuration that has the service. */
+static bool needs_config(const struct hf_passive *passive, const struct hf_backend_status *backend,
+			 const struct hf_probe_destination *target)
+{
+	const struct hf_report_key key = { target->address, target->port, IPPROTO_TCP };
+	const struct hf_evidence e = hf_passive_evidence(passive, backend);
+	const struct hf_service_report *s = hf_report_find(e.report, &key);
+
+	return e.node_presence == HF_PRESENCE_ALIVE && !e.is_this_machine &&
+	       (backend->member.port ||
+		(s && s->facts & (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)));
+}
+
 /* Fills in the backends' results. Returns false if the pool has changed since the session began. */
 static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
-				 uint32_t from, Holdfast__Probed *to)
+				 uint32_t from, const struct hf_probe_destination *target,
+				 Holdfast__Probed *to)
 {
 	const struct hf_forwarding *forwarding = manual->deps.forwarding;
 
+	hf_passive_select_pool(manual->deps.passive, pool);
 	for (uint32_t i = 0; i < manual->backend_count; i++) {
 		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
 		const struct hf_backend_status *backend;
@@ -157,6 +174,11 @@ static bool fill_probed_backends(struct hf_manual_probe *manual, const struct hf
 		out->is_own = hf_forwarding_is_own_backend(
 			forwarding, hf_forwarding_backend_id(forwarding, backend->member.identity));
 		fill_result(&manual->backend[i], HF_APPEND(to, backends, out));
+		out->needs_config = needs_config(manual->deps.passive, backend, target);
+		out->is_confirmed = target->protocol == IPPROTO_TCP &&
+				    hf_test_connection_is_confirmed(&manual->backend[i].connection,
+								    manual->deps.passive, pool,
+								    backend, target);
 	}
 	to->next = from + manual->backend_count < pool->backend_count ? from + manual->backend_count
 								      : 0;
@@ -215,7 +237,7 @@ static const char *run_request(struct hf_manual_probe *manual, const Holdfast__P
 	to->pool = (char *)pool->config->name;
 	fill_routers(manual, &target, to);
 	fill_probe_arrivals(manual, to);
-	if (fill_probed_backends(manual, pool, request->from, to))
+	if (fill_probed_backends(manual, pool, request->from, &target, to))
 		return "";
 	to->n_backends = 0;
 	return "the pool has changed meanwhile";

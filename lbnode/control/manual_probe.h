@@ -21,6 +21,7 @@ struct hf_manual_probe_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	struct hf_vip_probes *vip_probes;
+	struct hf_passive *passive;
 	/* Owns the BPF programs that steer a test connection through the tunnel to its backend. */
 	struct hf_health_setup *health_setup;
 };

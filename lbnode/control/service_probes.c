@@ -3,7 +3,8 @@
  * Distinguishes a service that is down from one that is only being scanned or flooded. Both have
  * clients whose handshakes never complete, which makes the service suspect. This node then probes
  * it: it opens test TCP connections to the VIP on the service's backends, and stores the best
- * result. If even these fail, the service is down.
+ * result. If even these fail, and the backends confirm that clients would fare no better, the
+ * service is down.
  *
  * on_probe_timer() drives everything, and probes one service at a time. core/service_probe_policy.h
  * decides which services are suspect, and when a probe is due.
@@ -11,11 +12,14 @@
 #include "lbnode/control/service_probes.h"
 
 #include <netinet/in.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/setup.h"
+#include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -40,7 +44,7 @@ static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 /* Connects to the pool's backends that have a weight: to the backend on this machine if
  * `on_this_machine` is set, and otherwise to all others. */
 static void open_connections(struct hf_service_probes *probes, const struct hf_plan_pool *pool,
-			     const struct hf_probe_destination *target, bool on_this_machine)
+			     bool on_this_machine)
 {
 	const struct hf_forwarding *forwarding = probes->deps.forwarding;
 
@@ -58,27 +62,29 @@ static void open_connections(struct hf_service_probes *probes, const struct hf_p
 		 * HF_MANUAL_CONNECTIONS_MAX indexes belong to `lbctl probe`. */
 		probes->connection[probes->open_count] = hf_test_connection_open(
 			probes->deps.health_setup, HF_MANUAL_CONNECTIONS_MAX + probes->open_count,
-			&backend->member, target);
-		probes->open_count++;
+			&backend->member, &probes->target);
+		probes->identity[probes->open_count++] = backend->member.identity;
 	}
 }
 
 static void probe_service(struct hf_service_probes *probes, const struct hf_plan *plan,
 			  const struct hf_config_service *service, uint32_t id)
 {
-	const struct hf_probe_destination target = { .address = service->vips.address,
-						     .port = service->port,
-						     .protocol = IPPROTO_TCP };
+	const struct hf_plan_pool *pool = &plan->pools[service->pool];
 
 	set_tunnel_needed(probes, true);
+	probes->target = (struct hf_probe_destination){ .address = service->vips.address,
+							.port = service->port,
+							.protocol = IPPROTO_TCP };
+	snprintf(probes->pool, sizeof(probes->pool), "%s", pool->config->name);
 	probes->service_id = id;
 	probes->unanswered_since = probes->deps.flows->arrivals[id].unanswered_since;
 	probes->deadline = HF_MS(hf_now().ms + TIMEOUT_MS);
-	open_connections(probes, &plan->pools[service->pool], &target, false);
+	open_connections(probes, pool, false);
 	/* Probe the backend on this machine only if there is no other one: a local connection
 	 * passes other firewall rules than clients' connections do. */
 	if (!probes->open_count)
-		open_connections(probes, &plan->pools[service->pool], &target, true);
+		open_connections(probes, pool, true);
 }
 
 /* Starts to probe the next suspect service that is due, in round-robin order. Keeps the probe
@@ -112,12 +118,45 @@ static void close_connections(struct hf_service_probes *probes)
 		hf_test_connection_close(&probes->connection[--probes->open_count]);
 }
 
+/* Returns the probed pool in the current plan, or NULL if a reload has removed it. */
+static const struct hf_plan_pool *find_pool(const struct hf_service_probes *probes)
+{
+	const struct hf_plan *plan = hf_planner_plan(probes->deps.planner);
+
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		if (strcmp(plan->pools[i].config->name, probes->pool) == 0)
+			return &plan->pools[i];
+	return NULL;
+}
+
+/* Whether each backend at which a connection has failed confirms that clients fail, too. */
+static bool are_failures_confirmed(struct hf_service_probes *probes)
+{
+	const struct hf_plan_pool *pool = find_pool(probes);
+	uint32_t confirmed = 0;
+
+	if (!pool)
+		return false;
+	hf_passive_select_pool(probes->deps.passive, pool);
+	for (uint32_t i = 0; i < probes->open_count; i++) {
+		struct hf_test_connection *conn = &probes->connection[i];
+		const struct hf_backend_status *b = pool->backends, *end = b + pool->backend_count;
+
+		while (b < end && b->member.identity != probes->identity[i])
+			b++;
+		confirmed += hf_test_connection_poll(conn) == HF_CONNECT_NOT_SENT ||
+			     (b < end && hf_test_connection_is_confirmed(conn, probes->deps.passive,
+									 pool, b, &probes->target));
+	}
+	return confirmed == probes->open_count;
+}
+
 /* Polls the open connections. Stores the best result once a backend has answered, all connections
- * have failed, or the time is up. */
+ * have failed with a confirmation, or the time is up. */
 static void poll_connections(struct hf_service_probes *probes)
 {
 	enum hf_connect_result best = HF_CONNECT_NOT_SENT;
-	bool is_pending = false;
+	bool is_pending = false, is_unconfirmed;
 
 	for (uint32_t i = 0; i < probes->open_count; i++) {
 		const enum hf_connect_result result =
@@ -127,10 +166,13 @@ static void poll_connections(struct hf_service_probes *probes)
 		best = MAX(best, result);
 		is_pending |= result == HF_CONNECT_NO_ANSWER;
 	}
-	if (best != HF_CONNECT_ANSWERED && is_pending && hf_now().ms < probes->deadline.ms)
+	is_unconfirmed = best != HF_CONNECT_ANSWERED && !are_failures_confirmed(probes);
+	if (best != HF_CONNECT_ANSWERED && (is_pending || is_unconfirmed) &&
+	    hf_now().ms < probes->deadline.ms)
 		return;
 	probes->last_result[probes->service_id] =
-		(struct hf_service_probe_result){ best, hf_now(), probes->unanswered_since };
+		(struct hf_service_probe_result){ best, hf_now(), probes->unanswered_since,
+						  is_unconfirmed };
 	close_connections(probes);
 }
 
@@ -150,9 +192,9 @@ const char *hf_service_probes_result_name(const struct hf_service_probes *probes
 {
 	const struct hf_service_probe_result *last = &probes->last_result[id];
 
-	return hf_service_probe_is_current(last, &probes->deps.flows->arrivals[id])
-		       ? hf_connect_result_name(last->result)
-		       : "";
+	if (!hf_service_probe_is_current(last, &probes->deps.flows->arrivals[id]))
+		return "";
+	return last->is_unconfirmed ? "unconfirmed" : hf_connect_result_name(last->result);
 }
 
 void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,

@@ -8,11 +8,13 @@
 #include <uv.h>
 
 #include "lbnode/control/test_connection.h"
+#include "lbnode/reach/vip_probes.h"
 
 struct hf_service_probes_deps {
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_flows *flows;
+	struct hf_passive *passive;
 	/* Owns the probe tunnel: the BPF programs that steer a test connection to its backend. */
 	struct hf_health_setup *health_setup;
 };
@@ -31,7 +33,10 @@ struct hf_service_probes {
 	uint32_t service_id, open_count;
 	/* Since when that service's clients have got no answer, and when its probe times out. */
 	struct hf_ms unanswered_since, deadline;
+	struct hf_probe_destination target;
+	char pool[HF_CONFIG_NAME_MAX + 1];
 	struct hf_test_connection connection[HF_AUTOMATIC_CONNECTIONS_MAX];
+	uint64_t identity[HF_AUTOMATIC_CONNECTIONS_MAX]; /* of each connection's backend */
 };
 
 void hf_service_probes_start(struct hf_service_probes *probes, uv_loop_t *loop,

@@ -13,7 +13,9 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/probes/probe.h"
 #include "lbnode/health/setup.h"
+#include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/backends.h"
+#include "lbnode/plan/core/plan.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lib/net/sockaddr.h"
 
@@ -99,4 +101,20 @@ enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn)
 	if (conn->error == ECONNREFUSED)
 		return HF_CONNECT_REFUSED;
 	return conn->error == EINPROGRESS ? HF_CONNECT_NO_ANSWER : HF_CONNECT_NOT_SENT;
+}
+
+bool hf_test_connection_is_confirmed(const struct hf_test_connection *conn,
+				     struct hf_passive *passive, const struct hf_plan_pool *pool,
+				     const struct hf_backend_status *backend,
+				     const struct hf_probe_destination *target)
+{
+	const struct hf_report_key key = { target->address, target->port, IPPROTO_TCP };
+	const struct hf_evidence e = hf_passive_evidence(passive, backend);
+	const bool passes_check = pool->config->check.type && hf_backend_is_up(backend);
+
+	if (conn->error != ECONNREFUSED && conn->error != EINPROGRESS)
+		return false;
+	if (e.had_lbhost)
+		hf_passive_request_service(passive, backend, &key);
+	return hf_evidence_confirms_probe(&e, &key, conn->error == ECONNREFUSED || passes_check);
 }

@@ -6,7 +6,10 @@
 
 #include "lbnode/control/core/service_probe_policy.h"
 
+struct hf_backend_status;
 struct hf_health_setup;
+struct hf_passive;
+struct hf_plan_pool;
 struct hf_pool_member;
 struct hf_probe_destination;
 
@@ -32,5 +35,13 @@ struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, conn->error has the reason. */
 enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn);
 void hf_test_connection_close(struct hf_test_connection *conn);
+
+/* Whether the connection was refused or has no answer, and the backend confirms that its clients
+ * would fail, too. That needs its report, which each call requests. `pool` must be selected with
+ * hf_passive_select_pool(). */
+bool hf_test_connection_is_confirmed(const struct hf_test_connection *conn,
+				     struct hf_passive *passive, const struct hf_plan_pool *pool,
+				     const struct hf_backend_status *backend,
+				     const struct hf_probe_destination *target);
 
 #endif

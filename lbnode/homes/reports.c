@@ -18,6 +18,7 @@
 /* A host is forgotten if no report was requested from it for this long. */
 #define HOST_IDLE_MS 10000
 #define RETRY_MS     2000 /* wait after a failed fetch */
+#define PAUSE_MS     200  /* wait after any other, however often reports are requested */
 /* The first FETCHES_RESERVED fetches are reserved for hosts whose last fetch did not fail, so that
  * dead hosts can't block the others. */
 #define FETCHES_RESERVED (FETCHES_MAX / 2)
@@ -206,7 +207,7 @@ void hf_reports_tick(struct hf_reports *r)
 			r->host_by_id[h->backend] = NULL;
 			free_reporting_host(h);
 		} else if (h->is_requested &&
-			   (!h->error || now.ms - h->fetched_at.ms >= RETRY_MS) &&
+			   now.ms - h->fetched_at.ms >= (h->error ? RETRY_MS : PAUSE_MS) &&
 			   (f = find_free_fetch(r, h))) {
 			TAILQ_REMOVE(&r->queue, h, link);
 			TAILQ_INSERT_TAIL(&r->queue, h, link);

@@ -186,6 +186,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.connections_answered = counts->last_two.answered,
 		.service_has_answered = passive->has_answered,
 		.has_hidden_sockets = host->has_hidden_sockets,
+		.is_this_machine = host->is_local,
 	};
 	int ignored_error;
 

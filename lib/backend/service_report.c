@@ -87,6 +87,20 @@ bool hf_service_seems_failing(const struct hf_service_report *s)
 	       (s->facts & HF_TLS_STALLS && s->silent_s < FAILURE_WINDOW_S);
 }
 
+bool hf_service_fails_any_client(const struct hf_service_report *s)
+{
+	if (s->facts &
+	    (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS | HF_QUEUE_FULL | HF_FIREWALL_IGNORES_SOURCE))
+		return true;
+	/* The host has admitted the node, but its answer was lost. After a client has connected,
+	 * lbhost also gives this result if it just can't see the service's answers. */
+	if (s->check == HF_RESULT_UNCONFIRMED && !(s->facts & HF_HAS_OPENED))
+		return true;
+	/* A listener that lbhost has never seen may be a container's, unless a reset came. */
+	return s->facts & HF_NO_LISTENER &&
+	       (s->facts & HF_HAD_LISTENER || s->check == HF_RESULT_REFUSED);
+}
+
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b)
 {
 	return a->port == b->port && a->protocol == b->protocol &&

@@ -88,6 +88,9 @@ enum hf_service_fact {
 	HF_ANSWERS_QUICKLY = 1 << 12, /* the service usually answers within a second */
 	/* The service has answered more than one client in the last minutes. */
 	HF_HAS_MANY_CLIENTS = 1 << 13,
+	/* A node's connection was refused or dropped. The host's firewall has rules that drop
+	 * packets, and none that depends on the source address. Since 0.5.0. */
+	HF_FIREWALL_IGNORES_SOURCE = 1 << 14,
 };
 
 struct hf_service_report {
@@ -157,6 +160,10 @@ bool hf_service_is_stuck(const struct hf_service_report *service);
 /* Whether the service shows enough signs of failure that nodes should fetch and examine its report.
  * The nodes then decide whether it has really failed. */
 bool hf_service_seems_failing(const struct hf_service_report *service);
+
+/* Given that a node's connection to the service has failed: whether the report shows a cause that
+ * does not depend on the client. Otherwise a firewall may admit clients, and not the nodes. */
+bool hf_service_fails_any_client(const struct hf_service_report *service);
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b);
 void hf_report_key_write(uint8_t out[HF_REPORT_KEY_SIZE], const struct hf_report_key *key);

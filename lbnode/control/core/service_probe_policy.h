@@ -4,7 +4,8 @@
  * how long the result is valid. No I/O.
  *
  * If a service has clients but has never answered one, these clients may be only a scan or a SYN
- * flood. If the node's own connections fail too, the service is down.
+ * flood. If the node's own connections fail too, for a cause that affects any client, the service
+ * is down.
  */
 #ifndef HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
 #define HF_LBNODE_CONTROL_SERVICE_PROBE_POLICY_H
@@ -31,6 +32,8 @@ struct hf_service_probe_result {
 	/* The service's `unanswered_since` at the time of the probe. A client that gets an answer
 	 * ends that streak of unanswered connections, and so makes this result obsolete. */
 	struct hf_ms unanswered_since;
+	/* The probe has failed, but a backend's firewall may reject only the nodes. */
+	bool is_unconfirmed;
 };
 
 /* Whether the service has clients, has never answered one, and is of a kind that probes can test.

@@ -71,3 +71,20 @@ bool hf_evidence_is_service_used(const struct hf_evidence *e,
 			return e->service_has_answered[i];
 	return false;
 }
+
+/* A firewall that admits only some clients rejects the nodes, too. So a failed test connection
+ * needs a second sign: a cause in the report, a broken tunnel, or a backend that seems dead. */
+bool hf_evidence_confirms_probe(const struct hf_evidence *e, const struct hf_report_key *key,
+				bool is_alive)
+{
+	const struct hf_service_report *s = hf_report_find(e->report, key);
+
+	/* lbhost does not see a connection from its own machine, since that takes no tunnel. */
+	if (s && e->is_this_machine && s->facts & HF_NO_LISTENER)
+		return true;
+	if (s && hf_service_fails_any_client(s))
+		return true;
+	if (e->is_this_machine || e->returns_tunnel_probes)
+		return false;
+	return e->had_lbhost || (!is_alive && !e->answers_pings);
+}

@@ -49,6 +49,7 @@ struct hf_evidence {
 
 	/* lbhost has found sockets that it can't see, as those of containers behind NAT. */
 	bool has_hidden_sockets;
+	bool is_this_machine;
 
 	/* Shorter windows for single services. They exclude failures from before a service's
 	 * ejection has ended. */
@@ -76,5 +77,10 @@ const struct hf_config_service *hf_evidence_find_service(const struct hf_evidenc
  * forgets that when the backend reboots, so the node's own record counts too. */
 bool hf_evidence_is_service_used(const struct hf_evidence *evidence,
 				 const struct hf_service_report *report);
+
+/* Given that this node's test connection to the service `key` has failed at the backend: whether
+ * its clients fail there, too. `is_alive`: the backend has refused it, or passes its check. */
+bool hf_evidence_confirms_probe(const struct hf_evidence *evidence, const struct hf_report_key *key,
+				bool is_alive);
 
 #endif

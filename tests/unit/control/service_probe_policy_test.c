@@ -56,7 +56,7 @@ static void a_failed_probe_is_repeated_sooner(void **state)
 	update_arrival(&a, 5, 0, 5000);
 	assert_true(hf_service_probe_is_due(&v, &a, HF_MS(START + 5000)));
 	v = (struct hf_service_probe_result){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
-					      a.unanswered_since };
+					      a.unanswered_since, false };
 	assert_false(hf_service_probe_is_due(&v, &a, HF_MS(START + 7000)));
 	assert_true(hf_service_probe_is_due(&v, &a, HF_MS(START + 11000)));
 	v.result = HF_CONNECT_ANSWERED;
@@ -73,7 +73,7 @@ static void a_verdict_ends_with_its_clients(void **state)
 	update_arrival(&a, 0, 0, 0);
 	update_arrival(&a, 5, 0, 5000);
 	v = (struct hf_service_probe_result){ HF_CONNECT_NO_ANSWER, HF_MS(START + 6000),
-					      a.unanswered_since };
+					      a.unanswered_since, false };
 	update_arrival(&a, 9, 0, 10000);
 	assert_true(hf_service_probe_is_current(&v, &a));
 	update_arrival(&a, 9, 0, 400000);

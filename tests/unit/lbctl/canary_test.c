@@ -94,15 +94,44 @@ static void an_older_canary_fails_only_on_what_it_has_seen(void **state)
 	assert_string_equal(evaluate(), "missing");
 }
 
-static const char *evaluate_probe(char *protocol, enum hf_probe_outcome outcome, bool has_control)
+static const char *evaluate_result(char *protocol, struct hf_probe_result result, bool has_control)
 {
 	Holdfast__ServiceState s = HOLDFAST__SERVICE_STATE__INIT;
 	struct hf_evidence_report r = { .fault = NULL };
 
 	s.protocol = protocol;
 	s.port = 80;
-	hf_evidence_add_probe(&r, &s, outcome, has_control);
+	hf_evidence_add_probe(&r, &s, result, has_control);
 	return conclude(&r);
+}
+
+static const char *evaluate_probe(char *protocol, enum hf_probe_outcome outcome, bool has_control)
+{
+	return evaluate_result(protocol, (struct hf_probe_result){ .outcome = outcome },
+			       has_control);
+}
+
+static void a_failed_probe_counts_only_if_all_backends_confirm_it(void **state)
+{
+	Holdfast__ProbedBackend b[2] = { HOLDFAST__PROBED_BACKEND__INIT,
+					 HOLDFAST__PROBED_BACKEND__INIT };
+	Holdfast__ProbedBackend *list[] = { &b[0], &b[1] };
+	Holdfast__Probed probed = HOLDFAST__PROBED__INIT;
+
+	(void)state;
+	probed.backends = list;
+	probed.n_backends = 2;
+	b[0].result = "refuses";
+	b[0].is_confirmed = true;
+	b[1].result = "silent";
+	for (int is_confirmed = 0; is_confirmed < 2; is_confirmed++) {
+		struct hf_probe_result result = { .outcome = HF_OUTCOME_NOT_SENT };
+
+		b[1].is_confirmed = is_confirmed;
+		hf_evidence_update_result(&result, &probed);
+		assert_string_equal(evaluate_result("tcp", result, true),
+				    is_confirmed ? "fault" : "unverified");
+	}
 }
 
 static void a_silent_service_counts_only_where_probes_work(void **state)
@@ -123,6 +152,7 @@ int main(void)
 		cmocka_unit_test_setup(a_pool_needs_exactly_one_primary, begin),
 		cmocka_unit_test_setup(an_older_canary_fails_only_on_what_it_has_seen, begin),
 		cmocka_unit_test(a_silent_service_counts_only_where_probes_work),
+		cmocka_unit_test(a_failed_probe_counts_only_if_all_backends_confirm_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

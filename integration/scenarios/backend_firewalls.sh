@@ -1,0 +1,48 @@
+#!/bin/bash
+# Backends whose firewalls admit only some clients reject the nodes' probes, too. That fails no
+# canary, and is no outage. A firewall that rejects everybody is both.
+SELF=$(readlink -f "$0") SERVERS=2
+source "$(dirname "$SELF")/../../scripts/common.sh"
+source integration/lib/small.sh
+NEW=192.0.2.101 ADMITTED=192.0.2.51
+
+filter() { # RULE
+    local x
+    for x in s1 s2; do
+        in_ns $x nft -f - <<<"flush ruleset
+            table inet t { chain input { type filter hook input priority 0; ip daddr $NEW tcp dport 80 $1; }; }"
+    done
+}
+add_by_canary() { # PORT
+    sed "/^services/s/]\$/, {address: $NEW, port: $1, protocol: tcp, pool: web}]/" $RUN/s1.yaml >$RUN/new.yaml
+    lbctl s1 apply --canary s1 $RUN/new.yaml
+}
+has_probe() { # RESULT
+    has s1 services "any(.nodes[].services[]; .address == \"$NEW\" and .backend_probe == \"$1\")"
+}
+is_harmless() { has s1 status '.state == "fine" or .state == "doubtful"'; }
+
+write_small_config 'arp: true' $VIP4
+for x in s1 s2; do boot $x; done
+wait_for 30 "the cluster to be whole" is_whole
+ip -n client address add $ADMITTED/24 dev eth0
+
+expect "a canary passes with a new VIP, which the other server lacks so far" add_by_canary 7
+filter drop
+expect_refusal "a canary fails if the firewalls drop everybody" 1 'has answered a probe' add_by_canary 80
+filter "ip saddr != $ADMITTED reject"
+expect_refusal "it passes with a warning if they admit some clients" 0 'not verified: .*firewalls may admit only clients' \
+    add_by_canary 80
+
+start_in client bash -c 'for _ in {1..1200}; do curl -s -m 3 -o /dev/null "$1" & sleep 0.1; done' - "http://$NEW/"
+for action in reject 'reject with tcp reset' drop; do
+    filter "ip saddr != $ADMITTED $action"
+    expect_within 20 "with \`$action\`, probes prove nothing" has_probe unconfirmed
+    expect_for 6 "and a rejected client is no outage" is_harmless
+done
+filter drop
+expect_within 30 "it is one if they drop everybody" has s1 status .outage
+
+filter "ip saddr != $ADMITTED drop"
+expect_within 30 "that ends when they admit some clients again" is_harmless
+expect "such a client is served" in_ns client curl -sf -m 5 --interface $ADMITTED "http://$NEW/"
