@@ -54,6 +54,12 @@ uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint
  * connections is not 0. */
 bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
+/* Has the backend's lbhost probed for the next seconds. Otherwise one without a TCP service is not,
+ * so that nothing is known about it. */
+void hf_home_updater_request_probes(struct hf_home_updater *updater, uint16_t backend);
+/* Returns whether it is too early to conclude that the backend has no lbhost. */
+bool hf_home_updater_is_undetermined(const struct hf_home_updater *updater, uint16_t backend);
+
 /* Returns what is known about the backend's lbhost. */
 const struct hf_agent_state *hf_home_updater_agent(const struct hf_home_updater *updater,
 						   uint16_t backend);

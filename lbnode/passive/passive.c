@@ -187,6 +187,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.service_has_answered = passive->has_answered,
 		.has_hidden_sockets = host->has_hidden_sockets,
 		.is_this_machine = host->is_local,
+		.may_have_lbhost = hf_home_updater_is_undetermined(passive->deps.home_updater, id),
 	};
 	int ignored_error;
 

@@ -50,6 +50,7 @@ struct hf_evidence {
 	/* lbhost has found sockets that it can't see, as those of containers behind NAT. */
 	bool has_hidden_sockets;
 	bool is_this_machine;
+	bool may_have_lbhost; /* it is too early to conclude that the backend has none */
 
 	/* Shorter windows for single services. They exclude failures from before a service's
 	 * ejection has ended. */

@@ -28,8 +28,11 @@ static enum hf_udp_ports service_ports(const struct hf_evidence *e,
 	if (hf_check_traits_of(check).protocol == IPPROTO_UDP && check->port >= service->port &&
 	    check->port <= service->last_port)
 		return HF_UDP_PORTS_CLOSED;
-	if (!hf_sockets_udp_key(service, &key) || !e->had_lbhost || e->report_error)
+	if (!hf_sockets_udp_key(service, &key) || e->is_direct || e->report_error)
 		return HF_UDP_PORTS_UNKNOWN;
+	if (!e->had_lbhost)
+		return e->may_have_lbhost && !e->returns_tunnel_probes ? HF_UDP_PORTS_AWAITED
+								       : HF_UDP_PORTS_UNKNOWN;
 	s = hf_report_find(e->report, &key);
 	if (!s)
 		return e->returns_tunnel_probes ? HF_UDP_PORTS_AWAITED : HF_UDP_PORTS_UNKNOWN;

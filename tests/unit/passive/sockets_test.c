@@ -78,6 +78,12 @@ static void a_report_is_awaited_only_if_it_can_come(void **state)
 	e.report_error = 0;
 	e.returns_tunnel_probes = false;
 	assert_int_equal(ports_with(0, 0), HF_UDP_PORTS_UNKNOWN);
+	e.had_lbhost = false;
+	assert_int_equal(ports_with(0, 0), HF_UDP_PORTS_UNKNOWN);
+	e.may_have_lbhost = true;
+	assert_int_equal(ports_with(0, 0), HF_UDP_PORTS_AWAITED);
+	e.is_direct = true;
+	assert_int_equal(ports_with(0, 0), HF_UDP_PORTS_UNKNOWN);
 }
 
 static void a_udp_check_speaks_for_its_own_port(void **state)
