@@ -58,6 +58,14 @@ changes undrain backend be3
 restore_config
 expect_json "this drain does not come back either" lb1 overrides 'length == 0'
 
+changes drain backend gue/be2
+for x in $NODE_NAMES; do edit_config "$x" 's/name: be2\b/name: old2/; s/name: be3\b/name: be2/'; done
+changes reload
+expect_json "a drain does not pass to the server that gets its name" lb1 overrides 'map(.target) == ["gue/old2"]'
+expect "a script undrains that name all the same" changes undrain backend gue/be2
+restore_config
+expect_json "which has ended the drain" lb1 overrides 'length == 0'
+
 for b in be1 be3 be4 be2; do changes drain backend gue/$b --hold all; done
 expect "the drain of the last backend warns, however fast it follows" printed 'be2 was the last usable backend of pool gue'
 for b in be1 be2 be3 be4; do changes undrain backend gue/$b --hold all; done

@@ -299,18 +299,29 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
-/* When a backend is renamed, its override is copied to the new name, and the original is marked
- * `is_moved`. The original counts as in force while this node's configuration has the old name. */
-static void add_to_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
-			const struct hf_override *override, Holdfast__Overrides *list)
-{
-	Holdfast__OverrideState *state = HF_NEW(override_state);
+enum listing { NOT_LISTED, LISTED_IN_FORCE, LISTED_AS_MOVED };
 
-	hf_overrides_fill(plan, shared, override, state);
-	if (override->is_moved && state->unknown)
-		HF_APPEND(list, moved, state);
-	else
-		HF_APPEND(list, overrides, state);
+/* Reads the override that an entry adds to the list. When a backend is renamed, its override is
+ * copied to the new name. The original counts as in force while this node's configuration has the
+ * old name. If another server gets that name, the original is the entry's `displaced` part, and is
+ * listed until the next decision under that name. */
+static enum listing read_for_list(const struct hf_plan *plan, const struct hf_kv_entry *entry,
+				  struct hf_override *override)
+{
+	struct hf_override_parts parts;
+
+	if (!hf_override_decode(entry, override))
+		return NOT_LISTED;
+	if (override->action != HF_OVERRIDE_NONE)
+		return override->is_moved && !is_target_current(plan, override->target)
+			       ? LISTED_AS_MOVED
+			       : LISTED_IN_FORCE;
+	if (!hf_override_decode_parts(entry, &parts) ||
+	    parts.displaced.action == HF_OVERRIDE_NONE ||
+	    parts.displaced.set_at != parts.decision.set_at)
+		return NOT_LISTED;
+	*override = parts.displaced;
+	return LISTED_AS_MOVED;
 }
 
 bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
@@ -325,10 +336,19 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared
 	/* Count the listable overrides, and skip those of earlier pages. An override that is not
 	 * used is overwritten by the next one. */
 	while (next_free < overrides + PAGE_ENTRIES &&
-	       (entry = hf_kv_next(hf_shared_store(shared), &cursor)))
-		if (hf_override_decode(entry, next_free) && next_free->action != HF_OVERRIDE_NONE &&
-		    index++ >= start)
-			add_to_list(plan, shared, next_free++, &body);
+	       (entry = hf_kv_next(hf_shared_store(shared), &cursor))) {
+		const enum listing listing = read_for_list(plan, entry, next_free);
+		Holdfast__OverrideState *state;
+
+		if (listing == NOT_LISTED || index++ < start)
+			continue;
+		state = HF_NEW(override_state);
+		hf_overrides_fill(plan, shared, next_free++, state);
+		if (listing == LISTED_AS_MOVED)
+			HF_APPEND(&body, moved, state);
+		else
+			HF_APPEND(&body, overrides, state);
+	}
 	body.next = next_free == overrides + PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }
