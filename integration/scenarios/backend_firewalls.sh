@@ -1,6 +1,7 @@
 #!/bin/bash
 # Backends whose firewalls admit only some clients reject the nodes' probes, too. That fails no
-# canary, and is no outage. A firewall that rejects everybody is both.
+# canary, and is no outage. A firewall that rejects everybody is both. Nor does a canary fail because
+# the other server lacks a new VIP so far.
 SELF=$(readlink -f "$0") SERVERS=2
 source "$(dirname "$SELF")/../../scripts/common.sh"
 source integration/lib/small.sh
@@ -28,6 +29,12 @@ wait_for 30 "the cluster to be whole" is_whole
 ip -n client address add $ADMITTED/24 dev eth0
 
 expect "a canary passes with a new VIP, which the other server lacks so far" add_by_canary 7
+sed "/^services/s/]\$/, {address: 192.0.2.102, port: 80, protocol: tcp, pool: new}]/
+    \$a\\    - {name: new, check: {type: tcp, interval: 1}, backends: [{name: s1, address: 192.0.2.21}, {name: s2, address: 192.0.2.22}]}" \
+    $RUN/s1.yaml >$RUN/new.yaml
+expect "also if a new pool's check goes to that VIP" lbctl s1 apply --canary s1 $RUN/new.yaml
+wait_for 30 "the cluster to be whole" is_whole
+
 filter drop
 expect_refusal "a canary fails if the firewalls drop everybody" 1 'has answered a probe' add_by_canary 80
 filter "ip saddr != $ADMITTED reject"

@@ -45,15 +45,6 @@ static bool is_expected(const struct hf_problems *before, const struct hf_proble
 	       p->code == HOLDFAST__PROBLEM__KEYS_DIFFER;
 }
 
-static const struct hf_problem *find_new_fault(const struct hf_problems *before,
-					       const struct hf_problems *now)
-{
-	HF_EACH_IN (p, now->list, now->count)
-		if (p->severity <= HF_FAULT && !is_expected(before, p))
-			return p;
-	return NULL;
-}
-
 static bool has_answered(const struct hf_node *n)
 {
 	return n && n->services && n->backends;
@@ -78,6 +69,31 @@ static const struct hf_node *find_baseline(const struct canary_watch *w, const s
 		    !is_same_config(other, now))
 			return other;
 	return old_self;
+}
+
+/* Whether the problem is about backends that are other nodes, and fail only until they get the
+ * change. */
+static bool ends_with_change(const struct canary_watch *w, const struct hf_cluster *cluster,
+			     const struct hf_problem *p)
+{
+	const struct hf_node *now = hf_cluster_node(cluster, w->canary->name);
+	const struct hf_node *before = find_baseline(w, now);
+
+	return (p->code == HOLDFAST__PROBLEM__BACKEND_DOWN ||
+		p->code == HOLDFAST__PROBLEM__BACKENDS_DOWN ||
+		p->code == HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS) &&
+	       has_answered(before) && has_answered(now) &&
+	       hf_evidence_is_down_until_changed(before, now, p->pool, p->backend);
+}
+
+static const struct hf_problem *find_new_fault(const struct canary_watch *w,
+					       const struct hf_status *now)
+{
+	HF_EACH_IN (p, now->problems.list, now->problems.count)
+		if (p->severity <= HF_FAULT && !is_expected(&w->before->problems, p) &&
+		    !ends_with_change(w, now->cluster, p))
+			return p;
+	return NULL;
 }
 
 /* Records a fault if another node's file has an edit that was rejected before, and that the canary
@@ -125,7 +141,7 @@ static bool poll_cluster(struct canary_watch *w)
 
 	hf_evidence_report_free(&w->report);
 	hf_status_collect(&now, w->context);
-	fault = find_new_fault(&w->before->problems, &now.problems);
+	fault = find_new_fault(w, &now);
 	if (fault)
 		hf_evidence_record(&w->report.fault, "%s", fault->text);
 	else

@@ -11,7 +11,8 @@
 
 enum check_result {
 	RESULT_UNCHANGED,
-	RESULT_UNKNOWN, /* the canary can't determine the result */
+	RESULT_UNKNOWN,	     /* the canary can't determine the result */
+	RESULT_NEEDS_CHANGE, /* see needs_change() */
 	RESULT_AWAITED,
 	RESULT_FAILING, /* has failed fewer than `fall` times */
 	RESULT_FAILED,
@@ -130,6 +131,31 @@ static enum check_result classify_check(const Holdfast__BackendState *b,
 	return v->failures >= v->fall ? RESULT_FAILED : RESULT_FAILING;
 }
 
+static const Holdfast__ServiceState *find_service(const struct hf_node *n,
+						  const Holdfast__ServiceState *wanted)
+{
+	HF_EACH (s, n->services, services)
+		if (s->port == wanted->port && s->last_port == wanted->last_port &&
+		    strcmp(s->address, wanted->address) == 0 &&
+		    strcmp(s->protocol, wanted->protocol) == 0)
+			return s;
+	return NULL;
+}
+
+/* Whether the backend is another node whose new check goes through the tunnel, to a VIP or port
+ * that it may set up only when it gets the change. */
+static bool needs_change(const struct hf_node *before, const struct hf_node *now,
+			 const Holdfast__BackendState *b, enum check_result result)
+{
+	if (result == RESULT_UNCHANGED || result == RESULT_PASSED || !b->tunnelled ||
+	    !b->verification || !b->verification->is_other_node)
+		return false;
+	HF_EACH (s, now->services, services)
+		if (strcmp(s->pool, b->pool) == 0 && !find_service(before, s))
+			return true;
+	return false;
+}
+
 static const char *cause_of(const Holdfast__BackendState *b)
 {
 	return b->verification ? b->verification->cause : b->check_cause;
@@ -160,6 +186,10 @@ static void report_backend(struct hf_evidence_report *r, const Holdfast__Backend
 		hf_evidence_record(&r->missing, "the check of %s has no result", name);
 	else if (result == RESULT_UNKNOWN)
 		hf_evidence_record(&r->unverified, "the check of %s, which the canary has not run",
+				   name);
+	else if (result == RESULT_NEEDS_CHANGE)
+		hf_evidence_record(&r->unverified,
+				   "the check of %s, which is a node that lacks the change so far",
 				   name);
 	if (b->verification && result == RESULT_AWAITED)
 		r->timeout_ms = MAX(r->timeout_ms, b->verification->timeout_ms);
@@ -201,10 +231,12 @@ static void evaluate_pool(struct hf_evidence_report *r, const struct hf_node *be
 	for (size_t i = 0; i < count; i++) {
 		const Holdfast__BackendState *b = list[i],
 					     *old = find_old_backend_hinted(before, now, b, &next);
-		const enum check_result result = classify_check(b, old);
+		enum check_result result = classify_check(b, old);
 
 		if (is_drained_or_disabled(b->state))
 			continue;
+		if (needs_change(before, now, b, result))
+			result = RESULT_NEEDS_CHANGE;
 		tally_backend(&t, b, old, result);
 		if (!is_down(old) || old->other_role)
 			report_backend(r, b, result);
@@ -220,17 +252,6 @@ static void evaluate_pool(struct hf_evidence_report *r, const struct hf_node *be
 	else if (!list[0]->one_primary && t.has_new_other_role && t.other_role > 1)
 		hf_evidence_record(&r->fault, "%u backends of pool %s fail the check of replicas",
 				   t.other_role, list[0]->pool);
-}
-
-static const Holdfast__ServiceState *find_service(const struct hf_node *n,
-						  const Holdfast__ServiceState *wanted)
-{
-	HF_EACH (s, n->services, services)
-		if (s->port == wanted->port && s->last_port == wanted->last_port &&
-		    strcmp(s->address, wanted->address) == 0 &&
-		    strcmp(s->protocol, wanted->protocol) == 0)
-			return s;
-	return NULL;
 }
 
 void hf_evidence_add_checks(struct hf_evidence_report *r, const struct hf_node *before,
@@ -251,6 +272,23 @@ void hf_evidence_add_checks(struct hf_evidence_report *r, const struct hf_node *
 		if (!s->total && (!old || old->total))
 			hf_evidence_record(&r->missing, "pool %s has no backends", s->pool);
 	}
+}
+
+bool hf_evidence_is_down_until_changed(const struct hf_node *before, const struct hf_node *now,
+				       const char *pool, const char *backend)
+{
+	bool is_any_down = false;
+
+	HF_EACH (b, now->backends, backends) {
+		if (strcmp(b->pool, pool) != 0 || (backend && strcmp(b->name, backend) != 0) ||
+		    !is_down(b))
+			continue;
+		if (!needs_change(before, now, b,
+				  classify_check(b, find_old_backend(before, now, b))))
+			return false;
+		is_any_down = true;
+	}
+	return is_any_down;
 }
 
 /* Whether the node's pool has a backend with the address and tunnel endpoint of `wanted`. */

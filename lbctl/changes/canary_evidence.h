@@ -28,6 +28,11 @@ void hf_evidence_report_free(struct hf_evidence_report *report);
 void hf_evidence_add_checks(struct hf_evidence_report *report, const struct hf_node *before,
 			    const struct hf_node *now);
 
+/* Whether the backends of `pool` that are down are so only because they are other nodes, which lack
+ * a new service until they get the change. `backend` limits this to one name; it may be NULL. */
+bool hf_evidence_is_down_until_changed(const struct hf_node *before, const struct hf_node *now,
+				       const char *pool, const char *backend);
+
 /* Whether a service must be probed after a configuration change: it is new, or has none of its old
  * backends left. `before` and `now` are the node before and after the change. */
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,

@@ -97,6 +97,7 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 	if (!target)
 		return;
 	to->verification = fill_verification(target, row);
+	to->verification->is_other_node = hf_evidence_is_other_node(evidence);
 	to->awaits_check = hf_backend_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
 	/* `verdict_passed` means that a verdict was ever issued. Each verdict raises the

@@ -146,7 +146,7 @@ static bool needs_config(const struct hf_passive *passive, const struct hf_backe
 	const struct hf_evidence e = hf_passive_evidence(passive, backend);
 	const struct hf_service_report *s = hf_report_find(e.report, &key);
 
-	return e.node_presence == HF_PRESENCE_ALIVE && !e.is_this_machine &&
+	return hf_evidence_is_other_node(&e) &&
 	       (backend->member.port ||
 		(s && s->facts & (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS)));
 }

@@ -84,7 +84,8 @@ bool hf_evidence_confirms_probe(const struct hf_evidence *e, const struct hf_rep
 		return true;
 	if (s && hf_service_fails_any_client(s))
 		return true;
-	if (e->is_this_machine || e->returns_tunnel_probes)
+	/* With direct routing, the connection was sent only because the backend answers ARP. */
+	if (e->is_this_machine || e->returns_tunnel_probes || e->is_direct)
 		return false;
 	return e->had_lbhost || (!is_alive && !e->answers_pings);
 }

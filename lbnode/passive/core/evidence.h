@@ -61,6 +61,11 @@ struct hf_evidence {
 	} limit[HF_WINDOW_LIMITS_MAX];
 };
 
+static inline bool hf_evidence_is_other_node(const struct hf_evidence *evidence)
+{
+	return evidence->node_presence == HF_PRESENCE_ALIVE && !evidence->is_this_machine;
+}
+
 /* Limits the evidence about a service to the last `seconds`. Returns false if the array of limits
  * is full. */
 bool hf_evidence_limit_window(struct hf_evidence *evidence, const struct hf_report_key *key,

@@ -51,6 +51,9 @@ static void without_a_report_only_a_dead_backend_or_tunnel_counts(void **state)
 	(void)state;
 	assert_true(hf_evidence_confirms_probe(&e, &key, false));
 	assert_false(hf_evidence_confirms_probe(&e, &key, true));
+	e.is_direct = true;
+	assert_false(hf_evidence_confirms_probe(&e, &key, false));
+	e.is_direct = false;
 	e.answers_pings = true;
 	assert_false(hf_evidence_confirms_probe(&e, &key, false));
 	e.had_lbhost = true;
