@@ -27,6 +27,7 @@
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
+#include "lbnode/passive/removed_backends.h"
 #include "lbnode/plan/active_backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -132,6 +133,8 @@ static void run_once_a_second(struct hf_parts *p)
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_draining_flows, p);
+	hf_removed_backends_check_ports(&(struct hf_removed_backends_deps){
+		p->planner, p->forwarding, p->home_updater, p->passive, p->health });
 	hf_health_setup_mark_own_backends(&p->checks.runner, p->forwarding);
 	hf_own_backend_tick(&p->own_backend);
 	report_to_feed(p);

@@ -28,7 +28,6 @@
 #include "lbnode/homes/reports.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/diagnosis.h"
-#include "lbnode/passive/removed_backends.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -523,7 +522,6 @@ void hf_passive_tick(struct hf_passive *passive)
 		passive->is_round_evaluated = false;
 		passive->round_started = hf_now();
 		visit_suspects(passive, request_member_reports);
-		hf_removed_backends_check_ports(passive, &passive->deps);
 	}
 	hf_reports_tick(passive->reports);
 }

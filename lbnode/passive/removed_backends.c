@@ -18,10 +18,10 @@ static bool needs_report(const struct hf_backend_status *u, struct hf_ms now)
 	return !u->has_stopped;
 }
 
-static void check_member(struct hf_passive *passive, const struct hf_passive_deps *deps,
+static void check_member(const struct hf_removed_backends_deps *deps,
 			 const struct hf_config_pool *pool, const struct hf_backend_status *u)
 {
-	const struct hf_evidence e = hf_passive_evidence(passive, u);
+	const struct hf_evidence e = hf_passive_evidence(deps->passive, u);
 	const uint16_t id = hf_forwarding_backend_id(deps->forwarding, u->member.identity);
 	const bool is_down = !hf_verdict_is_up(&u->verdict);
 	struct hf_report_key key;
@@ -36,12 +36,11 @@ static void check_member(struct hf_passive *passive, const struct hf_passive_dep
 			continue;
 		hf_home_updater_request_probes(deps->home_updater, id);
 		if (e.had_lbhost)
-			hf_passive_request_service(passive, u, &key);
+			hf_passive_request_service(deps->passive, u, &key);
 	}
 }
 
-static void check_pool(struct hf_passive *passive, const struct hf_passive_deps *deps,
-		       const struct hf_plan_pool *pool)
+static void check_pool(const struct hf_removed_backends_deps *deps, const struct hf_plan_pool *pool)
 {
 	const struct hf_ms now = hf_now();
 	bool is_selected = false;
@@ -56,16 +55,16 @@ static void check_pool(struct hf_passive *passive, const struct hf_passive_deps 
 		if (!needs_report(u, now))
 			continue;
 		if (!is_selected)
-			hf_passive_select_pool(passive, pool);
+			hf_passive_select_pool(deps->passive, pool);
 		is_selected = true;
-		check_member(passive, deps, pool->config, u);
+		check_member(deps, pool->config, u);
 	}
 }
 
-void hf_removed_backends_check_ports(struct hf_passive *passive, const struct hf_passive_deps *deps)
+void hf_removed_backends_check_ports(const struct hf_removed_backends_deps *deps)
 {
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		check_pool(passive, deps, &plan->pools[i]);
+		check_pool(deps, &plan->pools[i]);
 }

@@ -6,8 +6,15 @@
 
 #include "lbnode/passive/passive.h"
 
+struct hf_removed_backends_deps {
+	const struct hf_planner *planner;
+	const struct hf_forwarding *forwarding;
+	struct hf_home_updater *home_updater;
+	struct hf_passive *passive;
+	struct hf_health *health;
+};
+
 /* Passes what the last reports show to health, and requests the next ones. Call it every second. */
-void hf_removed_backends_check_ports(struct hf_passive *passive,
-				     const struct hf_passive_deps *deps);
+void hf_removed_backends_check_ports(const struct hf_removed_backends_deps *deps);
 
 #endif
