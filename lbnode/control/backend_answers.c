@@ -48,11 +48,11 @@ static struct {
 } page;
 
 /* Returns the seconds until a backend that is down is checked again, at least 1. Returns 0 if it is
- * not down, or is half-open (it already gets a few connections as a test). */
+ * not down. */
 static uint32_t seconds_to_next_try(const struct hf_health_target *target,
 				    const struct hf_backend_status *backend)
 {
-	if (backend->state != HF_USABLE_DOWN || backend->is_half_open)
+	if (backend->state != HF_USABLE_DOWN)
 		return 0;
 	return target->check.next_probe.ms > hf_now().ms
 		       ? (target->check.next_probe.ms - hf_now().ms) / 1000 + 1
@@ -291,7 +291,6 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 		to->removed_s = (hf_now().ms - backend->member.removal.removed_at.ms) / 1000;
 	to->backup = backend->member.is_backup;
 	to->reported_weight = backend->reported.value;
-	to->on_trial = backend->is_half_open;
 	/* Whether lbhost currently sends health reports: it offers a port, and no error is
 	 * known. */
 	to->reports = evidence.had_lbhost &&

@@ -115,7 +115,7 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 		const struct hf_agent_state *host =
 			hf_home_updater_agent(passive->deps.home_updater, id);
 
-		if (u->weight && !u->is_half_open && host->list_port && host->report_port &&
+		if (u->weight && host->list_port && host->report_port &&
 		    rank == (has_penalty(passive, u)	? PEER_PENALISED
 			     : host->has_report_pending ? PEER_SUSPECT
 							: PEER_HEALTHY))

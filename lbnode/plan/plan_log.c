@@ -36,10 +36,6 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 
 	if (pool->has_one_active && next->weight && !old->weight)
 		hf_notice("backend %s of pool %s is active", name, pool->name);
-	if (next->is_half_open && !old->is_half_open)
-		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
-	else if (old->is_half_open && !next->is_half_open && next->state == HF_USABLE_DOWN)
-		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
 	if (next->state == HF_USABLE_REMOVED)
 		log_removed_backend(pool, old, next);
 	/* The same state is logged again only if a backend is down for a new cause, or starts or

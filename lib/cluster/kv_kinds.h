@@ -23,7 +23,6 @@
  *                                      an operator
  *  v verdict              observation  any checker       after 7 days           as a private guess
  *  o vote                 observation  a checker         after 30 s             no
- *  t half-open backend    observation  release c0cc5437  with its verdict       no
  *  s self-checker         observation  that backend      never                  outranked
  *  r reported weight      observation  a checker         after a day            outranked
  *  b balance factor     observation  a pool's leader   after 2 minutes        outranked
@@ -74,8 +73,6 @@ enum hf_kv_kind {
 	HF_KV_VERDICT = 'v',
 	/* One node's health check result for a backend: lbnode/health/core/verdict.h. */
 	HF_KV_VOTE = 'o',
-	/* A half-open backend, from an older release: lbnode/health/core/verdict.h. */
-	HF_KV_HALF_OPEN = 't',
 	/* A backend that is a node, and checks itself: lbnode/health/core/verdict.h. */
 	HF_KV_SELF_CHECKER = 's',
 	/* The weight that a backend reports: lbnode/health/core/reported_weight.h. */
@@ -126,7 +123,6 @@ static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 	switch (kind) {
 	case HF_KV_VERDICT:
 	case HF_KV_VOTE:
-	case HF_KV_HALF_OPEN:
 	case HF_KV_CHECKER_REQUEST:
 	case HF_KV_LACKS_BACKEND:
 	case HF_KV_POOL_DIGESTS:

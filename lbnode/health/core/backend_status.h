@@ -20,8 +20,6 @@ struct hf_backend_status {
 	/* Only this node finds the backend down, and this node may be cut off from the network
 	 * (self_isolation.h). */
 	bool is_local_verdict;
-	/* Down, but given a small share of connections to test whether it has recovered. */
-	bool is_half_open;
 	bool is_preferred; /* preferred as the pool's one active backend */
 	/* The backend's drain has ended, and no check has passed since. */
 	bool has_returned_from_drain;

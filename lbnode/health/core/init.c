@@ -19,8 +19,8 @@ static bool on_entry_merged(void *context, const struct hf_kv_entry *entry, bool
 		h->last_override_time = now;
 	/* Only verdicts, and the votes from which they result, have a member's key. */
 	if (!hf_health_kv_member_key(entry, &key))
-		return hf_is_reported_weight_entry(entry) || hf_is_half_open_entry(entry) ||
-		       entry->key[0] == HF_KV_SLOW_START || entry->key[0] == HF_KV_FACTOR ||
+		return hf_is_reported_weight_entry(entry) || entry->key[0] == HF_KV_SLOW_START ||
+		       entry->key[0] == HF_KV_FACTOR ||
 		       (entry->key[0] == HF_KV_FACTOR_LEADER && is_new_key) ||
 		       (entry->key[0] == HF_KV_REMOVED_BACKEND && is_new_key);
 	t = hf_health_lookup_target(h, key);

@@ -64,7 +64,6 @@ static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_m
 	};
 	if (hf_health_is_member_checked(pool, i))
 		s->verdict = current_verdict(h, key, &s->is_local_verdict, now);
-	s->is_half_open = hf_verdict_is_half_open(h->store, key, &s->verdict);
 	if (hf_health_is_member_checked(pool, i) && pool->config->check.reads_weight)
 		s->reported = hf_reported_weight_read(h->store, key);
 	if (pool->config->balance)

@@ -161,29 +161,6 @@ struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t memb
 	return verdict;
 }
 
-/* An older release publishes that a down backend is half-open: it gets a small share of connections
- * as a test. The entry's body has a flag that is 1 while this state lasts (1 byte), and the stamp
- * of its start or end (4 bytes). */
-bool hf_is_half_open_entry(const struct hf_kv_entry *entry)
-{
-	return entry->key_length == VERDICT_KEY_LENGTH && entry->key[0] == HF_KV_HALF_OPEN &&
-	       entry->body_length >= 5;
-}
-
-bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_key,
-			     const struct hf_verdict *verdict)
-{
-	const struct hf_kv_entry *entry =
-		hf_verdict_is_up(verdict) ? NULL
-					  : find_entry(store, HF_KV_HALF_OPEN, member_key, 0);
-	struct hf_stamp since;
-
-	if (!entry || !hf_is_half_open_entry(entry))
-		return false;
-	memcpy(&since, entry->body + 1, sizeof(since));
-	return entry->body[0] && since.tenths > verdict->since.tenths;
-}
-
 bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict)
 {
 	return hf_verdict_awaits_first_pass(verdict) &&

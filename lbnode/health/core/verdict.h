@@ -99,14 +99,6 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t me
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key);
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker);
 
-/* Compatibility with the older release c0cc5437 (between 0.2.0 and 0.3.0). When its nodes eject a
- * backend for failing real clients, they publish a "down" verdict. Later they publish that the
- * backend is **half-open**: it gets a small share of connections as a test. This node honours those
- * entries, so that all nodes use the same weights. */
-bool hf_is_half_open_entry(const struct hf_kv_entry *entry);
-bool hf_verdict_is_half_open(const struct hf_kv_store *store, uint64_t member_key,
-			     const struct hf_verdict *verdict);
-
 /* A KV entry, with storage for the key and body that it points to. */
 struct hf_health_kv_buf {
 	struct hf_kv_entry entry;

@@ -10,7 +10,6 @@
  *     backup      serves only while fewer than `min_backends` others do
  *     one active  in an active/standby pool, only one member serves
  *     fallback    a removed member that serves again, since no listed member is usable
- *     half-open   down, but given a small weight to test whether it has recovered
  *
  * A member that is up without a weight is **spare**. A **pending** one was just added or undrained,
  * and waits for a check.
@@ -46,8 +45,7 @@ uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_
 	uint32_t serving = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		serving += statuses[i].weight && !statuses[i].is_half_open &&
-			   statuses[i].member.is_backup == are_backups;
+		serving += statuses[i].weight && statuses[i].member.is_backup == are_backups;
 	return serving;
 }
 
@@ -106,8 +104,7 @@ bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_
 	       a->fails_only_locally == b->fails_only_locally &&
 	       a->resets_connections == b->resets_connections && a->has_stopped == b->has_stopped &&
 	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
-	       a->is_half_open == b->is_half_open && a->index == b->index &&
-	       a->is_fallback_candidate == b->is_fallback_candidate &&
+	       a->index == b->index && a->is_fallback_candidate == b->is_fallback_candidate &&
 	       a->udp_ports == b->udp_ports && a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
@@ -355,12 +352,10 @@ static void use_down_backends(struct hf_backend_status *statuses, uint32_t count
 			threshold = evidence_against(&statuses[i]);
 	if (state == HF_POOL_PANIC)
 		threshold = EVIDENCE_FAILED;
-	for (uint32_t i = 0; i < count; i++) {
-		statuses[i].is_half_open = false;
+	for (uint32_t i = 0; i < count; i++)
 		if (statuses[i].state == HF_USABLE_DOWN &&
 		    evidence_against(&statuses[i]) <= threshold)
 			statuses[i].weight = statuses[i].full_weight;
-	}
 }
 
 /* A tentative "down" verdict is not yet certain enough to end connections. */
@@ -509,10 +504,8 @@ static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuse
 	others_up = count_up(statuses, pool);
 	if (others_up != HF_OTHERS_ENOUGH)
 		set_states(statuses, pool->count, others_up);
-	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++)
 		s->drain_left = remaining_drain_time(s, drain_ms, stamp);
-		s->is_half_open &= s->state == HF_USABLE_DOWN;
-	}
 	set_weights_of_up(statuses, pool, stamp, next_change);
 	state = evaluate_pool_state(statuses, pool);
 	if (state != HF_POOL_NORMAL)
@@ -523,9 +516,6 @@ static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuse
 		use_tentative_if_none_serves(statuses, pool->count);
 	are_backups_spare = !needs_backups(statuses, pool);
 	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
-		if (s->is_half_open)
-			s->weight =
-				(s->full_weight + HF_HALF_OPEN_DIVISOR - 1) / HF_HALF_OPEN_DIVISOR;
 		if (s->member.is_backup && are_backups_spare)
 			s->weight = 0;
 		s->is_spare = !s->weight && hf_backend_is_up(s);

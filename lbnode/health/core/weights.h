@@ -21,18 +21,16 @@
 
 #include "lbnode/health/core/backend_status.h"
 
-/* A half-open backend (see is_half_open) gets its weight divided by this. */
-#define HF_HALF_OPEN_DIVISOR 10
-#define HF_PANIC_WINDOW	     100 /* the ten seconds of the panic rule, in tenths of a second */
+#define HF_PANIC_WINDOW 100 /* the ten seconds of the panic rule, in tenths of a second */
 
 /*
  * Computes the state and weight of each member, and returns whether the pool is normal, fails open
  * or panics. `statuses` has hf_members_total(pool) entries. `stamp` is the time on the cluster's
  * clock, and `drain_ms` is the duration of a drain.
  *
- * These fields are inputs, which the caller must have set: verdict, is_local_verdict, is_half_open,
- * override, reported, is_preferred, has_returned_from_drain, joined_at, is_fallback_candidate,
- * was_fallback, is_replaced_primary and udp_ports.
+ * These fields are inputs, which the caller must have set: verdict, is_local_verdict, override,
+ * reported, is_preferred, has_returned_from_drain, joined_at, is_fallback_candidate, was_fallback,
+ * is_replaced_primary and udp_ports.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *
@@ -64,7 +62,7 @@ bool hf_backend_is_unused(const struct hf_backend_status *status);
 bool hf_backend_awaits_check(const struct hf_backend_status *status);
 
 /* Counts the backups that have a weight or, if `are_backups` is false, the other backends that have
- * one. Half-open backends don't count. */
+ * one. */
 uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_t count,
 			       bool are_backups);
 

@@ -19,43 +19,11 @@ struct hf_choice_cache {
 	} by_pool[];
 };
 
-/*
- * Returns the factor by which all weights are multiplied.
- *
- * A half-open backend is one that is down, but gets a small share of connections as a test. It
- * should get a tenth of its `full_weight`, but weights are integers. So if that tenth would be
- * below 1, the other weights are multiplied by ten instead, unless one of them would exceed the
- * maximum.
- */
-static uint32_t find_weight_scale(const struct hf_plan_pool *pool)
-{
-	uint32_t scale = 1;
-
-	for (const struct hf_backend_status *u = pool->backends;
-	     u < pool->backends + pool->backend_count; u++) {
-		if (u->weight > HF_MAGLEV_WEIGHT_MAX / HF_HALF_OPEN_DIVISOR)
-			return 1;
-		if (u->is_half_open && u->weight && u->full_weight < HF_HALF_OPEN_DIVISOR)
-			scale = HF_HALF_OPEN_DIVISOR;
-	}
-	return scale;
-}
-
-/* Returns the weight to use in the Maglev table. With a scale, a half-open backend's tenth,
- * multiplied by ten, is its full weight. */
-static uint32_t scale_weight(const struct hf_backend_status *u, uint32_t scale)
-{
-	const bool is_tenth = u->is_half_open && u->weight && scale > 1;
-
-	return hf_backend_apply_factor(u, is_tenth ? u->full_weight : u->weight * scale);
-}
-
 /* Fills positions[] with each slot's backend, as its position in the pool counted from 1; 0 means
  * none. Returns 0 or -ENOMEM. */
 int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 {
 	struct hf_maglev_member *candidates = calloc(pool->backend_count + 1, sizeof(*candidates));
-	const uint32_t scale = find_weight_scale(pool);
 	uint32_t count = 0;
 	int err = 0;
 
@@ -65,9 +33,9 @@ int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 		const struct hf_backend_status *u = &pool->backends[i];
 
 		if (u->weight)
-			candidates[count++] =
-				(struct hf_maglev_member){ u->member.name, scale_weight(u, scale),
-							   i + 1 };
+			candidates[count++] = (struct hf_maglev_member){
+				u->member.name, hf_backend_apply_factor(u, u->weight), i + 1
+			};
 	}
 	/* If operators have taken all backends out of service, the table stays empty, and new flows
 	 * have nowhere to go. */
@@ -81,13 +49,13 @@ int hf_choices_compute(uint16_t *positions, const struct hf_plan_pool *pool)
 /* Returns the cache key: a hash of everything that the pool's Maglev table depends on. */
 uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 {
-	const uint32_t scale = find_weight_scale(pool);
 	uint64_t key = pool->config->table_size;
 
 	/* Each backend's name is hashed under a key made of its numbers, and of the hash so far. */
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_backend_status *u = &pool->backends[i];
-		const uint64_t numbers[] = { hf_hash_mix64(key) + scale_weight(u, scale),
+		const uint64_t numbers[] = { hf_hash_mix64(key) +
+						     hf_backend_apply_factor(u, u->weight),
 					     u->member.identity };
 
 		_Static_assert(sizeof(numbers) == crypto_shorthash_KEYBYTES, "they are the key");

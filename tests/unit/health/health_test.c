@@ -495,22 +495,6 @@ static void lost_probes_say_nothing(void **state)
 	health_node_delete(h);
 }
 
-static void an_older_nodes_trial_is_followed(void **state)
-{
-	const struct hf_verdict down = { 1, .since.tenths = 100 },
-				later = { 3, .since.tenths = 300 };
-	const uint8_t key[9] = { 't', 5 }, body[5] = { 1, 200 };
-	struct hf_kv_store *notices = hf_kv_store_new(1);
-
-	(void)state;
-	assert_false(hf_verdict_is_half_open(notices, 5, &down));
-	hf_kv_put(notices,
-		  &(struct hf_kv_entry){ key, body, sizeof(key), sizeof(body), .version = 1 });
-	assert_true(hf_verdict_is_half_open(notices, 5, &down));
-	assert_false(hf_verdict_is_half_open(notices, 5, &later));
-	hf_kv_store_free(notices);
-}
-
 /* Connections that began, were answered, ended, and were brief. */
 #define OF(begun, answered, ended, brief)        \
 	{                                        \
@@ -936,7 +920,6 @@ int main(void)
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
-		cmocka_unit_test(an_older_nodes_trial_is_followed),
 		cmocka_unit_test(a_backend_that_joins_is_checked_first),
 		cmocka_unit_test(what_can_not_be_run_fails),
 		cmocka_unit_test(a_node_that_is_cut_off_keeps_its_findings),
