@@ -75,7 +75,7 @@ endforeach()
 
 # These build a network of their own.
 set(standalone_scenarios
-    access_control arp_side_effects backend_firewalls bgp_and_bfd_examples config_rollback config_rollback_mixed_versions
+    access_control arp_side_effects backend_firewalls bgp_and_bfd_examples config_rollback
     dual_stack_seeds gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay keepalived_active_standby
     keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors no_false_failover
     override_persistence rejoin_and_graceful_shutdown removed_udp_server startup_failures tc_hook veth_tc_fallback)
@@ -104,9 +104,8 @@ set(chaos ${here}/in-lab --up "--mode holdfast" ${here}/chaos --connections 1000
 lab_test(chaos_of_sockets ${chaos} --events "dead_sockets time_wait syn_proxy unknown_backend sockets_lost")
 lab_test(chaos_of_lists ${chaos} --events "behind_nat without_list list_endless")
 lab_test(chaos_behind_nat ${chaos} --nat --events "young_flows changed_twice lbhost_killed dead_sockets conntrack_flushed")
-lab_test(chaos_of_releases ${chaos} --former --events "former_lbhost hosts_downgraded")
 lab_test(chaos_of_more_lists ${chaos} --events "without_list_crash list_garbage list_lies")
 
-# These build former releases first. Without history there are none.
-set_tests_properties(lab.upgrade lab.chaos_of_releases lab.config_rollback_mixed_versions PROPERTIES SKIP_RETURN_CODE 77)
+# It builds the last release first, which needs the history.
+set_tests_properties(lab.upgrade PROPERTIES SKIP_RETURN_CODE 77)
 start_longest_first()

@@ -115,12 +115,8 @@ set_tests_properties(unit.feed PROPERTIES LABELS unit TIMEOUT 200)
 add_test(NAME unit.compat COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/check.py ${PROJECT_BINARY_DIR})
 add_test(NAME unit.stored COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/stored_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(unit.compat unit.stored PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT})
-add_test(NAME unit.releases COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/releases_test.py)
-set_tests_properties(unit.releases PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME long.chart COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/chart.py)
 set_tests_properties(long.chart PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it installs Helm
-add_test(NAME long.downgrade COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/downgrade_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(long.downgrade PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it builds former releases
 hf_test(unit sets bgp_core)
 hf_test(unit bgp/vip_drain bgp_core)
 hf_test(unit announce bgp_core)

@@ -18,7 +18,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
-        with: {fetch-depth: 0} # the tests build former releases
+        with: {fetch-depth: 0} # the tests build the last release
       - uses: ./.github/prepare
       - run: .ci/run
 

@@ -36,8 +36,8 @@ EVENTS=(
     "uplink_one_way       a spine loses what a node sends while the pool changes, and a rehash"
     "uplink_late          lbnode restarts while an uplink is down, and has no node.interfaces"
 )
-# UDP flows leave a backend that is down, and former releases don't keep them.
-MOVES_UDP_FLOWS='down_but_alive|dead_sockets|hosts_downgraded|rolling_upgrade'
+# UDP flows leave a backend that is down.
+MOVES_UDP_FLOWS='down_but_alive|dead_sockets|rolling_upgrade'
 event_names() { local e; for e in "${EVENTS[@]}"; do echo "${e%% *}"; done; }
 
 # Not printed: a subshell has another RANDOM than the seed's.

@@ -1,7 +1,7 @@
 # The events of a lab with Kubernetes: those of events.sh and unfriendly.sh that can happen there, and its own.
 
 # The lab has one router. The others need NAT, a SYN proxy or another lbhost on a backend that is no pod.
-NOT_ON_KUBERNETES='spine_dies|router_\w*|uplink_\w*|behind_nat|without_list_crash|dead_sockets|syn_proxy|list_.*|former_lbhost|hosts_downgraded'
+NOT_ON_KUBERNETES='spine_dies|router_\w*|uplink_\w*|behind_nat|without_list_crash|dead_sockets|syn_proxy|list_.*'
 mapfile -t EVENTS < <(printf '%s\n' "${EVENTS[@]}" | grep -Ev "^($NOT_ON_KUBERNETES|rolling_upgrade|nodes_replaced|packets_lost|conntrack_flushed) ")
 EVENTS+=(
     "helm_upgrade         Helm changes the nodes' configuration, and replaces all pods of Holdfast"

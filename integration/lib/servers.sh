@@ -145,8 +145,6 @@ reconnect_regularly() {
         done
     done
 }
-pause_reconnects() { kill -STOP "$RECONNECTING"; }
-resume_reconnects() { kill -CONT "$RECONNECTING"; }
 end_reconnects() {
     [ -z "$RECONNECTING" ] || { kill -KILL "$RECONNECTING"; wait "$RECONNECTING" || true; } 2>/dev/null
     RECONNECTING=

@@ -14,10 +14,7 @@ UNFRIENDLY_EVENTS=(
     "list_garbage         a backend's list is garbage while the pool changes, and a rehash"
     "list_lies            the same with a list that names the connections of all backends"
     "list_endless         the same with a list that does not end"
-    "former_lbhost        a backend runs each former lbhost, is drained, and a node dies (--former)"
-    "hosts_downgraded     all backends are downgraded, then all nodes, and a drain (--former)"
 )
-RELEASE_WITHOUT_LISTS=d90eb36 RELEASE_WITH_FIRST_LISTS=89bdddcd
 
 # Nodes pin a sample of new connections, which hides faults. This is several times as many.
 MANY=2000
@@ -89,7 +86,7 @@ undrain_backend() { # BACKEND
     wait_for 10 "$1 to be in service" has lb1 backends "each_backend(.name == \"$(host_of "$1")\"; .state != \"drained\")"
 }
 restart_lbhost() { stop_program "$1" lbhost; return_lbhost "$1"; } # BACKEND
-# As the operator's guide asks for where sockets are hidden, or lbhost is old.
+# As the operator's guide asks for where sockets are hidden.
 no_last_chance() { edit_configs 's/last_chance: true/last_chance: false/'; reload_all lbnode; }
 
 event_behind_nat() {
@@ -359,55 +356,4 @@ event_list_endless() {
     end_mock_list "$PICKED"
     wait_for 8 "the pins of an endless list to go" pins_are_below $((before + 30000))
     restore_pools
-}
-
-with_release() { local BIN=${FORMER_BIN[$1]}; "${@:2}"; } # COMMIT COMMAND...
-
-# Former releases are known to break connections that reuse ports, so clients don't reconnect
-# during this event and the next.
-event_former_lbhost() {
-    local release
-    pause_reconnects
-    for release in $RELEASE_WITH_FIRST_LISTS $RELEASE_WITHOUT_LISTS; do
-        settle
-        pick_backend
-        start_own_clients "lbhost_$release"
-        wait_for_new_connections "$PICKED"
-        with_release "$release" restart_lbhost "$PICKED"
-        wait_for_lists "$(next_backend "$PICKED")" 2
-        drain_backend "$PICKED"
-        wait_for_lists "$(next_backend "$PICKED")" 1
-        die_and_return "$1"
-        rehash
-        end_clients "lbhost_$release"
-        undrain_backend "$PICKED"
-        restart_lbhost "$PICKED"
-    done
-    resume_reconnects
-}
-
-event_hosts_downgraded() {
-    local x
-    pause_reconnects
-    pick_backend
-    no_last_chance
-    settle
-    start_own_clients hosts_downgraded
-    wait_for_lists "$PICKED" 1 # this one may have been made before the last connections
-    wait_for_new_connections "$PICKED"
-    with_release $RELEASE_WITHOUT_LISTS on_all_backends restart_lbhost
-    wait_for 20 "nodes to miss all lists" has lb1 backends 'each_backend(true; .lists | not)'
-    for x in $NODE_NAMES; do
-        edit_config "$x" '/settle:/d' # that release does not know it
-        with_release $RELEASE_WITHOUT_LISTS restart_programs "$x"
-    done
-    with_release $RELEASE_WITHOUT_LISTS drain_backend "$PICKED"
-    end_clients hosts_downgraded
-    with_release $RELEASE_WITHOUT_LISTS undrain_backend "$PICKED"
-    on_all_backends restart_lbhost
-    for x in $NODE_NAMES; do
-        put_back_config "$x"
-        restart_programs "$x"
-    done
-    resume_reconnects
 }

@@ -18,11 +18,9 @@ import sys
 import tempfile
 from typing import Any, Iterator
 
-import releases
 import surface
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-TOP = os.path.dirname(os.path.dirname(HERE))
+TOP = os.path.dirname(os.path.dirname(surface.HERE))
 
 
 def find_helm() -> str:
@@ -76,7 +74,7 @@ def without_hash(subject: str) -> str:
 def main() -> None:
     helm = find_helm()
     faults = []
-    for release in map(releases.unpack, releases.list_names()):
+    for release in surface.list_releases():
         if not os.path.exists(f"{release}/chart.txt"):
             continue
         found = set(map(without_hash, look(helm, f"{TOP}/packaging/helm", release)))

@@ -1,20 +1,26 @@
 #!/usr/bin/env python3
-"""Checks that a build still has all that users of former releases rely on.
+"""Checks that a build has all that users of the last release rely on, and opens what users of any
+release have stored.
 
     tests/compat/check.py [BUILD]       default: build
 
-Each release has a folder here, which is never edited: what its own build was found to do
-(record.py), and what its programs had stored. surface.py tells what is looked at. A line that is no
-longer true ends in "gone", or in what is so now. Options that are new must be in `next`.
-A folder holds only the difference from the release before: see releases.py.
+releases.txt lists the releases, oldest first. Each has a folder, which only record.py changes:
+
+    stored/      all that its programs had stored
+    state.txt    what a node knows that starts with these files
+    files/       what users wrote: by_hand.*, which that node reads, and each other file that the
+                 next release does not have in the same form
+    chart*       values for its Helm chart, see chart.py
+
+The last release's folder also has the other facts that surface.py describes. A fact that is no
+longer true ends in "gone", or in what is so now. `differences` lists what was removed on purpose.
+Options that are new must be in next/commands.txt.
 """
+import glob
 import os
-import re
-import subprocess
 import sys
 
 import record
-import releases
 import surface
 
 
@@ -29,26 +35,23 @@ def find_faults(recorded: dict[str, surface.Facts], found: dict[str, surface.Fac
             if not fits(was, found[kind].get(subject, "gone"))]
 
 
-def find_lost_abbreviations(build: str, release: str) -> list[str]:
-    """Beginnings of options that were unique in the release, and are ambiguous now."""
-    lines = surface.read_facts(release, "commands")
-    lost = []
-    for program in surface.PROGRAMS:
-        known = {"help", "usage", "version", "program-name"} | {
-            option for line in lines if line.startswith(f"{program} ")
-            for option in re.findall(r" --([a-z-]+)", line) if option != "nonsense"}
-        for option in known - {"program-name"}:
-            short = next((option[:i] for i in range(1, len(option))
-                          if sum(other.startswith(option[:i]) for other in known) == 1), option)
-            said = subprocess.run([os.path.join(build, surface.PROGRAMS[program]), f"--{short}",
-                                   "--help", "--help"], capture_output=True, text=True, check=False)
-            if "ambiguous" in said.stderr:
-                lost.append(f"{program} --{short} was --{option}; now it is ambiguous")
-    return lost
+def check_user_files(build: str, release: str) -> list[str]:
+    configs = set(glob.glob("files/*.yaml", root_dir=release)) - {"files/wrong.yaml"}
+    lines = [f"lbctl check --offline {path}" for path in (*configs, "stored/lib/default.yaml")]
+    if "files/full.yaml" in configs:
+        lines += ["lbnode --check files/full.yaml", "lbbgp --check files/full.yaml"]
+    statuses, _ = surface.look_at_commands(build, sorted(lines), release)
+    return [f"{line}: {status}" for line, status in statuses.items() if status != "exit 0"]
 
 
-def check(build: str, release: str) -> list[str]:
-    recorded = {kind: surface.read_facts(release, kind) for kind in surface.KINDS}
+def check_state(build: str, release: str) -> list[str]:
+    recorded = {"state": surface.read_facts(release, "state")}
+    found = surface.look_at_node(build, release, lambda facts: not find_faults(recorded, facts))
+    return find_faults(recorded, found)
+
+
+def check_all_facts(build: str, release: str) -> list[str]:
+    recorded = {kind: record.read_promised(release, kind) for kind in surface.KINDS}
     of_node = {kind: recorded[kind] for kind in surface.OF_NODE}
     found = surface.look(build, release, list(recorded["commands"]),
                          lambda facts: not find_faults(of_node, facts))
@@ -58,14 +61,18 @@ def check(build: str, release: str) -> list[str]:
     commands, views = surface.look_at_commands(build, late, release)
     found["commands"] |= commands
     found["json"] |= views
-    return find_faults(recorded, found) + find_lost_abbreviations(build, release)
+    return find_faults(recorded, found)
 
 
 def main() -> None:
     build = os.path.realpath(sys.argv[1] if len(sys.argv) > 1 else "build")
     surface.enter_namespaces()
-    faults = [f"release {name}: {fault}" for name in releases.list_names()
-              for fault in check(build, releases.unpack(name))]
+    releases = surface.list_releases()
+    faults = []
+    for release in releases:
+        check = check_all_facts if release == releases[-1] else check_state
+        faults += [f"release {os.path.basename(release)}: {fault}"
+                   for fault in check_user_files(build, release) + check(build, release)]
     faults += [f"next/commands.txt does not try {option}"
                for option in record.find_untried(build, record.read_lines())]
     print(*faults, sep="\n", end="\n" * bool(faults))

@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
 """Records what users of a release rely on, for check.py, by the release's own build.
 
-    tests/compat/record.py COMMIT [EARLIER]      makes tests/compat/COMMIT, once
+    tests/compat/record.py COMMIT       makes tests/compat/COMMIT, once
 
-The folder gets the difference from the newest recorded release, and releases.txt gets a line.
+COMMIT is tried with the command lines and files of the last release, and with those in `next`:
+commands.txt without exit statuses, files/ and chart/. Add new options and keys there first.
 
-EARLIER names that release if COMMIT has the same options, keys and stored files. COMMIT is then
-tried with the command lines and files of EARLIER, and the folder gets only the added facts.
-
-New options and keys are to be added to `next`, as command lines and files. Without EARLIER, they
-move from there into the record.
+The folder of the release before then keeps only what users have stored (see check.py).
 """
+import filecmp
 import glob
 import os
 import re
@@ -21,11 +19,10 @@ import tempfile
 import time
 
 import chart
-import releases
 import surface
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-TOP = os.path.dirname(os.path.dirname(HERE))
+NEXT = f"{surface.HERE}/next"
+TOP = os.path.dirname(os.path.dirname(surface.HERE))
 # One needs a terminal, the other takes as long as the machine's logs are.
 UNTRIED = {"top", "support-bundle"}
 OPERATOR = ("drain backend web/web1 --by ann --reason 'new disk'", "weight web/web2 50 --by bob",
@@ -70,9 +67,29 @@ def store(build: str, release: str) -> None:
         shutil.copy(path, f"{release}/stored")
 
 
+def list_differences(key: str) -> list[str]:
+    with open(f"{surface.HERE}/differences", encoding="utf-8") as file:
+        return re.findall(rf"^{key}: *(.*)$", file.read(), re.M)
+
+
+def read_promised(release: str, kind: str) -> surface.Facts:
+    """The recorded facts, without what `differences` lists as removed."""
+    gone = list_differences("gone")
+    options = [entry.rpartition(" ") for entry in list_differences("option")]
+    facts = {}
+    for subject, value in surface.read_facts(release, kind).items():
+        if any(re.match(pattern, subject) for pattern in gone):
+            continue
+        for command, _, option in options:
+            subject = re.sub(rf"^({command}(?: .*)?) {option}[= ][^ :]+", r"\1", subject)
+        facts[subject] = value
+    return facts
+
+
 def read_lines() -> list[str]:
-    with open(f"{releases.unpack('next')}/commands.txt", encoding="utf-8") as file:
-        return file.read().splitlines()
+    """The command lines of the next release."""
+    with open(f"{NEXT}/commands.txt", encoding="utf-8") as file:
+        return [*read_promised(surface.list_releases()[-1], "commands"), *file.read().splitlines()]
 
 
 def ask_for_help(build: str, line: str) -> str:
@@ -109,9 +126,16 @@ def find_untried(build: str, lines: list[str]) -> list[str]:
     return sorted(untried)
 
 
+def copy_inputs(name: str, release: str) -> None:
+    """Copies the last release's folder of this name, and that of `next` over it."""
+    shutil.copytree(f"{surface.list_releases()[-1]}/{name}", f"{release}/{name}")
+    if os.path.exists(f"{NEXT}/{name}"):
+        shutil.copytree(f"{NEXT}/{name}", f"{release}/{name}", dirs_exist_ok=True)
+
+
 def record_chart(helm: str, build: str, release: str) -> surface.Facts:
     source = f"{build}/../packaging/helm"
-    shutil.copytree(f"{releases.unpack('next')}/chart", f"{release}/chart")
+    copy_inputs("chart", release)
     shutil.copy(f"{source}/values.yaml", f"{release}/chart")
     return chart.look(helm, source, release)
 
@@ -120,7 +144,7 @@ def record(helm: str, build: str, commit: str, release: str) -> None:
     untried = find_untried(build, read_lines())
     if untried:
         sys.exit("error: next/commands.txt does not try these:\n" + "\n".join(untried))
-    shutil.copytree(f"{releases.unpack('next')}/files", f"{release}/files")
+    copy_inputs("files", release)
     with open(f"{release}/files/full.yaml", "wb") as full:
         subprocess.run(["git", "-C", TOP, "show", f"{commit}:docs/holdfast.yaml"], stdout=full,
                        check=True)
@@ -128,17 +152,27 @@ def record(helm: str, build: str, commit: str, release: str) -> None:
     found = look_until_settled(build, release, read_lines())
     found["chart"] = record_chart(helm, build, release)
     write_facts(release, found)
-    releases.append(commit, release)
-    releases.clear_next()
 
 
-def record_additions(build: str, commit: str, earlier: str, release: str) -> None:
-    base = releases.unpack(earlier)
-    found = look_until_settled(build, base, list(surface.read_facts(base, "commands")))
-    shutil.copytree(base, release)
-    for kind, facts in found.items():
-        write_facts(release, {kind: facts | surface.read_facts(base, kind)})
-    releases.append(commit, release)
+def reduce_to_stored(release: str, successor: str) -> None:
+    """Removes all from a record that check.py reads only of the last release."""
+    for kind in set(surface.KINDS) - {"state"}:
+        os.remove(f"{release}/{kind}.txt")
+    names = [name for name in os.listdir(f"{release}/files") if not name.startswith("by_hand.")]
+    same, _, _ = filecmp.cmpfiles(f"{release}/files", f"{successor}/files", names, shallow=False)
+    for name in same:
+        os.remove(f"{release}/files/{name}")
+
+
+def add_release(commit: str, release: str) -> None:
+    """Makes the record the last release's, and empties `next`."""
+    shutil.copytree(release, f"{surface.HERE}/{commit}")
+    reduce_to_stored(surface.list_releases()[-1], release)
+    with open(f"{surface.HERE}/releases.txt", "a", encoding="utf-8") as file:
+        print(commit, file=file)
+    shutil.rmtree(NEXT)
+    os.mkdir(NEXT)
+    open(f"{NEXT}/commands.txt", "wb").close()
 
 
 def look_until_settled(build: str, release: str, lines: list[str]) -> dict[str, surface.Facts]:
@@ -161,24 +195,18 @@ def write_facts(release: str, found: dict[str, surface.Facts]) -> None:
 
 
 def main() -> None:
-    if len(sys.argv) not in (2, 3):
+    if len(sys.argv) != 2:
         sys.exit(__doc__)
-    names = releases.list_names()
-    if sys.argv[1] in names:
-        sys.exit(f"error: {sys.argv[1]} is already recorded")
-    if len(sys.argv) == 3 and sys.argv[2] != names[-1]:
-        sys.exit(f"error: EARLIER must be the newest recorded release, {names[-1]}")
-    build = subprocess.run([f"{TOP}/scripts/build-release", sys.argv[1]], stdout=subprocess.PIPE,
+    commit = sys.argv[1]
+    if os.path.exists(f"{surface.HERE}/{commit}"):
+        sys.exit(f"error: {commit} is already recorded")
+    build = subprocess.run([f"{TOP}/scripts/build-release", commit], stdout=subprocess.PIPE,
                            text=True, check=True).stdout.strip()
-    if len(sys.argv) == 3:
-        surface.enter_namespaces()
-        with tempfile.TemporaryDirectory() as folder:
-            record_additions(build, sys.argv[1], sys.argv[2], f"{folder}/release")
-    else:
-        helm = chart.find_helm()
-        surface.enter_namespaces()
-        with tempfile.TemporaryDirectory() as folder:
-            record(helm, build, sys.argv[1], f"{folder}/release")
+    helm = chart.find_helm()
+    surface.enter_namespaces()
+    with tempfile.TemporaryDirectory() as folder:
+        record(helm, build, commit, f"{folder}/release")
+        add_release(commit, f"{folder}/release")
 
 
 if __name__ == "__main__":

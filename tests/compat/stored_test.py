@@ -9,7 +9,6 @@ import subprocess
 import sys
 import unittest
 
-import releases
 import surface
 
 BEFORE = f"{surface.STORED}/default.before.yaml"
@@ -23,7 +22,7 @@ def read(path: str) -> str:
 class Stored(unittest.TestCase):
     def setUp(self) -> None:
         """A node that starts with files of d90eb36, whose configuration was not confirmed."""
-        surface.restore(releases.unpack("d90eb36"))
+        surface.restore(f"{surface.HERE}/d90eb36")
 
     def start(self) -> surface.Node:
         node = surface.Node(BUILD)

@@ -29,6 +29,7 @@ from typing import Any, Callable
 
 Facts = dict[str, str]
 
+HERE = os.path.dirname(os.path.realpath(__file__))
 PROGRAMS = {"lbctl": "lbctl/lbctl", "lbnode": "lbnode/lbnode", "syncd": "syncd/syncd",
             "lbbgp": "bgp/lbbgp", "lbhost": "lbhost/lbhost", "holdfast-feed": "feed/holdfast-feed"}
 KINDS = ("commands", "json", "api", "metrics", "state")
@@ -330,25 +331,30 @@ def restore(release: str) -> str:
         return file.read()
 
 
+def list_releases() -> list[str]:
+    """The releases' folders, oldest first."""
+    with open(f"{HERE}/releases.txt", encoding="utf-8") as file:
+        return [f"{HERE}/{name}" for name in file.read().split()]
+
+
 def read_facts(release: str, kind: str) -> Facts:
     with open(os.path.join(release, f"{kind}.txt"), encoding="utf-8") as file:
         pairs = [line.rstrip("\n").rpartition(": ") for line in file]
     return {subject: value for subject, _, value in pairs}
 
 
-def look(build: str, release: str, lines: list[str],
-         is_enough: Callable[[dict[str, Facts]], bool]) -> dict[str, Facts]:
-    """All facts of a build, by kind, that has what a release's folder holds. A node learns what it
+def look_at_node(build: str, release: str,
+                 is_enough: Callable[[dict[str, Facts]], bool]) -> dict[str, Facts]:
+    """The facts, by kind, of a node that starts with a release's stored files. It learns what it
     knows within seconds: it is looked at until that is enough."""
-    commands, views = look_at_commands(build, lines, release)
-    facts = {"commands": commands, "api": look_at_api(build)}
+    facts: dict[str, Facts] = {}
     before = restore(release)
     node = Node(build)
 
     def look_again() -> bool:
         facts["state"] = node.look_at_state(before)
         facts["metrics"] = look_at_metrics()
-        facts["json"] = views | node.look_at_json()
+        facts["json"] = node.look_at_json()
         return is_enough(facts)
 
     try:
@@ -357,3 +363,15 @@ def look(build: str, release: str, lines: list[str],
         pass  # the facts say what is missing
     node.stop()
     return facts
+
+
+def look(build: str, release: str, lines: list[str],
+         is_enough: Callable[[dict[str, Facts]], bool]) -> dict[str, Facts]:
+    """All facts of a build, by kind, that has what a release's folder holds."""
+    commands, views = look_at_commands(build, lines, release)
+    api = look_at_api(build)
+
+    def complete(of_node: dict[str, Facts]) -> dict[str, Facts]:
+        return of_node | {"commands": commands, "api": api, "json": views | of_node["json"]}
+
+    return complete(look_at_node(build, release, lambda facts: is_enough(complete(facts))))
