@@ -126,7 +126,6 @@ add_library(lbctl_changes STATIC
     changes/propagation.c
     changes/reload.c
     changes/rollback.c
-    changes/rollback_compat.c
     changes/targets.c
     changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)

@@ -129,8 +129,8 @@ static char *copy_config_text(const struct hf_node *n)
 }
 
 /* Returns the configuration text that `name` selects, or NULL. The caller frees it. `name` is a
- * node's name, or the digest of a configuration's shared sections in hex. lbnode passes a digest as
- * "UNORDERED-ORDERED"; releases up to 0.4.0 pass only "UNORDERED". */
+ * node's name, or the digest of a configuration's shared sections, as "UNORDERED-ORDERED" in hex.
+ */
 static char *find_text(const char *instance, const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *named = hf_cluster_node(all, name);
@@ -164,7 +164,7 @@ int hf_command_catch_up(const struct hf_context *context)
 	}
 	extract_shared_sections(text, strlen(text), &applied);
 	free(text);
-	applied.is_fetched = !hf_cluster_node(all, c.args[0]) && strchr(c.args[0], '-');
+	applied.is_fetched = !hf_cluster_node(all, c.args[0]);
 	c.applied = &applied;
 	c.node = HF_HERE;
 	status = hf_command_reload(&c);

@@ -101,10 +101,10 @@ static const struct hf_problem *find_new_fault(const struct canary_watch *w,
  * while the other nodes' files still have the bad edit. */
 static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
 {
-	const Holdfast__ChangeState *canary_state = now->lbnode ? now->lbnode->changes : NULL;
+	const Holdfast__ChangeState *canary_state = hf_node_changes(now);
 
 	HF_EACH_NODE (n, w->before->cluster) {
-		const Holdfast__ChangeState *s = n->lbnode ? n->lbnode->changes : NULL;
+		const Holdfast__ChangeState *s = hf_node_changes(n);
 
 		if (s && canary_state && s->rejected_edit &&
 		    s->rejected_edit != canary_state->trial_edit && strcmp(n->name, now->name) != 0)

@@ -94,31 +94,12 @@ static const Holdfast__BackendState *find_old_backend_hinted(const struct hf_nod
 	return find_old_backend(before, now, b);
 }
 
-/* Classifies a backend's health check as reported by releases up to 0.4.0. These report only the
- * periodic checks, and not whether a reload has changed a check. */
-static enum check_result classify_legacy_check(const Holdfast__BackendState *b,
-					       const Holdfast__BackendState *old)
-{
-	const bool is_new = !old || !old->checked || strcmp(old->address, b->address) != 0;
-
-	if (b->failed_checks && (is_new || !old->failed_checks)) {
-		if (b->other_role)
-			return RESULT_OTHER_ROLE;
-		return strcmp(b->check, "down") == 0 ? RESULT_FAILED : RESULT_FAILING;
-	}
-	if (!is_new)
-		return RESULT_UNCHANGED;
-	return b->check_passed ? RESULT_PASSED : RESULT_UNKNOWN;
-}
-
 static enum check_result classify_check(const Holdfast__BackendState *b,
 					const Holdfast__BackendState *old)
 {
 	const Holdfast__CheckVerification *v = b->verification;
 
-	if (!v)
-		return b->checked ? classify_legacy_check(b, old) : RESULT_UNCHANGED;
-	if (old && old->verification && old->verification->digest == v->digest)
+	if (!v || (old && old->verification && old->verification->digest == v->digest))
 		return RESULT_UNCHANGED;
 	if (v->passed)
 		return RESULT_PASSED;
@@ -297,7 +278,7 @@ static bool has_server(const struct hf_node *n, const char *pool,
 {
 	HF_EACH (b, n->backends, backends)
 		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, wanted->address) == 0 &&
-		    (b->endpoint == wanted->endpoint || !b->endpoint || !wanted->endpoint))
+		    b->endpoint == wanted->endpoint)
 			return true;
 	return false;
 }

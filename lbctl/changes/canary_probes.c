@@ -59,14 +59,6 @@ static struct hf_probe_result probe_page(const char *instance, const struct hf_n
 	return result;
 }
 
-/* Whether the node's lbnode is new enough to send probes. Every release that reports `changes` is.
- * For older releases, a non-empty `probes` of the service is the only sign, although it stays empty
- * for a moment after the service was added. */
-static bool can_probe(const struct hf_node *n, const Holdfast__ServiceState *s)
-{
-	return s->probes[0] || (n->lbnode && n->lbnode->changes);
-}
-
 static struct hf_probe_result probe_service(const char *instance, const struct hf_node *n,
 					    const Holdfast__ServiceState *s)
 {
@@ -75,7 +67,7 @@ static struct hf_probe_result probe_service(const char *instance, const struct h
 	struct hf_prefix vips;
 
 	if ((strcmp(s->protocol, "tcp") != 0 && strcmp(s->protocol, "all") != 0) ||
-	    !can_probe(n, s) || hf_prefix_parse(s->address, &vips) < 0)
+	    hf_prefix_parse(s->address, &vips) < 0)
 		return best;
 	request.vip = hf_bytes_of_address(&vips.address);
 	request.port = s->port ?: DEFAULT_PORT;

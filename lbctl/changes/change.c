@@ -12,7 +12,6 @@
 #include "lbctl/message.h"
 #include "lib/base/log.h"
 #include "lib/socket/program.h"
-#include "lib/version.h"
 #include "proto/hold.h"
 
 const char *hf_change_request(const struct hf_context *c, struct hf_daemon_query *q)
@@ -28,21 +27,6 @@ void hf_query_set_drain_state_request(struct hf_daemon_query *q)
 	hf_query_set_lbnode_request(q, "state", &body.base);
 }
 
-/* Returns the error of an unanswered query. The node has just answered another query, so its
- * programs run. If it has an older version, silence therefore means that it does not know the
- * request, and the error says so. */
-static const char *explain_missing_answer(struct hf_daemon_query *q)
-{
-	const struct hf_node *n = q->node;
-
-	if (strcmp(q->error, HF_PROGRAM_SILENT) == 0 && n && n->lbnode &&
-	    strverscmp(hf_node_version(n), HF_VERSION) < 0)
-		snprintf(q->error, sizeof(q->error),
-			 "version %.60s does not know this command; upgrade %s first",
-			 hf_node_version(n), n->name);
-	return q->error;
-}
-
 const char *hf_change_error(struct hf_daemon_query *q)
 {
 	/* Result, BgpResult and Done all have an error, which is empty on success. */
@@ -50,7 +34,7 @@ const char *hf_change_error(struct hf_daemon_query *q)
 	const char *error;
 
 	if (!q->answer)
-		return explain_missing_answer(q);
+		return q->error;
 	if (!result && !done)
 		return NULL;
 	error = *(char **)hf_message_field(result ? result : done, "error");
@@ -162,12 +146,31 @@ bool hf_change_require_members(const struct hf_context *c, const struct hf_clust
 	return false;
 }
 
+bool hf_change_require_release(const struct hf_context *c, const struct hf_cluster *cluster,
+			       const char *release)
+{
+	bool all_have = true;
+
+	HF_EACH_NODE (n, cluster) {
+		if (!hf_node_is_older_than(n, release))
+			continue;
+		hf_change_report(
+			c, false, n->name,
+			"nothing was changed, because this node runs %.60s, and the command "
+			"needs %s or later; upgrade it, and see `lbctl nodes`",
+			hf_node_version(n), release);
+		all_have = false;
+	}
+	return all_have;
+}
+
 int hf_change_run(const struct hf_context *c, unsigned int parts,
 		  bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
 	HF_SCOPED_CLUSTER *all = hf_gather_for_change(c->instance, HF_PART_FACTS | parts, c->node);
 
-	if (!hf_change_require_members(c, all))
+	if (!hf_change_require_members(c, all) ||
+	    !hf_change_require_release(c, all, HF_PREVIOUS_RELEASE))
 		return HF_EXIT_FAILED;
 	if (!all->count)
 		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);
@@ -179,8 +182,8 @@ uint64_t hf_change_find_latest(const struct hf_cluster *all)
 	uint64_t latest = 0;
 
 	HF_EACH_NODE (n, all)
-		if (n->lbnode && n->lbnode->changes)
-			latest = MAX(latest, n->lbnode->changes->latest);
+		if (hf_node_changes(n))
+			latest = MAX(latest, hf_node_changes(n)->latest);
 	return latest;
 }
 

@@ -41,6 +41,11 @@ bool hf_change_require_node(const struct hf_context *context, const struct hf_no
  * not supplied the list of members. */
 bool hf_change_require_members(const struct hf_context *context, const struct hf_cluster *cluster);
 
+/* Returns false, and prints an error for each, if nodes run a release before the one that the
+ * command needs on all of them. `cluster` must have HF_PART_FACTS. */
+bool hf_change_require_release(const struct hf_context *context, const struct hf_cluster *cluster,
+			       const char *release);
+
 /* Gathers HF_PART_FACTS and `parts` from all nodes, or from the node selected by --node or --here,
  * and calls change(). Returns the exit status. */
 int hf_change_run(const struct hf_context *context, unsigned int parts,

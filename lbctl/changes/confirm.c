@@ -16,8 +16,8 @@ static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *a
 
 	body.author = (char *)c->by;
 	HF_EACH_NODE (n, all)
-		if (n->lbnode && n->lbnode->changes && !c->node)
-			body.change = MAX(body.change, n->lbnode->changes->trial);
+		if (hf_node_changes(n) && !c->node)
+			body.change = MAX(body.change, hf_node_changes(n)->trial);
 	HF_EACH_NODE (n, all)
 		done &= hf_change_on_node(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm",
 					  &body.base, "confirmed");

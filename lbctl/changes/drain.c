@@ -75,14 +75,14 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 			   last->address);
 }
 
-/* Returns a node whose lbnode is new enough to record a VIP's drain for the whole cluster,
- * preferably the local node. Returns NULL if there is none. */
+/* Returns a node whose lbnode can record a VIP's drain for the whole cluster, preferably the local
+ * node. Returns NULL if none answers. */
 static const struct hf_node *find_recorder(const struct hf_cluster *cluster)
 {
 	const struct hf_node *found = NULL;
 
 	HF_EACH_NODE (n, cluster)
-		if (n->lbnode && n->lbnode->knows_holds && (!found || n->local))
+		if (n->lbnode && (!found || n->local))
 			found = n;
 	return found;
 }

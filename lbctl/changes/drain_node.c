@@ -327,7 +327,7 @@ static bool is_remembered(const struct hf_cluster *cluster, const char *name)
 		HF_EACH (o, n->overrides, overrides)
 			if (strcmp(o->target, HOLD_TARGET(name)) == 0)
 				return true;
-		HF_EACH (peer, n->lbnode ? n->lbnode->changes : NULL, missed)
+		HF_EACH (peer, hf_node_changes(n), missed)
 			if (strcmp(peer->name, name) == 0)
 				return true;
 	}

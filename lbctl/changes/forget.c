@@ -13,8 +13,7 @@
 static uint64_t find_missing_member(const struct hf_cluster *cluster, const char *name)
 {
 	const struct hf_node *local = hf_cluster_local(cluster);
-	const Holdfast__ChangeState *changes =
-		local && local->lbnode ? local->lbnode->changes : NULL;
+	const Holdfast__ChangeState *changes = hf_node_changes(local);
 
 	HF_EACH (peer, changes, missed)
 		if (strcmp(peer->name, name) == 0)
@@ -23,7 +22,7 @@ static uint64_t find_missing_member(const struct hf_cluster *cluster, const char
 }
 
 /* Makes lbnode forget the member: unlike syncd, lbnode remembers members across restarts. Returns
- * whether that has been stored on disk. An older lbnode has nothing to store. */
+ * whether that has been stored on disk. */
 static bool forget_persistently(const struct hf_context *c, const struct hf_cluster *cluster,
 				uint64_t id)
 {
@@ -33,11 +32,13 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	struct hf_propagation reach = { .is_on_disk = false };
 	const char *error;
 
-	if (!local || !local->lbnode || !local->lbnode->changes)
+	if (!local || !local->lbnode)
 		return true;
 	body.id = id;
 	hf_query_set_lbnode_request(&q, "forget", &body.base);
 	error = hf_change_request(c, &q);
+	if (!error && !hf_answer_body(&q, "result"))
+		error = "unexpected answer";
 	if (!error)
 		reach = hf_propagate_decision(c, cluster, hf_answer_body(&q, "result"));
 	if (!reach.is_on_disk)

@@ -81,28 +81,11 @@ static int publish_override(const struct hf_context *c, const char *target, cons
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
-/* Returns false, and prints an error, if a queried lbnode is too old for holds (named drains). An
- * older local lbnode would mistake a hold for a plain drain, and the end of a hold for the end of
- * any override. An older remote one would ignore the hold. `only` selects the nodes, as in
- * hf_gather(). */
-static bool require_hold_support(const struct hf_context *c, const char *target, const char *only)
-{
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, only);
-
-	HF_EACH_NODE (n, cluster) {
-		if (!n->lbnode || n->lbnode->knows_holds)
-			continue;
-		hf_change_report(c, false, target,
-				 "%s has version %s, which knows no --hold; upgrade it first",
-				 n->name, hf_node_version(n));
-		return false;
-	}
-	return true;
-}
-
 int hf_hold_set(const struct hf_context *c, const char *target)
 {
-	if (!require_hold_support(c, target, NULL))
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
+
+	if (!hf_change_require_release(c, cluster, HF_PREVIOUS_RELEASE))
 		return HF_EXIT_FAILED;
 	return publish_override(c, target, "drain", 0, HF_FORMAT("hold %s", c->hold));
 }
@@ -149,22 +132,13 @@ static const Holdfast__OverrideState *find_moved(const Holdfast__Overrides *over
 	return NULL;
 }
 
-/* Whether the backend has a penalty (it is kept down for failing real clients). Older releases do
- * not report penalties; there, the sign is a backend that is down although its checks pass. */
-static bool shows_penalty(const Holdfast__BackendState *b)
-{
-	return b->penalties || b->penalty_undone ||
-	       (hf_backend_is(b, HF_USABLE_DOWN) && strcmp(b->check, "up") == 0 &&
-		!b->failed_checks);
-}
-
 static bool has_penalty(const struct hf_context *c, const char *target)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BACKENDS, NULL);
 
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (hf_target_has_backend(target, b) && shows_penalty(b))
+			if (hf_target_has_backend(target, b) && (b->penalties || b->penalty_undone))
 				return true;
 	return false;
 }
@@ -174,9 +148,10 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 static int end_hold(const struct hf_context *c, const char *target,
 		    const Holdfast__Overrides *known)
 {
+	HF_SCOPED_CLUSTER *here = hf_gather(c->instance, HF_PART_FACTS, HF_HERE);
 	const bool is_in_force = is_overridden(known, target, c->hold);
 
-	if (!require_hold_support(c, target, HF_HERE))
+	if (!hf_change_require_release(c, here, HF_PREVIOUS_RELEASE))
 		return HF_EXIT_FAILED;
 	return publish_override(
 		c, target, "none", 0,

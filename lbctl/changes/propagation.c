@@ -12,8 +12,7 @@ static void add_name(char **list, const char *name)
 bool hf_may_miss_unknown_nodes(const struct hf_cluster *cluster)
 {
 	const struct hf_node *local = hf_cluster_local(cluster);
-	const Holdfast__ChangeState *changes =
-		local && local->lbnode ? local->lbnode->changes : NULL;
+	const Holdfast__ChangeState *changes = hf_node_changes(local);
 
 	return local && hf_node_reaches_no_seed(local) &&
 	       !(changes && (changes->n_missed || changes->has_forgotten));
@@ -22,8 +21,7 @@ bool hf_may_miss_unknown_nodes(const struct hf_cluster *cluster)
 char *hf_name_unlisted_nodes(const struct hf_cluster *cluster)
 {
 	const struct hf_node *local = hf_cluster_local(cluster);
-	const Holdfast__ChangeState *changes =
-		local && local->lbnode ? local->lbnode->changes : NULL;
+	const Holdfast__ChangeState *changes = hf_node_changes(local);
 	char *names = NULL;
 
 	HF_EACH (peer, changes, missed)
@@ -74,11 +72,9 @@ static void record_reached(struct hf_propagation *propagation, const struct hf_n
 		hf_warning("%s can't keep it in /var/lib/holdfast: %s", n->name, save_error);
 }
 
-/* Whether the node must be sent the decision in a Spread request. An lbnode of release 0.3.0 (it
- * reports no `changes`) does not know that request, and gets the decision by gossip. */
 static bool needs_spread(const struct hf_node *n, const Holdfast__Result *decided)
 {
-	return !n->local && n->lbnode && n->lbnode->changes && decided->n_decided;
+	return !n->local && n->lbnode && decided->n_decided;
 }
 
 static void record_node_result(struct hf_propagation *propagation, const struct hf_node *n,

@@ -20,8 +20,7 @@ struct hf_propagation hf_propagate_decision(const struct hf_context *context,
 void hf_propagation_free(struct hf_propagation *propagation);
 
 /* Whether the cluster may have nodes that the local node can't name: no seed has answered it, and
- * it has no record of a missing or forgotten member. Releases up to 0.3.0 stored no such records,
- * so the last remaining node of their cluster looks like one that is cut off. */
+ * it has no record of a missing or forgotten member. */
 bool hf_may_miss_unknown_nodes(const struct hf_cluster *cluster);
 
 /* Returns the names of members that the local node once knew, but that its syncd has not listed

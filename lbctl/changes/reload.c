@@ -9,7 +9,6 @@
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
 #include "lbctl/changes/rollback.h"
-#include "lbctl/client/revisions.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lib/base/log.h"
@@ -35,12 +34,9 @@ static uint32_t prepare_reload_queries(const struct hf_context *c, const struct 
 				 ? HF_CANARY_CONFIRM_S
 				 : c->confirm_s;
 	/* Whether this node announces the change, so that nodes that lack it fetch it. With
-	 * --confirm, every node gets the flag, and the first that is confirmed announces. Older
-	 * releases (without `changes`) don't get it then, because they would not wait for the
-	 * confirmation. */
+	 * --confirm, every node gets the flag, and the first that is confirmed announces. */
 	body.announces =
-		step == ANNOUNCED_RELOAD ||
-		(step == RELOAD && c->confirm_s && c->change_id && n->lbnode && n->lbnode->changes);
+		step == ANNOUNCED_RELOAD || (step == RELOAD && c->confirm_s && c->change_id);
 	body.change = c->change_id;
 	body.author = (char *)c->by;
 	body.reaches_others = c->is_multi_node;
@@ -169,8 +165,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 static bool is_superseded(const struct hf_context *c, const struct hf_node *canary)
 {
 	HF_SCOPED_CLUSTER *now = hf_gather_for_change(c->instance, HF_PART_FACTS, canary->name);
-	const Holdfast__ChangeState *s =
-		now->count && hf_node_has_history(now->nodes) ? now->nodes->lbnode->changes : NULL;
+	const Holdfast__ChangeState *s = now->count ? hf_node_changes(now->nodes) : NULL;
 
 	return s && c->change_id && s->trial != c->change_id && s->latest > c->change_id;
 }
@@ -226,27 +221,21 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 
 /* Returns the node that announces an applied file to the cluster, or NULL. Nodes that see the
  * announcement fetch the file by themselves. The announcer is the first node that the file changes,
- * so that the others catch up if this command is interrupted. If a node has an older release, the
- * announcer is the last node, because the older one would fetch the file without waiting for this
- * command. */
+ * so that the others catch up if this command is interrupted. */
 static const struct hf_node *find_announcer(const struct hf_context *c,
 					    const struct hf_cluster *all,
 					    const struct hf_node *canary)
 {
 	const struct hf_node *first = NULL, *last = NULL;
-	bool has_older = false;
 
 	HF_EACH_NODE (n, all) {
-		if (!c->applied || c->node || !n->lbnode)
-			continue;
-		has_older |= !n->lbnode->changes;
-		if (n == canary)
+		if (!c->applied || c->node || !n->lbnode || n == canary)
 			continue;
 		last = n;
 		if (!first && hf_apply_differs(c->applied, n))
 			first = n;
 	}
-	return first && !has_older ? first : last;
+	return first ?: last;
 }
 
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)

@@ -28,7 +28,7 @@ bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 					     : "rolled back to the previous configuration");
 }
 
-void hf_rollback_warn_of_missed(const struct hf_cluster *all)
+static void warn_of_missed(const struct hf_cluster *all)
 {
 	HF_SCOPED char *missed = hf_name_unreached_nodes(all);
 
@@ -38,26 +38,17 @@ void hf_rollback_warn_of_missed(const struct hf_cluster *all)
 	hf_warn_if_alone(all);
 }
 
-/* Returns the first node whose lbnode is too old to have a history, or NULL. */
-static const struct hf_node *find_without_history(const struct hf_cluster *all)
-{
-	HF_EACH_NODE (n, all)
-		if (n->lbnode && !hf_node_has_history(n))
-			return n;
-	return NULL;
-}
-
 static const struct hf_node *find_lagging(const struct hf_cluster *all)
 {
 	HF_EACH_NODE (n, all)
-		if (hf_node_has_history(n) && n->lbnode->changes->is_behind)
+		if (hf_node_changes(n) && hf_node_changes(n)->is_behind)
 			return n;
 	return NULL;
 }
 
 static bool has_own_edit(const struct hf_node *n)
 {
-	return hf_node_has_history(n) && n->lbnode->changes->has_own_edit;
+	return hf_node_changes(n) && hf_node_changes(n)->has_own_edit;
 }
 
 /* Returns a node whose node-specific configuration sections were edited, or NULL. Returns the local
@@ -82,7 +73,7 @@ static bool roll_back_each_node(const struct hf_context *c, const struct hf_clus
 
 	request.change = hf_change_make_id(c, all);
 	HF_EACH_NODE (n, all)
-		if (!is_own_edit || !hf_node_has_history(n) || has_own_edit(n))
+		if (!is_own_edit || !n->lbnode || has_own_edit(n))
 			done &= hf_rollback_send(c, n, request, c->reason);
 		else
 			hf_change_report(c, true, n->name,
@@ -95,7 +86,7 @@ static bool do_nodes_differ(const struct hf_cluster *all)
 	const Holdfast__NodeFacts *first = NULL;
 
 	HF_EACH_NODE (n, all) {
-		if (!hf_node_has_history(n))
+		if (!n->lbnode)
 			continue;
 		first = first ?: n->lbnode;
 		if (n->lbnode->config != first->config || n->lbnode->shared != first->shared)
@@ -184,7 +175,7 @@ static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *al
 	request.change = is_repeated ? last->id : hf_change_id_after(request.parent);
 	HF_EACH_NODE (n, all)
 		done &= hf_rollback_send(c, n, request, c->reason);
-	hf_rollback_warn_of_missed(all);
+	warn_of_missed(all);
 	return done && check_result(c, all, h);
 }
 
@@ -239,30 +230,19 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 		return false;
 	}
 	if (h->is_redo)
-		hf_warning(HF_ROLLBACK_REDO_WARNING);
+		hf_warning("the last change had been rolled back already, so this makes it again");
 	return roll_back_to(c, all, h, h->undo_target);
 }
 
 static bool roll_back_cluster(const struct hf_context *c, const struct hf_cluster *all)
 {
-	const struct hf_node *older = find_without_history(all);
-	HF_SCOPED_HISTORY *history = older ? NULL : hf_revisions_fetch(c->instance, all);
+	HF_SCOPED_HISTORY *history = hf_revisions_fetch(c->instance, all);
 
-	if (older && !c->revision)
-		return hf_rollback_mixed_cluster(c, all);
 	if (history)
 		return c->revision ? roll_back_to_named(c, all, history)
 				   : undo_last_change(c, all, history);
-	if (older)
-		hf_change_report(
-			c, false, older->name,
-			"nothing was changed, because version %s keeps no history; upgrade "
-			"it, or run `lbctl rollback` without --to",
-			hf_node_version(older));
-	else
-		hf_change_report(
-			c, false, "all nodes",
-			"nothing was changed, because no lbnode answers; see `lbctl status`");
+	hf_change_report(c, false, "all nodes",
+			 "nothing was changed, because no lbnode answers; see `lbctl status`");
 	return false;
 }
 
@@ -272,7 +252,5 @@ int hf_command_rollback(const struct hf_context *c)
 		hf_error("--to is for all nodes, and can't be combined with --node or --here");
 		return HF_EXIT_USAGE;
 	}
-	if (c->node)
-		return hf_change_run(c, 0, roll_back_each_node);
-	return hf_change_run(c, HF_PART_CONFIG_TEXT, roll_back_cluster);
+	return hf_change_run(c, 0, c->node ? roll_back_each_node : roll_back_cluster);
 }

@@ -198,6 +198,16 @@ const char *hf_node_version(const struct hf_node *n)
 	return n->lbnode->build[0] ? n->lbnode->build : n->lbnode->version;
 }
 
+bool hf_node_is_older_than(const struct hf_node *n, const char *release)
+{
+	return n->lbnode && strverscmp(hf_node_version(n), release) < 0;
+}
+
+const Holdfast__ChangeState *hf_node_changes(const struct hf_node *n)
+{
+	return n && n->lbnode ? n->lbnode->changes : NULL;
+}
+
 const char *hf_member_endpoint(const Holdfast__NodeMember *m, char *text)
 {
 	const struct hf_address address = hf_address_of_bytes(&m->address);
@@ -252,30 +262,14 @@ bool hf_node_reaches_no_seed(const struct hf_node *n)
 	return false;
 }
 
-/* Older daemons send no codes, so their problems are recognised by the text. */
 Holdfast__Problem hf_problem_of_syncd(const Holdfast__Status *s, size_t i)
 {
-	if (i < s->n_problem_codes)
-		return s->problem_codes[i];
-	if (strncmp(s->problems[i], "lbnode is not connected", 23) == 0)
-		return HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED;
-	return s->other_key[0] && strstr(s->problems[i], s->other_key)
-		       ? HOLDFAST__PROBLEM__KEY_UNKNOWN
-		       : HOLDFAST__PROBLEM__OTHER_PROBLEM;
+	return i < s->n_problem_codes ? s->problem_codes[i] : HOLDFAST__PROBLEM__OTHER_PROBLEM;
 }
 
 Holdfast__Problem hf_problem_of_lbbgp(const Holdfast__BgpState *b, size_t i)
 {
-	if (i < b->n_problem_codes)
-		return b->problem_codes[i];
-	if (strncmp(b->problems[i], "lbnode ", 7) == 0)
-		return HOLDFAST__PROBLEM__LEASE_MISSING;
-	if (strncmp(b->problems[i], "it is not known yet ", 20) == 0)
-		return HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET;
-	if (strncmp(b->problems[i], "can't reach BIRD ", 17) == 0)
-		return HOLDFAST__PROBLEM__BIRD_UNREACHABLE;
-	return strstr(b->problems[i], "drain") ? HOLDFAST__PROBLEM__NODE_DRAINED
-					       : HOLDFAST__PROBLEM__OTHER_PROBLEM;
+	return i < b->n_problem_codes ? b->problem_codes[i] : HOLDFAST__PROBLEM__OTHER_PROBLEM;
 }
 
 const char *hf_problem_code_name(Holdfast__Problem code)

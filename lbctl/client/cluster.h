@@ -144,6 +144,13 @@ const Holdfast__VipState *hf_vip_on_node(const struct hf_node *node,
 const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *node, uint64_t id);
 /* Returns the version of the node's lbnode, which must have answered. */
 const char *hf_node_version(const struct hf_node *node);
+/* The oldest release that works beside this one. */
+#define HF_PREVIOUS_RELEASE "0.5.0"
+/* Whether the node's lbnode has answered, and is older than that release. */
+bool hf_node_is_older_than(const struct hf_node *node, const char *release);
+/* Returns the node's part in changes of the configuration, or NULL if its lbnode has not answered.
+ * `node` may be NULL. */
+const Holdfast__ChangeState *hf_node_changes(const struct hf_node *node);
 /* Whether syncd has recently received packets from the member itself, not only gossip about it. */
 bool hf_member_has_direct_contact(const Holdfast__Status *syncd,
 				  const Holdfast__NodeMember *member);

@@ -47,8 +47,7 @@ const Holdfast__VipState *hf_vips_find_other_route(const Holdfast__BgpState *b)
 	return NULL;
 }
 
-/* `unsent` means that no router is sent the route. An older lbbgp never sets it, so the sessions
- * are checked, too. */
+/* `unsent` stays false while lbbgp does not know what BIRD exports, so the sessions count, too. */
 bool hf_vip_is_exported(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
 	return (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) && !v->unsent &&

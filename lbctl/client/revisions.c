@@ -10,11 +10,6 @@
 
 #define TEXT_MAX (64 << 20)
 
-bool hf_node_has_history(const struct hf_node *n)
-{
-	return n->lbnode && n->lbnode->changes && n->lbnode->changes->has_history;
-}
-
 static bool is_complete(const Holdfast__History *history)
 {
 	HF_EACH (e, history, entries)
@@ -59,7 +54,7 @@ Holdfast__History *hf_revisions_fetch(const char *instance, const struct hf_clus
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, cluster) {
-		if (!hf_node_has_history(n))
+		if (!n->lbnode)
 			continue;
 		hf_query_set_node(n, &queries[count]);
 		hf_query_set_lbnode_request(&queries[count++], "history", &request.base);

@@ -9,10 +9,6 @@
 
 #define HF_REVISION_NAME 24
 
-/* Returns false if the node's lbnode has not sent HF_PART_FACTS, or is of release 0.4.0 or
- * older. */
-bool hf_node_has_history(const struct hf_node *node);
-
 /* Returns the most recent configuration history that any of these nodes has, or NULL if none has
  * sent one. It has at least one entry. An entry's `is_stored` is set if any of the nodes has its
  * text. */

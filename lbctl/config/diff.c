@@ -13,9 +13,7 @@
 
 static void diff_decisions(const struct hf_comparison *c)
 {
-	/* Skip older releases, which don't carry overrides and the choice of the active server over
-	 * to renamed backends. */
-	if (!c->old || !c->node->lbnode || !c->node->lbnode->knows_holds)
+	if (!c->old)
 		return;
 	hf_diff_overrides(c);
 	hf_diff_active(c);

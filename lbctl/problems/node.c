@@ -9,6 +9,7 @@
 #include "lib/base/format.h"
 #include "lib/system/groups.h"
 #include "lib/base/text.h"
+#include "lib/version.h"
 
 #define FULL_PERCENT	80 /* the flow table is reported as full above this usage */
 #define DROPPED_PERCENT 1  /* drops are reported from this share of a node's packets */
@@ -417,8 +418,18 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 		       rates.top_loss_counter->name, rates.top_loss_counter->text);
 }
 
+static void find_unsupported_release(struct hf_problems *problems, const struct hf_node *n)
+{
+	if (hf_node_is_older_than(n, HF_PREVIOUS_RELEASE))
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_TOO_OLD, HF_FAULT, n,
+			       "Upgrade it to " HF_PREVIOUS_RELEASE " or later.",
+			       "the node runs %.60s, which is too old to work beside " HF_VERSION,
+			       hf_node_version(n));
+}
+
 void hf_find_node_problems(struct hf_problems *problems, const struct hf_node *n)
 {
+	find_unsupported_release(problems, n);
 	if (n->lbnode) {
 		find_lbnode_problems(problems, n);
 		find_big_packets(problems, n);

@@ -5,7 +5,7 @@
  * that depends on both pairs and on the token, so it proves the same, and a token that becomes
  * known later does not open it.
  *
- * The reply has these parts, with a 0 byte between them. Older releases send and read fewer.
+ * The reply has these parts, with a 0 byte between them.
  *
  *  1. the key file;
  *  2. the configuration;

@@ -6,13 +6,11 @@
 
 #include "lbctl/client/gather.h"
 #include "lbctl/config/file.h"
-#include "lbctl/setup/node_section.h"
 #include "lib/base/log.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/nic/nic.h"
 
-#define XDP_MODE_KEY "    xdp_mode: "
-#define NICS_MAX     64
+#define NICS_MAX 64
 
 struct node_nics {
 	char name[NICS_MAX][IF_NAMESIZE];
@@ -76,19 +74,6 @@ void hf_hook_warn(const char *config)
 			return;
 	for (uint32_t i = 0; i < nics.count; i++)
 		hf_nic_warn_of_reset(nics.name[i]);
-}
-
-void hf_hook_remove_xdp_mode(char *config)
-{
-	char *line = strstr(config, HF_NODE_SECTION XDP_MODE_KEY);
-	const char *end;
-
-	if (!line)
-		return;
-	line += strlen(HF_NODE_SECTION);
-	end = strchr(line, '\n');
-	if (end)
-		memmove(line, end + 1, strlen(end + 1) + 1);
 }
 
 void hf_hook_show(const char *instance)

@@ -8,9 +8,6 @@
  * resets its NIC. */
 void hf_hook_warn(const char *config);
 
-/* Removes the `xdp_mode` that `lbctl init` of an older release has added. */
-void hf_hook_remove_xdp_mode(char *config);
-
 /* Prints for each interface of the running node whether it forwards by XDP or from tc, and why. */
 void hf_hook_show(const char *instance);
 

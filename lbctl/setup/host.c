@@ -63,11 +63,8 @@ static bool is_root(void)
 bool hf_host_can_become_node(const char *config)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	bool is_free;
+	const bool is_free = !present || (config && strcmp(present, config) == 0);
 
-	if (present && config && strcmp(present, config) != 0)
-		hf_hook_remove_xdp_mode(present);
-	is_free = !present || (config && strcmp(present, config) == 0);
 	if (!is_free && !strstr(present, GENERATED_MARK))
 		hf_error("%s exists already; to run a node with it, use `systemctl enable --now "
 			 "%s`; "

@@ -78,7 +78,7 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 			 struct hf_join_request *inviter)
 {
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
-	/* Extra zeros, so that parts which an older release omits read as "". */
+	/* Extra zeros, so that parts which the reply lacks read as "". */
 	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1);
 	const int64_t deadline = hf_now().ms + TOTAL_MS;
 	struct hf_join_request request = { .host_name = "" };

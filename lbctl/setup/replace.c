@@ -85,8 +85,6 @@ static char *write_losses(struct hf_import *import)
 	return text;
 }
 
-/* If the first server runs an older release, `offer` is empty, and can't say whether --force was
- * given. Losses are then only printed, and don't stop the takeover. */
 char *hf_replace_find_objections(const struct hf_address *first, const char *offer)
 {
 	const struct hf_option_values others = { .list = { HF_ADDRESS_STR(first) }, .count = 1 };
@@ -99,7 +97,7 @@ char *hf_replace_find_objections(const struct hf_address *first, const char *off
 	losses = write_losses(&survey.import);
 	hf_import_free(&survey.import);
 	fputs(losses, stderr);
-	if (losses[0] && json_is_false(json_object_get(parsed, "force")))
+	if (losses[0] && !json_is_true(json_object_get(parsed, "force")))
 		return losses;
 	free(losses);
 	return NULL;

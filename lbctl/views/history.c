@@ -120,7 +120,6 @@ int hf_command_history(const struct hf_context *c)
 	if (history)
 		return status;
 	if (status != HF_EXIT_UNKNOWN)
-		hf_error("no node has sent a history; releases up to 0.4.0 keep none, and `lbctl "
-			 "nodes` shows the versions");
+		hf_error("no node has sent a history; see `lbctl status`");
 	return HF_EXIT_UNKNOWN;
 }

@@ -44,17 +44,12 @@ static bool may_all_come_from_restarts(const struct hf_status *s)
 	return may;
 }
 
-/* Whether this is the message that a daemon logs when another daemon of its node exits or crashes.
- * The last two prefixes are those of release 0.1.0. */
+/* Whether this is the message that a daemon logs when another daemon of its node ends. */
 static bool is_exit_message(const char *text)
 {
-	static const char *const prefixes[] = { "lost the connection to ",
-						"lbnode has gone: ", "syncd has gone: " };
+	static const char prefix[] = "lost the connection to ";
 
-	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
-		if (strncmp(text, prefixes[i], strlen(prefixes[i])) == 0)
-			return true;
-	return false;
+	return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 /* Whether lbnode is shutting down: it has closed its socket, but is still connected to syncd. */

@@ -25,8 +25,7 @@
 #define HF_NODE_PROTOCOL 1
 
 /* syncd's error text when it forwards a request to a program on another node, and gets no answer.
- * Older releases behave so for requests that they don't know. lbctl matches this text, so it must
- * not change. */
+ * lbctl matches this text, so it must not change. */
 #define HF_PROGRAM_SILENT "the program does not run there, hangs, or has another version"
 
 struct hf_program {

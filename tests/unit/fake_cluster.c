@@ -214,14 +214,14 @@ static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 		answer.clients = count_clients(number);
 		break;
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
+	case HOLDFAST__TO_NODE__BODY_TRIAL:
 		return answer_done(out);
 	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
+	case HOLDFAST__TO_NODE__BODY_FORGET:
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_RESULT;
 		answer.result = &result;
 		break;
-	case HOLDFAST__TO_NODE__BODY_TRIAL:
-		return n->has_no_trials ? 0 : answer_done(out);
 	default:
 		state.draining = state.sharing = state.others = true;
 		state.quiet_ms = 10000;

@@ -23,7 +23,7 @@ static void init_member(struct fake_node *n, int i)
 	m->port = 6090;
 	m->state = "alive";
 	m->ready = m->serves = true;
-	m->version = "0.1.0";
+	m->version = "1.0.0";
 	m->boot = 0x1111 * (i + 1);
 	m->epoch = 7;
 	m->view = 0xabcdef;
@@ -39,7 +39,7 @@ static void init_syncd(struct fake_node *n, int number)
 	holdfast__status__init(s);
 	s->name = names[number];
 	s->cluster = "fake";
-	s->version = "0.1.0";
+	s->version = "1.0.0";
 	s->ready = s->settled = s->lbnode = true;
 	s->readiness = "ready: it has its snapshot";
 	s->epoch = 7;
@@ -80,7 +80,7 @@ static void init_lbnode(struct fake_node *n, int number)
 
 	holdfast__node_facts__init(f);
 	f->node = names[number];
-	f->version = "0.1.0";
+	f->version = "1.0.0";
 	f->kernel = "6.1.0";
 	f->knows_holds = true;
 	f->up_ms = 1000;
@@ -139,8 +139,8 @@ static void init_lbbgp(struct fake_node *n, int number)
 	holdfast__bgp_state__init(b);
 	b->node = names[number];
 	b->local_as = 65001;
-	b->version = "0.1.0";
-	b->lbnode = "lbnode 0.1.0";
+	b->version = "1.0.0";
+	b->lbnode = "lbnode 1.0.0";
 	b->lease_ms = 2900;
 	b->ready = b->settled = true;
 	b->bird = "2.0.12";

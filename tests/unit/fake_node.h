@@ -39,7 +39,6 @@ struct fake_node {
 	uint8_t key_ids[2], address[FAKE_MEMBERS][4];
 
 	const char *probe_result; /* of each backend; NULL: it sends no probes */
-	bool has_no_trials;	  /* its lbnode is of a version that does not know this question */
 };
 
 /* The messages point into the node itself, so it must not be copied. */

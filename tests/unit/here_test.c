@@ -114,7 +114,7 @@ static void daemons_have_aliases(void **state)
 	must_answer("LBBGP", "here-lbbgp",
 		    "--status --json | jq -c '[.announced, .lease.by, "
 		    ".counters.reconfigurations, .sessions[0].exported.ipv4.of, .vips[0].ms_left]'",
-		    0, "[1,\"lbnode 0.1.0\",3,1,0]");
+		    0, "[1,\"lbnode 1.0.0\",3,1,0]");
 	fake_nodes[0].lbbgp.problems = &ill;
 	fake_nodes[0].lbbgp.n_problems = 1;
 	must_answer("LBBGP", "here-lbbgp", "-s", 1, "BIRD is ill");
@@ -207,8 +207,8 @@ static void a_terminal_gets_fewer_columns_than_a_pipe(void **state)
 	fake_nodes[1].lbnode.draining = true;
 	must_list_nodes(
 		pipe, "node state version bgp vips epoch records waiting flows packets/s drops/s\n"
-		      "a * alive ready 0.1.0 1/1 1/1 7 1000 0 1500 2000 0\n"
-		      "b alive drained 0.1.0 1/1 1/1 7 1001 0 1500 2000 0\n"
+		      "a * alive ready 1.0.0 1/1 1/1 7 1000 0 1500 2000 0\n"
+		      "b alive drained 1.0.0 1/1 1/1 7 1001 0 1500 2000 0\n"
 		      "c dead ? ? ? ? ? ? ? ? ? ?\n\n");
 	must_list_nodes(terminal, "node state bgp vips flows packets/s drops/s\n"
 				  "a * ready 1/1 1/1 1500 2000 0\n"

@@ -566,23 +566,6 @@ static void a_backend_without_a_next_hop_is_told_if_it_has_clients(void **state)
 	must_tell_nothing();
 }
 
-/* They have no codes, so their words say what is told already. */
-static void problems_of_older_daemons_are_recognised(void **state)
-{
-	static char *syncd[] = { "lbnode is not connected: is it running?" };
-	static char *lbbgp[] = { "lbnode has not sent a lease yet" };
-
-	(void)state;
-	reset();
-	a.syncd.problems = syncd;
-	a.syncd.n_problems = a.syncd.own_problems = 1;
-	must_tell_nothing();
-	b.lbbgp.problems = lbbgp;
-	b.lbbgp.n_problems = 1;
-	assert_int_equal(hf_problem_of_lbbgp(&b.lbbgp, 0), HOLDFAST__PROBLEM__LEASE_MISSING);
-	reset();
-}
-
 static void a_drained_node_is_told_with_its_author(void **state)
 {
 	Holdfast__NodeDrain drain = HOLDFAST__NODE_DRAIN__INIT;
@@ -1048,7 +1031,6 @@ int main(void)
 		cmocka_unit_test(a_vip_that_nobody_uses_is_a_doubt_for_an_hour),
 		cmocka_unit_test(a_nodes_fault_is_told_of_that_node),
 		cmocka_unit_test(a_backend_without_a_next_hop_is_told_if_it_has_clients),
-		cmocka_unit_test(problems_of_older_daemons_are_recognised),
 		cmocka_unit_test(a_drained_node_is_told_with_its_author),
 		cmocka_unit_test(vips_on_too_few_nodes_are_told),
 		cmocka_unit_test(what_is_no_nodes_own_is_told_once),

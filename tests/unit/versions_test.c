@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbctl/client/cluster.h"
 #include "tests/unit/fake_cluster.h"
 
 /* The words may be in standard error, too. */
@@ -34,10 +35,10 @@ static void different_versions_are_no_fault(void **state)
 {
 	(void)state;
 	must_print("status", 0, "fake: fine\n\nnode");
-	fake_nodes[1].lbnode.version = "0.2.0";
+	fake_nodes[1].lbnode.version = "1.1.0";
 	must_print("status", 0,
 		   "fake: fine\n"
-		   "nodes run different versions; expected during an upgrade: 0.1.0 on a; 0.2.0 on "
+		   "nodes run different versions; expected during an upgrade: 1.0.0 on a; 1.1.0 on "
 		   "b\n");
 	must_print("status --json", 0, "\"state\": \"fine\"");
 }
@@ -62,14 +63,25 @@ static void a_restart_is_no_fault(void **state)
 	assert_int_equal(pclose(pipe), 0);
 }
 
-static void a_node_that_does_not_know_a_command_is_named(void **state)
+static void the_previous_release_takes_all_commands(void **state)
 {
 	(void)state;
+	fake_nodes[1].lbnode.version = HF_PREVIOUS_RELEASE;
+	must_print("status", 0, HF_PREVIOUS_RELEASE " on b");
 	must_print("reload", 0, "b: lbnode: reloaded");
+}
+
+static void an_older_node_is_a_fault_and_stops_changes(void **state)
+{
+	static const char *const commands[] = { "reload", "confirm", "rollback",
+						"drain backend web/be1 --hold deploy" };
+
+	(void)state;
 	fake_nodes[1].lbnode.version = "0.0.9";
-	fake_nodes[1].has_no_trials = true;
-	must_print("reload", 1,
-		   "b: lbnode: version 0.0.9 does not know this command; upgrade b first");
+	must_print("status", 1, "b: the node runs 0.0.9, which is too old");
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		must_print(commands[i], 1, "b: nothing was changed, because this node runs 0.0.9");
+	must_print("reload --node a", 0, "a: lbnode: reloaded");
 }
 
 static int begin(void **state)
@@ -87,7 +99,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(different_versions_are_no_fault, begin),
 		cmocka_unit_test_setup(a_restart_is_no_fault, begin),
-		cmocka_unit_test_setup(a_node_that_does_not_know_a_command_is_named, begin),
+		cmocka_unit_test_setup(the_previous_release_takes_all_commands, begin),
+		cmocka_unit_test_setup(an_older_node_is_a_fault_and_stops_changes, begin),
 	};
 	int status;
 

@@ -83,17 +83,6 @@ static void a_pool_needs_exactly_one_primary(void **state)
 	assert_string_equal(evaluate(), "fault");
 }
 
-static void an_older_canary_fails_only_on_what_it_has_seen(void **state)
-{
-	(void)state;
-	now.b[0].verification = now.b[1].verification = NULL;
-	assert_string_equal(evaluate(), "pass");
-	now.b[1].address = "c";
-	assert_string_equal(evaluate(), "unverified");
-	now.b[1].failed_checks = 1;
-	assert_string_equal(evaluate(), "missing");
-}
-
 static const char *evaluate_result(char *protocol, struct hf_probe_result result, bool has_control)
 {
 	Holdfast__ServiceState s = HOLDFAST__SERVICE_STATE__INIT;
@@ -150,7 +139,6 @@ int main(void)
 		cmocka_unit_test_setup(a_changed_check_must_pass_unless_its_backend_was_down,
 				       begin),
 		cmocka_unit_test_setup(a_pool_needs_exactly_one_primary, begin),
-		cmocka_unit_test_setup(an_older_canary_fails_only_on_what_it_has_seen, begin),
 		cmocka_unit_test(a_silent_service_counts_only_where_probes_work),
 		cmocka_unit_test(a_failed_probe_counts_only_if_all_backends_confirm_it),
 	};

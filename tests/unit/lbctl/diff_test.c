@@ -75,7 +75,6 @@ static void run(const char *text)
 	stop(NULL);
 	r.config = load(text);
 	r.written.text = (ProtobufCBinaryData){ strlen(text), (uint8_t *)text };
-	r.facts.knows_holds = true;
 	r.all_services.services = r.service_list;
 	r.all_backends.backends = r.backend_list;
 	r.node = (struct hf_node){ "lb1",

@@ -89,9 +89,6 @@ static void seeds_that_are_all_gone_are_named(void **state)
 	set_seeds(0, nodes[0].id);
 	must_tell_nothing();
 	set_seeds(0, 0);
-	b.syncd.seeds = NULL; /* an older syncd */
-	must_tell_nothing();
-	set_seeds(0, 0);
 	cluster.count = 1;
 	must_tell_nothing();
 }
