@@ -13,8 +13,7 @@ struct settings {
 	struct hf_bgp_settings daemon;
 	struct hf_neighbour_spec neighbours[HF_CONFIG_PEERS_MAX];
 	uint32_t neighbour_count;
-	const char *vip; /* the VIP of --drain or --undrain; NULL: all VIPs */
-	bool is_json, announce_only;
+	bool announce_only;
 };
 
 static void parse_neighbour_argument(void *context, const char *text, struct argp_state *state)
@@ -88,27 +87,6 @@ static int print_bird_conf(void *context, const struct hf_daemon_options *option
 	return err;
 }
 
-static int show_status(void *context, const struct hf_daemon_options *options)
-{
-	const struct settings *s = context;
-
-	return hf_exec_lbctl(options, "bgp", "--as-daemon", s->is_json ? "--json" : NULL);
-}
-
-static int drain_service(void *context, const struct hf_daemon_options *options)
-{
-	const struct settings *s = context;
-
-	return hf_exec_lbctl(options, "drain", "service", s->vip ? s->vip : "all");
-}
-
-static int undrain_service(void *context, const struct hf_daemon_options *options)
-{
-	const struct settings *s = context;
-
-	return hf_exec_lbctl(options, "undrain", "service", s->vip ? s->vip : "all");
-}
-
 static int run_lbbgp(void *context, const struct hf_daemon_options *options)
 {
 	return hf_bgp_run(options, &((struct settings *)context)->daemon);
@@ -133,25 +111,6 @@ static const struct hf_program_option own_options[] = {
 	  .help = "With --print-bird-conf: announce only VIPs, and leave the host's routes and "
 		  "syslog alone",
 	  .flag = &settings.announce_only },
-	{ .name = "status",
-	  .letter = 's',
-	  .help = "Alias of `lbctl bgp --here`; exit status: 0 no problem, 1 problems, 2 unknown",
-	  .action = show_status },
-	{ .name = "json",
-	  .help = "With --status: print lbbgp's own JSON object",
-	  .flag = &settings.is_json },
-	{ .name = "drain",
-	  .argument = "VIP",
-	  .is_optional = true,
-	  .help = "Alias of `lbctl drain service VIP --here` (default: all VIPs)",
-	  .text = &settings.vip,
-	  .action = drain_service },
-	{ .name = "undrain",
-	  .argument = "VIP",
-	  .is_optional = true,
-	  .help = "Alias of `lbctl undrain service VIP --here`",
-	  .text = &settings.vip,
-	  .action = undrain_service },
 	{ .name = NULL },
 };
 

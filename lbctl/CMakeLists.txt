@@ -8,7 +8,6 @@ add_library(lbctl_client STATIC
     client/client_sums.c
     client/cluster.c
     client/cluster_json.c
-    client/daemon_status.c
     client/drain_state.c
     client/gather.c
     client/slotless_backends.c

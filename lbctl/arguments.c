@@ -18,16 +18,13 @@
 #define COMMON_SHORT_OPTIONS "-?hi:V"
 #define KEY_POSITIONAL	     1
 
-enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_FIRST_SETTING = 0x100 };
+enum { KEY_PID = 0x80, KEY_FIRST_SETTING = 0x100 };
 
 /* The options that every command accepts. All other options are in the table hf_settings. */
 static const struct option common_options[] = {
-	{ "instance", required_argument, NULL, 'i' },
-	{ "pid", required_argument, NULL, KEY_PID },
-	{ "help", no_argument, NULL, 'h' },
-	{ "usage", no_argument, NULL, 'h' },
+	{ "instance", required_argument, NULL, 'i' }, { "pid", required_argument, NULL, KEY_PID },
+	{ "help", no_argument, NULL, 'h' },	      { "usage", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
-	{ "as-daemon", no_argument, NULL, KEY_AS_DAEMON },
 };
 #define COMMON_OPTION_COUNT (sizeof(common_options) / sizeof(common_options[0]))
 
@@ -99,9 +96,6 @@ static void apply_option(struct parser *p, int key, const char *arg)
 		break;
 	case 'V':
 		p->wants_version = true;
-		break;
-	case KEY_AS_DAEMON:
-		p->arguments->context.as_daemon = true;
 		break;
 	case '?':
 		if (strcmp(arg, "-?") == 0)

@@ -40,8 +40,6 @@ struct hf_context {
 	const char *canary;
 	const char *revision; /* --to: the configuration revision to roll back to */
 	uint32_t count;	      /* 0: the command's own default */
-	/* Print the output of `syncd --status` or `lbbgp --status` (daemon_status.c). */
-	bool as_daemon;
 	bool json, streaming, all, syn, drops, force, offline, strict;
 	const char *file; /* --write: path of the output file */
 	const char *id;	  /* --id: a QUIC connection ID, in hex */

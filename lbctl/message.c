@@ -158,10 +158,10 @@ json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 	json_t *picked = json_object();
 
 	for (const char *at = fields; *at; at += strspn(at, " ")) {
-		char name[32] = "", field[32] = "";
+		char name[32] = "";
 
-		sscanf(at, "%31[^= ]=%31s", name, field);
-		json_object_set(picked, name, json_object_get(all, field[0] ? field : name));
+		sscanf(at, "%31s", name);
+		json_object_set(picked, name, json_object_get(all, name));
 		at += strcspn(at, " ");
 	}
 	return picked;

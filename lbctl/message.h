@@ -43,8 +43,7 @@ void hf_message_sanitize(ProtobufCMessage *message);
  */
 json_t *hf_json_of_message(const ProtobufCMessage *message);
 
-/* Like hf_json_of_message(), but only with the space-separated `fields`, in their order. NAME=FIELD
- * renames a field. */
+/* Like hf_json_of_message(), but only with the space-separated `fields`, in their order. */
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
 
 /* Append to a JSON array, or add members to a JSON object. The arguments are those of

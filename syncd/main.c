@@ -11,7 +11,6 @@
 #include "syncd/keygen.h"
 
 struct settings {
-	bool is_json;
 	/* Arguments that are not options: keygen FILE [add|promote|retire] */
 	unsigned int argument_count;
 	const char *key_file;
@@ -110,26 +109,6 @@ static int run_syncd(void *context, const struct hf_daemon_options *options)
 	return s->key_file ? hf_keygen(s->key_file, s->step) : hf_daemon_run(options);
 }
 
-static int show_status(void *context, const struct hf_daemon_options *options)
-{
-	const struct settings *s = context;
-
-	return hf_exec_lbctl(options, "sync", "--as-daemon", s->is_json ? "--json" : NULL);
-}
-
-static struct settings settings;
-
-static const struct hf_program_option own_options[] = {
-	{ .name = "status",
-	  .letter = 's',
-	  .help = "Alias of `lbctl sync --here`; exit status: 0 no problem, 1 problems, 2 unknown",
-	  .action = show_status },
-	{ .name = "json",
-	  .help = "With --status: print syncd's own JSON object",
-	  .flag = &settings.is_json },
-	{ .name = NULL },
-};
-
 int main(int argc, char **argv)
 {
 	static const struct hf_daemon_program syncd = {
@@ -148,12 +127,12 @@ int main(int argc, char **argv)
 		.instance_doc = "Name of the socket, /run/holdfast/syncd/NAME.sock",
 		.user = "holdfast",
 		.debug = "suspicions of members",
-		.options = own_options,
 		.parse_argument = parse_argument,
 		.check_options = check_arguments,
 		.check = check_config,
 		.run = run_syncd,
 	};
+	struct settings settings = { .step = HF_KEYGEN_NEW };
 
 	return hf_daemon_main(&syncd, &settings, argc, argv);
 }

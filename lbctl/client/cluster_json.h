@@ -18,10 +18,4 @@ json_t *hf_json_of_versions(const struct hf_cluster *cluster);
 /* Returns a string, or null for "". */
 json_t *hf_json_or_null(const char *text);
 
-#define HF_DAEMON_UNKNOWN 2 /* exit status: the daemon did not answer */
-
-/* Returns lbbgp's status if `parts` has HF_PART_BGP, or else syncd's, as a new object. Returns NULL
- * if the daemon did not answer. */
-json_t *hf_json_of_daemon(const struct hf_cluster *cluster, unsigned int parts);
-
 #endif

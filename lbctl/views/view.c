@@ -245,7 +245,6 @@ struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, uns
 {
 	struct hf_cluster *c = hf_view_gather(context, parts, status);
 	size_t count = 0, removed = 0;
-	json_t *json;
 
 	HF_EACH_NODE (n, c) {
 		if (n->services)
@@ -258,13 +257,9 @@ struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, uns
 			   removed ? "only removed backends match" : "nothing matches");
 		*status = HF_EXIT_FAILED;
 	}
-	if (context->as_daemon && *status == HF_EXIT_UNKNOWN)
-		*status = HF_DAEMON_UNKNOWN;
 	if (!context->json)
 		return c;
-	json = context->as_daemon ? hf_json_of_daemon(c, parts) : hf_json_of_cluster(c);
-	if (json)
-		hf_print_json(context, json);
+	hf_print_json(context, hf_json_of_cluster(c));
 	hf_cluster_free(c);
 	return NULL;
 }

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lib/base/log.h"
 #include "lib/daemon/preflight.h"
@@ -103,9 +102,11 @@ static void add_program_options(struct command_line *l)
 
 	for (int i = 0; own && own[i].name; i++) {
 		const struct argp_option option = {
-			own[i].name,	 own[i].letter ? own[i].letter : KEY_OWN + i,
-			own[i].argument, own[i].is_optional ? OPTION_ARG_OPTIONAL : 0,
-			own[i].help,	 own[i].action ? GROUP_INSTEAD : GROUP_RUN,
+			.name = own[i].name,
+			.key = own[i].letter ? own[i].letter : KEY_OWN + i,
+			.arg = own[i].argument,
+			.doc = own[i].help,
+			.group = own[i].action ? GROUP_INSTEAD : GROUP_RUN,
 		};
 
 		add_option(l, &option);
@@ -255,18 +256,4 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	if (l.action)
 		return exit_status(l.action->action(settings, &l.options));
 	return exit_status(run_daemon(&l));
-}
-
-int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
-		  const char *third)
-{
-	const char *arguments[] = { "lbctl", "--here", "--instance", options->instance,
-				    verb,    second,   third,	     NULL };
-	int err;
-
-	execvp("lbctl", (char *const *)arguments);
-	execv("/usr/sbin/lbctl", (char *const *)arguments); /* cron's PATH lacks /usr/sbin */
-	err = -errno;
-	hf_error("can't run lbctl: %s", strerror(errno));
-	return err;
 }

@@ -30,7 +30,6 @@ struct hf_program_option {
 	const char *name;
 	char letter;	      /* the option's short form; 0: it has none */
 	const char *argument; /* the argument's name in --help; NULL: it takes none */
-	bool is_optional;     /* the argument is optional: parse() may get NULL */
 	const char *help;
 	const char **text; /* where the argument is stored as it is; may be NULL */
 	bool *flag;	   /* becomes true if the option is given; may be NULL */
@@ -75,11 +74,5 @@ struct hf_daemon_program {
 
 /* Reads the command line, and does what it says. Returns the exit status. */
 int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int argc, char **argv);
-
-/* Replaces this process by `lbctl --here --instance INSTANCE verb second third`; `third` may be
- * NULL. This keeps old options of the daemons working that have become commands of lbctl. Returns
- * only if lbctl can't be run: -errno, logged. */
-int hf_exec_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
-		  const char *third);
 
 #endif

@@ -71,10 +71,8 @@ def run(build: str, line: str, folder: str) -> subprocess.CompletedProcess[str]:
     if program == "lbctl":
         os.environ["LBCTL"] = path
         path = os.path.join(build, "tests/lbctl_json_test")
-    environment = os.environ | {"PATH": f"{build}/lbctl:{os.environ['PATH']}"}  # for aliases
     return subprocess.run([path, *words], cwd=folder, stdin=subprocess.DEVNULL, text=True,
-                          env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                          timeout=60)
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=60)
 
 
 def add_paths(facts: Facts, path: str, value: Any) -> None:

@@ -22,16 +22,15 @@ static const struct {
 	{ "all", FAKE_ALL },
 };
 
-/* What the program of that variable prints, errors among it, and its exit status. */
-static const char *run(const char *program, const char *instance, const char *command, int *status)
+/* What lbctl prints, errors among it, and its exit status. */
+static const char *run(const char *instance, const char *command, int *status)
 {
 	static char output[1 << 16];
 	char line[512];
 	size_t length;
 	FILE *pipe;
 
-	snprintf(line, sizeof(line), "PATH=${LBCTL%%/*}:$PATH $%s --instance %s %s 2>&1", program,
-		 instance, command);
+	snprintf(line, sizeof(line), "$LBCTL --instance %s %s 2>&1", instance, command);
 	pipe = popen(line, "r");
 	assert_non_null(pipe);
 	length = fread(output, 1, sizeof(output) - 1, pipe);
@@ -40,20 +39,14 @@ static const char *run(const char *program, const char *instance, const char *co
 	return output;
 }
 
-static void must_answer(const char *program, const char *instance, const char *command,
-			int expected, const char *words)
-{
-	int status;
-	const char *output = run(program, instance, command, &status);
-
-	if (status != expected || !strstr(output, words))
-		fail_msg("%s: %s %s: %d, not %d with \"%s\":\n%s", instance, program, command,
-			 status, expected, words, output);
-}
-
 static void must_print(const char *instance, const char *command, int expected, const char *words)
 {
-	must_answer("LBCTL", instance, command, expected, words);
+	int status;
+	const char *output = run(instance, command, &status);
+
+	if (status != expected || !strstr(output, words))
+		fail_msg("%s: %s: %d, not %d with \"%s\":\n%s", instance, command, status, expected,
+			 words, output);
 }
 
 static void must_say(const char *instance, const char *command, int expected, const char *words)
@@ -95,34 +88,19 @@ static void vips_are_drained_by_lbbgp_alone(void **state)
 	must_say("here-lbbgp", "drain service 203.0.113.10", 0, "drained");
 	must_say("here-lbbgp", "drain service all", 0, "drained");
 	must_say("here-lbbgp", "undrain service all", 0, "not drained any more");
+	must_say("here-lbbgp", "drain service web", 2, "not the address of a service");
 	must_say("here-lbnode", "drain service all", 1, "does not run");
 }
 
-/* Which run lbctl, with the paths of JSON and the exit statuses that scripts know. */
-static void daemons_have_aliases(void **state)
+static void a_problem_of_lbbgp_is_shown(void **state)
 {
 	static char *ill = "BIRD is ill";
 
 	(void)state;
-	must_answer("SYNCD", "here-syncd", "--status", 0, "ready: it has its snapshot");
-	must_answer("SYNCD", "here-syncd",
-		    "--status --json | jq -c '[.name, .keys, .counters.probes, "
-		    ".members[1].address, .members[1].conflict, .view]'",
-		    0,
-		    "[\"a\",[\"4f\",\"a0\"],12345,\"192.0.2.12:6090\",null,\"0000000000abcdef\"]");
-	must_answer("SYNCD", "here-none", "--status --json", 2, "it does not run");
-	must_answer("LBBGP", "here-lbbgp",
-		    "--status --json | jq -c '[.announced, .lease.by, "
-		    ".counters.reconfigurations, .sessions[0].exported.ipv4.of, .vips[0].ms_left]'",
-		    0, "[1,\"lbnode 1.0.0\",3,1,0]");
 	fake_nodes[0].lbbgp.problems = &ill;
 	fake_nodes[0].lbbgp.n_problems = 1;
-	must_answer("LBBGP", "here-lbbgp", "-s", 1, "BIRD is ill");
+	must_say("here-lbbgp", "bgp", 1, "BIRD is ill");
 	fake_nodes[0].lbbgp.n_problems = 0;
-	must_answer("LBBGP", "here-lbbgp", "--drain=203.0.113.10", 0, "drained");
-	must_answer("LBBGP", "here-lbbgp", "--undrain", 0, "not drained any more");
-	must_answer("LBBGP", "here-lbbgp", "--drain=web", 2, "not the address of a service");
-	must_answer("LBBGP", "here-none", "--drain", 1, "does not run");
 }
 
 /* As units name it: this process answers for all instances, and the first that is found does. */
@@ -340,7 +318,7 @@ static void wait_probes_a_service_that_has_had_no_client(void **state)
 	fake_nodes[0].probe_result = "refuses";
 	fake_nodes[1].service.has_answered = true;
 	must_print("all", wait, 0, "web: fine");
-	assert_null(strstr(run("LBCTL", "all", wait, &status), "accepts connections"));
+	assert_null(strstr(run("all", wait, &status), "accepts connections"));
 }
 
 static void the_status_is_exported_as_metrics(void **state)
@@ -471,7 +449,7 @@ int main(void)
 		cmocka_unit_test(each_tells_its_own),
 		cmocka_unit_test(status_tells_what_there_is),
 		cmocka_unit_test(vips_are_drained_by_lbbgp_alone),
-		cmocka_unit_test(daemons_have_aliases),
+		cmocka_unit_test(a_problem_of_lbbgp_is_shown),
 		cmocka_unit_test(a_process_names_its_instance),
 		cmocka_unit_test(others_tell_the_overrides),
 		cmocka_unit_test_setup(only_a_terminal_gets_the_rates_of_backends, reset_nodes),
