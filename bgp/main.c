@@ -128,7 +128,6 @@ int main(int argc, char **argv)
 		.user = "holdfast-bgp",
 		.debug = "commands for BIRD",
 		.options = own_options,
-		.abbreviations = { { "d", "debug" } },
 		.parse_argument = parse_neighbour_argument,
 		.check_options = check_arguments,
 		.check = check_config,

@@ -303,7 +303,6 @@ int main(int argc, char **argv)
 		.user = "holdfast-feed",
 		.debug = "each request",
 		.options = own_options,
-		.abbreviations = { { "n", "namespace" }, { "t", "token-file" } },
 		.check_options = check_settings,
 		.run = run_feed,
 	};

@@ -28,13 +28,9 @@ static const struct option common_options[] = {
 };
 #define COMMON_OPTION_COUNT (sizeof(common_options) / sizeof(common_options[0]))
 
-/* Number of abbreviations (--a, --v) that must keep working, although newer options have made them
- * ambiguous. */
-#define ABBREVIATION_COUNT 2
-
 struct parser {
 	struct hf_arguments *arguments;
-	struct option options[COMMON_OPTION_COUNT + HF_SETTING_COUNT + ABBREVIATION_COUNT + 1];
+	struct option options[COMMON_OPTION_COUNT + HF_SETTING_COUNT + 1];
 	char **args; /* the command's name, and its arguments */
 	int arg_count;
 	bool is_given[HF_SETTING_COUNT];
@@ -55,8 +51,6 @@ static void build_long_options(struct option *o)
 	HF_EACH_IN (s, hf_settings, HF_SETTING_COUNT)
 		*o++ = (struct option){ s->name, s->argument ? required_argument : no_argument,
 					NULL, getopt_key(s) };
-	*o++ = (struct option){ "a", no_argument, NULL, getopt_key(hf_setting_find("all")) };
-	*o = (struct option){ "v", no_argument, NULL, 'V' };
 }
 
 static void build_short_options(char *letters)

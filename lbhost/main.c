@@ -439,7 +439,6 @@ int main(int argc, char **argv)
 			"`enable`, the VIPs must be addresses of this host, usually on its "
 			"loopback interface.",
 		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
-		.abbreviations = { { "n", "netns" }, { "s", "stats" }, { "t", "tc" } },
 		.parse_argument = parse_command,
 		.instance = HF_HOST_INSTANCE,
 		.instance_doc = "Name under /sys/fs/bpf/holdfast",

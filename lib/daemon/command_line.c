@@ -5,7 +5,6 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lib/base/log.h"
 #include "lib/daemon/preflight.h"
@@ -77,23 +76,6 @@ static void add_heading(struct command_line *l, int group, const char *text)
 		add_option(l, &(struct argp_option){ .doc = text, .group = group });
 		return;
 	}
-}
-
-/* Adds each abbreviation as a hidden option of its own. argp prefers an exact match, so the
- * abbreviation is no longer ambiguous. */
-static void add_abbreviations(struct command_line *l)
-{
-	for (uint32_t i = 0; i < l->count; i++)
-		for (int k = 0; k < HF_ABBREVIATIONS; k++) {
-			const struct hf_abbreviation *a = &l->program->abbreviations[k];
-			struct argp_option option = l->table[i];
-
-			if (!a->name || !option.name || strcmp(option.name, a->full_name) != 0)
-				continue;
-			option.name = a->name;
-			option.flags |= OPTION_HIDDEN;
-			add_option(l, &option);
-		}
 }
 
 static void add_program_options(struct command_line *l)
@@ -192,7 +174,6 @@ static void parse_command_line(struct command_line *l, int argc, char **argv)
 	add_common_options(l);
 	add_program_options(l);
 	add_heading(l, GROUP_INSTEAD, "Instead of running:");
-	add_abbreviations(l);
 	snprintf(help, sizeof(help), "%s\v%s%s%s", p->about, p->epilog, p->epilog[0] ? "\n\n" : "",
 		 exits);
 	snprintf(version, sizeof(version), "%s (Holdfast) " HF_VERSION, p->name);

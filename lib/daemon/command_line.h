@@ -40,13 +40,6 @@ struct hf_program_option {
 	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `action` */
 };
 
-/* Abbreviated options that an earlier release accepted, and that a newer option would make
- * ambiguous. They are listed so that they keep working. */
-#define HF_ABBREVIATIONS 3
-struct hf_abbreviation {
-	const char *name, *full_name;
-};
-
 struct hf_daemon_program {
 	const char *name;
 	const char *about;	  /* --help, before the options: what the program does */
@@ -58,7 +51,6 @@ struct hf_daemon_program {
 	const char *debug;	  /* --help: what is logged only with --debug */
 	/* The program's own options, up to an entry without a name. May be NULL. */
 	const struct hf_program_option *options;
-	struct hf_abbreviation abbreviations[HF_ABBREVIATIONS];
 	/* Stores an argument that belongs to no option. NULL: there must be none. */
 	void (*parse_argument)(void *settings, const char *argument, struct argp_state *state);
 	/* Called before the daemon runs. If an option is missing, it ends the program by
