@@ -13,7 +13,6 @@
 struct hf_option {
 	const char *name;
 	const char *help; /* help text for this command; NULL: use the text in hf_settings */
-	bool is_hidden;	  /* accepted for the sake of scripts, but has no effect */
 };
 
 #define HF_OPTIONS(...) ((const struct hf_option[]){ __VA_ARGS__, { .name = NULL } })
@@ -24,10 +23,6 @@ struct hf_option {
 #define HF_OPTION_WITH_HELP(option, text)        \
 	{                                        \
 		.name = (option), .help = (text) \
-	}
-#define HF_IGNORED_OPTION(option)                   \
-	{                                           \
-		.name = (option), .is_hidden = true \
 	}
 /* The options shared by commands that show state, and by commands that record a change. */
 #define HF_VIEW_OPTIONS	  HF_OPTION("node"), HF_OPTION("here"), HF_OPTION("json")

@@ -147,8 +147,7 @@ void hf_help_show_command(FILE *out, const struct hf_command *c)
 	if (c->options)
 		fputs("\nOptions:\n", out);
 	for (const struct hf_option *o = c->options; o && o->name; o++)
-		if (!o->is_hidden)
-			show_option(out, o);
+		show_option(out, o);
 	if (c->examples)
 		show_examples(out, c->examples);
 }

@@ -51,8 +51,7 @@ const struct hf_command hf_configuration_commands[] = {
 			HF_OPTION_WITH_HELP("force",
 					    "Go on even if some nodes are away or refuse the "
 					    "file, or another host has one of its VIPs"),
-			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
-			HF_IGNORED_OPTION("reason")),
+			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Put a file's services and pools on all nodes",
 		.details = "To change a pool or a service, edit the configuration file of any one "
 			   "node, or a copy, and apply it. FILE is " HF_DEFAULT_CONFIG
@@ -98,8 +97,7 @@ const struct hf_command hf_configuration_commands[] = {
 			ROLLOUT_OPTIONS,
 			HF_OPTION_WITH_HELP("force",
 					    "Go on even if some nodes can't load their file"),
-			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
-			HF_IGNORED_OPTION("reason")),
+			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Make each node load its own configuration file",
 		.details = "Nothing is copied, so use this after you have edited the files of all "
 			   "nodes. If one node can't load its file, none does.\n"
@@ -109,10 +107,9 @@ const struct hf_command hf_configuration_commands[] = {
 	{
 		.name = "confirm",
 		.run = hf_command_confirm,
-		.options =
-			HF_OPTIONS(HF_OPTION_WITH_HELP("node", "Confirm only on this node"),
-				   HF_OPTION_WITH_HELP("here", "Confirm only on the local node"),
-				   HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.options = HF_OPTIONS(HF_OPTION_WITH_HELP("node", "Confirm only on this node"),
+				      HF_OPTION_WITH_HELP("here", "Confirm only on the local node"),
+				      HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Keep a change that would be rolled back by its timer",
 		.is_rare = true,
 	},
@@ -122,8 +119,7 @@ const struct hf_command hf_configuration_commands[] = {
 		.min_args = 1,
 		.max_args = 1,
 		.run = hf_command_catch_up,
-		.options =
-			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.options = HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Put another node's services and pools on this one",
 		.details = "Run this on a node that has missed a change and keeps its own file. "
 			   "Name a node that has the right one.",

@@ -93,8 +93,7 @@ const struct hf_command hf_installation_commands[] = {
 		.min_args = 1,
 		.max_args = 1,
 		.run = hf_command_learn,
-		.options =
-			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.options = HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Take over the open connections of IPVS",
 		.details =
 			"FILE has the output of `ipvsadm -Lnc`; \"-\" is standard input. These "

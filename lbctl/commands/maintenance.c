@@ -169,8 +169,7 @@ const struct hf_command hf_maintenance_commands[] = {
 		.min_args = 2,
 		.max_args = 2,
 		.run = hf_command_forget,
-		.options =
-			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.options = HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Remove a node that is gone for good from the cluster",
 		.details = "Stop the node first. Until it is forgotten, the other nodes count it "
 			   "as missing. Remove it from their cluster.seeds, too.",

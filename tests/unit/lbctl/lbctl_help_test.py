@@ -124,6 +124,9 @@ class Mistakes(unittest.TestCase):
         for line in ("status --force", "status --f", "status --node", "status -x", "status all"):
             self.assertIn("`lbctl status --help`", self.refusal(line))
 
+    def test_a_command_that_records_no_reason_refuses_one(self) -> None:
+        self.assertIn("reload takes no --reason", self.refusal("reload --reason=x"))
+
     def test_a_bad_reason_or_author_is_named(self) -> None:
         for option, error in (("--reason=M\udce4rz", "reason is not valid UTF-8"),
                               ("--reason='a\tb'", "reason contains a control character"),
