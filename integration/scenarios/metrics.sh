@@ -21,17 +21,16 @@ are_well_formed() {
 }
 is_in_manual() { # PORT...: prints the metrics that it lacks, or lists with other labels
     local port
-    for port; do scrape "$port" | grep -v '^#\|^holdfast_visitors_' || return; done >"$SCRATCH/samples"
+    for port; do scrape "$port" | grep -v '^#' || return; done >"$SCRATCH/samples"
     ! sed -E 's/="[^"]*"//g; s/ .*//' "$SCRATCH/samples" | sort -u |
         grep -vxFf <(sed -n 's/^- `\([^`]*\)`.*/\1/p' docs/reference/metrics.md)
 }
 has_flows() { [ "$(value $lbnode 'holdfast_flows{state="established"}')" -gt 100 ]; }
-# Whatever exports a counter knows it by its former name, too.
-has_former_name() { # NAME FORMER-NAME
+is_exported_alike() { # COUNTER
     local now; now=$(count lb1 "$1")
-    [ "$now" -gt 0 ] && [ "$(count lb1 "$2")" = "$now" ] && has_value $lbnode "holdfast_$2_total" "$now" &&
+    [ "$now" -gt 0 ] && has_value $lbnode "holdfast_$1_total" "$now" &&
         lbctl lb1 counters --here --json |
-        gojq -e --arg name "$2" --argjson now "$now" '.nodes[0].lbnode.counters | any(.name == $name and .count == $now)'
+        gojq -e --arg name "$1" --argjson now "$now" '.nodes[0].lbnode.counters | any(.name == $name and .count == $now)'
 }
 same_as_stats() { has_value $lbnode holdfast_flows_new_total "$(count lb1 flows_new)"; }
 
@@ -49,7 +48,7 @@ expect "the manual lists them all, with their labels" is_in_manual $lbnode $sync
 expect_within 5 "flows are counted" has_flows
 expect_within 5 "counters are those of --stats" same_as_stats
 rehash
-expect_within 10 "counters keep their former names" has_former_name envelopes_known visitors_known
+expect_within 10 "metrics, --stats and lbctl count the same second chances" is_exported_alike envelopes_known
 expect "backends are up" has_value $lbnode 'holdfast_backend_up{pool="gue",backend="be1"}' 1
 expect "the node is ready" has_value $lbnode holdfast_lbnode_ready 1
 expect "all members are alive" has_ones $syncd holdfast_member_alive "$NODES"

@@ -65,17 +65,14 @@ static void put_drops(const struct hf_dataplane *dataplane, FILE *out)
 				(char *)NULL);
 }
 
-/* Writes the data plane's counters (the drops as one metric with a label), the aliases of some of
- * them, and the counters of flow replication. */
+/* Writes the data plane's counters (the drops as one metric with a label), and the counters of
+ * flow replication. */
 static void put_counters(struct hf_dataplane *dataplane, FILE *out)
 {
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (!is_drop(i))
 			put_counter(out, &hf_counter_info[i],
 				    hf_dataplane_read_counter(dataplane, i));
-	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
-		put_counter(out, &hf_counter_aliases[i].info,
-			    hf_dataplane_read_counter(dataplane, hf_counter_aliases[i].counter));
 	put_drops(dataplane, out);
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		put_counter(out, &hf_sharing_info[i], dataplane->sharing_counters[i]);

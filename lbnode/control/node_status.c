@@ -61,8 +61,8 @@ static Holdfast__Counter *make_counter(const char *name, const char *text, uint6
 	return counter;
 }
 
-/* Fills in the data plane's counters and their aliases, the counters of flow replication
- * ("sharing"), and the number of pins (flow table entries) in each state. */
+/* Fills in the data plane's counters, the counters of flow replication ("sharing"), and the number
+ * of pins (flow table entries) in each state. */
 static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_counts *counts,
 			  Holdfast__NodeFacts *to)
 {
@@ -70,12 +70,6 @@ static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_
 		HF_APPEND(to, counters,
 			  make_counter(hf_counter_info[i].name, hf_counter_info[i].text,
 				       hf_dataplane_read_counter(dataplane, i)));
-	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
-		HF_APPEND(to, counters,
-			  make_counter(hf_counter_aliases[i].info.name,
-				       hf_counter_aliases[i].info.text,
-				       hf_dataplane_read_counter(dataplane,
-								 hf_counter_aliases[i].counter)));
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
 		HF_APPEND(to, sharing_counters,
 			  make_counter(hf_sharing_info[i].name, hf_sharing_info[i].text,

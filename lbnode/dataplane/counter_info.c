@@ -12,12 +12,6 @@ const struct hf_counter_info hf_counter_info[HF_COUNTER_END] = { HF_COUNTERS(INF
 const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END] = { HF_SHARING_COUNTERS(
 	INFO) };
 
-const struct hf_counter_alias hf_counter_aliases[HF_COUNTER_ALIASES] = {
-	{ { "VISITORS_KNOWN", "former name of envelopes_known" }, HF_COUNT_ENVELOPES_KNOWN },
-	{ { "VISITORS_SENT_ON", "former name of envelopes_sent_on" }, HF_COUNT_ENVELOPES_SENT_ON },
-	{ { "VISITORS_UNKNOWN", "former name of envelopes_unknown" }, HF_COUNT_ENVELOPES_UNKNOWN },
-};
-
 const char *const hf_pin_state_names[HF_PIN_STATES] = {
 	[HF_PIN_NONE] = "free",		[HF_PIN_EMBRYONIC] = "embryonic",
 	[HF_PIN_TENTATIVE] = "adopted", [HF_PIN_ESTABLISHED] = "established",

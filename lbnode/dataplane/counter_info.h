@@ -21,14 +21,6 @@ struct hf_counter_info {
 extern const struct hf_counter_info hf_counter_info[HF_COUNTER_END];
 /* lbnode's own counters, of the flows that it shares with other nodes. */
 extern const struct hf_counter_info hf_sharing_info[HF_SHARING_COUNTER_END];
-/* An old name of a counter, which is still exported for dashboards and scripts. */
-struct hf_counter_alias {
-	struct hf_counter_info info;
-	enum hf_counter counter;
-};
-
-#define HF_COUNTER_ALIASES 3
-extern const struct hf_counter_alias hf_counter_aliases[HF_COUNTER_ALIASES];
 
 extern const char *const hf_pin_state_names[HF_PIN_STATES];
 

@@ -84,9 +84,6 @@ static void show_counters(struct report *s)
 	fprintf(s->out, s->json ? "\n \"counters\": {" : "Packets\n");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		show_counter(s, i == 0, &hf_counter_info[i], read_counter(s, i));
-	for (int i = 0; i < HF_COUNTER_ALIASES; i++)
-		show_counter(s, false, &hf_counter_aliases[i].info,
-			     read_counter(s, hf_counter_aliases[i].counter));
 	fprintf(s->out, s->json ? "}," : "");
 }
 
