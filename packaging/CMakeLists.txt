@@ -98,7 +98,6 @@ add_custom_command(
     DEPENDS yaml-manual ${PROJECT_SOURCE_DIR}/docs/reference/keys.md VERBATIM)
 install(FILES ${page} DESTINATION share/man/man5 COMPONENT node OPTIONAL)
 add_custom_target(manuals DEPENDS ${pages} ${page} ${changes})
-add_subdirectory(downgrade)
 
 # Both shells read --help themselves.
 foreach(program lbnode syncd lbbgp lbhost holdfast-feed)

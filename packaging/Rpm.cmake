@@ -27,14 +27,6 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
     hf_scriptlet(${component} post_uninstall postrm "[ \"$1\" = 0 ] || exit 0\nset -- remove")
 endforeach()
 
-function(hf_downgrade_scriptlet name program)
-    set(package ${CPACK_RPM_${name}_PACKAGE_NAME})
-    configure_file(rpm-pre.in rpm/${package}.pre @ONLY)
-    set(CPACK_RPM_${name}_PRE_INSTALL_SCRIPT_FILE ${CMAKE_CURRENT_BINARY_DIR}/rpm/${package}.pre PARENT_SCOPE)
-endfunction()
-hf_downgrade_scriptlet(NODE lbnode)
-hf_downgrade_scriptlet(HOST lbhost)
-
 set(CPACK_RPM_COMPONENT_INSTALL ON)
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_LICENSE "BSD-2-Clause AND MIT") # uPlot; CPack has one licence for all components

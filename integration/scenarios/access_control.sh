@@ -1,6 +1,5 @@
 #!/bin/bash
-# What local users, neighbours and the writer of a service file can't do (docs/internals/threat-model.md), and when the downgrade
-# check must not say "safe".
+# What local users, neighbours and the writer of a service file can't do (docs/internals/threat-model.md).
 #
 #   integration/scenarios/access_control.sh
 SELF=$(readlink -f "$0") SERVERS=2
@@ -19,8 +18,6 @@ write_file() { # POOL ADDRESS...
 serves_only() { has "$1" services "[.nodes[] | select(.local).services[] | select(.pool != \"web\").address] == [$2]"; } # SERVER JSON
 drains_nothing() { has "$1" nodes '.nodes[] | select(.local).lbnode.removed_services_ms == 0'; } # SERVER
 as_user() { in_ns "$1" setpriv --reuid nobody --regid "$2" --clear-groups "${@:3}"; } # HOST GROUP COMMAND...
-check_downgrade() { in_ns s1 packaging/downgrade/check --instance=s1 --config=$RUN/s1.yaml "$@"; }
-findings_for() { { check_downgrade "$1" || true; } | grep -A 20 '^A downgrade to'; } # RELEASE
 
 write_small_config 'arp: true' $VIP4
 write_file a 192.0.2.101 192.0.2.1 2001:db8::22
@@ -49,28 +46,12 @@ write_file b 192.0.2.102
 expect_within 10 "a file may replace all its pools" serves_only s1 '"192.0.2.102"'
 write_file c 192.0.2.103 2001:db8::22
 expect_within 10 "but not again while their tables drain" says s1 lbnode "no room for its table"
-expect_within 10 "a drain forbids a downgrade to 0.2.0" is_refused 1 "connections of removed services" check_downgrade 0.2.0
 for x in s1 s2; do echo 'timeouts: {drain: 4}' >>$RUN/$x.yaml; done
 lbctl s1 reload >/dev/null
 expect_within 20 "the new pool comes when they have drained" serves_only s1 '"192.0.2.103"'
 
 switch_off s2
 stop_agent s1
-expect_refusal "a node that does not answer forbids a downgrade" 1 "lbnode does not answer" check_downgrade 0.2.0
 start_daemon s1 lbnode "$BIN/lbnode/lbnode" --instance s1 --config $RUN/s1.yaml
 expect_within 30 "outside its unit, too, lbnode reaches syncd" has s1 nodes '.nodes[] | select(.local).lbnode.sharing'
 expect "a node that is down keeps its addresses" serves_only s1 '"192.0.2.103"'
-
-set_hook s1 tc
-stop_agent s1
-start_agent s1
-expect_within 30 "a node in tc forbids a downgrade" is_refused 1 "cannot take over from tc" check_downgrade bf9121f9
-sed -i 's|port: 80,|& deny: [198.51.100.0/24],|' $FILE
-expect_refusal "a service file's new key forbids a downgrade" 1 "$FILE:3: services.0..deny: unknown key" check_downgrade bf9121f9
-rm $FILE
-expect_refusal "a file that can't be read is not checked" 1 "not checked: .*$FILE" check_downgrade bf9121f9
-sed -i '/^service_file/d' $RUN/s1.yaml
-expect "0.3.0 stays in tc if the file says so" does_not_print "chosen tc" findings_for 0.3.0
-sed -i 's/, xdp_mode: tc//' $RUN/s1.yaml
-expect "otherwise it might harm the card" grep "not checked: lbnode has chosen tc" <(findings_for 0.3.0)
-expect_refusal "the wrong instance is not called safe" 3 "instance s1 runs here" check_downgrade --instance=other bf9121f9

@@ -16,9 +16,6 @@ changes weight be2 7 --by oncall --reason "slow disk"
 for _ in 1 2; do expect "a hold is set, however often" changes drain backend be2 --hold deploy; done
 on_terminal status
 expect "status shows the hold on a terminal" printed '+/be2.*hold deploy'
-PATH=$BIN/lbctl:$PATH in_ns lb1 packaging/downgrade/check --instance="${PREFIX}lb1" \
-    --config="$RUN/lb1/holdfast.yaml" 0.4.0 >"$SCRATCH/text" || true
-expect "the check before a downgrade objects to the hold" printed 'ignores holds'
 kill_backend be2
 for _ in 1 2; do expect "a hold is ended, however often" changes undrain backend be2 --hold deploy; done
 expect_refusal "wait fine accepts no check from before the restart" \

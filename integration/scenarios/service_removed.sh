@@ -23,9 +23,6 @@ diff_warns() { # of the flows that will end
     grep -q -- "^service *[1-9][0-9]* *- $vip port 80 tcp: new connections are refused.*withdrawn" \
         "$SCRATCH/diff"
 }
-check_downgrade() { # RELEASE
-    PATH=$BIN/lbctl:$PATH in_ns lb1 packaging/downgrade/check --instance="${PREFIX}lb1" --config="$RUN/lb1/holdfast.yaml" "$1"
-}
 none_has_ended() { ! grep -e ' broke' -e ' closed' "$SCRATCH/load.log"; }
 
 start_load 500
@@ -35,7 +32,6 @@ expect "all nodes reload" lbctl lb1 reload
 expect "new connections to a removed service are refused" refuses "$vip"
 restart_lbnodes TERM
 expect "they are refused after a restart" refuses "$vip"
-expect_refusal "a downgrade that would lose the service is not safe" 1 "removed services; wait" check_downgrade 0.2.0
 a_round
 expect "the connections that there were go on" none_has_ended
 expect "all nodes still announce the VIP" all_announced

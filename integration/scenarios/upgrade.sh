@@ -1,9 +1,9 @@
 #!/bin/bash
 # 2,000 connections survive an upgrade from the last release, and downgrades to it, nodes first and backends first, while pools
 # change and nodes of either version die. Once a node has settled, neither version's `lbctl status` reports a problem.
-# Each downgrade of a node follows the advice of packaging/downgrade/check. HF_RELEASE=d90eb36 tries an older release.
+# Before a node is downgraded, the last release's `lbctl check` must accept its file.
 # lab up --frr
-COMMIT=${HF_RELEASE:-$("$(dirname "$0")/../../scripts/last-release")} || exit
+COMMIT=$("$(dirname "$0")/../../scripts/last-release") || exit
 RELEASE=$("$(dirname "$0")/../../scripts/build-release" "$COMMIT") || exit # 77: there is no history to build it from
 source "$(dirname "$0")/../lib/scenario.sh"
 source integration/lib/events.sh
@@ -22,27 +22,12 @@ is_fine_while() { # COMMAND...: whenever somebody looks
 keeps_weight() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .weight == 50)'; } # NODE
 restart_lbhosts() { local x; for x in $BACKEND_NAMES; do stop_program "$x" lbhost; return_lbhost "$x"; done; }
 
-advise() { # NODE
-    PATH=$BIN/lbctl:$PATH in_ns "$1" packaging/downgrade/check --instance="$PREFIX$1" --config="$RUN/$1/holdfast.yaml" "$COMMIT"
+downgrade_node() { # NODE
+    by_release lbctl "$1" check "$RUN/$1/holdfast.yaml" >/dev/null || die "the last release refuses the file of $1"
+    by_release restart_programs "$1"
 }
-advises() { grep -q "$2" <<<"$(advise "$1")"; } # NODE TEXT
-follow_advice() { # NODE
-    if advises "$1" 'set `settle: false`'; then # in a lab of one node
-        use_pins
-        edit_config "$1" '/settle:/d'
-    fi
-    advise "$1" | sed -n 's/.*`rm \(.*\)`$/\1/p' | xargs -r rm || true
-    wait_for 20 "a downgrade of $1 to be safe" advise "$1"
-}
-downgrade_node() { follow_advice "$1"; by_release restart_programs "$1"; } # NODE
 downgrade_nodes() { local x; for x in $NODE_NAMES; do downgrade_node "$x"; done; }
-# For a release without returns, the check advises a pause before and after.
-downgrade_backends() {
-    [ "$COMMIT" != d90eb36 ] || wait_for 20 "the last change of a pool to end" has lb1 backends \
-        'each_backend(true; .why_pins // "" | test("a list|different tables") | not)'
-    by_release restart_lbhosts
-    [ "$COMMIT" != d90eb36 ] || wait_for 20 "nodes to miss all returns" has lb1 backends 'each_backend(true; .returns | not)'
-}
+downgrade_backends() { by_release restart_lbhosts; }
 
 # After one change, a slot's previous backend would still lead to its connections.
 change_twice() { pick_backend; remove_two a_round; rehash; a_round; }
