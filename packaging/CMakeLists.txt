@@ -29,10 +29,6 @@ install(DIRECTORY ansible DESTINATION share/doc/holdfast/examples COMPONENT node
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION share/doc/holdfast COMPONENT node)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/holdfast COMPONENT node PATTERN *.css EXCLUDE
         PATTERN holdfast.yaml EXCLUDE)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS moved-pages.txt MovedPages.cmake)
-execute_process(COMMAND ${CMAKE_COMMAND} -DTO=${CMAKE_CURRENT_BINARY_DIR}/moved -P ${CMAKE_CURRENT_SOURCE_DIR}/MovedPages.cmake
-                COMMAND_ERROR_IS_FATAL ANY)
-install(DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/moved/ DESTINATION share/doc/holdfast COMPONENT node)
 # The manual's pages link to the example by this path.
 install(CODE [[file(CREATE_LINK examples/holdfast.yaml "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/doc/holdfast/holdfast.yaml" SYMBOLIC)]]
         COMPONENT node)

@@ -8,16 +8,11 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 import unittest
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
 os.chdir(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../.."))
 PAGES = glob.glob("*.md") + glob.glob("docs/**/*.md", recursive=True)
-# Packages of released versions have installed these, and their programs print some of them.
-FORMER = """architecture backends bgp connections contributing dependencies direct feed formats
-    health kubernetes lab lbctl limits metrics named-connections operator-guide outages performance
-    pools steady syncd systems web""".split()
 
 
 def read(path):
@@ -56,14 +51,13 @@ class Manual(unittest.TestCase):
         self.assertEqual(pages - set(dict(links("docs/README.md"))), set())
         self.assertEqual(on_site, pages)
 
-    def test_former_pages_lead_to_present_ones(self):
-        with tempfile.TemporaryDirectory() as folder:
-            subprocess.run(["cmake", f"-DTO={folder}", "-P", "packaging/MovedPages.cmake"],
-                           check=True)
-            for name in FORMER:
-                pages = {path.replace(folder, "docs") for path, _ in links(f"{folder}/{name}.md")}
-                self.assertTrue(pages, name)
-                self.assertEqual(pages - set(PAGES), set())
+    def test_pages_that_the_code_names_exist(self):
+        sources = [path for folder in "bgp feed lbctl lbhost lbnode lib syncd".split()
+                   for path in glob.glob(f"{folder}/**/*.[ch]", recursive=True)]
+        named = {page for path in sources + glob.glob("packaging/*.service")
+                 for page in re.findall(r"\bdocs/[\w/-]+\.md", read(path))}
+        self.assertTrue(named)
+        self.assertEqual(named - set(PAGES), set())
 
     def test_recipes_are_valid_and_shown_whole(self):
         examples = glob.glob("examples/*.yaml")
