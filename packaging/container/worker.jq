@@ -7,14 +7,9 @@ def meets_expression:
 def meets_selector: all(.matchLabels // {} | to_entries[]; $labels[.key] == .value) and all(.matchExpressions[]?; meets_expression);
 def is_selected: .nodeSelectors == null or any(.nodeSelectors[]; meets_selector);
 
-# Charts up to 0.2.0 pass their peers in the environment.
-def sessions_of_older_chart:
-    [$ENV.BGP_PEERS // "" | scan("([^ ]+)=([^ ]+)@([0-9]+)") | {name: .[0], address: .[1], "as": (.[2] | tonumber), bfd: ($ENV.BGP_BFD == "on")}];
-
 {kubernetes: true} + .
 | .node += {name: $ENV.NODE_NAME[:63], gossip_address: ($ENV.HOST_IPS / ",")[0], interfaces: ($interfaces / " ")}
 | .metrics.address = ($ENV.METRICS_IP // "127.0.0.1")
-| if sessions_of_older_chart != [] then .bgp.sessions = sessions_of_older_chart else . end
 | if .bgp.sessions then .bgp.sessions |= map(select(is_selected) | del(.nodeSelectors)) else . end
 | if .bgp.sessions == [] then .bgp.sessions = null else . end
 | if .bgp.sessions[0].local_as then .bgp.local_as = .bgp.sessions[0].local_as else . end
