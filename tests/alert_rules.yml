@@ -2,32 +2,20 @@
 rule_files: [../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 15s
 tests:
-    - name: nodes of release 0.4.0 page once for an outage, and not for a dead node
+    - name: nodes that can't tell the status page once for an outage
       interval: 1m
       input_series:
           - {series: 'up{job="holdfast", instance="a:9160"}', values: 1x20}
           - {series: 'up{job="holdfast", instance="b:9160"}', values: 1x20}
-          - {series: 'up{job="holdfast", instance="c:9160"}', values: 0x20}
           - {series: 'holdfast_lbnode_info{job="holdfast", instance="a:9160"}', values: 1x20}
           - {series: 'holdfast_lbnode_info{job="holdfast", instance="b:9160"}', values: 1x20}
+          - {series: 'holdfast_status_known{job="holdfast", instance="a:9160", cluster="east"}', values: 0x20}
+          - {series: 'holdfast_status_known{job="holdfast", instance="b:9160", cluster="east"}', values: 0x20}
           - {series: 'holdfast_pool_fail_open{job="holdfast", instance="a:9160", pool="web"}', values: 0x9 1x10}
           - {series: 'holdfast_pool_fail_open{job="holdfast", instance="b:9160", pool="web"}', values: 0x9 1x10}
       promql_expr_test:
           - {expr: &pages 'count by (alertname, cluster) (ALERTS{severity="page", alertstate="firing"})', eval_time: 9m, exp_samples: []}
           - {expr: *pages, eval_time: 12m, exp_samples: [{labels: '{alertname="HoldfastOutage"}', value: 1}]}
-
-    - name: a cluster that is fine hides no outage of one with release 0.4.0
-      interval: 1m
-      input_series:
-          - {series: 'up{job="holdfast", instance="new:9160"}', values: 1x20}
-          - {series: 'up{job="holdfast", instance="old:9160"}', values: 1x20}
-          - {series: 'holdfast_lbnode_info{job="holdfast", instance="new:9160"}', values: 1x20}
-          - {series: 'holdfast_lbnode_info{job="holdfast", instance="old:9160"}', values: 1x20}
-          - {series: 'holdfast_status_known{job="holdfast", instance="new:9160", cluster="new"}', values: 1x20}
-          - {series: 'holdfast_status_state{job="holdfast", instance="new:9160", cluster="new", state="fine"}', values: 1x20}
-          - {series: 'holdfast_vip_announced{job="holdfast", instance="old:9162", vip="192.0.2.1"}', values: 0x20}
-      promql_expr_test:
-          - {expr: *pages, eval_time: 3m, exp_samples: [{labels: '{alertname="HoldfastOutage"}', value: 1}]}
 
     - name: a cluster that is fine hides no death of another one
       interval: 1m
@@ -86,11 +74,12 @@ tests:
           - {expr: &routes 'count by (alertname, team) (ALERTS{severity="page", alertstate="firing"})', eval_time: 3m,
              exp_samples: [{labels: '{alertname="HoldfastOutage", team="edge"}', value: 1}]}
 
-    - name: the pages for older nodes and for dead ones have the targets' labels, too
+    - name: the pages for nodes without a status and for dead ones have the targets' labels, too
       interval: 1m
       input_series:
           - {series: 'up{job="holdfast", instance="a:9160", team="edge"}', values: 1x4 0x10}
           - {series: 'holdfast_lbnode_info{job="holdfast", instance="a:9160", team="edge"}', values: 1x4 stale}
+          - {series: 'holdfast_status_known{job="holdfast", instance="a:9160", team="edge", cluster="east"}', values: 0x4 stale}
           - {series: 'holdfast_pool_fail_open{job="holdfast", instance="a:9160", team="edge", pool="web"}', values: 1x4 stale}
       promql_expr_test:
           - {expr: *routes, eval_time: 3m, exp_samples: [{labels: '{alertname="HoldfastOutage", team="edge"}', value: 1}]}

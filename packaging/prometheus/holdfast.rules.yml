@@ -10,11 +10,9 @@ groups:
                 unless on (job, instance) label_join(
                     label_replace(holdfast_unused_metrics_port, "host", "$1", "instance", "(.*):[0-9]+"),
                     "instance", ":", "host", "port")
-          # No node exports the status, or one is of release 0.4.0 or older, and may belong to a cluster that does not.
+          # No node exports the status.
           - record: holdfast:status_missing
-            expr: >-
-                count by (job) (holdfast_lbnode_info unless on (job, instance) holdfast_status_known)
-                or (count by (job) (up{job="holdfast"}) unless on (job) holdfast_status_state)
+            expr: count by (job) (up{job="holdfast"}) unless on (job) holdfast_status_state
 
           # These alerts name the parts that have failed. They don't page.
           - alert: HoldfastGone
