@@ -9,16 +9,12 @@
       check_mode: false
       changed_when: false
 
-    # Earlier packages than this role have no group for the key alone.
-    - name: Look for the group of the cluster key
-      ansible.builtin.getent: {database: group, key: holdfast-key, fail_key: false}
-
     - name: Write the cluster key
       ansible.builtin.copy:
         content: "{{ holdfast_cluster_key or _holdfast_key }}"
         dest: "{{ _holdfast_key_file }}"
         owner: root
-        group: "{{ 'holdfast-key' if ansible_facts.getent_group['holdfast-key'] else 'holdfast' }}"
+        group: holdfast-key
         mode: "0640"
         backup: true
       when: _holdfast_key_file != '' and (holdfast_cluster_key or _holdfast_key) | trim != ''

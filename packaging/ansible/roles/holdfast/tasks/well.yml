@@ -1,10 +1,8 @@
-# Drains are no fault, nor are versions that differ during an upgrade, which 0.1.0 reports without a code.
+# Drains are no fault, nor are versions that differ during an upgrade.
 - name: Check the cluster
   vars:
     _status: "{{ _holdfast_status.stdout | default('{}', true) | from_json }}"
-    _faults: >-
-        {{ _status.problems | default([]) | selectattr('severity', 'in', ['outage', 'fault']) |
-           rejectattr('text', 'match', 'nodes run different versions') }}
+    _faults: "{{ _status.problems | default([]) | selectattr('severity', 'in', ['outage', 'fault']) }}"
   block:
     - name: Wait until the cluster has no fault
       ansible.builtin.command: lbctl status --json
