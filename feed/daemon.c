@@ -181,9 +181,9 @@ static void read_node_report(struct feed *f)
 	free(report);
 }
 
-/* Marks the status file as stopped, or deletes it. Older releases don't update that file, so it
- * would go stale after a downgrade. It is kept only with --node-report, an option that older
- * releases refuse to start with. */
+/* With --node-report, the node depends on this feed, so the status file says that it has stopped.
+ * Otherwise the file is deleted: it would go stale, and nodes would warn of a feed that an operator
+ * has stopped on purpose. */
 static void report_stop(const struct feed *f)
 {
 	const struct hf_feed_status stopped = { .error = "it has been stopped" };

@@ -10,8 +10,7 @@ function whatOf(o) {
 	return o.weight ? `weight ${o.weight}` : words[o.action] ?? o.action;
 }
 
-// "drained by alice: new disk"; of a backend's override, or of a drained node. Nodes of an older
-// version do not say by whom.
+// "drained by alice: new disk"; of a backend's override, or of a drained node.
 export function said(o, what = whatOf(o)) {
 	return o ? `${what} by ${o.author || "an operator"}: ${o.reason || "no reason given"}` : what;
 }

@@ -123,7 +123,7 @@ function sumPast(nodes) {
 	return sums;
 }
 
-// What nodes remember from before the page was opened. Those of older versions remember nothing.
+// What nodes remember from before the page was opened.
 export async function addPast() {
 	const { nodes } = await ask("past").catch(() => ({ nodes: [] }));
 	const sums = sumPast(nodes);

@@ -92,7 +92,7 @@ expect "also after a reboot" has_chosen native 'although interface tap'
 reboot_instance s1
 rm /var/lib/holdfast/s1.native
 run_node
-expect "and if a former release ran before that" has_chosen native 'although interface tap'
+expect "and if its state directory has no note of that" has_chosen native 'although interface tap'
 detach "${NODE[@]}"
 run_node
 expect "a new one chooses tc" has_chosen tc 'tap .* not known'
@@ -113,7 +113,7 @@ run_node
 expect "nor does it end native XDP" has_chosen native forwarding:
 detach "${NODE[@]}"
 
-# lbhost can't be told to use native XDP, so it gets the link of a node, as from a former release.
+# lbhost can't be told to use native XDP, so it gets the link of a node.
 configure native tap
 run_node
 mkdir /sys/fs/bpf/holdfast/s1-host

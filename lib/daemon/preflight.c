@@ -46,8 +46,8 @@ int hf_preflight_check_capabilities(void)
 
 int hf_preflight_drop_capabilities(bool changes_users)
 {
-	/* Retain CAP_SETUID and CAP_SETGID only if the process has them. Operators' own systemd
-	 * units for older releases of lbnode don't grant them. */
+	/* Retain CAP_SETUID and CAP_SETGID only if the process has them. An operator's own systemd
+	 * unit need not grant them. */
 	bool retains_setuid = changes_users && capng_have_capability(CAPNG_PERMITTED, CAP_SETUID) &&
 			      capng_have_capability(CAPNG_PERMITTED, CAP_SETGID);
 

@@ -25,7 +25,8 @@
 #define HF_NODE_PROTOCOL 1
 
 /* syncd's error text when it forwards a request to a program on another node, and gets no answer.
- * lbctl matches this text, so it must not change. */
+ * A program also gives none to a request that it does not know. lbctl matches this text, so it must
+ * not change. */
 #define HF_PROGRAM_SILENT "the program does not run there, hangs, or has another version"
 
 struct hf_program {

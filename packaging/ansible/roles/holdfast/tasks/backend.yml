@@ -38,7 +38,7 @@
   vars:
     _has: "{{ ([''] + _holdfast_options.stdout_lines | default([])) | last | split | join(' ') }}"
     _by_hand: "{{ not holdfast_addresses | bool or (_has != '' and '--set-up' not in _has) }}"
-    # On some cards, `lbhost enable` of 0.3.0 has added --tc.
+    # The file may end with a --tc that `lbhost enable` has added for this card.
     _differs: "{{ not _by_hand | bool and _has not in [_options ~ ' --set-up', _options ~ ' --set-up --tc'] }}"
     # A prefix has always been named, whatever the options say.
     _named: "{{ holdfast_host_options | regex_findall('--vip[ =](\\S+)') }}"

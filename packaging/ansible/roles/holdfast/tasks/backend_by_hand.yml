@@ -1,4 +1,4 @@
-# For backends that an earlier version of this role set up, and for those whose VIPs are somebody else's business.
+# For backends whose options lack --set-up, and for those whose VIPs are somebody else's business.
 - name: Addresses
   ansible.builtin.include_tasks: addresses.yml
   when: holdfast_addresses | bool
