@@ -100,7 +100,7 @@ static void print_bfd(FILE *out)
 }
 
 /* Returns whether a backend is now reached by a default route from BIRD whose metric is below
- * KERNEL_METRIC, as with the bird.conf of older releases. Raising that metric could move tunnel
+ * KERNEL_METRIC. Raising that metric could move tunnel
  * traffic to the management network. */
 static bool relies_on_precedence(const struct hf_config *config, uint32_t family)
 {

@@ -18,8 +18,7 @@
 
 #define FILE_MAX (8 << 20) /* the largest include file has a tenth of this size */
 #define NODE	 "node"	   /* a line of the drains file that means: all VIPs are drained */
-/* Keywords in the drains file. A DECISIONS line shows that the file's writer records cluster-wide
- * drain decisions, each in a DECISION line. Releases up to 0.4.0 skip both. */
+/* lbbgp 0.5.0 trusts the DECISION lines of the drains file only if it has this line. */
 #define DECISIONS "decisions"
 #define DECISION  "decision " /* followed by: version, 1 if drained or else 0, VIP */
 
@@ -70,11 +69,8 @@ void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms n
 	char *rest = text, *line;
 	struct hf_prefix vip;
 
-	a->has_older_drains = text;
 	while (text && (line = strsep(&rest, "\n"))) {
-		if (strcmp(line, DECISIONS) == 0)
-			a->has_older_drains = false;
-		else if (strncmp(line, DECISION, strlen(DECISION)) == 0)
+		if (strncmp(line, DECISION, strlen(DECISION)) == 0)
 			load_decision(line + strlen(DECISION), a, now);
 		else if (strcmp(line, NODE) == 0)
 			hf_announcer_drain(a, NULL, true, now);
@@ -90,8 +86,7 @@ static void write_drains(FILE *out, const struct hf_announcer *a)
 
 	if (a->drained)
 		fprintf(out, NODE "\n");
-	if (!a->has_older_drains)
-		fprintf(out, DECISIONS "\n");
+	fprintf(out, DECISIONS "\n");
 	for (const struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
 		hf_vips_format(&vip->facts.prefix, text);
 		if (vip->drained)

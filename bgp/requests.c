@@ -150,7 +150,7 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 					     sent.ms < now.ms ? sent : now) < 0)
 			hf_error("no memory for lbnode's lease of %u VIPs", b->pending_vip_count);
 		b->pending_vip_count = 0;
-		if (lease->has_decisions && hf_announcer_apply_decisions(&b->announcer))
+		if (hf_announcer_apply_decisions(&b->announcer))
 			hf_drains_save(b->options.instance, &b->announcer);
 		hf_lease_end_save(b->options.instance, b->announcer.lease_until);
 		hf_bgp_tick(b);

@@ -343,7 +343,6 @@ target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes lbnode_drains)
 
 # The state machine of the configuration. Without I/O.
 add_library(lbnode_config_core STATIC
-    config/core/compat.c
     config/core/journal.c
     config/core/merge.c
     config/core/node_membership.c
@@ -367,6 +366,16 @@ add_library(lbnode_config STATIC
     config/staging.c
     config/rollback_file.c)
 target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core)
+
+# Converts the KV entries and the history of earlier releases. Without I/O.
+add_library(lbnode_migration_core STATIC
+    migration/core/entries.c
+    migration/core/history.c)
+target_link_libraries(lbnode_migration_core PUBLIC lbnode_config_core lbnode_health_core)
+
+# Converts the state directory of earlier releases.
+add_library(lbnode_migration STATIC migration/migration.c)
+target_link_libraries(lbnode_migration PUBLIC lbnode_config lbnode_migration_core)
 
 # The history of rates, and the busiest clients. Without I/O.
 add_library(lbnode_control_core STATIC
@@ -411,4 +420,4 @@ target_link_libraries(lbnode_control PUBLIC lbnode_balance lbnode_reach lbnode_c
                       lbnode_control_core m)
 
 add_executable(lbnode events.c warm_start.c loop_steps.c main.c open_steps.c run.c steps.c)
-target_link_libraries(lbnode PRIVATE lbnode_control)
+target_link_libraries(lbnode PRIVATE lbnode_control lbnode_migration)

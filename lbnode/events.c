@@ -24,6 +24,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
+#include "lbnode/migration/core/entries.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
@@ -269,7 +270,8 @@ static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_
 	struct hf_parts *p = context;
 
 	hf_shared_set_clock(p->shared, clock, hf_now());
-	hf_shared_merge(p->shared, entries, count, hf_now());
+	for (uint32_t i = 0; i < count; i++)
+		hf_migration_merge(p->shared, &entries[i], hf_now());
 	for (uint32_t i = 0; i < count; i++)
 		hf_blackhole_handle_entry(&p->vip_probes.detector, &entries[i], hf_now());
 	hf_check_runner_reschedule(&p->checks.runner);

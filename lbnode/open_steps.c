@@ -21,6 +21,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
+#include "lbnode/migration/migration.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/network/uplink_probes.h"
 #include "lbnode/parts.h"
@@ -68,6 +69,11 @@ static void release_lock(struct hf_parts *p)
 {
 	if (p->lock_fd >= 0)
 		close(p->lock_fd);
+}
+
+static int migrate_state(struct hf_parts *p)
+{
+	return hf_migration_run(p->lbnode.instance, p->lbnode.config);
 }
 
 static int open_netlink(struct hf_parts *p)
@@ -568,6 +574,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "kernel and rights", check_kernel, NULL },
 	{ "keys", read_keys, wipe_keys },
 	{ "lock", acquire_lock, release_lock },
+	{ "state directory", migrate_state, NULL },
 	{ "netlink", open_netlink, close_netlink },
 	{ "former agent's addresses", begin_start_grace, hf_steps_end_grace },
 	{ "backends", create_backends, delete_backends },

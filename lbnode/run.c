@@ -12,6 +12,7 @@
 #include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/probe_tunnel.h"
+#include "lbnode/migration/migration.h"
 #include "lbnode/network/hook_choice.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel/detours.h"
@@ -32,8 +33,10 @@
 int hf_lbnode_run(const char *config_path, const char *instance)
 {
 	char xdp_obstacle[HF_NIC_TEXT_SIZE] = "", load_path[PATH_MAX];
-	int err;
+	int err = hf_migration_check_version(instance);
 
+	if (err)
+		return err;
 	/* Undo a configuration change that was never confirmed. Sets `load_path` to the file to
 	 * load. */
 	hf_rollback_file_restore_at_start(instance, config_path, load_path);

@@ -178,17 +178,15 @@ static bool is_new_decision(const struct hf_vip *vip)
 
 bool hf_announcer_apply_decisions(struct hf_announcer *a)
 {
-	bool has_changed = a->has_older_drains;
+	bool has_changed = false;
 
 	for (struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
 		if (!vip->is_in_lease || !is_new_decision(vip))
 			continue;
 		vip->decision = vip->facts.decision;
-		if (!a->has_older_drains)
-			vip->drained = vip->decision.is_drained;
+		vip->drained = vip->decision.is_drained;
 		has_changed = true;
 	}
-	a->has_older_drains = false;
 	return has_changed;
 }
 

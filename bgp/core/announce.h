@@ -164,9 +164,6 @@ struct hf_announcer {
 	 * (sent.h). */
 	bool is_shedding;
 	/* The caller sets the following fields. */
-	/* The drains file was written by an older release, which does not record cluster-wide drain
-	 * decisions. Its drains may be newer than those decisions, so they take precedence once. */
-	bool has_older_drains;
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_unattached_link;
 };

@@ -90,7 +90,7 @@ reboot_instance s1
 run_node
 expect "also after a reboot" has_chosen native 'although interface tap'
 reboot_instance s1
-rm /var/lib/holdfast/s1.native
+rm /var/lib/holdfast/s1.{native,version}
 run_node
 expect "and if its state directory has no note of that" has_chosen native 'although interface tap'
 detach "${NODE[@]}"

@@ -133,7 +133,7 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	request.change = c->change_id;
 	request.aborts = c->change_id;
 	if (c->change_id)
-		request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO;
+		request.way = HOLDFAST__ROLLBACK_WAY__ROLLBACK_ABORT;
 	return hf_rollback_send(c, n, request, reason);
 }
 

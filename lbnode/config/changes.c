@@ -23,7 +23,6 @@
 #include "lbnode/announce/readiness.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/config/catch_up.h"
-#include "lbnode/config/core/compat.h"
 #include "lbnode/config/file_watch.h"
 #include "lbnode/config/journal_file.h"
 #include "lbnode/config/reload.h"
@@ -56,21 +55,17 @@ struct request {
 	/* The remaining fields are for ROLLBACK. Its modes are:
 	 * - OWN: undo the last change of this node, and of no other.
 	 * - TO: return the cluster to the revision `target`; reload.revision is the rollback's id.
-	 * - UNDO, REDO: undo or redo reload.revision, in the manner of older releases. */
+	 * - ABORT: the lbctl command that created reload.revision withdraws it. */
 	Holdfast__RollbackWay rollback_mode;
-	/* UNDO and REDO recognize an edit by its digest, `signature`. TO undoes the revisions after
-	 * `target`, up to `parent`, the latest one that lbctl has found on any node. */
-	uint64_t signature, target, parent;
-	/* With UNDO: the lbctl command that created reload.revision withdraws it. */
-	bool aborts;
+	/* TO undoes the revisions after `target`, up to `parent`, the latest one that lbctl has
+	 * found on any node. */
+	uint64_t target, parent;
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
 struct hf_changes {
 	struct hf_changes_deps deps;
 	struct hf_rollout rollout;
-	/* Imports the changes made by nodes that run older releases. */
-	struct hf_compat compat;
 	/* The journal as it was last saved to disk. */
 	struct hf_journal saved_journal;
 	struct request queue[REQUESTS_MAX];
@@ -118,7 +113,7 @@ static void save_journal(void *changes, const struct hf_journal *journal)
 	const struct hf_changes_deps *deps = &c->deps;
 
 	hf_kv_file_save(deps->lbnode->instance, hf_shared_store(deps->shared));
-	hf_journal_file_save(deps->lbnode->instance, &c->rollout, &c->saved_journal);
+	hf_journal_file_save(deps->lbnode->instance, journal, &c->saved_journal);
 	c->saved_journal = *journal;
 }
 
@@ -134,12 +129,6 @@ static void log_event(void *changes, enum hf_rollout_event event)
 	struct hf_changes *c = changes;
 
 	hf_messages_log_event(event, &c->rollout, &c->lost_decision);
-}
-
-/* Publishes the revision a second time, in the format of older releases. */
-static void export_revision(void *changes, const struct hf_revision *revision)
-{
-	hf_compat_export(&((struct hf_changes *)changes)->rollout, revision);
 }
 
 /* Removes queue[0], and sends its result to the requester. `error` is "" on success. `remark` says
@@ -351,16 +340,10 @@ static bool submit_rollback(struct hf_changes *c, const struct request *request)
 		hf_rollout_drop_unconfirmed(r);
 		return true;
 	}
-	if (request->aborts) {
+	if (request->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_ABORT) {
 		hf_rollout_abort(r, request->reload.revision);
 		return hf_journal_find(&r->journal, request->reload.revision);
 	}
-	/* UNDO or REDO, from an older lbctl. */
-	if (request->rollback_mode != HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
-		return hf_compat_roll_back(r, request->reload.revision, request->signature,
-					   request->rollback_mode ==
-						   HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO,
-					   request->reload.author, request->reason);
 	hf_rollout_roll_back(r, &rollback);
 	/* True if this rollback came by gossip first, and has already made this node restore. */
 	return r->restored_at_head == rollback.revision;
@@ -469,10 +452,8 @@ void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *reques
 				  .reload.revision = request->change,
 				  .reload.reaches_others = request->reaches_others,
 				  .rollback_mode = request->way,
-				  .signature = request->signature,
 				  .target = request->target,
-				  .parent = request->parent,
-				  .aborts = request->aborts };
+				  .parent = request->parent };
 
 	snprintf(queued.reload.author, sizeof(queued.reload.author), "%s", request->author);
 	snprintf(queued.reason, sizeof(queued.reason), "%s", request->reason);
@@ -537,10 +518,8 @@ void hf_changes_tick(struct hf_changes *c)
 	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_last_seq()) == 0)
 		set_file_marker(c, HF_MARKER_NONE);
 	process_queue(c);
-	if (!c->is_busy) {
-		hf_compat_tick(&c->compat, &c->rollout, now);
+	if (!c->is_busy)
 		watch_file(c, now);
-	}
 	if (!c->is_busy && tick_rollout(c, staged_at(c)))
 		enqueue_request(
 			c, &(struct request){ .kind = RESTORE_GOAL, .reload.author = "lbnode" },
@@ -576,8 +555,7 @@ static void summarize_start(const struct hf_lbnode *lbnode, char summary[HF_SUMM
 void hf_changes_start(struct hf_changes *c)
 {
 	const struct hf_changes_deps *deps = &c->deps;
-	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event,
-						export_revision, c };
+	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, log_event, c };
 	const struct hf_publisher publisher = { hf_shared_store(deps->shared), publish_entry, c };
 	const char *instance = deps->lbnode->instance;
 	char summary[HF_SUMMARY_SIZE];
@@ -586,9 +564,6 @@ void hf_changes_start(struct hf_changes *c)
 	c->file_marker = hf_journal_file_load_marker(instance);
 	hf_rollout_init(&c->rollout, &calls, publisher, &c->saved_journal,
 			hf_shared_stamp(deps->shared, hf_now()), hf_now());
-	/* Without a journal, build one from the files that an older release may have left. */
-	if (!c->saved_journal.count)
-		hf_journal_file_migrate(instance, &c->rollout);
 	summarize_start(deps->lbnode, summary);
 	save_config_text(c, false);
 	hf_rollout_start(&c->rollout, &deps->reload->active_digest, summary, c->file_marker);

@@ -3,27 +3,19 @@
  * Saves and loads the journal: the list of configuration texts that this node has loaded, from
  * which it can roll back. The journal holds only digests, and each text is a state file named after
  * the digest of its bytes. core/journal.h explains the fields; some have older names in protobuf.
- *
- * Releases up to 0.4.0 have no journal. For a downgrade, this file also writes the fields that they
- * read. After an upgrade, it builds a journal from their files.
  */
 #include "lbnode/config/journal_file.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/compat.h"
-#include "lbnode/persist/saved_config.h"
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/cluster/change_id.h"
 
 #define JOURNAL_FILE "change"
-/* For the older release 0.3.0: up to which version this node has followed the cluster's log of
- * `lbctl apply` commands (core/compat.h), as text. */
-#define APPLIED_FILE "applied"
 /* Empty files that say that lbnode itself has rewritten the configuration file, for a rollback or
  * for another reason, and that the saved journal does not show it yet. */
 #define ROLLBACK_MARKER	 "going-back"
@@ -67,19 +59,15 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 	to->body.revision = e->revision;
 	to->body.bytes = e->text.bytes;
 	to->body.text_own = e->text.own;
-	to->body.lines = e->text.lines;
 	to->body.own = e->original_own;
 	to->body.is_applied = e->is_applied;
 	to->body.is_unplaced = e->is_origin_unknown;
 	return &to->body;
 }
 
-/* Saves r->journal. `old_journal` is the one saved before; the texts that only it refers to are
- * removed. */
-void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
+void hf_journal_file_save(const char *instance, const struct hf_journal *j,
 			  const struct hf_journal *old_journal)
 {
-	const struct hf_journal *j = &r->journal;
 	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
 	Holdfast__Journal body = HOLDFAST__JOURNAL__INIT;
 	Holdfast__JournalEntry *entries[HF_JOURNAL_MAX];
@@ -96,14 +84,7 @@ void hf_journal_file_save(const char *instance, const struct hf_rollout *r,
 	body.own_edit_at = j->own_edit_at;
 	body.joined_at = j->joined_at;
 	record.journal = &body;
-	hf_compat_write_record(r, &record);
 	hf_state_save(instance, JOURNAL_FILE, bytes, holdfast__change_record__pack(&record, bytes));
-	/* Set if the cluster has had an `lbctl apply`, and this node is up to date. */
-	if (record.reached_digest) {
-		const char *reached = HF_FORMAT("%" PRIu64 "\n", record.reached_version);
-
-		hf_state_save(instance, APPLIED_FILE, reached, strlen(reached));
-	}
 	for (uint32_t i = 0; i < old_journal->count; i++)
 		if (!hf_journal_find_bytes(j, old_journal->list[i].text.bytes))
 			hf_state_remove(instance, HF_FORMAT(TEXT_FILE_FORMAT,
@@ -127,7 +108,7 @@ static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
 {
 	return (struct hf_journal_entry){
 		.revision = e->revision,
-		.text = { e->bytes, hf_shared_digest_unpack(e->shared), e->text_own, e->lines },
+		.text = { e->bytes, hf_shared_digest_unpack(e->shared), e->text_own },
 		.skipped_values = hf_shared_digest_unpack(e->missed),
 		.original_own = e->own,
 		.is_applied = e->is_applied,
@@ -161,42 +142,6 @@ struct hf_journal hf_journal_file_load(const char *instance)
 		j.list[i] = unpack_entry(body->entries[i]);
 	holdfast__change_record__free_unpacked(record, NULL);
 	return has_valid_ids(&j) ? j : (struct hf_journal){ .count = 0 };
-}
-
-/* Saves a text as one of the journal's, and returns its digests. If `text` is NULL, they are all
- * 0. */
-static struct hf_text_digest migrate_text(const char *instance, const char *text, size_t length)
-{
-	if (!text)
-		return (struct hf_text_digest){ .bytes = 0 };
-	hf_journal_text_save(instance, text, length);
-	return hf_text_digest_make(text, length);
-}
-
-/* Builds the journal from what an older release has saved: its last two configuration texts, and
- * its record of the last change. */
-void hf_journal_file_migrate(const char *instance, struct hf_rollout *r)
-{
-	Holdfast__ChangeRecord none = HOLDFAST__CHANGE_RECORD__INIT;
-	Holdfast__ChangeRecord *stored = load_record(instance), *record = stored ?: &none;
-	size_t last_length = 0, previous_length = 0;
-	char *last = (char *)hf_saved_config_text(instance, &last_length);
-	char *previous =
-		last ? (char *)hf_saved_config_previous_text(instance, &previous_length) : NULL;
-	const struct hf_text_digest last_digest = migrate_text(instance, last, last_length);
-	const struct hf_text_digest previous_digest =
-		migrate_text(instance, previous, previous_length);
-	const uint64_t reached = hf_state_load_number(instance, APPLIED_FILE, 10);
-	char summary[HF_SUMMARY_SIZE] = "";
-
-	record->reached_version = MAX(record->reached_version, reached);
-	if (previous)
-		hf_config_summarize(previous, previous_length, last, last_length, summary);
-	if (last)
-		hf_compat_read_record(r, record, &previous_digest, &last_digest, summary);
-	holdfast__change_record__free_unpacked(stored, NULL);
-	free(last);
-	free(previous);
 }
 
 void hf_journal_file_save_marker(const char *instance, enum hf_file_marker marker)

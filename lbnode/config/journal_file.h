@@ -9,16 +9,11 @@
 
 #include "lbnode/config/core/rollout.h"
 
-/* Saves rollout->journal. `old_journal` is the one saved before; the texts that only it refers to
- * are removed. */
-void hf_journal_file_save(const char *instance, const struct hf_rollout *rollout,
+/* `old_journal` is the one saved before; the texts that only it refers to are removed. */
+void hf_journal_file_save(const char *instance, const struct hf_journal *journal,
 			  const struct hf_journal *old_journal);
-/* Loads the journal. Returns an empty one if the file is missing or invalid, or was written by an
- * older release. */
+/* Returns an empty journal if the file is missing or invalid. */
 struct hf_journal hf_journal_file_load(const char *instance);
-/* Builds the journal from the state files of an older release, which had none. Call this before
- * hf_saved_config_update() overwrites the saved copy of the last configuration. */
-void hf_journal_file_migrate(const char *instance, struct hf_rollout *rollout);
 
 /* Saves or loads the marker that says that lbnode itself has rewritten the configuration file since
  * it last saved the journal. The marker is the file INSTANCE.going-back for a rollback, or else

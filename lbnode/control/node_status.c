@@ -19,7 +19,6 @@
 #include "lbnode/announce/core/l2_election.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/changes.h"
-#include "lbnode/config/core/compat.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/discovery_problems.h"
 #include "lbnode/control/node_metrics.h"
@@ -126,7 +125,7 @@ static bool may_shared_sections_differ(const struct hf_config *config)
 	return !config->node.sets_up && !config->announces;
 }
 
-/* Fills in the state of configuration changes: the last change, any change that waits for an
+/* Fills in the state of configuration changes: any change that waits for an
  * operator's confirmation (the message calls it `trial`), and the nodes that are missing from the
  * cluster. */
 static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *facts)
@@ -136,17 +135,10 @@ static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeF
 	const struct hf_revision *unconfirmed =
 		hf_revisions_find(&rollout->history, rollout->journal.unconfirmed);
 	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
-	Holdfast__ChangeRecord record = HOLDFAST__CHANGE_RECORD__INIT;
 	struct hf_missing_peer missing;
 
 	facts->confirm_ms = hf_rollout_confirm_left_ms(rollout, hf_now());
-	/* The next fields are for lbctl of the older release 0.4.0. */
-	hf_compat_write_record(rollout, &record);
-	to->change = record.change;
-	to->signature = record.signature;
-	to->is_undone = record.is_undone;
-	to->former = record.former_shared;
-	to->shared = record.shared;
+	to->shared = rollout->journal.list[0].text.shared.unordered;
 	to->trial = rollout->journal.unconfirmed;
 	to->is_canary = unconfirmed && unconfirmed->is_canary;
 	to->trial_edit = unconfirmed ? unconfirmed->edit : 0;
@@ -208,7 +200,6 @@ static void fill_drain(const struct hf_readiness *readiness, Holdfast__NodeFacts
 {
 	to->stands_aside = hf_readiness_is_shadow_mode(readiness);
 	to->draining = readiness->draining;
-	/* Tells lbctl that this release supports holds (named drains). */
 	to->knows_holds = true;
 	if (!readiness->draining)
 		return;

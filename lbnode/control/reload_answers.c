@@ -111,16 +111,24 @@ bool hf_confirm_answer(const struct hf_reload_answers_deps *deps, const Holdfast
 	return true;
 }
 
+static bool is_valid_rollback(const Holdfast__Rollback *request)
+{
+	if (request->change > HF_CHANGE_ID_MAX)
+		return false;
+	/* A rollback to a revision is a new change, so its id must exceed that of the latest. */
+	if (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO)
+		return request->parent < request->change;
+	if (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_ABORT)
+		return request->aborts;
+	return request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN;
+}
+
 bool hf_rollback_answer(const struct hf_reload_answers_deps *deps,
 			const Holdfast__Rollback *request, struct hf_connection *to)
 {
 	const struct hf_requester requester = make_requester(deps->replies, to);
 
-	/* `way` is the mode of the rollback. ROLLBACK_TO returns to a given revision. That is a new
-	 * change, so its id (`change`) must exceed the id of the latest one (`parent`). */
-	if (request->change > HF_CHANGE_ID_MAX ||
-	    (request->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_TO &&
-	     request->parent >= request->change))
+	if (!is_valid_rollback(request))
 		return false;
 	hf_changes_roll_back(deps->changes, request, &requester);
 	return true;

@@ -73,10 +73,9 @@ struct hf_discovery *hf_discovery_load(const struct hf_config *config, const cha
 {
 	struct hf_discovery *d = allocate_discovery(config, instance);
 
-	/* `true` also accepts the lists of older releases, which do not name their source. */
 	for (uint32_t i = 0; d && i < config->pool_count; i++)
 		if (hf_config_has_discovery(&config->pools[i].discover))
-			hf_stored_list_load(&d->sources[i], instance, true);
+			hf_stored_list_load(&d->sources[i], instance);
 	return d;
 }
 
@@ -146,7 +145,7 @@ static int init_source_from_old(struct hf_source *source, const struct hf_discov
 		err = inherit_backends(source, &old->sources[predecessors[i].old_pool]);
 	/* A new pool may have a list on disk from an earlier configuration. */
 	if (!count)
-		hf_stored_list_load(source, old->instance, false);
+		hf_stored_list_load(source, old->instance);
 	/* An unconfirmed list may be stale. That is so for a DNS name until it answers, and for a
 	 * member file at lbnode's start. At a reload, the file's writer has had time to update
 	 * it. */

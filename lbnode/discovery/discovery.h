@@ -16,8 +16,14 @@
 #include <uv.h>
 
 #include "lbnode/discovery/core/members.h"
+#include "lib/base/format.h"
 
 struct hf_discovery;
+
+#define HF_STORED_LIST_SOURCE "# source: "
+/* Formats the first line of a stored list, which names its source, without the newline. */
+const char *hf_stored_list_source_line(const struct hf_config_discover *discover,
+				       char text[HF_FORMAT_SIZE]);
 
 /*
  * Loads the sources' lists from disk, where the previous lbnode process has stored them. `config`

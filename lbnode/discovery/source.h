@@ -57,9 +57,8 @@ void hf_source_rollback(struct hf_source *source, const char *reason);
 
 /* stored_list.c */
 void hf_stored_list_save(const struct hf_source *source, const char *instance);
-/* Loads the pool's list from disk if it came from this source. Older releases did not record the
- * source; their lists are loaded only with `accept_unlabelled`. */
-void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled);
+/* Loads the pool's list from disk if it came from this source. */
+void hf_stored_list_load(struct hf_source *source, const char *instance);
 
 /* file_source.c */
 /* Reads the member file now. Needs no event loop. */

@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/discovery/discovery.h"
 #include "lbnode/discovery/source.h"
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 
-#define SOURCE_PREFIX "# source: "
 /* The list holds the backends from before the pool got this source, which has not answered yet. */
 #define INHERITED_LINE "# carried\n"
 /* holdfast-feed, which writes the member file, has last found no members, so the list is stale. */
@@ -20,10 +20,10 @@
 
 #define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
 
-/* Formats the comment line that names the source, without the newline. */
-static const char *format_source_line(const struct hf_config_discover *d, char text[HF_FORMAT_SIZE])
+const char *hf_stored_list_source_line(const struct hf_config_discover *d,
+				       char text[HF_FORMAT_SIZE])
 {
-	hf_format(text, SOURCE_PREFIX "%s %s",
+	hf_format(text, HF_STORED_LIST_SOURCE "%s %s",
 		  d->file			 ? "file"
 		  : d->type == HF_CONFIG_DNS_SRV ? "srv"
 						 : "dns",
@@ -36,10 +36,10 @@ void hf_stored_list_save(const struct hf_source *source, const char *instance)
 {
 	char *members = hf_endpoint_list_format(source->list), *text, header[HF_FORMAT_SIZE];
 
-	if (members &&
-	    asprintf(&text, "%s\n%s%s%s", format_source_line(&source->pool->discover, header),
-		     source->info.is_inherited ? INHERITED_LINE : "",
-		     source->info.is_feed_empty ? FEED_EMPTY_LINE : "", members) >= 0) {
+	if (members && asprintf(&text, "%s\n%s%s%s",
+				hf_stored_list_source_line(&source->pool->discover, header),
+				source->info.is_inherited ? INHERITED_LINE : "",
+				source->info.is_feed_empty ? FEED_EMPTY_LINE : "", members) >= 0) {
 		hf_state_save(instance, STATE_NAME(source), text, strlen(text));
 		free(text);
 	}
@@ -49,14 +49,12 @@ void hf_stored_list_save(const struct hf_source *source, const char *instance)
 static bool is_from_source(const char *text, const struct hf_config_discover *discover)
 {
 	char header[HF_FORMAT_SIZE];
-	const size_t length = strlen(format_source_line(discover, header));
+	const size_t length = strlen(hf_stored_list_source_line(discover, header));
 
 	return strncmp(text, header, length) == 0 && text[length] == '\n';
 }
 
-/* Loads the pool's stored list if it came from the same source. Older releases wrote no source
- * line; their lists are loaded only with `accept_unlabelled`. */
-void hf_stored_list_load(struct hf_source *source, const char *instance, bool accept_unlabelled)
+void hf_stored_list_load(struct hf_source *source, const char *instance)
 {
 	struct hf_source_info *info = &source->info;
 	size_t length;
@@ -65,8 +63,7 @@ void hf_stored_list_load(struct hf_source *source, const char *instance, bool ac
 	if (!text)
 		return;
 	info->is_saved = is_from_source(text, &source->pool->discover);
-	if (info->is_saved ||
-	    (accept_unlabelled && strncmp(text, SOURCE_PREFIX, strlen(SOURCE_PREFIX)) != 0)) {
+	if (info->is_saved) {
 		hf_endpoint_list_parse(text, source->list, reason, sizeof(reason));
 		info->is_inherited = source->list->count && strstr(text, "\n" INHERITED_LINE);
 		info->is_feed_empty = strstr(text, "\n" FEED_EMPTY_LINE);

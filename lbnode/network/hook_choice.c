@@ -19,9 +19,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/lro.h"
-#include "lbnode/persist/saved_config.h"
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -32,21 +30,12 @@
 
 _Static_assert(HF_INTERFACES_MAX <= HF_XDP_INTERFACES_MAX, "an attempt covers all interfaces");
 
-/* Whether an older release, up to 0.3.0, ran here before the last boot. Those releases wrote no
- * NATIVE_FILE, and used native XDP wherever the driver accepted it. Such a node is treated as if it
- * had run in native XDP. */
-static bool ran_old_release(const char *instance, const char *interface)
-{
-	return !hf_state_is_on_disk(instance, NATIVE_FILE) && hf_saved_config_exists(instance) &&
-	       !hf_node_hooks_is_attached(instance, interface);
-}
-
 /* Whether the interface ran in native XDP before, so that a drawback is tolerated. */
 static bool was_native(const char *instance, const char *interface)
 {
 	size_t length;
 	char *text = hf_state_load(instance, NATIVE_FILE, &length);
-	bool found = ran_old_release(instance, interface);
+	bool found = false;
 
 	for (char *rest = text; rest && !found;)
 		found = strcmp(strsep(&rest, "\n"), interface) == 0;

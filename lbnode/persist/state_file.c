@@ -203,6 +203,18 @@ void hf_state_start_writer(void)
 	pthread_mutex_unlock(&lock);
 }
 
+int hf_state_write_now(void)
+{
+	int err;
+
+	pthread_mutex_lock(&lock);
+	while (queue && write_one(queue))
+		;
+	err = find_failure();
+	pthread_mutex_unlock(&lock);
+	return err;
+}
+
 void hf_state_flush(void)
 {
 	time_t deadline = time(NULL) + FLUSH_TIMEOUT_S;

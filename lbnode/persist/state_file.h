@@ -21,6 +21,10 @@
  * process, after privileges are dropped, since the thread inherits its caller's privileges. */
 void hf_state_start_writer(void);
 
+/* Does the queued writes in the calling thread, in order, before the writer is started. Stops at
+ * the first that fails, and returns its negative errno. What is not written stays queued. */
+int hf_state_write_now(void);
+
 /* Waits until all queued writes are done, but for a few seconds at most. Returns at once if writes
  * are failing. */
 void hf_state_flush(void);

@@ -17,8 +17,6 @@
  *                                      the next to serve                        `preempt: false`
  *  V drain of a VIP       decision     an operator       by its undrain         yes
  *  R revision             decision     an operator       64 revisions later     yes
- *  c order, for 0.4.0     decision     an operator       never                  yes
- *  e ruling, for 0.4.0    decision     an operator       when its key is reused yes
  *  m member               decision     that node, or     by a tombstone         yes
  *                                      an operator
  *  v verdict              observation  any checker       after 7 days           as a private guess
@@ -39,7 +37,8 @@
  *  P probes that arrive   observation  each node         after 30 s             no
  *  F filtered probes      observation  each node         after 30 s             no
  *
- * A kind that this release does not know is treated as a decision.
+ * A kind that this release does not know is treated as a decision. The kinds c, e and t are
+ * retired (lbnode/migration/core/entries.h), and must not be used again.
  */
 #ifndef HF_CLUSTER_KV_KINDS_H
 #define HF_CLUSTER_KV_KINDS_H
@@ -62,11 +61,6 @@ enum hf_kv_kind {
 	HF_KV_VIP_DRAIN = 'V',
 	/* One revision in the history of the configuration: lbnode/config/core/revisions.h. */
 	HF_KV_REVISION = 'R',
-	/* A configuration change, in release 0.4.0's format: lbnode/config/core/compat.c. */
-	HF_KV_APPLIED = 'c',
-	/* Whether a change is unconfirmed, done or undone, for release 0.4.0:
-	 * lbnode/config/core/compat.c. */
-	HF_KV_RULING = 'e',
 	/* A node's membership in the cluster: lbnode/config/core/node_membership.h. */
 	HF_KV_MEMBER = 'm',
 	/* The cluster's verdict on whether a backend is up: lbnode/health/core/verdict.h. */

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/config/text_digest.h"
 
-#include <ctype.h>
 #include <sodium.h>
-#include <string.h>
 
 #include "lib/base/mix.h"
 #include "lib/config/digest.h"
@@ -17,22 +15,6 @@ uint64_t hf_text_digest_bytes(const char *text, size_t length)
 
 	crypto_shorthash((unsigned char *)&hash, (const unsigned char *)text, length, key);
 	return hash | 1;
-}
-
-static uint64_t sum_lines(const char *text, size_t length)
-{
-	const char *const end = text + length;
-	uint64_t sum = 0;
-
-	for (const char *line = text, *next; line < end; line = next) {
-		next = memchr(line, '\n', end - line) ?: end;
-		while (line < next && isspace((unsigned char)*line))
-			line++;
-		if (line < next && *line != '#')
-			sum += hf_text_digest_bytes(line, next - line);
-		next += next < end;
-	}
-	return sum;
 }
 
 static uint64_t hash_scalar(const struct hf_yaml_node *w, uint64_t path)
@@ -73,8 +55,7 @@ static void sum_sections(const struct hf_yaml_node *root, struct hf_text_digest 
 
 struct hf_text_digest hf_text_digest_make(const char *text, size_t length)
 {
-	struct hf_text_digest digest = { hf_text_digest_bytes(text, length),
-					 .lines = sum_lines(text, length) };
+	struct hf_text_digest digest = { .bytes = hf_text_digest_bytes(text, length) };
 	struct hf_config_error error;
 	const struct hf_config_text file = { "", (char *)text, length, &error, false };
 	struct hf_yaml_node *root = NULL;

@@ -12,8 +12,8 @@
  * layout don't count. */
 struct hf_shared_digest {
 	uint64_t unordered; /* hf_config_shared_digest(), which ignores the order of lists */
-	/* A sum of the values' hashes, which depends on the order of lists. 0: unknown, since
-	 * release 0.4.0 does not send it. */
+	/* A sum of the values' hashes, which depends on the order of lists. 0: unknown, in a
+	 * revision that a migration has made without its text. */
 	uint64_t ordered;
 };
 
@@ -21,11 +21,9 @@ struct hf_text_digest {
 	uint64_t bytes;
 	struct hf_shared_digest shared;
 	uint64_t own; /* a sum of the hashes of the values in the sections that nodes don't share */
-	/* A sum of the hashes of all lines except comments; release 0.4.0 uses it. */
-	uint64_t lines;
 };
 
-/* If the text is not YAML, only `bytes` and `lines` are set. */
+/* If the text is not YAML, only `bytes` is set. */
 struct hf_text_digest hf_text_digest_make(const char *text, size_t length);
 /* Returns only hf_text_digest.bytes, which needs no parser. */
 uint64_t hf_text_digest_bytes(const char *text, size_t length);

@@ -7,7 +7,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lbnode/config/core/compat.h"
+#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/history.h"
 
 #define SELF	  1
 #define PEER	  2
@@ -19,7 +20,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
 static struct hf_kv_store *board;
 static struct hf_rollout rollout;
-static struct hf_compat compat;
 
 static void post(void *context, struct hf_kv_entry notice)
 {
@@ -50,15 +50,9 @@ static void notify_nobody(void *context, enum hf_rollout_event event)
 	(void)event;
 }
 
-static void export_revision(void *context, const struct hf_revision *revision)
-{
-	(void)context;
-	hf_compat_export(&rollout, revision);
-}
-
 static struct hf_text_digest digest_text(uint64_t text)
 {
-	return (struct hf_text_digest){ text, { text, text }, .lines = text };
+	return (struct hf_text_digest){ text, .shared = { text, text } };
 }
 
 /* Returns how many bytes it has taken. */
@@ -88,7 +82,6 @@ static void tick(struct hf_ms now)
 	struct hf_missing_peer missed;
 
 	hf_node_membership_tick(&rollout.peers, "self", true, HF_STAMP(1000), now);
-	hf_compat_tick(&compat, &rollout, now);
 	if (hf_rollout_tick(&rollout, HF_MS(0), now) == HF_ROLLOUT_RESTORE) {
 		const struct hf_text_digest text = rollout.goal.stored->text;
 
@@ -103,17 +96,17 @@ static void tick(struct hf_ms now)
 /* The node has last run release 0.4.0. Its change has the first place among the rulings. */
 static void start_node(void)
 {
-	const Holdfast__ChangeRecord record = { .change = 32 << 16, .text = OWN_TEXT };
-	const struct hf_text_digest own = digest_text(OWN_TEXT), last = digest_text(LAST_TEXT);
-	const struct hf_rollout_calls calls = { save_nothing, drop_nothing, notify_nobody,
-						export_revision, NULL };
+	const struct hf_former_history former = { { .change = 32 << 16, .text = OWN_TEXT },
+						  .last = digest_text(OWN_TEXT),
+						  .previous = digest_text(LAST_TEXT) };
+	const struct hf_rollout_calls calls = { save_nothing, drop_nothing, notify_nobody, NULL };
+	struct hf_journal journal;
 
-	board = hf_kv_store_new(1);
-	compat = (struct hf_compat){ .digest = 0 };
-	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL },
-			&(struct hf_journal){ .count = 0 }, HF_STAMP(1000), HF_MS(1000));
-	hf_compat_read_record(&rollout, &record, &last, &own, "");
-	hf_rollout_start(&rollout, &own, "", HF_MARKER_NONE);
+	if (hf_migration_build_history(&former, board, HF_STAMP(1000), &journal) < 0)
+		abort();
+	hf_rollout_init(&rollout, &calls, (struct hf_publisher){ board, post, NULL }, &journal,
+			HF_STAMP(1000), HF_MS(1000));
+	hf_rollout_start(&rollout, &former.last, "", HF_MARKER_NONE);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
@@ -122,10 +115,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	uint64_t at_rest = 0;
 	size_t at = 0;
 
+	board = hf_kv_store_new(1);
+	at += hear((const uint8_t[]){ HF_KV_APPLY_LOG }, 1, bytes + at, length - at);
+	at += hear((const uint8_t[]){ HF_KV_RULING, 0 }, 2, bytes + at, length - at);
 	start_node();
 	hf_node_membership_update(&rollout.peers, SELF, &peer, 1, HF_MS(30000));
-	at += hear((const uint8_t[]){ HF_KV_APPLIED }, 1, bytes + at, length - at);
-	at += hear((const uint8_t[]){ HF_KV_RULING, 0 }, 2, bytes + at, length - at);
 	at += hear_revision(bytes + at, length - at);
 	hear((const uint8_t[9]){ HF_KV_MEMBER, 3 }, 9, bytes + at, length - at);
 	/* The longest timer ends between the first ticks. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lbnode/health/core/grpc.h"
+#include "lbnode/migration/core/entries.h"
 #include "lib/base/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
@@ -24,7 +25,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	hf_grpc_add_body(&response, at, end - at);
 	if (hf_grpc_evaluate(&response, NULL, &cause) && strcmp(response.grpc_status, "0") != 0)
 		abort();
-	if (hf_text_unprintable_reason(cause.text) || hf_cause_parse(cause.text).code != cause.code)
+	if (hf_text_unprintable_reason(cause.text) ||
+	    hf_migration_parse_cause(cause.text).code != cause.code)
 		abort();
 	return 0;
 }

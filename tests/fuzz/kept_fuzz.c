@@ -18,6 +18,7 @@
 #include "bgp/files.h"
 #include "lbnode/config/journal_file.h"
 #include "lbnode/health/core/health.h"
+#include "lbnode/migration/core/entries.h"
 #include "lbnode/persist/kv_file.h"
 #include "lib/cluster/change_id.h"
 #include "lib/socket/last_error.h"
@@ -97,7 +98,7 @@ static void take_notice(void *health, const struct hf_kv_entry *notice)
 	static const struct hf_config config;
 
 	hf_shared_restore(shared_of(health), notice, &config, HF_MS(1000));
-	hf_shared_merge(shared_of(health), notice, 1, HF_MS(1000));
+	hf_migration_merge(shared_of(health), notice, HF_MS(1000));
 }
 
 static void read_notices(void)

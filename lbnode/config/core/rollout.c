@@ -48,7 +48,6 @@ void hf_rollout_publish(struct hf_rollout *r, struct hf_revision revision)
 {
 	hf_revision_publish(&r->peers.publisher, &revision);
 	hf_rollout_refresh(r);
-	r->calls.published(r->calls.context, &revision);
 }
 
 /* Moves a revision to a later state, and publishes it. States never go back. */
@@ -74,7 +73,7 @@ void hf_rollout_stop_confirm_timer(struct hf_rollout *r)
 
 uint64_t hf_rollout_latest_id(const struct hf_rollout *r)
 {
-	uint64_t latest = MAX(hf_revisions_head(&r->history), r->legacy_latest_id);
+	uint64_t latest = hf_revisions_head(&r->history);
 
 	for (uint32_t i = 0; i < r->journal.count; i++)
 		if (r->journal.list[i].revision != HF_REVISION_UNKNOWN)

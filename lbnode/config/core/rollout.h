@@ -83,8 +83,6 @@ struct hf_rollout_calls {
 	 * file, which a restart of lbnode would otherwise restore. */
 	void (*drop_rollback_file)(void *context);
 	void (*notify)(void *context, enum hf_rollout_event event);
-	/* Called when this node has created or advanced the revision. */
-	void (*published)(void *context, const struct hf_revision *revision);
 	void *context;
 };
 
@@ -94,8 +92,7 @@ struct hf_rollout {
 	struct hf_node_membership peers;
 	struct hf_journal journal;
 	struct hf_revisions history;
-	uint64_t history_digest;   /* digest of the KV entries that `history` was read from */
-	uint64_t legacy_latest_id; /* the greatest id that only an older release has published */
+	uint64_t history_digest; /* digest of the KV entries that `history` was read from */
 	/* When the history or the peers last changed; 0: since the last tick. */
 	struct hf_ms changed_at;
 	/* peers.change_count at the last tick. */

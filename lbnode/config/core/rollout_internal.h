@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Internal functions of the rollout, the state machine of configuration changes (rollout.h). They
- * are shared by rollout.c, which handles requests, rollout_tick.c, which handles timers and gossip,
- * and compat.c. A revision is one change in the cluster's gossiped history. */
+ * are shared by rollout.c, which handles requests, and rollout_tick.c, which handles timers and
+ * gossip. */
 #ifndef HF_LBNODE_CONFIG_ROLLOUT_INTERNAL_H
 #define HF_LBNODE_CONFIG_ROLLOUT_INTERNAL_H
 

@@ -71,9 +71,8 @@ void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
 
 bool hf_is_active_entry(const struct hf_kv_entry *entry)
 {
-	/* Releases up to 0.4.0 write only the first field of the body. */
 	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_KV_PREFERRED_BACKEND &&
-	       entry->body_length >= sizeof(uint64_t);
+	       entry->body_length >= sizeof(struct preference);
 }
 
 const struct hf_kv_entry *hf_active_find_entry(const struct hf_kv_store *store, const char *pool)
@@ -99,7 +98,7 @@ static struct preference read_preference(const struct hf_kv_store *store,
 	struct preference preference = { 0 };
 
 	if (found && hf_is_active_entry(found))
-		memcpy(&preference, found->body, MIN(found->body_length, sizeof(preference)));
+		memcpy(&preference, found->body, sizeof(preference));
 	return preference.is_default && pool->preempts ? (struct preference){ 0 } : preference;
 }
 

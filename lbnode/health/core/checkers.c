@@ -11,7 +11,6 @@
  *    announces a removed member also counts as a request.
  *  - A node that would be a checker, but lacks that member, answers with a **refusal**
  *    (HF_KV_LACKS_BACKEND). The node with the next highest score then takes its place.
- * A node of an older release never refuses, and so stays a checker.
  *
  * A `member_key` is the hash that identifies a member on all nodes.
  */

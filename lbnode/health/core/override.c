@@ -11,8 +11,8 @@
  *     auto_drain  a drain that a node sets by itself, as at a shutdown
  *     displaced   the decision about the machine that had this name before a configuration edit
  *
- * The body is a protobuf message. Older releases read only the outer message, so that is the
- * **effective** part, the one in force. The other of the first two parts is nested in the field
+ * The body is a protobuf message. The outer message is the **effective** part, the one in
+ * force. The other of the first two parts is nested in the field
  * `behind`, and the displaced part in `former`.
  */
 #include "lbnode/health/core/override.h"
@@ -185,8 +185,8 @@ struct part_message {
 	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
-/* Sets the author and the reason. Older releases accept only ASCII, so other text is sent twice: as
- * an ASCII substitute, and in a UTF-8 field. */
+/* Sets the author and the reason. Their fields are ASCII, so other text is sent twice: as a
+ * substitute, and in a UTF-8 field. */
 static void set_texts(struct part_message *part, const char *author, const char *reason)
 {
 	Holdfast__Override *to = &part->message;
@@ -329,25 +329,14 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 	       o->set_at < INT64_MAX / 2 && (!entry->version || o->version <= entry->version);
 }
 
-/* Returns the entry's unpacked body, which the caller frees; or NULL. Fills in the fields that an
- * older release did not write. */
+/* Returns the entry's unpacked body, which the caller frees; or NULL. */
 static Holdfast__Override *unpack_override(const struct hf_kv_entry *entry)
 {
-	Holdfast__Override *body;
-
 	if (!hf_kv_is_override(entry->key[0]) ||
 	    entry->key_length <= target_offset(entry->key[0]) ||
 	    entry->key_length > target_offset(entry->key[0]) + HF_OVERRIDE_TARGET_MAX)
 		return NULL;
-	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);
-	if (!body || body->version || body->n_behind)
-		return body;
-	/* The message has no version, so an older release wrote it. */
-	body->version = body->set_at = entry->version;
-	body->expires = entry->expires.tenths;
-	body->automatic = strcmp(body->reason, HF_DRAIN_WITH_NODE) == 0 ||
-			  strcmp(body->reason, HF_DRAIN_SHUTTING_DOWN) == 0;
-	return body;
+	return holdfast__override__unpack(NULL, entry->body_length, entry->body);
 }
 
 /* Decodes only the effective part. Returns false if the entry is not a valid override. */

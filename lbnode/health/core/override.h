@@ -22,8 +22,7 @@
 /* The maximum duration of an override. Anything longer belongs in the configuration. */
 #define HF_OVERRIDE_SECONDS_MAX (365U * 86400)
 
-/* The `reason` texts of automatic drains. Older releases have no is_automatic flag, so in their
- * entries only these texts mark a drain as automatic. */
+/* The `reason` texts of automatic drains. */
 #define HF_DRAIN_WITH_NODE     "its node is drained"
 #define HF_DRAIN_SHUTTING_DOWN "it is shutting down"
 
@@ -60,8 +59,7 @@ struct hf_override {
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 };
 
-/* All overrides in one target's KV entry, its **parts**. They share the entry because older
- * releases read only one per target. A part whose version is 0 is absent. */
+/* All overrides in one target's KV entry, its **parts**. A part whose version is 0 is absent. */
 struct hf_override_parts {
 	/* What an operator has set, and a drain that a node has set by itself, as when the backend
 	 * shuts down. While that drain lasts, it hides an operator's weight. */

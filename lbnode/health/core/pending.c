@@ -66,8 +66,8 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 }
 
 /* Whether the target has been pending for so long that its checkers would have found it down by
- * now. Checkers of an older release don't publish passes, so a node that can't probe the backend
- * needs this timeout. */
+ * now. A node that can't probe the backend needs this timeout, in case no checker publishes a
+ * pass. */
 static bool is_down_verdict_overdue(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_rise_fall_max_period(&t->rules);

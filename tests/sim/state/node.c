@@ -24,8 +24,7 @@ static struct hf_stamp wall_of(const struct node *n)
 static struct hf_text_digest digest_file(struct file file)
 {
 	struct hf_text_digest digest = { .shared = { file.text, hf_hash_mix64(file.text) },
-					 .own = hf_hash_mix64(file.own + 1),
-					 .lines = hf_hash_mix64(file.text) + file.own };
+					 .own = hf_hash_mix64(file.own + 1) };
 
 	memcpy(&digest.bytes, &file, sizeof(file));
 	return digest;
@@ -151,16 +150,6 @@ static void note_event(void *node, enum hf_rollout_event event)
 	sim_note(world.sim, "%s: event %d", ((struct node *)node)->host->name, event);
 }
 
-static void export_revision(void *node, const struct hf_revision *r)
-{
-	struct node *n = node;
-
-	sim_note(world.sim, "%s: posts revision %lx: kind %d, state %d, text %lu, target %lx",
-		 n->host->name, (unsigned long)r->id, r->kind, r->state,
-		 (unsigned long)r->digest.unordered, (unsigned long)r->target);
-	hf_compat_export(&n->rollout, r);
-}
-
 static void weigh(struct node *n)
 {
 	n->has_changed = false;
@@ -209,12 +198,10 @@ static void start_health(struct node *n, struct file file)
 
 static void start_rollout(struct node *n)
 {
-	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event,
-						export_revision, n };
+	const struct hf_rollout_calls calls = { save_journal, drop_rollback_file, note_event, n };
 	const struct hf_publisher poster = { store_of(n->health), post_to_board, n };
 	const struct hf_text_digest text = digest_file(n->saved.in_force);
 
-	n->compat = (struct hf_compat){ .digest = 0 };
 	hf_rollout_init(&n->rollout, &calls, poster, &n->disk.journal,
 			hf_shared_stamp(shared_of(n->health), now_at(n)), now_at(n));
 	hf_rollout_start(&n->rollout, &text, "", n->disk.unrecorded);
@@ -465,7 +452,6 @@ void node_tick(struct node *n)
 				hf_shared_stamp(shared_of(n->health), now_at(n)), now_at(n));
 	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
 		end_fetch(n);
-	hf_compat_tick(&n->compat, &n->rollout, now_at(n));
 	watch_file(n);
 	node_tick_rollout(n, false);
 	if (n->is_dirty && !draw(4))

@@ -12,7 +12,7 @@
 #define HF_TESTS_SIM_STATE_WORLD_H
 
 #include "lbnode/announce/core/vip_drain.h"
-#include "lbnode/config/core/compat.h"
+#include "lbnode/config/core/rollout.h"
 #include "lbnode/health/core/health.h"
 #include "tests/sim/sim.h"
 
@@ -107,7 +107,6 @@ struct node {
 	struct hf_health *health;
 	struct layout *layout; /* of `text` */
 	struct hf_rollout rollout;
-	struct hf_compat compat;
 	struct kept saved; /* without its board, which is health's */
 	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
 	uint64_t text; /* saved.in_force.text */

@@ -58,15 +58,6 @@ static void it_also_stays_through_a_restart(void **state)
 	assert_true(is_announced_with(5, true));
 }
 
-static void an_undrain_under_an_older_release_stays_after_the_upgrade(void **state)
-{
-	(void)state;
-	announcer.has_older_drains = true;
-	assert_true(is_announced_with(5, true));
-	assert_true(is_announced_with(5, true));
-	assert_false(is_announced_with(6, true));
-}
-
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -75,7 +66,6 @@ int main(void)
 		TEST(a_node_that_was_away_follows_the_drain_and_its_end),
 		TEST(a_later_command_for_one_node_stays_in_force),
 		TEST(it_also_stays_through_a_restart),
-		TEST(an_undrain_under_an_older_release_stays_after_the_upgrade),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

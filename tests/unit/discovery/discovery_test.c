@@ -223,15 +223,6 @@ static void a_stored_list_belongs_to_its_source(void **state)
 	assert_members("a");
 }
 
-static void a_list_of_an_older_release_is_used(void **state)
-{
-	(void)state;
-	stored = strdup("10.0.0.2 10.0.0.2 100\n");
-	reload(BY_NAME("web.lab.test"));
-	assert_true(assert_members("10.0.0.2").is_unconfirmed);
-	assert_false(hf_discovery_is_switching_source(discovery, 0));
-}
-
 static void only_the_feed_confirms_its_file_after_a_start(void **state)
 {
 	(void)state;
@@ -320,7 +311,6 @@ int main(int argc, char **argv)
 		TEST(a_dead_name_server_is_a_failure_after_a_reload_too),
 		TEST(former_backends_stay_until_a_new_source_answers),
 		TEST(a_stored_list_belongs_to_its_source),
-		TEST(a_list_of_an_older_release_is_used),
 		TEST(only_the_feed_confirms_its_file_after_a_start),
 		TEST(an_empty_source_keeps_its_last_members),
 		TEST(the_last_member_of_a_file_leaves_only_if_that_is_allowed),

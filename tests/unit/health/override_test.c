@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Overrides: which one counts, how they end, and what older releases make of them. */
+/* Overrides: which one counts, and how they end. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -127,7 +127,7 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	assert_int_equal(hf_health_last_conflict(a)->count + hf_health_last_conflict(b)->count, 0);
 }
 
-static void a_reason_in_any_language_has_a_form_for_older_releases(void **state)
+static void a_reason_in_any_language_has_an_ascii_form(void **state)
 {
 	const struct hf_override o = { HF_OVERRIDE_DRAIN, .author = "保守", .reason = "für März" };
 	const struct hf_kv_entry *n;
@@ -190,37 +190,6 @@ static void an_automatic_drain_only_hides_a_decision(void **state)
 	pass(1);
 	set(b, "web/be1", automatic, 0); /* it has not heard of that */
 	assert_both_have(HF_OVERRIDE_DISABLE);
-}
-
-static void take_from_0_3(struct hf_health *h, Holdfast__OverrideAction action, const char *reason,
-			  uint32_t expires)
-{
-	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT;
-	uint8_t bytes[HF_KV_BODY_MAX];
-	struct hf_kv_entry n = { (const uint8_t *)"wweb/be1", bytes, 8, .expires = { expires },
-				 .version = hf_stamp_to_ms(hf_shared_stamp(shared_of(h), now)) };
-
-	body.action = action;
-	body.reason = (char *)reason;
-	n.body_length = holdfast__override__pack(&body, bytes);
-	hf_shared_merge(shared_of(h), &n, 1, now);
-}
-
-static void an_older_node_that_reboots_erases_no_weight(void **state)
-{
-	(void)state;
-	set(a, "web/be1", weight, 0);
-	pass(1);
-	take_from_0_3(a, HOLDFAST__OVERRIDE_ACTION__OVERRIDE_DRAIN, HF_DRAIN_WITH_NODE, 0);
-	assert_both_have(HF_OVERRIDE_DRAIN);
-	pass(1);
-	take_from_0_3(a, HOLDFAST__OVERRIDE_ACTION__OVERRIDE_NONE, HF_DRAIN_WITH_NODE, START + DAY);
-	assert_both_have(HF_OVERRIDE_WEIGHT);
-	pass(1);
-	take_from_0_3(a, HOLDFAST__OVERRIDE_ACTION__OVERRIDE_NONE, "an operator's", START + DAY);
-	pass(1);
-	assert_both_have(HF_OVERRIDE_NONE);
-	assert_int_equal(hf_override_find_entry(store_of(a), "web/be1")->expires.tenths, 0);
 }
 
 static void one_keeps_its_age_when_the_clock_jumps(void **state)
@@ -309,11 +278,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(the_later_one_counts_whatever_the_clock_says),
-		TEST(a_reason_in_any_language_has_a_form_for_older_releases),
+		TEST(a_reason_in_any_language_has_an_ascii_form),
 		TEST(the_longest_texts_fit_behind_an_automatic_drain),
 		TEST(one_that_expires_leaves_a_tombstone),
 		TEST(an_automatic_drain_only_hides_a_decision),
-		TEST(an_older_node_that_reboots_erases_no_weight),
 		TEST(one_keeps_its_age_when_the_clock_jumps),
 		TEST(a_start_with_a_wrong_clock_ends_none),
 		TEST(one_that_has_lost_is_reported),
