@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "lbnode/health/core/internal.h"
+#include "lbnode/migration/core/entries.h"
 
 struct hf_health *health_node_new(const struct node_callbacks *callbacks, void *context,
 				  uint64_t seed, struct hf_stamp stamp, struct hf_ms now)
@@ -47,7 +48,7 @@ const struct hf_cause *cause_of(const char *text)
 
 	if (!text)
 		return NULL;
-	cause = hf_cause_parse(text);
+	cause = hf_migration_parse_cause(text);
 	return &cause;
 }
 

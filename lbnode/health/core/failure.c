@@ -7,9 +7,7 @@
 #include <string.h>
 
 struct cause_row {
-	/* How the cause's text begins. Nodes exchange this text in KV entries, so it must not
-	 * change. */
-	const char *prefix;
+	const char *prefix; /* how the cause's text begins */
 	enum hf_failure failure;
 };
 
@@ -63,6 +61,8 @@ static struct cause_row row_of(enum hf_cause_code code)
 		return (struct cause_row){ "the gRPC call failed with", HF_FAILURE_OTHER };
 	case HF_CAUSE_NOT_GRPC:
 		return (struct cause_row){ "the answer is not valid gRPC", HF_FAILURE_OTHER };
+	case HF_CAUSE_NOT_CHECKED:
+		return (struct cause_row){ "not checked yet", HF_FAILURE_OTHER };
 	}
 	return (struct cause_row){ NULL, HF_FAILURE_OTHER };
 }
@@ -95,31 +95,9 @@ struct hf_cause hf_cause_of_errno(int err)
 	return hf_cause_make(HF_CAUSE_OTHER, strerror(err));
 }
 
-static enum hf_cause_code code_of_text(const char *text)
-{
-	for (uint32_t code = 0; hf_cause_code_is_valid(code); code++) {
-		const char *prefix = row_of(code).prefix;
-
-		if (prefix[0] && strncmp(text, prefix, strlen(prefix)) == 0)
-			return code;
-	}
-	for (const int *known = network_errors; *known; known++)
-		if (strcmp(text, strerror(*known)) == 0)
-			return HF_CAUSE_UNREACHABLE;
-	return HF_CAUSE_OTHER;
-}
-
-struct hf_cause hf_cause_parse(const char *text)
-{
-	struct hf_cause cause = { .code = text[0] ? code_of_text(text) : HF_CAUSE_OTHER };
-
-	memcpy(cause.text, text, strnlen(text, HF_CAUSE_MAX));
-	return cause;
-}
-
 bool hf_cause_mentions_refusal(const struct hf_cause *cause)
 {
-	return strstr(cause->text, row_of(HF_CAUSE_REFUSED).prefix);
+	return cause->code == HF_CAUSE_REFUSED || strstr(cause->text, strerror(ECONNREFUSED));
 }
 
 enum hf_failure hf_failure_classify(const struct hf_cause *cause)

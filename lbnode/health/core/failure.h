@@ -5,9 +5,10 @@
 
 #include "lib/config/config.h"
 
-#define HF_CAUSE_MAX 184 /* older releases read only the first 80 bytes of a cause */
+#define HF_CAUSE_MAX 184
 
-/* Each code has a row in failure.c, with its text and its kind of failure. */
+/* Each code has a row in failure.c, with its text and its kind of failure. The numbers are
+ * gossiped, so new codes go to the end. */
 enum hf_cause_code {
 	HF_CAUSE_OTHER,	      /* none of the following, or no failure */
 	HF_CAUSE_SILENT,      /* no answer within the timeout */
@@ -26,10 +27,11 @@ enum hf_cause_code {
 	HF_CAUSE_CLIENTS, /* their connections get no answer */
 	HF_CAUSE_HANGING, /* their requests get no answer */
 	HF_CAUSE_CLOSED,  /* their connections are closed without an answer */
-	/* Earlier releases read the following as HF_CAUSE_OTHER. */
+	/* Further results of checks: */
 	HF_CAUSE_EOF,	    /* the server has closed the connection before its first byte */
 	HF_CAUSE_GRPC_CALL, /* a grpc-status other than OK, so the service's health is not known */
 	HF_CAUSE_NOT_GRPC,  /* another protocol, or a malformed response */
+	HF_CAUSE_NOT_CHECKED, /* the backend is new, and no check has finished */
 };
 
 /* Decisions depend on `code`. `text` is for operators. */
@@ -55,8 +57,6 @@ enum hf_failure {
 struct hf_cause hf_cause_make(enum hf_cause_code code, const char *detail);
 /* Returns the cause for a socket's error. */
 struct hf_cause hf_cause_of_errno(int err);
-/* Decodes a cause from a KV entry. These carry only the text, since earlier releases read them. */
-struct hf_cause hf_cause_parse(const char *text);
 /* Whether the number is an enum hf_cause_code. */
 bool hf_cause_code_is_valid(uint32_t code);
 

@@ -28,12 +28,11 @@
 #define VERDICT_KEY_LENGTH 9
 #define VOTE_KEY_LENGTH	   17
 
-/* The cause in an initial verdict, until a check has finished. */
-static const char not_checked[] = "not checked yet";
-/* These bytes mark a "down" verdict or vote as tentative: not yet certain enough to end
- * connections. They follow the cause (the text of the failure), where older releases stop reading
- * at the NUL. */
-static const uint8_t tentative_mark[2] = { 0, 1 };
+/* After a cause's text and its NUL come a byte that is 1 if the failure is tentative, and the code.
+ * That has its high bit set, because 0.5.0 takes any bytes 0 and 1 in a row for "tentative". */
+#define CODE_FLAG 0x80
+
+static const struct hf_cause no_cause;
 
 static uint64_t hash(const void *bytes, size_t length)
 {
@@ -121,50 +120,62 @@ void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key)
 	out->entry.body = out->body;
 }
 
-/* Returns the cause in the entry's body. The text comes from another node and is shown in
- * terminals, so it is made printable. */
-static struct hf_cause read_cause(const struct hf_kv_entry *entry, uint16_t offset)
+uint16_t hf_cause_encode(uint8_t *out, const struct hf_cause *cause, bool is_tentative)
 {
-	char text[HF_CAUSE_MAX + 1];
+	const size_t length = strnlen(cause->text, HF_CAUSE_MAX);
+	const uint8_t trailer[HF_CAUSE_TRAILER_SIZE] = { 0, is_tentative, CODE_FLAG | cause->code };
 
-	snprintf(text, sizeof(text), "%.*s", entry->body_length - offset, entry->body + offset);
-	hf_text_sanitize(text);
-	return hf_cause_parse(text);
+	memcpy(out, cause->text, length);
+	memcpy(out + length, trailer, sizeof(trailer));
+	return length + sizeof(trailer);
 }
 
-static bool has_tentative_mark(const struct hf_kv_entry *entry, uint16_t offset)
+/* Returns the cause at `offset` in the entry's body. Its text comes from another node and is shown
+ * in terminals, so it is made printable. A code of a later release counts as HF_CAUSE_OTHER. */
+static struct hf_cause read_cause(const struct hf_kv_entry *entry, uint16_t offset,
+				  bool *is_tentative)
 {
-	return memmem(entry->body + offset, entry->body_length - offset, tentative_mark,
-		      sizeof(tentative_mark));
+	const size_t length =
+		strnlen((const char *)entry->body + offset, entry->body_length - offset);
+	const uint8_t *trailer = entry->body + offset + length;
+	struct hf_cause cause = { .code = HF_CAUSE_OTHER };
+
+	snprintf(cause.text, sizeof(cause.text), "%.*s", (int)length, entry->body + offset);
+	hf_text_sanitize(cause.text);
+	if (offset + length + HF_CAUSE_TRAILER_SIZE > entry->body_length)
+		return cause;
+	*is_tentative = trailer[1] == 1;
+	if (hf_cause_code_is_valid(trailer[2] ^ CODE_FLAG))
+		cause.code = trailer[2] ^ CODE_FLAG;
+	return cause;
 }
 
 void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
 {
-	memcpy(out->body + out->entry.body_length, tentative_mark, sizeof(tentative_mark));
-	out->entry.body_length += sizeof(tentative_mark);
+	/* A vote that is withdrawn has no body. */
+	if (out->entry.body_length)
+		out->body[out->entry.body_length - 2] = 1;
 }
 
-/* A verdict's body has `since` (4 bytes), the cause, and optionally tentative_mark. Its version has
- * the incarnation in the upper 32 bits, and the stamp of publication in the lower. */
+/* A verdict's body has `since` (4 bytes) and the cause. Its version has the incarnation in
+ * the upper 32 bits, and the stamp of publication in the lower. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, member_key, 0);
 	struct hf_verdict verdict = { 0 };
 
-	if (!entry || entry->body_length < 4)
+	if (!entry || entry->body_length < HF_VERDICT_CAUSE_OFFSET)
 		return verdict;
 	verdict.incarnation = entry->version >> 32;
 	verdict.expires.tenths = entry->expires.tenths;
 	memcpy(&verdict.since, entry->body, 4);
-	verdict.cause = read_cause(entry, 4);
-	verdict.is_tentative = has_tentative_mark(entry, 4);
+	verdict.cause = read_cause(entry, HF_VERDICT_CAUSE_OFFSET, &verdict.is_tentative);
 	return verdict;
 }
 
 bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict)
 {
-	return hf_verdict_awaits_first_pass(verdict) &&
-	       strcmp(verdict->cause.text, not_checked) == 0;
+	return hf_verdict_awaits_first_pass(verdict) && verdict->cause.code == HF_CAUSE_NOT_CHECKED;
 }
 
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
@@ -172,8 +183,8 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && verdict->cause.code == HF_CAUSE_REFUSED;
 }
 
-/* A vote's body has 1 for up or 0 for down (1 byte), the cause, and optionally tentative_mark. The
- * body is empty once the checker has withdrawn its vote. */
+/* A vote's body has 1 for up or 0 for down (1 byte), and the cause. It is empty
+ * once the checker has withdrawn its vote. */
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, member_key, checker);
@@ -187,8 +198,7 @@ struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key
 	vote.exists = true;
 	vote.up = entry->body[0];
 	vote.expires.tenths = entry->expires.tenths;
-	vote.cause = read_cause(entry, 1);
-	vote.is_tentative = has_tentative_mark(entry, 1);
+	vote.cause = read_cause(entry, HF_VOTE_CAUSE_OFFSET, &vote.is_tentative);
 	return vote;
 }
 
@@ -219,17 +229,15 @@ static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_
 	return vote;
 }
 
-/* Appends the cause to the body, and points the entry at its key and body. */
+/* Appends the cause at `cause_offset`, and points the entry at its key and body. */
 static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint16_t cause_offset,
-			 const char *cause)
+			 const struct hf_cause *cause)
 {
-	size_t length = strnlen(cause, HF_CAUSE_MAX);
-
-	memcpy(out->body + cause_offset, cause, length);
 	out->entry.key = out->key;
 	out->entry.key_length = key_length;
 	out->entry.body = out->body;
-	out->entry.body_length = cause_offset + length;
+	out->entry.body_length =
+		cause_offset + hf_cause_encode(out->body + cause_offset, cause, false);
 }
 
 /* Whether the vote is not yet due for a refresh. */
@@ -255,7 +263,7 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	bool disagrees = up != hf_verdict_is_up(&verdict);
 	/* A checker that agrees with the verdict must also withdraw an opposing vote that is older
-	 * than the verdict, because older releases still count it. */
+	 * than the verdict, because a node whose clock is behind still counts it. */
 	struct hf_vote own_vote =
 		disagrees ? read_current_vote(store, member_key, self, &verdict, stamp)
 			  : hf_vote_read(store, member_key, self);
@@ -269,10 +277,10 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
 	out->body[0] = up;
-	/* `disagrees` is the offset of the cause: 1, after the up/down byte, or 0 for the empty
-	 * body that withdraws a vote. */
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), disagrees,
-		     up || !disagrees ? "" : cause->text);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self),
+		     HF_VOTE_CAUSE_OFFSET, up || !disagrees ? &no_cause : cause);
+	if (!disagrees)
+		out->entry.body_length = 0; /* withdraws the vote */
 	return true;
 }
 
@@ -297,7 +305,8 @@ bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_st
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
 	init_vote_entry(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self), 1, cause->text);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self),
+		     HF_VOTE_CAUSE_OFFSET, cause);
 	return true;
 }
 
@@ -346,7 +355,8 @@ static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t member_ke
 	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
 	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0), 4, cause->text);
+	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0),
+		     HF_VERDICT_CAUSE_OFFSET, cause);
 	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
 		hf_health_kv_mark_tentative(out);
 }
@@ -418,7 +428,7 @@ struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct h
 		.expires = HF_STAMP(stamp.tenths + HF_VERDICT_TTL),
 	};
 
-	verdict.cause = hf_cause_make(HF_CAUSE_OTHER, not_checked);
+	verdict.cause = hf_cause_make(HF_CAUSE_NOT_CHECKED, "");
 	return verdict;
 }
 
@@ -463,7 +473,7 @@ bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv
 		return false;
 	verdict.incarnation++;
 	verdict.since = stamp;
-	verdict.cause = hf_cause_make(HF_CAUSE_OTHER, "");
+	verdict.cause = no_cause;
 	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
 	return true;
 }

@@ -41,7 +41,7 @@ struct hf_verdict {
 	 * that follows. */
 	struct hf_stamp since;
 	struct hf_stamp expires; /* when the KV entry expires */
-	/* The text of the failure, if the backend is down. */
+	/* The failure, if the backend is down. */
 	struct hf_cause cause;
 	/* A tentative "down" verdict keeps new connections away, but ends no existing ones, since
 	 * the failure may be brief. The first checker that is sure (failover_delay.h) publishes it
@@ -99,11 +99,19 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t me
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key);
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker);
 
+/* Where the cause is in an entry's body, and how many bytes follow its text. */
+#define HF_VERDICT_CAUSE_OFFSET 4
+#define HF_VOTE_CAUSE_OFFSET	1
+#define HF_CAUSE_TRAILER_SIZE	3
+
+/* Writes a cause as it is in an entry's body, and returns its length. */
+uint16_t hf_cause_encode(uint8_t *out, const struct hf_cause *cause, bool is_tentative);
+
 /* A KV entry, with storage for the key and body that it points to. */
 struct hf_health_kv_buf {
 	struct hf_kv_entry entry;
 	uint8_t key[17];
-	uint8_t body[6 + HF_CAUSE_MAX];
+	uint8_t body[HF_VERDICT_CAUSE_OFFSET + HF_CAUSE_MAX + HF_CAUSE_TRAILER_SIZE];
 };
 
 /*

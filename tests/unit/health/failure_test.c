@@ -1,61 +1,47 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The causes of failed checks. Other nodes get only a cause's text, and must read it alike. */
+/* The causes of failed checks. Other nodes go by a cause's code, whatever its text says. */
 #include "lbnode/health/core/failure.h"
 
-#include <errno.h>
 #include <string.h>
 
+#include "lbnode/health/core/verdict.h"
 #include "tests/unit/unit.h"
 
-static void must_survive_as_text(struct hf_cause sent)
-{
-	const struct hf_cause received = hf_cause_parse(sent.text);
+#define MEMBER	5
+#define CHECKER 7
 
-	assert_int_equal(received.code, sent.code);
-	assert_string_equal(received.text, sent.text);
+/* Returns the cause of the verdict that results from a vote with this one. */
+static struct hf_cause gossip(struct hf_cause cause)
+{
+	struct hf_kv_store *store = hf_kv_store_new(1);
+	const uint64_t checker = CHECKER;
+	struct hf_health_kv_buf buf;
+
+	assert_true(hf_vote_build(&buf, store, MEMBER, CHECKER, false, &cause, HF_STAMP(100), 1));
+	hf_kv_put(store, &buf.entry);
+	assert_true(hf_verdict_build_from_votes(&buf, store, MEMBER, &checker, 1, false,
+						HF_STAMP(100)));
+	hf_kv_put(store, &buf.entry);
+	cause = hf_verdict_read(store, MEMBER).cause;
+	hf_kv_store_free(store);
+	return cause;
 }
 
-static void each_code_is_found_in_its_text(void **state)
+static void a_reworded_cause_keeps_its_code(void **state)
 {
 	uint32_t code;
 
 	(void)state;
-	for (code = 0; hf_cause_code_is_valid(code); code++)
-		if (code != HF_CAUSE_UNREACHABLE)
-			must_survive_as_text(hf_cause_make(code, ": Connection refused"));
-	assert_true(code > HF_CAUSE_CLOSED);
-	for (int err = 1; err <= EHWPOISON; err++)
-		must_survive_as_text(hf_cause_of_errno(err));
-}
+	for (code = 0; hf_cause_code_is_valid(code); code++) {
+		const struct hf_cause received =
+			gossip((struct hf_cause){ code, "no answer, say" });
 
-/* These are in the KV entries of earlier releases, which also read those of this one. */
-static void texts_of_earlier_releases_keep_their_meaning(void **state)
-{
-	static const struct {
-		const char *text;
-		enum hf_failure failure;
-	} sent[] = {
-		{ "no answer within 500 ms", HF_FAILURE_SILENCE },
-		{ "accepts connections, but does not answer within 500 ms", HF_FAILURE_SILENCE },
-		{ "No route to host", HF_FAILURE_SILENCE },
-		{ "Connection refused", HF_FAILURE_REFUSAL },
-		{ "status 503", HF_FAILURE_BAD_ANSWER },
-		{ "the body does not contain the expected text", HF_FAILURE_BAD_ANSWER },
-		{ "the answer does not contain the expected text", HF_FAILURE_BAD_ANSWER },
-		{ "the command ended with 1: Connection refused", HF_FAILURE_COMMAND },
-		{ "can't run /missing", HF_FAILURE_NOT_RUN },
-		{ "its host answers, but its node, which checks it, is away", HF_FAILURE_NOT_RUN },
-		{ "its kube-proxy is no longer healthy", HF_FAILURE_NO_PROXY },
-		{ "it says SERVFAIL", HF_FAILURE_OTHER },
-		{ "", HF_FAILURE_OTHER },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(sent) / sizeof(sent[0]); i++) {
-		const struct hf_cause cause = hf_cause_parse(sent[i].text);
-
-		assert_int_equal(hf_failure_classify(&cause), sent[i].failure);
+		assert_int_equal(received.code, code);
+		assert_string_equal(received.text, "no answer, say");
 	}
+	assert_true(code > HF_CAUSE_NOT_CHECKED);
+	assert_int_equal(gossip((struct hf_cause){ code, "of a later release" }).code,
+			 HF_CAUSE_OTHER);
 }
 
 static void a_long_text_is_cut(void **state)
@@ -64,15 +50,13 @@ static void a_long_text_is_cut(void **state)
 
 	(void)state;
 	memset(text, 'x', sizeof(text) - 1);
-	assert_int_equal(strlen(hf_cause_parse(text).text), HF_CAUSE_MAX);
-	assert_int_equal(strlen(hf_cause_make(HF_CAUSE_EXIT, text).text), HF_CAUSE_MAX);
+	assert_int_equal(strlen(gossip(hf_cause_make(HF_CAUSE_EXIT, text)).text), HF_CAUSE_MAX);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_code_is_found_in_its_text),
-		cmocka_unit_test(texts_of_earlier_releases_keep_their_meaning),
+		cmocka_unit_test(a_reworded_cause_keeps_its_code),
 		cmocka_unit_test(a_long_text_is_cut),
 	};
 

@@ -17,6 +17,7 @@
 #include "lbnode/health/probes/probe.h"
 #include "lbnode/health/probes/probe_tls.h"
 #include "lbnode/health/probes/prober_process.h"
+#include "lbnode/migration/core/entries.h"
 #include "lib/base/format.h"
 #include "lib/base/time.h"
 #include "tests/unit/unit.h"
@@ -200,7 +201,7 @@ static void hear(void *context, bool good, const struct hf_cause *cause,
 	snprintf(heard.cause, sizeof(heard.cause), "%s", cause ? cause->text : "");
 	/* Other nodes get only the text, and must find the same code in it. */
 	if (cause)
-		assert_int_equal(hf_cause_parse(cause->text).code, cause->code);
+		assert_int_equal(hf_migration_parse_cause(cause->text).code, cause->code);
 }
 
 static void on_time(uv_timer_t *timer)

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probes/probe_ops.h"
+#include "lbnode/migration/core/entries.h"
 #include "lib/base/format.h"
 #include "tests/unit/unit.h"
 
@@ -126,7 +127,7 @@ static void on_result(void *context, bool passed, const struct hf_cause *cause,
 	snprintf(result, sizeof(result), "%s", passed ? "passed" : cause ? cause->text : "lost");
 	/* Other nodes get only the text, and must find the same code in it. */
 	if (!passed && cause)
-		assert_int_equal(hf_cause_parse(cause->text).code, cause->code);
+		assert_int_equal(hf_migration_parse_cause(cause->text).code, cause->code);
 }
 
 void probe_start(struct hf_config_check check, uint16_t port)

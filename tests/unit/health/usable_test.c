@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lbnode/health/core/weights.h"
+#include "lbnode/migration/core/entries.h"
 #include "lib/cluster/record.h"
 #include "tests/unit/unit.h"
 
@@ -62,10 +63,10 @@ static void a_drained_one_has_stopped_if_its_check_gets_no_answer(void **state)
 	weigh(1000);
 	assert_false(usable[3].has_stopped);
 	down(3, 1000);
-	usable[3].verdict.cause = hf_cause_parse("status 503");
+	usable[3].verdict.cause = hf_migration_parse_cause("status 503");
 	weigh(2000);
 	assert_false(usable[3].has_stopped);
-	usable[3].verdict.cause = hf_cause_parse("Connection refused");
+	usable[3].verdict.cause = hf_migration_parse_cause("Connection refused");
 	weigh(2000);
 	assert_true(usable[3].has_stopped);
 	for (int i = 0; i < 10; i++)
@@ -83,10 +84,10 @@ static void all_dead_fail_open(void **state)
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 10);
 	/* One that refuses connections can't serve, and others may. */
-	usable[9].verdict.cause = hf_cause_parse("Connection refused");
+	usable[9].verdict.cause = hf_migration_parse_cause("Connection refused");
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 9);
-	usable[9].verdict.cause = hf_cause_parse("");
+	usable[9].verdict.cause = hf_migration_parse_cause("");
 	/* Those that an operator has taken out stay out. */
 	usable[0].override.action = HF_OVERRIDE_DRAIN;
 	usable[1].override.action = HF_OVERRIDE_DISABLE;
@@ -104,8 +105,8 @@ static void workers_without_kube_proxy_are_better_than_dead_ones(void **state)
 	all_up();
 	for (int i = 0; i < 10; i++) {
 		down(i, 1000);
-		usable[i].verdict.cause =
-			hf_cause_parse(i ? "its kube-proxy is no longer healthy" : "no answer");
+		usable[i].verdict.cause = hf_migration_parse_cause(
+			i ? "its kube-proxy is no longer healthy" : "no answer");
 	}
 	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
 	assert_int_equal(serving(), 9);
@@ -150,7 +151,7 @@ static void many_at_once_panic(void **state)
 	assert_int_equal(weigh(2000), HF_POOL_PANIC);
 	assert_int_equal(serving(), 10);
 	/* Whoever connects there gets an error, and elsewhere an answer. */
-	usable[5].verdict.cause = hf_cause_parse("Connection refused");
+	usable[5].verdict.cause = hf_migration_parse_cause("Connection refused");
 	assert_int_equal(weigh(2000), HF_POOL_PANIC);
 	assert_int_equal(serving(), 9);
 	/* As many, but one after the other. */
@@ -233,7 +234,7 @@ static void only_a_failed_check_resets_connections(void **state)
 	usable[1].override.action = usable[5].override.action = HF_OVERRIDE_DRAIN;
 	usable[2].is_local_verdict = true;
 	usable[3].verdict.since.tenths = 0; /* it has joined */
-	usable[4].verdict.cause = hf_cause_parse("can't run /missing");
+	usable[4].verdict.cause = hf_migration_parse_cause("can't run /missing");
 	weigh(9000);
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(usable[i].resets_connections, i < 2);
@@ -335,7 +336,7 @@ static void a_pool_serves_although_all_report_0(void **state)
 static void fail_with(int i, const char *cause)
 {
 	down(i, 1000);
-	usable[i].verdict.cause = hf_cause_parse(cause);
+	usable[i].verdict.cause = hf_migration_parse_cause(cause);
 	weigh(2000);
 }
 

@@ -66,6 +66,85 @@ static const struct hf_kv_entry *receive(struct hf_kv_entry entry)
 	return stored;
 }
 
+static struct hf_verdict receive_verdict(const char *cause, size_t length)
+{
+	static uint64_t incarnation = 1;
+	uint8_t body[HF_KV_BODY_MAX] = { 1 };
+
+	memcpy(body + 4, cause, length);
+	receive((struct hf_kv_entry){ (uint8_t[9]){ HF_KV_VERDICT, MEMBER }, body, 9, 4 + length,
+				      .version = (incarnation += 2) << 32 });
+	return hf_verdict_read(store_of(node), MEMBER);
+}
+
+static void a_verdict_without_a_code_gets_that_of_its_text(void **state)
+{
+	static const struct {
+		const char *text;
+		enum hf_failure failure;
+	} causes[] = {
+		{ "no answer within 500 ms", HF_FAILURE_SILENCE },
+		{ "accepts connections, but does not answer within 500 ms", HF_FAILURE_SILENCE },
+		{ "No route to host", HF_FAILURE_SILENCE },
+		{ "Connection refused", HF_FAILURE_REFUSAL },
+		{ "status 503", HF_FAILURE_BAD_ANSWER },
+		{ "the body does not contain the expected text", HF_FAILURE_BAD_ANSWER },
+		{ "the command ended with 1: Connection refused", HF_FAILURE_COMMAND },
+		{ "can't run /missing", HF_FAILURE_NOT_RUN },
+		{ "its kube-proxy is no longer healthy", HF_FAILURE_NO_PROXY },
+		{ "Connection timed out after 500 milliseconds", HF_FAILURE_OTHER },
+		{ "", HF_FAILURE_OTHER },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
+		const struct hf_verdict v = receive_verdict(causes[i].text, strlen(causes[i].text));
+
+		assert_int_equal(hf_failure_classify(&v.cause), causes[i].failure);
+		assert_string_equal(v.cause.text, causes[i].text);
+		assert_false(v.is_tentative);
+	}
+	assert_true(receive_verdict("no answer\0\1", 11).is_tentative);
+	assert_int_equal(hf_kv_count(sent), 0);
+}
+
+static void a_vote_gets_one_unless_it_is_withdrawn(void **state)
+{
+	struct hf_kv_entry vote = { (uint8_t[17]){ HF_KV_VOTE, MEMBER, [9] = 7 },
+				    (const uint8_t *)"\0status 503", 17, 11, .version = VERSION };
+
+	(void)state;
+	receive(vote);
+	assert_int_equal(hf_vote_read(store_of(node), MEMBER, 7).cause.code, HF_CAUSE_STATUS);
+	vote.version++;
+	vote.body_length = 0;
+	hf_migration_merge(shared_of(node), &vote, NOW);
+	assert_false(hf_vote_read(store_of(node), MEMBER, 7).exists);
+}
+
+static void must_be_read_by_0_5_0(struct hf_cause cause)
+{
+	uint8_t bytes[HF_KV_BODY_MAX];
+
+	for (int is_tentative = 0; is_tentative < 2; is_tentative++) {
+		const size_t length = hf_cause_encode(bytes, &cause, is_tentative);
+
+		assert_int_equal(hf_migration_parse_cause((char *)bytes).code, cause.code);
+		assert_int_equal(memmem(bytes, length, "\0\1", 2) != NULL, is_tentative);
+	}
+}
+
+/* So a text can be reworded only after its beginning, while 0.5.0 is the previous release. */
+static void the_previous_release_finds_each_code_in_its_text(void **state)
+{
+	(void)state;
+	for (uint32_t code = 0; code <= HF_CAUSE_NOT_CHECKED; code++)
+		if (code != HF_CAUSE_UNREACHABLE)
+			must_be_read_by_0_5_0(hf_cause_make(code, ": Connection refused"));
+	for (int err = 1; err <= EHWPOISON; err++)
+		must_be_read_by_0_5_0(hf_cause_of_errno(err));
+}
+
 static struct hf_override receive_override(const char *reason, uint64_t version)
 {
 	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT;
@@ -122,6 +201,9 @@ static void a_retired_entry_leaves_the_cluster(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		TEST(a_verdict_without_a_code_gets_that_of_its_text),
+		TEST(a_vote_gets_one_unless_it_is_withdrawn),
+		TEST(the_previous_release_finds_each_code_in_its_text),
 		TEST(an_override_without_a_version_gets_the_dates_of_its_entry),
 		TEST(a_preferred_backend_keeps_its_identity),
 		TEST(a_retired_entry_leaves_the_cluster),

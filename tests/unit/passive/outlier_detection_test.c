@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lbnode/flows/core/answer_rates.h"
+#include "lbnode/migration/core/entries.h"
 #include "lbnode/passive/core/diagnosis.h"
 #include "tests/unit/unit.h"
 
@@ -84,7 +85,7 @@ static void must_find(enum hf_harm harm, const char *words, const char *remedy)
 
 static void must_explain(const char *verdict, const char *words, const char *remedy)
 {
-	const struct hf_cause failure = hf_cause_parse(verdict);
+	const struct hf_cause failure = hf_migration_parse_cause(verdict);
 	struct hf_diagnosis cause;
 
 	hf_diagnosis_explain(&cause, &failure, NULL, &pool, &e);
