@@ -120,9 +120,7 @@ static bool may_shared_sections_differ(const struct hf_config *config)
 	for (uint32_t i = 0; i < config->vip_range_count; i++)
 		if (!config->vip_ranges[i].by_arp)
 			return true;
-	/* A file that uses neither node.set_up nor the section `announce` may have been written for
-	 * an older release. Its status must stay "fine" after an upgrade. */
-	return !config->node.sets_up && !config->announces;
+	return false;
 }
 
 /* Fills in the state of configuration changes: any change that waits for an

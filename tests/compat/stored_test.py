@@ -48,6 +48,12 @@ class Stored(unittest.TestCase):
         self.assertIn("key_of_later", node.ask("lbctl", "rollback", "--here", "--json"))
         self.assertEqual(read(surface.CONFIG), text)
 
+    def test_a_node_reports_the_digest_by_which_status_compares_settings(self) -> None:
+        """Also with a file that has neither node.set_up nor the section `announce`."""
+        node = self.start()
+        node.order("backends --here")
+        self.assertNotEqual(int(node.view("nodes")["lbnode"]["shared"], 16), 0)
+
     def test_a_user_who_may_not_read_the_key_can_check_the_rest(self) -> None:
         """Only a key that syncd can't read needs a chown."""
         groups = f"{surface.WORK}/group"
