@@ -7,11 +7,6 @@ if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo)
 endif()
 
-# Older build directories hold 0.1.0, which was the default.
-get_property(described CACHE HF_VERSION PROPERTY HELPSTRING)
-if(HF_VERSION STREQUAL 0.1.0 AND described STREQUAL "What the programs call their version")
-    unset(HF_VERSION CACHE)
-endif()
 set(HF_VERSION "" CACHE STRING "What the programs call their version; empty: as scripts/version says")
 option(HF_WERROR "Have warnings end the build: for those who change the code, not for who builds it elsewhere" OFF)
 option(BUILD_TESTING "Build the tests, the lab and the benchmarks" ON)
