@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <string.h>
 
 #include "lbhost/dataplane/dataplane.h"
@@ -59,11 +60,45 @@ void hf_host_metrics(void *context, FILE *out)
 					hf_host_read_counter(host, i));
 }
 
+static uint64_t read_counter(int map, uint32_t counter)
+{
+	uint64_t value;
+
+	hf_percpu_sum(map, counter, &value, 1);
+	return value;
+}
+
+static void print_text(FILE *out, const char *instance, int map)
+{
+	char name[64];
+
+	fprintf(out, "Instance %s\n", instance);
+	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++)
+		fprintf(out, "  %-18s %12" PRIu64 "  %s\n", to_lower(counters[i].name, name),
+			read_counter(map, i), counters[i].text);
+}
+
+static int print_json(FILE *out, const char *instance, int map)
+{
+	json_auto_t *root = json_pack("{s:s, s:{}}", "instance", instance, "counters");
+	char name[64];
+	int err = 0;
+
+	for (uint32_t i = 0; i < HF_HOST_COUNTER_END && !err; i++)
+		err = json_object_set_new(json_object_get(root, "counters"),
+					  to_lower(counters[i].name, name),
+					  json_integer((json_int_t)read_counter(map, i)));
+	if (err || json_dumpf(root, out, 0)) {
+		hf_error("can't write the counters as JSON");
+		return -EIO;
+	}
+	fputc('\n', out);
+	return 0;
+}
+
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 {
 	HF_AUTO_CLOSE int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
-	char name[64];
-	uint64_t value;
 
 	if (map < 0) {
 		hf_error("there is no instance %s: %s", instance,
@@ -72,15 +107,8 @@ int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 					  : strerror(-map));
 		return map;
 	}
-	fprintf(out, json ? "{\"instance\": \"%s\", \"counters\": {" : "Instance %s\n", instance);
-	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++) {
-		hf_percpu_sum(map, i, &value, 1);
-		to_lower(counters[i].name, name);
-		if (json)
-			fprintf(out, "%s\"%s\": %" PRIu64, i ? ", " : "", name, value);
-		else
-			fprintf(out, "  %-18s %12" PRIu64 "  %s\n", name, value, counters[i].text);
-	}
-	fprintf(out, json ? "}}\n" : "");
+	if (json)
+		return print_json(out, instance, map);
+	print_text(out, instance, map);
 	return 0;
 }
