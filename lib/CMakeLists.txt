@@ -107,11 +107,10 @@ add_library(holdfast_daemon STATIC
     daemon/log_message.c
     daemon/metrics_server.c
     daemon/preflight.c
-    daemon/scrape_request.c
     daemon/signals.c
     daemon/stalls.c
     daemon/user.c)
-target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG ${HTTP_PARSER})
+target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG PkgConfig::MICROHTTPD)
 
 # HTTP and TLS by libcurl, on libuv's loop.
 if(NOT HF_LBHOST_ALONE)

@@ -4,11 +4,11 @@ declare -A packages=(
     [build]="cmake ninja-build gcc clang bpftool pkg-config libc6-dev linux-libc-dev
              libbpf-dev libuv1-dev libyaml-dev libsodium-dev libmnl-dev libcap-ng-dev libsystemd-dev
              libprotobuf-c-dev protobuf-c-compiler libcurl4-openssl-dev libc-ares-dev
-             libmicrohttpd-dev libjansson-dev libhttp-parser-dev libcmocka-dev"
+             libmicrohttpd-dev libjansson-dev libcmocka-dev"
     [demo]="bird2 iproute2 netbase ethtool procps util-linux diffutils curl openssl gojq python3"
     [name-server]="dnsmasq-base" # for the cluster that the demo leaves
     [servers]="conntrack nginx redis-server strace systemd" # for integration/chaos and some scenarios
-    [release]="libcyaml-dev" # former releases need it
+    [release]="libhttp-parser-dev" # 0.5.0 needs it
     [bench]="haproxy iperf3 wrk"
     [ccache]="ccache"
     [manual]="mkdocs"
@@ -26,7 +26,7 @@ declare -A packages=(
     [kernel]="qemu-system-x86 seabios cpio kmod busybox-static iproute2"
     [stock]="qemu-system-x86 qemu-utils seabios mmdebstrap e2fsprogs openssh-client python3 jq tcpdump"
     [ipvs]="ipvsadm iptables"
-    [sysroot]="cmake ninja-build clang bpftool pkg-config protobuf-c-compiler" # scripts/sysroot has the libraries
+    [sysroot]="cmake ninja-build make dpkg-dev clang bpftool pkg-config protobuf-c-compiler" # scripts/sysroot has the libraries
     [amd64]=$([ "$(uname -m)" = x86_64 ] && echo gcc || echo gcc-x86-64-linux-gnu)
     [arm64]=$([ "$(uname -m)" = aarch64 ] && echo gcc || echo gcc-aarch64-linux-gnu)
     [qemu-user]="qemu-user"
@@ -64,7 +64,6 @@ declare -A checks=(
     [libclang-rt-dev]="has_sanitizers address,undefined"
     [libcmocka-dev]="has_library cmocka"
     [libcurl4-openssl-dev]="has_library libcurl >= 7.76"
-    [libcyaml-dev]="has_library libcyaml"
     [libhttp-parser-dev]="has_header http_parser.h"
     [libjansson-dev]="has_library jansson >= 2.13"
     [libmicrohttpd-dev]="has_library libmicrohttpd >= 0.9.72"

@@ -2,6 +2,8 @@
 #include "lib/daemon/metrics_server.h"
 
 #include <dirent.h>
+#include <errno.h>
+#include <microhttpd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -11,8 +13,6 @@
 #include "lib/base/log.h"
 #include "lib/base/metrics.h"
 #include "lib/base/step.h"
-#include "lib/daemon/handle.h"
-#include "lib/daemon/scrape_request.h"
 #include "lib/daemon/stalls.h"
 #include "lib/net/sockaddr.h"
 
@@ -24,21 +24,12 @@
 #define CACHE_MS	1000
 #define TYPE		"text/plain; version=0.0.4; charset=utf-8"
 
-struct hf_metrics_text {
-	uv_buf_t text;
-	uint32_t users;
-};
-
 /* A connection. It has one request, and ends with the answer. */
 struct hf_scrape {
-	uv_tcp_t tcp; /* must be first: callbacks cast the handle to this struct */
-	uv_write_t write;
 	LIST_ENTRY(hf_scrape) link;
-	struct hf_metrics_text *metrics; /* the metrics that are being sent */
-	struct hf_scrape_request request;
-	size_t unsent;
-	uint32_t idle_s;
-	char head[256];
+	int fd; /* libmicrohttpd owns it; -1: it is shut down, and the scrape is not in the list */
+	uint32_t age_s;
+	bool has_request;
 };
 
 static uint64_t count_descriptors(void)
@@ -79,195 +70,225 @@ static void put_process(FILE *out)
 			     (char *)NULL);
 }
 
-static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
+/* libmicrohttpd notices the shutdown, and closes the connection. */
+static void end_scrape(struct hf_metrics_server *s, struct hf_scrape *c)
 {
-	if (m && !--m->users) {
-		free(m->text.base);
-		free(m);
-	}
-	return NULL;
+	if (c->fd < 0)
+		return;
+	shutdown(c->fd, SHUT_RDWR);
+	c->fd = -1;
+	LIST_REMOVE(c, link);
+	s->scrape_count--;
 }
 
-static void close_scrape(struct hf_scrape *c);
-
-/* Closes the connections that are still sending a response, except the newest OLD_ANSWERS_MAX,
- * which come first in the list. */
+/* Ends the connections that are still sending a response, except the newest OLD_ANSWERS_MAX. */
 static void end_oldest_answers(struct hf_metrics_server *s)
 {
 	uint32_t count = 0;
 
-	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
-		if (c->metrics && ++count > OLD_ANSWERS_MAX)
-			close_scrape(c);
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes), *next; c; c = next) {
+		next = LIST_NEXT(c, link);
+		if (c->has_request && ++count > OLD_ANSWERS_MAX)
+			end_scrape(s, c);
+	}
+}
+
+/* Returns a response with a copy of the text, or NULL if there is no memory. */
+static struct MHD_Response *create_response(const char *text, size_t size)
+{
+	struct MHD_Response *response =
+		MHD_create_response_from_buffer(size, (void *)text, MHD_RESPMEM_MUST_COPY);
+
+	if (response) {
+		MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, TYPE);
+		MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
+	}
+	return response;
 }
 
 /* Reuses the metrics of the last second, so that many scrapers cost as much as one. */
-static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
+static struct MHD_Response *get_metrics(struct hf_metrics_server *s)
 {
 	HF_TIMED_STEP("collecting metrics");
-	struct hf_metrics_text *m;
+	char *text = NULL;
+	size_t size;
 	FILE *out;
 
 	if (s->metrics && hf_now().ms - s->generated_at.ms < CACHE_MS)
 		return s->metrics;
 	end_oldest_answers(s);
-	s->metrics = release_metrics(s->metrics);
-	m = calloc(1, sizeof(*m));
-	if (!m)
-		return NULL;
-	m->users = 1;
-	out = open_memstream(&m->text.base, &m->text.len);
+	MHD_destroy_response(s->metrics); /* connections that still send it keep it alive */
+	out = open_memstream(&text, &size);
 	if (out) {
 		s->fill(s->context, out);
 		hf_stalls_write_metrics(out);
 		put_process(out);
 	}
-	s->metrics = out && fclose(out) == 0 ? m : release_metrics(m);
+	s->metrics = out && fclose(out) == 0 ? create_response(text, size) : NULL;
 	s->generated_at = hf_now();
+	free(text);
 	return s->metrics;
 }
 
-static void free_scrape(uv_handle_t *handle)
+static enum MHD_Result send_error(struct MHD_Connection *connection, unsigned int status,
+				  const char *text)
 {
-	struct hf_scrape *c = (struct hf_scrape *)handle;
+	struct MHD_Response *response = create_response(text, strlen(text));
+	const enum MHD_Result result = MHD_queue_response(connection, status, response);
 
-	LIST_REMOVE(c, link);
-	release_metrics(c->metrics);
-	free(c);
+	MHD_destroy_response(response);
+	return result;
 }
 
-static void close_scrape(struct hf_scrape *c)
+/* A request's target is a path, or a whole URL (RFC 9112 section 3.2.2). */
+static bool is_for_metrics(const char *target)
 {
-	struct hf_metrics_server *s = c->tcp.data;
+	const char *host = target[0] == '/' ? NULL : strstr(target, "://");
 
-	if (uv_is_closing((uv_handle_t *)c))
-		return;
-	s->scrape_count--;
-	uv_close((uv_handle_t *)c, free_scrape);
+	return strcmp(host ? strchrnul(host + strlen("://"), '/') : target, "/metrics") == 0;
 }
 
-static void on_answer_sent(uv_write_t *write, int status)
+static enum MHD_Result on_request(void *context, struct MHD_Connection *connection,
+				  const char *target, const char *method, const char *version,
+				  const char *body, size_t *body_size, void **state)
 {
-	(void)status;
-	close_scrape((struct hf_scrape *)write->handle);
+	struct hf_scrape *c =
+		MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)
+			->socket_context;
+	struct MHD_Response *metrics;
+
+	(void)version;
+	(void)body;
+	(void)body_size;
+	(void)state;
+	if (!c)
+		return MHD_NO;
+	if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
+		return send_error(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+				  "only GET and HEAD are allowed\n");
+	if (!is_for_metrics(target))
+		return send_error(connection, MHD_HTTP_NOT_FOUND,
+				  "not found; metrics are at /metrics\n");
+	metrics = get_metrics(context);
+	c->has_request = true;
+	return MHD_queue_response(connection, MHD_HTTP_OK, metrics);
 }
 
-/* `text` must last until it is sent. */
-static void send_answer(struct hf_scrape *c, const char *status, const char *text, size_t size)
+/* Frees a place for a new connection. Ends the oldest connection that has not sent its request, or
+ * else the oldest of all. A real scraper sends its request at once, so idle connections can't lock
+ * it out. */
+static void evict_scrape(struct hf_metrics_server *s)
 {
-	const int length = snprintf(c->head, sizeof(c->head),
-				    "HTTP/1.1 %s\r\nContent-Type: " TYPE
-				    "\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n",
-				    status, size);
-	const uv_buf_t parts[] = { { c->head, length }, { (char *)text, size } };
+	struct hf_scrape *oldest = LIST_FIRST(&s->scrapes);
 
-	uv_read_stop((uv_stream_t *)c);
-	if (uv_write(&c->write, (uv_stream_t *)c, parts, c->request.wants_no_body ? 1 : 2,
-		     on_answer_sent))
-		close_scrape(c);
+	for (struct hf_scrape *c = oldest; c; c = LIST_NEXT(c, link))
+		if (oldest->has_request || !c->has_request)
+			oldest = c;
+	if (oldest)
+		end_scrape(s, oldest);
 }
 
-static void answer_scrape(struct hf_scrape *c, enum hf_scrape_verdict verdict)
+/* Returns NULL if there is no memory. */
+static struct hf_scrape *add_scrape(struct hf_metrics_server *s, struct MHD_Connection *connection)
 {
-	static const char not_allowed[] = "only GET and HEAD are allowed\n",
-			  not_found[] = "not found; metrics are at /metrics\n";
+	struct hf_scrape *c = calloc(1, sizeof(*c));
 
-	if (verdict == HF_SCRAPE_WRONG_METHOD) {
-		send_answer(c, "405 Method Not Allowed", not_allowed, strlen(not_allowed));
-	} else if (verdict == HF_SCRAPE_WRONG_PATH) {
-		send_answer(c, "404 Not Found", not_found, strlen(not_found));
-	} else if (verdict == HF_SCRAPE_WANTS_METRICS && (c->metrics = get_metrics(c->tcp.data))) {
-		c->metrics->users++;
-		send_answer(c, "200 OK", c->metrics->text.base, c->metrics->text.len);
-	} else {
-		close_scrape(c);
+	if (!c)
+		return NULL;
+	if (s->scrape_count == CONNECTIONS_MAX)
+		evict_scrape(s);
+	c->fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+	LIST_INSERT_HEAD(&s->scrapes, c, link);
+	s->scrape_count++;
+	return c;
+}
+
+static void on_connection_event(void *context, struct MHD_Connection *connection, void **scrape,
+				enum MHD_ConnectionNotificationCode event)
+{
+	if (event == MHD_CONNECTION_NOTIFY_STARTED) {
+		*scrape = add_scrape(context, connection);
+	} else if (*scrape) {
+		end_scrape(context, *scrape);
+		free(*scrape);
 	}
 }
 
-/* What is read is parsed at once, so all connections share one buffer. */
-static void alloc_read_buffer(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
+/* Lets libmicrohttpd take one step on each connection that is ready. It never blocks. */
+static void run_http(uv_idle_t *idle)
 {
-	static char bytes[4096];
+	struct hf_metrics_server *s = idle->data;
+	MHD_UNSIGNED_LONG_LONG timeout;
 
-	(void)handle;
-	(void)suggested;
-	*buffer = uv_buf_init(bytes, sizeof(bytes));
+	MHD_run(s->http);
+	if (MHD_get_timeout(s->http, &timeout) == MHD_NO || timeout)
+		uv_idle_stop(idle);
 }
 
-static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
+static void on_socket_event(uv_poll_t *poll, int status, int events)
 {
-	struct hf_scrape *c = (struct hf_scrape *)stream;
-	const enum hf_scrape_verdict verdict =
-		got < 0 ? HF_SCRAPE_INVALID
-			: hf_scrape_request_read(&c->request, buffer->base, got);
-
-	if (verdict != HF_SCRAPE_INCOMPLETE)
-		answer_scrape(c, verdict);
+	(void)status;
+	(void)events;
+	uv_idle_start(poll->data, run_http);
 }
 
-/* Frees a place for a new connection. Closes the oldest connection that has not sent its request,
- * or else the oldest of all. A real scraper sends its request at once, so idle connections can't
- * lock it out. */
-static void evict_scrape(struct hf_metrics_server *s)
-{
-	struct hf_scrape *oldest = NULL;
-
-	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
-		if (!uv_is_closing((uv_handle_t *)c) &&
-		    (!oldest || oldest->request.is_complete || !c->request.is_complete))
-			oldest = c;
-	if (oldest)
-		close_scrape(oldest);
-}
-
-/* Accepts the waiting connection, if there is one. If memory is short it stays waiting, and libuv
- * reports no other connection until a later call accepts it. */
-static void accept_scrape(struct hf_metrics_server *s)
-{
-	struct hf_scrape *c = s->has_waiting ? calloc(1, sizeof(*c)) : NULL;
-
-	if (!c)
-		return;
-	if (s->scrape_count == CONNECTIONS_MAX)
-		evict_scrape(s);
-	s->has_waiting = false;
-	s->scrape_count++;
-	LIST_INSERT_HEAD(&s->scrapes, c, link);
-	uv_tcp_init(s->listener.loop, &c->tcp);
-	c->tcp.data = s;
-	if (uv_accept((uv_stream_t *)&s->listener, (uv_stream_t *)c) ||
-	    uv_read_start((uv_stream_t *)c, alloc_read_buffer, on_scrape_read))
-		close_scrape(c);
-}
-
-static void on_connection(uv_stream_t *listener, int status)
-{
-	struct hf_metrics_server *s = listener->data;
-
-	s->has_waiting = status == 0;
-	accept_scrape(s);
-}
-
-/* Each second: ends connections whose request does not come, or whose answer is not read. */
+/* Each second: ends connections whose request is late, even if it trickles in. libmicrohttpd ends
+ * those whose answer is not read. */
 static void expire_scrapes(uv_timer_t *timer)
 {
 	struct hf_metrics_server *s = timer->data;
 
-	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link)) {
-		c->idle_s = c->unsent == c->tcp.write_queue_size ? c->idle_s + 1 : 0;
-		c->unsent = c->tcp.write_queue_size;
-		if (c->idle_s > IDLE_TIMEOUT_S)
-			close_scrape(c);
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes), *next; c; c = next) {
+		next = LIST_NEXT(c, link);
+		if (!c->has_request && ++c->age_s > IDLE_TIMEOUT_S)
+			end_scrape(s, c);
 	}
-	accept_scrape(s); /* retry a connection that could not be accepted for lack of memory */
+	uv_idle_start(&s->idle, run_http);
+}
+
+/* Returns a listening socket, or a negative errno. libmicrohttpd does not say why its own fails. */
+static int open_listener(const struct hf_address *address, uint16_t port)
+{
+	struct sockaddr_storage at;
+	const int on = 1;
+	int fd, err;
+
+	hf_sockaddr_set(&at, address, port);
+	fd = socket(at.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return -errno;
+	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	if (at.ss_family == AF_INET6)
+		setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
+	if (bind(fd, (struct sockaddr *)&at, sizeof(at)) == 0 && listen(fd, SOMAXCONN) == 0)
+		return fd;
+	err = -errno;
+	close(fd);
+	return err;
+}
+
+/* Returns 0 or a negative errno. */
+static int start_http(struct hf_metrics_server *s, const struct hf_address *address, uint16_t port)
+{
+	const int fd = open_listener(address, port);
+
+	if (fd < 0)
+		return fd;
+	/* The limit leaves room for evicted connections that are not closed yet. Without
+	 * strictness, a request needs no Host header. */
+	s->http = MHD_start_daemon(
+		MHD_USE_EPOLL, 0, NULL, NULL, on_request, s, MHD_OPTION_LISTEN_SOCKET, fd,
+		MHD_OPTION_NOTIFY_CONNECTION, on_connection_event, s, MHD_OPTION_CONNECTION_LIMIT,
+		2 * CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, IDLE_TIMEOUT_S,
+		MHD_OPTION_STRICT_FOR_CLIENT, -1, MHD_OPTION_END);
+	return s->http ? 0 : -ENOMEM;
 }
 
 void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 		      const struct hf_config_metrics *config, enum hf_metrics_offset offset,
 		      void (*fill)(void *context, FILE *out), void *context)
 {
-	uint16_t port = (uint16_t)(config->port + offset);
-	struct sockaddr_storage at;
+	const uint16_t port = (uint16_t)(config->port + offset);
 	char text[HF_ADDRESS_TEXT];
 	int err;
 
@@ -275,28 +296,33 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 	s->context = context;
 	if (!config->port)
 		return;
-	uv_tcp_init(loop, &s->listener);
-	uv_timer_init(loop, &s->timer);
-	s->listener.data = s->timer.data = s;
-	uv_timer_start(&s->timer, expire_scrapes, 1000, 1000);
-	hf_sockaddr_set(&at, &config->address, port);
-	err = uv_tcp_bind(&s->listener, (struct sockaddr *)&at,
-			  config->address.family == 4 ? 0 : UV_TCP_IPV6ONLY);
-	if (!err)
-		err = uv_listen((uv_stream_t *)&s->listener, SOMAXCONN, on_connection);
+	err = start_http(s, &config->address, port);
 	s->is_refused = err;
-	if (err)
+	if (err) {
 		hf_warning("can't serve metrics at %s: %s; choose another port, with "
 			   "--metrics for lbhost and holdfast-feed, or else with metrics.port",
 			   hf_endpoint_format(&config->address, port, text), strerror(-err));
+		return;
+	}
+	uv_poll_init(loop, &s->poll,
+		     MHD_get_daemon_info(s->http, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
+	uv_idle_init(loop, &s->idle);
+	uv_timer_init(loop, &s->timer);
+	s->poll.data = &s->idle;
+	s->idle.data = s->timer.data = s;
+	uv_poll_start(&s->poll, UV_READABLE, on_socket_event);
+	uv_timer_start(&s->timer, expire_scrapes, 1000, 1000);
 }
 
 void hf_metrics_stop(struct hf_metrics_server *s)
 {
-	s->has_waiting = false;
-	hf_handle_close_if_started((uv_handle_t *)&s->timer);
-	hf_handle_close_if_started((uv_handle_t *)&s->listener);
-	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
-		close_scrape(c);
-	s->metrics = release_metrics(s->metrics);
+	if (!s->http)
+		return;
+	uv_close((uv_handle_t *)&s->poll, NULL);
+	uv_close((uv_handle_t *)&s->idle, NULL);
+	uv_close((uv_handle_t *)&s->timer, NULL);
+	MHD_stop_daemon(s->http);
+	MHD_destroy_response(s->metrics);
+	s->http = NULL;
+	s->metrics = NULL;
 }

@@ -21,15 +21,16 @@ enum hf_metrics_offset {
 };
 
 struct hf_metrics_server {
-	uv_tcp_t listener; /* listener.data is NULL unless the server is started */
+	struct MHD_Daemon *http; /* NULL unless the server is started */
 	void (*fill)(void *context, FILE *out);
 	void *context;
-	bool is_refused;		 /* the port could not be opened */
-	bool has_waiting;		 /* a connection waits to be accepted */
-	struct hf_metrics_text *metrics; /* the most recent metrics; NULL: there were none */
+	bool is_refused;	      /* the port could not be opened */
+	struct MHD_Response *metrics; /* the most recent metrics; NULL: there were none */
 	struct hf_ms generated_at;
-	LIST_HEAD(, hf_scrape) scrapes;
+	LIST_HEAD(, hf_scrape) scrapes; /* the open connections, the newest first */
 	uint32_t scrape_count;
+	uv_poll_t poll;
+	uv_idle_t idle; /* active while libmicrohttpd has work that `poll` does not report */
 	uv_timer_t timer;
 };
 

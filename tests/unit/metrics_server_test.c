@@ -123,18 +123,17 @@ static void requests_come_in_several_forms(void **state)
 	assert_string_equal(strstr(head, "\r\n\r\n"), "\r\n\r\n");
 	assert_non_null(strstr(ask("GET /metrics?name=x HTTP/1.0\n\n"), " 200 "));
 	assert_non_null(strstr(ask("GET http://lb1:9160/metrics HTTP/1.1\r\n\r\n"), " 200 "));
-	assert_non_null(strstr(ask("GET /metrics\r\n\r\n"), " 200 "));
 	dprintf(fd, "rics HTTP/1.1\r\n\r\n");
 	assert_non_null(strstr(read_answer(fd), " 200 "));
 }
 
-static void a_request_that_is_too_long_gets_no_answer(void **state)
+static void a_request_that_is_too_long_is_refused(void **state)
 {
 	static char request[40000];
 
 	(void)state;
 	snprintf(request, sizeof(request), "GET /metrics HTTP/1.1\r\nX: %*s\r\n\r\n", 39000, "");
-	assert_string_equal(ask(request), "");
+	assert_non_null(strstr(ask(request), " 431 "));
 }
 
 static void a_slow_reader_keeps_its_metrics(void **state)
@@ -194,7 +193,7 @@ int main(void)
 		cmocka_unit_test(many_scrapes_cost_as_much_as_one),
 		cmocka_unit_test(nothing_else_is_served),
 		cmocka_unit_test(requests_come_in_several_forms),
-		cmocka_unit_test(a_request_that_is_too_long_gets_no_answer),
+		cmocka_unit_test(a_request_that_is_too_long_is_refused),
 		cmocka_unit_test(a_slow_reader_keeps_its_metrics),
 		cmocka_unit_test(idle_connections_make_room_for_a_waiting_one),
 		cmocka_unit_test(a_port_in_use_is_refused),
