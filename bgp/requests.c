@@ -13,6 +13,7 @@
 #include "bgp/core/sent.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
+#include "lib/base/array.h"
 #include "lib/daemon/log_message.h"
 #include "lib/base/format.h"
 #include "lib/socket/seqpacket.h"
@@ -54,20 +55,15 @@ static uint32_t count_advertised(const struct hf_announcer *a)
 
 static bool parse_lease_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 {
-	struct hf_lease_vip *draft;
-
 	if (lease->first)
 		b->pending_vip_count = 0;
 	if (b->pending_vip_count + lease->n_vips > HF_VIPS_MAX)
 		return false;
-	draft = realloc(b->pending_vips,
-			(b->pending_vip_count + lease->n_vips + 1) * sizeof(*draft));
-	if (!draft)
+	if (!HF_ARRAY_RESERVE(b->pending_vips, b->pending_vip_count + lease->n_vips))
 		return false;
-	b->pending_vips = draft;
 	for (size_t i = 0; i < lease->n_vips; i++) {
 		const Holdfast__LeaseVip *vip = lease->vips[i];
-		struct hf_lease_vip *facts = &draft[b->pending_vip_count];
+		struct hf_lease_vip *facts = &b->pending_vips[b->pending_vip_count];
 
 		*facts = (struct hf_lease_vip){ .usable = vip->usable,
 						.reachable = vip->reachable,

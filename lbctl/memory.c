@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/text.h"
 
 void *hf_exit_if_null(void *memory)
@@ -22,7 +23,7 @@ void *hf_allocate(size_t count, size_t size)
 
 void *hf_resize_array(void *list, size_t count, size_t size)
 {
-	return hf_exit_if_null(reallocarray(list, count ? count : 1, size));
+	return hf_exit_if_null(hf_array_grow(list, count, size));
 }
 
 void hf_free_nothing(void *entry)

@@ -20,7 +20,7 @@ void *hf_exit_if_null(void *memory);
 /* Returns zeroed memory, like calloc(3). */
 void *hf_allocate(size_t count, size_t size);
 
-/* Resizes an array (NULL or from malloc(3)) to `count` entries. New entries are not zeroed. */
+/* Grows an array (NULL or from malloc(3)) to hold `count` entries. New entries are not zeroed. */
 void *hf_resize_array(void *list, size_t count, size_t size);
 
 /* A no-op callback for tdestroy(3), for trees whose entries belong to an array. */

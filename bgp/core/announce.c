@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/lateness.h"
 
 void hf_announcer_init(struct hf_announcer *a, const struct hf_config_bgp *rules, struct hf_ms now)
@@ -58,7 +59,6 @@ static bool should_retain(const struct hf_announcer *a, const struct hf_vip *vip
 static int compact_and_reserve(struct hf_announcer *a, uint32_t more)
 {
 	uint32_t kept = 0;
-	struct hf_vip *vips;
 
 	for (uint32_t i = 0; i < a->count; i++)
 		if (should_retain(a, &a->vips[i]))
@@ -68,11 +68,7 @@ static int compact_and_reserve(struct hf_announcer *a, uint32_t more)
 		return 0;
 	if (kept + more > 2 * HF_VIPS_MAX)
 		return -ENOSPC;
-	vips = realloc(a->vips, (kept + more) * sizeof(*vips));
-	if (!vips)
-		return -ENOMEM;
-	a->vips = vips;
-	return 0;
+	return HF_ARRAY_RESERVE(a->vips, kept + more) ? 0 : -ENOMEM;
 }
 
 static int add_vip(struct hf_announcer *a, struct hf_vip vip)

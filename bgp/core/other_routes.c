@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "bgp/core/announce.h"
+#include "lib/base/array.h"
 
 void hf_other_routes_free(struct hf_other_routes *routes)
 {
@@ -14,18 +15,8 @@ void hf_other_routes_free(struct hf_other_routes *routes)
 
 static bool reserve_route(struct hf_other_routes *routes)
 {
-	const uint32_t capacity = routes->capacity ? 2 * routes->capacity : 16;
-	struct hf_other_route *list;
-
-	if (routes->count < routes->capacity)
-		return true;
-	list = capacity <= HF_OTHER_ROUTES_MAX ? reallocarray(routes->list, capacity, sizeof(*list))
-					       : NULL;
-	if (!list)
-		return false;
-	routes->list = list;
-	routes->capacity = capacity;
-	return true;
+	return routes->count < HF_OTHER_ROUTES_MAX &&
+	       HF_ARRAY_RESERVE(routes->list, routes->count + 1);
 }
 
 void hf_other_routes_add(struct hf_other_routes *routes, const struct hf_prefix *prefix,

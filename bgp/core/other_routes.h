@@ -17,7 +17,7 @@ struct hf_other_route {
 /* A growing array of routes. Initialize it to zero. */
 struct hf_other_routes {
 	struct hf_other_route *list;
-	uint32_t count, capacity;
+	uint32_t count;
 };
 
 void hf_other_routes_free(struct hf_other_routes *routes);

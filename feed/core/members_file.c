@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/text.h"
 #include "lib/discovery/endpoint_list.h"
 #include "lib/discovery/feed_status.h"
@@ -13,21 +14,6 @@
 #define LINE_LENGTH_MAX (HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24)
 
 static const char head[] = HF_FEED_FILE_HEAD;
-
-static int reserve_members(struct hf_feed_list *list, uint32_t more)
-{
-	uint32_t capacity = 2 * (list->count + more);
-	struct hf_feed_member *all;
-
-	if (list->count + more <= list->capacity)
-		return 0;
-	all = realloc(list->member, (size_t)capacity * sizeof(*all));
-	if (!all)
-		return -ENOMEM;
-	list->member = all;
-	list->capacity = capacity;
-	return 0;
-}
 
 int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *address,
 		     uint32_t weight, bool is_drained)
@@ -42,7 +28,7 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 		snprintf(m.name, sizeof(m.name), "%s", name);
 	else
 		hf_endpoint_default_name(&m.address, m.name);
-	if (reserve_members(list, 1) < 0)
+	if (!HF_ARRAY_RESERVE(list->member, list->count + 1))
 		return -ENOMEM;
 	list->member[list->count++] = m;
 	return 0;
@@ -53,7 +39,7 @@ int hf_feed_list_append(struct hf_feed_list *list, const struct hf_feed_list *ot
 	list->left_out += other->left_out;
 	if (!other->count)
 		return 0;
-	if (reserve_members(list, other->count) < 0)
+	if (!HF_ARRAY_RESERVE(list->member, list->count + other->count))
 		return -ENOMEM;
 	memcpy(&list->member[list->count], other->member, other->count * sizeof(*other->member));
 	list->count += other->count;

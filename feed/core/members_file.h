@@ -17,7 +17,7 @@ struct hf_feed_member {
 /* Starts as { NULL, 0 }; the owner frees it with hf_feed_list_clear(). */
 struct hf_feed_list {
 	struct hf_feed_member *member;
-	uint32_t count, capacity;
+	uint32_t count;
 	uint32_t left_out; /* members skipped because their address is not valid for a backend */
 };
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "feed/core/slices.h"
+#include "lib/base/array.h"
 #include "lib/base/format.h"
 #include "lib/base/mix.h"
 
@@ -356,11 +357,9 @@ static void remove_object(struct hf_watch *watch, const json_t *json)
 
 static int insert_record(struct hf_objects *t, struct hf_object *o, const char *key)
 {
-	void **all = realloc(t->record, (t->count + 1) * sizeof(*all));
 	uint32_t at;
 
-	t->record = all ? all : t->record;
-	o->key = all ? strdup(key) : NULL;
+	o->key = HF_ARRAY_RESERVE(t->record, t->count + 1) ? strdup(key) : NULL;
 	if (!o->key) {
 		free(o);
 		return -ENOMEM;
@@ -368,8 +367,8 @@ static int insert_record(struct hf_objects *t, struct hf_object *o, const char *
 	at = hf_objects_lower_bound(t, key);
 	if (hf_objects_find(t, key))
 		remove_record(t, at);
-	memmove(&all[at + 1], &all[at], (t->count++ - at) * sizeof(*all));
-	all[at] = o;
+	memmove(&t->record[at + 1], &t->record[at], (t->count++ - at) * sizeof(*t->record));
+	t->record[at] = o;
 	return 0;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/base/array.h"
 #include "lib/base/text.h"
 #include "lib/discovery/feed_status.h"
 
@@ -25,21 +26,12 @@ void hf_feed_add_parameter(struct hf_feed_request *q, const char *name, const ch
 
 bool hf_feed_append_body(struct hf_feed_source *s, const char *bytes, size_t length)
 {
-	size_t capacity = s->capacity ? s->capacity : 4096;
-	char *body = s->body;
-
 	if (length > BODY_MAX - s->length) {
 		hf_feed_abort(s, "it answers with more than 64 MB");
 		return false;
 	}
-	while (capacity < s->length + length)
-		capacity *= 2;
-	if (capacity != s->capacity)
-		body = realloc(s->body, capacity);
-	if (!body)
+	if (!HF_ARRAY_RESERVE(s->body, s->length + length))
 		return false;
-	s->body = body;
-	s->capacity = capacity;
 	memcpy(s->body + s->length, bytes, length);
 	s->length += length;
 	return true;

@@ -70,7 +70,7 @@ struct hf_feed_source {
 	bool is_urgent;		   /* the back-off is capped at 2 s */
 	bool must_cancel;	   /* the request in progress must be cancelled, without on_end() */
 	char *body;		   /* what was received, but not parsed yet */
-	size_t length, capacity;
+	size_t length;
 };
 
 /* Adds a query parameter. A request can have HF_FEED_PARAMETERS_MAX of them. */

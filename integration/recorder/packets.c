@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
+
 #define NS_A_SECOND 1000000000
 
 static const char *const tunnel_names[] = {
@@ -49,15 +51,8 @@ int rec_wanted_parse(const char *client, const char *vip, uint8_t protocol,
 
 static int add(struct rec_packets *packets, const struct rec_packet *packet)
 {
-	if (packets->count == packets->room) {
-		size_t room = packets->room ? 2 * packets->room : 256;
-		struct rec_packet *more = realloc(packets->packet, room * sizeof(*more));
-
-		if (!more)
-			return -ENOMEM;
-		packets->packet = more;
-		packets->room = room;
-	}
+	if (!HF_ARRAY_RESERVE(packets->packet, packets->count + 1))
+		return -ENOMEM;
 	packets->packet[packets->count++] = *packet;
 	return 0;
 }

@@ -35,7 +35,7 @@ struct rec_packet {
 
 struct rec_packets {
 	struct rec_packet *packet;
-	size_t count, room;
+	size_t count;
 };
 
 /* Both ends as "192.0.2.7:4242" or "[2001:db8::7]:4242". 0, or -EINVAL for what is no end, or for

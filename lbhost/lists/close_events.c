@@ -5,30 +5,18 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
+
+#include "lib/base/array.h"
 
 /* Limit of queued close events, so that a flood of resets neither uses up memory nor keeps lbhost
  * reading. If an event is lost, its connection merely stays listed for longer. */
 #define PENDING_MAX (1 << 20)
 
-static bool grow_queue(struct hf_close_events *e)
-{
-	const uint32_t capacity = MAX(1024, 2 * e->capacity);
-	struct hf_host_close_event *all =
-		capacity <= PENDING_MAX ? reallocarray(e->pending, capacity, sizeof(*all)) : NULL;
-
-	if (!all)
-		return false;
-	e->pending = all;
-	e->capacity = capacity;
-	return true;
-}
-
 static int on_close_event(void *context, void *data, size_t size)
 {
 	struct hf_close_events *e = context;
 
-	if (e->count == e->capacity && !grow_queue(e))
+	if (e->count == PENDING_MAX || !HF_ARRAY_RESERVE(e->pending, e->count + 1))
 		return -ENOMEM; /* ends this pass over the ring; later ones go on */
 	memcpy(&e->pending[e->count++], data, size);
 	return 0;
@@ -67,5 +55,4 @@ void hf_close_events_apply(struct hf_close_events *e, struct hf_nat_table *nat)
 	}
 	free(e->pending);
 	e->pending = NULL;
-	e->capacity = 0;
 }

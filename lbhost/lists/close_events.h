@@ -13,7 +13,7 @@
 struct hf_close_events {
 	struct ring_buffer *ring;
 	struct hf_host_close_event *pending;
-	uint32_t count, capacity;
+	uint32_t count;
 };
 
 /* Opens the BPF ring buffer whose descriptor is `map`. Returns a descriptor that becomes readable

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/base/array.h"
 #include "lib/base/mix.h"
 
 /* Connections whose conntrack entry has vanished are remembered until their FIN, which may never
@@ -95,15 +96,8 @@ static bool commit_dump(struct hf_nat_table *t)
 
 static bool append_connection(struct hf_nat_array *to, const struct hf_nat_connection *connection)
 {
-	if (to->count == to->capacity) {
-		const uint32_t capacity = MAX(64, 2 * to->capacity);
-		struct hf_nat_connection *all = reallocarray(to->all, capacity, sizeof(*all));
-
-		if (!all)
-			return false;
-		to->all = all;
-		to->capacity = capacity;
-	}
+	if (!HF_ARRAY_RESERVE(to->all, to->count + 1))
+		return false;
 	to->all[to->count++] = *connection;
 	return true;
 }

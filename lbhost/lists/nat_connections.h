@@ -35,7 +35,7 @@ struct hf_nat_info {
 
 struct hf_nat_array {
 	struct hf_nat_connection *all;
-	uint32_t count, capacity;
+	uint32_t count;
 };
 
 /* The connections behind NAT. Initialise this with zeros, except for `seed`. */

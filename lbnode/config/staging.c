@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "lbnode/config/rollback_file.h"
+#include "lib/base/array.h"
 #include "lib/base/replace_file.h"
 #include "lib/config/sections.h"
 
@@ -28,18 +29,14 @@
  * must continue the current one. */
 const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *chunk)
 {
-	char *text;
-
 	if (s->state >= HF_STAGING_BUSY || (chunk->from && chunk->from != s->length))
 		return CONFLICT_ERROR;
 	if (chunk->from + chunk->text.len > HF_SECTIONS_MAX)
 		return "the file is too large; copy it to each node, and run `lbctl reload`";
-	text = realloc(s->text, chunk->from + chunk->text.len + 1);
-	if (!text)
+	if (!HF_ARRAY_RESERVE(s->text, chunk->from + chunk->text.len + 1))
 		return strerror(ENOMEM);
 	if (chunk->text.len)
-		memcpy(text + chunk->from, chunk->text.data, chunk->text.len);
-	s->text = text;
+		memcpy(s->text + chunk->from, chunk->text.data, chunk->text.len);
 	s->length = chunk->from + chunk->text.len;
 	s->state = HF_STAGING_OPEN;
 	return "";

@@ -11,6 +11,7 @@
 #include <sodium.h>
 #include <yaml.h>
 
+#include "lib/base/array.h"
 #include "lib/config/internal.h"
 
 struct file_reader {
@@ -22,6 +23,8 @@ struct file_reader {
 	uint32_t depth, documents, values;
 };
 
+#define READ_SIZE 65536
+
 /* The largest configuration, with 65,535 backends, takes some 5 MB. */
 #define FILE_MAX   (64UL << 20)
 #define VALUES_MAX 2000000 /* 65,535 backends with all their keys have 1.1 million values */
@@ -31,18 +34,16 @@ struct file_reader {
 
 int hf_config_read_bytes(FILE *file, struct hf_config_text *text)
 {
-	size_t capacity = 0, got;
-	char *bytes;
+	size_t got;
 
 	do {
-		capacity = capacity ? 2 * capacity : 65536;
-		bytes = capacity > FILE_MAX ? NULL : realloc(text->bytes, capacity);
-		if (!bytes)
-			return capacity > FILE_MAX ? -EFBIG : -ENOMEM;
-		text->bytes = bytes;
-		got = fread(bytes + text->length, 1, capacity - text->length, file);
+		if (text->length >= FILE_MAX)
+			return -EFBIG;
+		if (!HF_ARRAY_RESERVE(text->bytes, text->length + READ_SIZE))
+			return -ENOMEM;
+		got = fread(text->bytes + text->length, 1, READ_SIZE, file);
 		text->length += got;
-	} while (text->length == capacity);
+	} while (got == READ_SIZE);
 	return ferror(file) ? -errno : 0;
 }
 
@@ -107,15 +108,8 @@ static struct hf_yaml_node *add_node(struct file_reader *r, enum hf_yaml_type ty
 {
 	struct hf_yaml_node *open = r->open, *w;
 
-	/* The array's capacity is the next power of two, so it must grow when `count` is one. */
-	if (open && !(open->count & (open->count - 1))) {
-		void *more = reallocarray(open->entries, open->count ? 2 * open->count : 1,
-					  sizeof(void *));
-
-		if (!more)
-			return NULL;
-		open->entries = more;
-	}
+	if (open && !HF_ARRAY_RESERVE(open->entries, open->count + 1))
+		return NULL;
 	w = calloc(1, sizeof(*w) + length + 1);
 	if (!w)
 		return NULL;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/format.h"
 #include "lib/base/text.h"
 #include "lib/config/parse_tree.h"
@@ -22,14 +23,8 @@ int hf_config_values_add(struct hf_config_values *v, const char *path, const cha
 {
 	struct hf_config_value *added;
 
-	/* The capacity is the next power of two, so the list is full. */
-	if (!(v->count & (v->count - 1))) {
-		void *list = reallocarray(v->list, v->count ? 2 * v->count : 1, sizeof(*v->list));
-
-		if (!list)
-			return -ENOMEM;
-		v->list = list;
-	}
+	if (!HF_ARRAY_RESERVE(v->list, v->count + 1))
+		return -ENOMEM;
 	added = &v->list[v->count++];
 	*added = (struct hf_config_value){ strdup(path), strdup(text), is_default };
 	return added->path && added->text ? 0 : -ENOMEM;

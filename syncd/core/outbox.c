@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/base/array.h"
+
 void hf_record_outbox_clear(struct hf_record_outbox *o)
 {
 	free(o->queue);
@@ -21,7 +23,6 @@ static uint32_t count_queued(const struct hf_record_outbox *o)
 static bool make_space(struct hf_record_outbox *o)
 {
 	const uint32_t capacity = o->capacity ? 2 * o->capacity : HF_OUTBOX_PACKET;
-	struct hf_record *larger;
 
 	if (o->tail < o->capacity)
 		return true;
@@ -32,11 +33,8 @@ static bool make_space(struct hf_record_outbox *o)
 		o->head = 0;
 		return true;
 	}
-	larger = capacity <= HF_OUTBOX_MAX ? reallocarray(o->queue, capacity, sizeof(*larger))
-					   : NULL;
-	if (!larger)
+	if (capacity > HF_OUTBOX_MAX || !HF_ARRAY_RESERVE(o->queue, capacity))
 		return false;
-	o->queue = larger;
 	o->capacity = capacity;
 	return true;
 }

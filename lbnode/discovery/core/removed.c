@@ -18,6 +18,7 @@
 
 #include "lbnode/discovery/core/identity.h"
 #include "lbnode/discovery/core/predecessors.h"
+#include "lib/base/array.h"
 #include "lib/config/digest.h"
 
 static int compare_addresses(const void *a, const void *b)
@@ -45,13 +46,7 @@ const struct hf_pool_member *hf_pool_find_member(const struct hf_pool_members *p
 
 static int grow_members(struct hf_pool_members *pool, uint32_t extra)
 {
-	struct hf_pool_member *all =
-		reallocarray(pool->member, hf_members_total(pool) + extra + 1, sizeof(*all));
-
-	if (!all)
-		return -ENOMEM;
-	pool->member = all;
-	return 0;
+	return HF_ARRAY_RESERVE(pool->member, hf_members_total(pool) + extra + 1) ? 0 : -ENOMEM;
 }
 
 /* Appends a removed member; the pool's array must have space for it. `check_digest` is that of the

@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/format.h"
 #include "lib/config/edit.h"
 
@@ -61,7 +62,7 @@ int hf_holds_update(struct hf_holds *holds, const struct hf_kv_store *store, con
 	if (!entry || !hf_override_decode_parts(entry, &parts) ||
 	    (!parts.decision.action && !parts.displaced.action))
 		return 0;
-	items = realloc(items, (holds->count + 1) * sizeof(*items));
+	items = hf_array_grow(items, holds->count + 1, sizeof(*items));
 	if (!items)
 		return -ENOMEM;
 	memmove(items + index + 1, items + index, (holds->count++ - index) * sizeof(*items));

@@ -22,6 +22,7 @@
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
+#include "lib/base/array.h"
 
 /* A planned change to one override. All updates are collected before the first is published,
  * because two servers may swap their names. */
@@ -62,14 +63,10 @@ static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 
 static void add_update(struct rename_context *r, const struct override_update *update)
 {
-	struct override_update *updates = realloc(r->updates, (r->count + 1) * sizeof(*updates));
-
-	if (!updates) {
+	if (HF_ARRAY_RESERVE(r->updates, r->count + 1))
+		r->updates[r->count++] = *update;
+	else
 		r->err = -ENOMEM;
-		return;
-	}
-	r->updates = updates;
-	r->updates[r->count++] = *update;
 }
 
 /* Whether two targets are equal after the '/'. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/packet/own_backend.h"
 
 struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex)
@@ -33,11 +34,9 @@ int hf_network_set_link(struct hf_network *network, const struct hf_link *link)
 	struct hf_link *existing = hf_network_link(network, link->ifindex);
 
 	if (!existing) {
-		existing = reallocarray(network->links, network->link_count + 1, sizeof(*existing));
-		if (!existing)
+		if (!HF_ARRAY_RESERVE(network->links, network->link_count + 1))
 			return -ENOMEM;
-		network->links = existing;
-		existing += network->link_count++;
+		existing = &network->links[network->link_count++];
 	}
 	*existing = *link;
 	return 0;
@@ -57,12 +56,9 @@ int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbo
 		hf_network_neighbour(network, neighbour->ifindex, &neighbour->address);
 
 	if (!existing) {
-		existing = reallocarray(network->neighbours, network->neighbour_count + 1,
-					sizeof(*existing));
-		if (!existing)
+		if (!HF_ARRAY_RESERVE(network->neighbours, network->neighbour_count + 1))
 			return -ENOMEM;
-		network->neighbours = existing;
-		existing += network->neighbour_count++;
+		existing = &network->neighbours[network->neighbour_count++];
 	}
 	*existing = *neighbour;
 	return 0;

@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "lbnode/plan/core/plan.h"
+#include "lib/base/array.h"
 #include "lib/base/mix.h"
 
 /* How long a pool remembers a backend after its drain. If it did so for ever, pods that move would
@@ -63,7 +64,7 @@ static void add_to_chain(struct hf_memberships *m, uint32_t i)
 static int grow_memberships(struct hf_memberships *m)
 {
 	const uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
-	struct hf_membership *all = realloc(m->all, capacity * sizeof(*all));
+	struct hf_membership *all = hf_array_grow(m->all, capacity, sizeof(*all));
 
 	if (!all)
 		return -ENOMEM;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/config/digest.h"
 
 /* Computes the states and weights of pool `i`. Without `health`, all members serve with their
@@ -18,15 +19,13 @@ static bool fill_plan_pool(struct hf_plan *plan, const struct hf_all_members *me
 	const struct hf_pool_members *from = &members->pools[i];
 	struct hf_plan_pool *pool = &plan->pools[i];
 	const uint32_t total = hf_members_total(from);
-	struct hf_backend_status *backends =
-		reallocarray(pool->backends, total + 1, sizeof(*backends));
 	struct hf_stamp never = HF_STAMP(UINT32_MAX);
 
 	pool->config = from->config;
 	pool->source = from->source;
-	if (!backends)
+	if (!HF_ARRAY_RESERVE(pool->backends, total + 1))
 		return false;
-	pool->backends = memset(backends, 0, (total + 1) * sizeof(*backends));
+	memset(pool->backends, 0, (total + 1) * sizeof(*pool->backends));
 	pool->state =
 		health ? hf_health_compute_weights(health, members, i, pool->backends, now)
 		       : hf_pool_compute_weights(pool->backends, from, 0, HF_STAMP(0), &never);

@@ -9,6 +9,7 @@
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/tables.h"
+#include "lib/base/array.h"
 
 /* Returns whether one service of the table, which is not draining, matches all addresses and ports
  * of `s`. Then `s` needs no drain. `vip_bits` is the prefix length of a service's VIPs. */
@@ -24,13 +25,11 @@ bool hf_service_is_covered(const struct hf_service_table *table, const struct hf
 int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_service *service,
 			  struct hf_ms until)
 {
-	struct hf_draining_service *added =
-		reallocarray(drains->all, drains->count + 1, sizeof(*added));
+	struct hf_draining_service *added;
 
-	if (!added)
+	if (!HF_ARRAY_RESERVE(drains->all, drains->count + 1))
 		return -ENOMEM;
-	drains->all = added;
-	added += drains->count++;
+	added = &drains->all[drains->count++];
 	*added = (struct hf_draining_service){ *service, until };
 	added->service.is_draining = 1;
 	/* The id selects a service's traffic counters, and may now belong to another service. So
