@@ -73,7 +73,7 @@ add_library(holdfast STATIC
     net/sockaddr.c
     system/instance.c
     system/pod.c)
-target_link_libraries(holdfast PUBLIC PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
+target_link_libraries(holdfast PUBLIC PkgConfig::CK PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
 add_dependencies(holdfast version)
 
 # Occasional queries to the kernel.

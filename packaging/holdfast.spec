@@ -7,7 +7,7 @@ License: BSD-2-Clause AND MIT
 Source0: holdfast-%{version}.tar.gz
 
 BuildRequires: bpftool clang cmake gcc help2man ninja-build protobuf-c-compiler rpm-build
-BuildRequires: pkgconfig(jansson) pkgconfig(libbpf) pkgconfig(libcap-ng) pkgconfig(libcares) pkgconfig(libcurl)
+BuildRequires: pkgconfig(ck) pkgconfig(jansson) pkgconfig(libbpf) pkgconfig(libcap-ng) pkgconfig(libcares) pkgconfig(libcurl)
 BuildRequires: pkgconfig(libmicrohttpd) pkgconfig(libmnl) pkgconfig(libprotobuf-c) pkgconfig(libsodium) pkgconfig(libsystemd)
 BuildRequires: pkgconfig(libuv) pkgconfig(yaml-0.1)
 

@@ -4,7 +4,7 @@ declare -A packages=(
     [build]="cmake ninja-build gcc clang bpftool pkg-config libc6-dev linux-libc-dev
              libbpf-dev libuv1-dev libyaml-dev libsodium-dev libmnl-dev libcap-ng-dev libsystemd-dev
              libprotobuf-c-dev protobuf-c-compiler libcurl4-openssl-dev libc-ares-dev
-             libmicrohttpd-dev libjansson-dev libcmocka-dev"
+             libmicrohttpd-dev libjansson-dev libck-dev libcmocka-dev"
     [demo]="bird2 iproute2 netbase ethtool procps util-linux diffutils curl openssl gojq python3"
     [name-server]="dnsmasq-base" # for the cluster that the demo leaves
     [servers]="conntrack nginx redis-server strace systemd" # for integration/chaos and some scenarios
@@ -61,6 +61,7 @@ declare -A checks=(
     [libc-ares-dev]="has_library libcares"
     [libc6-dev]="has_header argp.h"
     [libcap-ng-dev]="has_library libcap-ng"
+    [libck-dev]="has_library ck >= 0.7"
     [libclang-rt-dev]="has_sanitizers address,undefined"
     [libcmocka-dev]="has_library cmocka"
     [libcurl4-openssl-dev]="has_library libcurl >= 7.76"

@@ -5,10 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/hash_table.h"
 #include "lib/base/mix.h"
-
-/* A hash table that is at most half full, so probing is short. */
-#define USED_SETS_SIZE (2 * HF_VIPS_MAX)
 
 struct ranked {
 	uint64_t id, lacks, score;
@@ -20,7 +18,9 @@ struct selection {
 	struct ranked *rank; /* the speakers that can announce the current VIP */
 	/* Entries in `rank`; the first `sorted_count` are sorted by score. */
 	uint32_t count, sorted_count;
-	uint64_t used_sets[USED_SETS_SIZE]; /* digests of sets; 0: free */
+	uint64_t used_sets[HF_VIPS_MAX]; /* digests of sets */
+	uint32_t used_count;
+	struct hf_hash_table used_index; /* of `used_sets`; it has room for all VIPs */
 	/* All nodes that may announce VIPs. The array `rank` is allocated behind this one. */
 	struct ranked speaker[];
 };
@@ -117,15 +117,14 @@ static uint64_t speaker_at(struct selection *c, uint32_t place)
 /* Marks a set as used. Returns false if another VIP already has it. */
 static bool mark_set_used(struct selection *c, const uint64_t *node, uint32_t count)
 {
-	uint64_t digest = 0;
-	uint32_t at;
+	uint64_t *digest = &c->used_sets[c->used_count];
 
+	*digest = 0;
 	for (uint32_t i = 0; i < count; i++)
-		digest += hf_hash_mix64(node[i]);
-	for (at = digest % USED_SETS_SIZE; c->used_sets[at]; at = (at + 1) % USED_SETS_SIZE)
-		if (c->used_sets[at] == digest)
-			return false;
-	c->used_sets[at] = digest;
+		*digest += hf_hash_mix64(node[i]);
+	if (!hf_hash_add(&c->used_index, HF_U64_KEYS, digest))
+		return false;
+	c->used_count++;
 	return true;
 }
 
@@ -201,6 +200,8 @@ static int choose_all(struct hf_vip_sets *sets, struct selection *c, uint64_t se
 
 	if (sets->set && sets->inputs == inputs)
 		return 0;
+	if (!hf_hash_reserve(&c->used_index, HF_U64_KEYS, count))
+		return -ENOMEM;
 	set = malloc((count + 1) * sizeof(*set));
 	if (!set)
 		return -ENOMEM;
@@ -228,6 +229,7 @@ static int choose_anew(struct hf_vip_sets *sets, const struct hf_speakers *speak
 		c->rank = c->speaker + speakers->count + 1;
 		list_speakers(c, sets, speakers, now);
 		err = choose_all(sets, c, speakers->self, vips, count, now);
+		hf_hash_clear(&c->used_index);
 	}
 	for (uint32_t i = 0; i < count; i++)
 		vips[i].elsewhere = !err && !sets->set[i].is_mine;

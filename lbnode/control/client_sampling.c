@@ -59,6 +59,7 @@ static void count_sample(void *context, const struct hf_sample *sample)
 /* Frees a session, and moves the last one to its index. Closes the sampler if none is left. */
 static void remove_session(struct hf_sampling *sampling, uint32_t index)
 {
+	hf_top_clients_free(&sampling->sessions[index]->top);
 	free(sampling->sessions[index]);
 	sampling->sessions[index] = sampling->sessions[--sampling->session_count];
 	if (sampling->session_count)
@@ -119,7 +120,7 @@ static const char *begin_session(struct hf_sampling *sampling, const Holdfast__C
 	session->id = request->session;
 	/* Read the clock again, since loading the sampler's BPF program may have taken a while. */
 	session->started_at = session->last_request_at = hf_now();
-	randombytes_buf(&session->top.seed, sizeof(session->top.seed));
+	randombytes_buf(&session->top.index.seed, sizeof(session->top.index.seed));
 	hf_client_filter_init(&session->filter, sampling->forwarding, request);
 	sampling->sessions[sampling->session_count++] = session;
 	return "";

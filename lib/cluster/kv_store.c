@@ -5,8 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHAINS	64 /* hash chains per group */
-#define AUTHORS 8192
+#include "lib/base/hash_table.h"
 
 #define DAY (86400 * HF_STAMPS_PER_SECOND)
 /* The counter in the upper half of a health verdict's version grows at most once in this time, in
@@ -31,78 +30,94 @@ bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now
 	       hf_kv_entry_has_valid_version(entry, now);
 }
 
-struct chain_item {
-	struct chain_item *next;
-	struct hf_kv_entry entry;
+/* It exists while the author has entries. */
+struct kv_author {
+	uint64_t id; /* must be first: it is the key in hf_kv_store.authors */
+	uint32_t count;
+};
+
+struct kv_item {
+	struct hf_kv_entry entry; /* must be first: it is the key in hf_kv_store.group */
 	uint64_t digest;
 	uint8_t bytes[]; /* key, then body */
 };
 
 struct hf_kv_store {
-	struct chain_item *chain[HF_KV_GROUPS][CHAINS];
-	unsigned char chain_key[crypto_shorthash_KEYBYTES];
+	struct hf_hash_table group[HF_KV_GROUPS];
+	struct hf_hash_table authors;
 	uint64_t digest[HF_KV_GROUPS];
 	uint64_t kind_digest[UINT8_MAX + 1];
 	uint32_t kind_count[UINT8_MAX + 1];
 	uint32_t count;
-	/* The number of entries of each author, by open addressing. A cell whose count is 0 is
-	 * free. */
-	struct {
-		uint64_t id;
-		uint32_t count;
-	} author[AUTHORS];
 };
 
-#define AUTHOR_PROBES 64
-
-/* Returns the count of the author's entries, or NULL if there are too many authors. */
-static uint32_t *author_count(struct hf_kv_store *store, uint64_t author)
+/* Counts one more entry of the author. Returns false if there is no memory. */
+static bool charge_author(struct hf_kv_store *store, uint64_t id)
 {
-	uint32_t *vacant = NULL;
+	struct kv_author *author = hf_hash_find(&store->authors, &id);
 
-	for (uint32_t i = 0; i < AUTHOR_PROBES; i++) {
-		uint32_t at = (author + i) % AUTHORS;
-
-		if (store->author[at].count && store->author[at].id == author)
-			return &store->author[at].count;
-		if (!store->author[at].count && !vacant) {
-			store->author[at].id = author;
-			vacant = &store->author[at].count;
-		}
+	if (author) {
+		author->count++;
+		return true;
 	}
-	return vacant;
+	author = malloc(sizeof(*author));
+	if (!author)
+		return false;
+	*author = (struct kv_author){ id, 1 };
+	if (hf_hash_add(&store->authors, HF_U64_KEYS, author))
+		return true;
+	free(author);
+	return false;
+}
+
+static void release_author(struct hf_kv_store *store, uint64_t id)
+{
+	struct kv_author *author = hf_hash_find(&store->authors, &id);
+
+	if (--author->count)
+		return;
+	hf_hash_remove(&store->authors, author);
+	free(author);
 }
 
 /* Whether a new entry fits. One author may fill only half of the store, so that it can't crowd out
  * all others. */
-static bool has_capacity_for(struct hf_kv_store *store, const struct hf_kv_entry *entry)
+static bool has_capacity_for(const struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
-	const uint32_t *count = author_count(store, entry->author);
+	const struct kv_author *author = hf_hash_find(&store->authors, &entry->author);
 
-	return store->count < HF_KV_ENTRIES_MAX && count && *count < HF_KV_ENTRIES_MAX / 2;
+	return store->count < HF_KV_ENTRIES_MAX &&
+	       (!author || author->count < HF_KV_ENTRIES_MAX / 2);
 }
 
 struct hf_kv_store *hf_kv_store_new(uint64_t seed)
 {
 	struct hf_kv_store *store = calloc(1, sizeof(*store));
 
-	if (store)
-		memcpy(store->chain_key, &seed, sizeof(seed));
+	if (!store)
+		return NULL;
+	store->authors.seed = seed;
+	for (uint32_t i = 0; i < HF_KV_GROUPS; i++)
+		store->group[i].seed = seed;
 	return store;
+}
+
+static void free_table(struct hf_hash_table *table)
+{
+	void *key;
+
+	for (uint32_t cursor = 0; (key = hf_hash_next(table, &cursor));)
+		free(key);
+	hf_hash_clear(table);
 }
 
 void hf_kv_store_free(struct hf_kv_store *store)
 {
-	struct chain_item *next;
-
 	if (!store)
 		return;
-	for (uint32_t i = 0; i < HF_KV_GROUPS * CHAINS; i++) {
-		for (struct chain_item *e = store->chain[i / CHAINS][i % CHAINS]; e; e = next) {
-			next = e->next;
-			free(e);
-		}
-	}
+	for (uint32_t i = 0; i < HF_KV_GROUPS; i++)
+		free_table(&store->group[i]);
+	free_table(&store->authors);
 	free(store);
 }
 
@@ -135,19 +150,25 @@ static uint64_t digest_of(const struct hf_kv_entry *entry)
 	return digest ? digest : 1;
 }
 
-static struct chain_item **find_item(struct hf_kv_store *store, const uint8_t *key, size_t length)
+static unsigned long hash_entry(const void *key, unsigned long seed)
 {
-	uint64_t hash = hash_key(key, length), chain_hash;
-	struct chain_item **at;
+	const uint64_t secret[crypto_shorthash_KEYBYTES / sizeof(uint64_t)] = { seed };
+	const struct hf_kv_entry *entry = key;
+	uint64_t hash;
 
-	crypto_shorthash((unsigned char *)&chain_hash, (unsigned char *)&hash, sizeof(hash),
-			 store->chain_key);
-	at = &store->chain[hash % HF_KV_GROUPS][chain_hash % CHAINS];
-	while (*at &&
-	       ((*at)->entry.key_length != length || memcmp((*at)->entry.key, key, length) != 0))
-		at = &(*at)->next;
-	return at;
+	crypto_shorthash((unsigned char *)&hash, entry->key, entry->key_length,
+			 (const unsigned char *)secret);
+	return hash;
 }
+
+static bool has_same_key(const void *stored, const void *wanted)
+{
+	const struct hf_kv_entry *a = stored, *b = wanted;
+
+	return a->key_length == b->key_length && memcmp(a->key, b->key, a->key_length) == 0;
+}
+
+static const struct hf_key_type entry_keys = { hash_entry, has_same_key };
 
 static int compare_numbers(uint64_t a, uint64_t b)
 {
@@ -170,9 +191,9 @@ static bool is_newer(const struct hf_kv_entry *a, const struct hf_kv_entry *b)
 	return order > 0;
 }
 
-static struct chain_item *make_item(const struct hf_kv_entry *entry)
+static struct kv_item *make_item(const struct hf_kv_entry *entry)
 {
-	struct chain_item *e = malloc(sizeof(*e) + entry->key_length + entry->body_length);
+	struct kv_item *e = malloc(sizeof(*e) + entry->key_length + entry->body_length);
 
 	if (!e)
 		return NULL;
@@ -186,48 +207,54 @@ static struct chain_item *make_item(const struct hf_kv_entry *entry)
 	return e;
 }
 
-static void remove_item(struct hf_kv_store *store, struct chain_item **at)
+/* Frees an item that has left its group's table, and takes it out of the counts and digests. */
+static void discard_item(struct hf_kv_store *store, uint32_t group, struct kv_item *e)
 {
-	struct chain_item *e = *at;
-
-	uint32_t *by_author = author_count(store, e->entry.author);
-
-	store->digest[hf_kv_group_of_key(e->bytes, e->entry.key_length)] -= e->digest;
+	store->digest[group] -= e->digest;
 	store->kind_digest[e->bytes[0]] -= e->digest;
 	store->kind_count[e->bytes[0]]--;
 	store->count--;
-	if (by_author && *by_author)
-		--*by_author;
-	*at = e->next;
+	release_author(store, e->entry.author);
 	free(e);
+}
+
+/* Stores an item in the place of `old`, which may be NULL. Returns false if there is no memory. */
+static bool store_item(struct hf_kv_store *store, uint32_t group, struct kv_item *e,
+		       struct kv_item *old)
+{
+	if (!charge_author(store, e->entry.author))
+		return false;
+	if (old) {
+		hf_hash_replace(&store->group[group], e);
+		discard_item(store, group, old);
+	} else if (!hf_hash_add(&store->group[group], &entry_keys, e)) {
+		release_author(store, e->entry.author);
+		return false;
+	}
+	store->digest[group] += e->digest;
+	store->kind_digest[e->bytes[0]] += e->digest;
+	store->kind_count[e->bytes[0]]++;
+	store->count++;
+	return true;
 }
 
 enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
-	struct chain_item **at, *e;
-	uint32_t *by_author;
+	struct kv_item *old, *e;
+	uint32_t group;
 
 	if (!entry->key_length || entry->key_length > HF_KV_KEY_MAX ||
 	    entry->body_length > HF_KV_BODY_MAX)
 		return HF_KV_PUT_FULL;
-	at = find_item(store, entry->key, entry->key_length);
-	if (*at && !is_newer(entry, &(*at)->entry))
+	group = hf_kv_group_of_key(entry->key, entry->key_length);
+	old = hf_hash_find(&store->group[group], entry);
+	if (old && !is_newer(entry, &old->entry))
 		return HF_KV_PUT_NOT_NEWER;
-	e = *at || has_capacity_for(store, entry) ? make_item(entry) : NULL;
-	if (!e)
-		return HF_KV_PUT_FULL;
-	if (*at)
-		remove_item(store, at);
-	e->next = *at;
-	*at = e;
-	store->kind_count[e->bytes[0]]++;
-	store->count++;
-	by_author = author_count(store, entry->author);
-	if (by_author)
-		++*by_author;
-	store->digest[hf_kv_group_of_key(e->bytes, e->entry.key_length)] += e->digest;
-	store->kind_digest[e->bytes[0]] += e->digest;
-	return HF_KV_PUT_STORED;
+	e = old || has_capacity_for(store, entry) ? make_item(entry) : NULL;
+	if (e && store_item(store, group, e, old))
+		return HF_KV_PUT_STORED;
+	free(e);
+	return HF_KV_PUT_FULL;
 }
 
 bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind)
@@ -238,57 +265,47 @@ bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind)
 const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint8_t *key,
 				     size_t length)
 {
-	struct chain_item *const *at;
+	const struct hf_kv_entry wanted = { .key = key, .key_length = length };
 
 	/* Each plan looks up several kinds for each backend, and most have no entry at all. */
-	if (!length || !hf_kv_has_kind(store, key[0]))
+	if (!length || length > HF_KV_KEY_MAX || !hf_kv_has_kind(store, key[0]))
 		return NULL;
-	at = find_item((struct hf_kv_store *)store, key, length);
-	return *at ? &(*at)->entry : NULL;
+	return hf_hash_find(&store->group[hf_kv_group_of_key(key, length)], &wanted);
 }
 
-/* Returns the next entry in the hash chains before number `end`, or NULL. The cursor's upper 32
- * bits are the current chain, and its lower 32 bits count the entries already returned from it. */
-static const struct hf_kv_entry *next_in(const struct hf_kv_store *store, uint32_t end,
-					 uint64_t *cursor)
-{
-	for (uint32_t i = *cursor >> 32; i < end; i++) {
-		const struct chain_item *e = store->chain[i / CHAINS][i % CHAINS];
-
-		for (uint32_t skip = *cursor & UINT32_MAX; e && skip; skip--)
-			e = e->next;
-		if (e) {
-			++*cursor;
-			return &e->entry;
-		}
-		*cursor = (uint64_t)(i + 1) << 32;
-	}
-	return NULL;
-}
-
+/* The cursor's upper half is the group, and its lower half is the cursor in that group. */
 const struct hf_kv_entry *hf_kv_next(const struct hf_kv_store *store, uint64_t *cursor)
 {
-	return next_in(store, HF_KV_GROUPS * CHAINS, cursor);
+	for (uint64_t group = *cursor >> 32; group < HF_KV_GROUPS; *cursor = ++group << 32) {
+		const struct hf_kv_entry *entry = hf_kv_next_in_group(store, group, cursor);
+
+		if (entry)
+			return entry;
+	}
+	return NULL;
 }
 
 const struct hf_kv_entry *hf_kv_next_in_group(const struct hf_kv_store *store, uint32_t group,
 					      uint64_t *cursor)
 {
-	if (!*cursor)
-		*cursor = (uint64_t)group * CHAINS << 32;
-	return next_in(store, (group + 1) * CHAINS, cursor);
+	uint32_t at = (uint32_t)*cursor;
+	const struct hf_kv_entry *entry = hf_hash_next(&store->group[group], &at);
+
+	*cursor = (uint64_t)group << 32 | at;
+	return entry;
 }
 
 uint32_t hf_kv_expire(struct hf_kv_store *store, struct hf_stamp now)
 {
 	uint32_t before = store->count;
+	struct kv_item *e;
 
-	for (uint32_t i = 0; i < HF_KV_GROUPS * CHAINS; i++) {
-		for (struct chain_item **at = &store->chain[i / CHAINS][i % CHAINS]; *at;) {
-			if (!hf_kv_entry_is_current(&(*at)->entry, now))
-				remove_item(store, at);
-			else
-				at = &(*at)->next;
+	for (uint32_t group = 0; group < HF_KV_GROUPS; group++) {
+		for (uint32_t cursor = 0; (e = hf_hash_next(&store->group[group], &cursor));) {
+			if (hf_kv_entry_is_current(&e->entry, now))
+				continue;
+			hf_hash_remove(&store->group[group], e);
+			discard_item(store, group, e);
 		}
 	}
 	return before - store->count;

@@ -62,8 +62,8 @@ bool hf_kv_entry_has_valid_version(const struct hf_kv_entry *entry, struct hf_st
 
 struct hf_kv_store;
 
-/* `seed` is a random number that must stay secret, so that nobody can choose keys that all end up
- * in the same hash chain. Returns NULL if there is no memory. */
+/* `seed` is a random number that must stay secret, so that nobody can choose keys that collide.
+ * Returns NULL if there is no memory. */
 struct hf_kv_store *hf_kv_store_new(uint64_t seed);
 void hf_kv_store_free(struct hf_kv_store *store);
 
@@ -74,8 +74,8 @@ enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_en
 const struct hf_kv_entry *hf_kv_find(const struct hf_kv_store *store, const uint8_t *key,
 				     size_t length);
 
-/* Returns each entry once, and then NULL. *cursor is 0 for the first call. The store must not
- * change before the last call, or entries may be left out. */
+/* Returns each entry once, and then NULL. *cursor is 0 for the first call. Entries may be replaced
+ * between calls. If one is added, others may be left out or repeated. */
 const struct hf_kv_entry *hf_kv_next(const struct hf_kv_store *store, uint64_t *cursor);
 /* Like hf_kv_next(), for one group. */
 const struct hf_kv_entry *hf_kv_next_in_group(const struct hf_kv_store *store, uint32_t group,

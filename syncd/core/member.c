@@ -66,45 +66,35 @@ void hf_members_update_digest(struct hf_members *members, const struct hf_member
 	members->group[hf_member_group(member)] += share;
 }
 
-static uint32_t bucket_of(uint64_t id)
-{
-	return hf_hash_mix64(id) % HF_MEMBERS_MAX;
-}
-
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)
 {
-	struct hf_member *member = members->by_id[bucket_of(id)];
+	uint64_t *found = hf_hash_find(&members->by_id, &id);
 
-	while (member && member->identity.id != id)
-		member = member->next_by_id;
-	return member;
+	return found ? HF_CONTAINER_OF(found, struct hf_member, identity.id) : NULL;
 }
 
 struct hf_member *hf_members_add(struct hf_members *members, uint64_t id)
 {
-	struct hf_member **chain = &members->by_id[bucket_of(id)];
 	struct hf_member *member =
 		members->count < HF_MEMBERS_MAX ? calloc(1, sizeof(*member)) : NULL;
 
 	if (!member)
 		return NULL;
 	member->identity.id = id;
+	if (!hf_hash_add(&members->by_id, HF_U64_KEYS, &member->identity.id)) {
+		free(member);
+		return NULL;
+	}
 	member->last_received.us = HF_NEVER;
 	member->live_index = UINT32_MAX;
 	member->index = members->count;
 	members->all[members->count++] = member;
-	member->next_by_id = *chain;
-	*chain = member;
 	return member;
 }
 
 void hf_members_remove(struct hf_members *members, struct hf_member *member)
 {
-	struct hf_member **at = &members->by_id[bucket_of(member->identity.id)];
-
-	while (*at != member)
-		at = &(*at)->next_by_id;
-	*at = member->next_by_id;
+	hf_hash_remove(&members->by_id, &member->identity.id);
 	hf_members_set_live(members, member, false);
 	members->all[member->index] = members->all[--members->count];
 	members->all[member->index]->index = member->index;
@@ -117,6 +107,7 @@ void hf_members_clear(struct hf_members *members)
 {
 	while (members->count)
 		hf_members_remove(members, members->all[0]);
+	hf_hash_clear(&members->by_id);
 	*members = (struct hf_members){ .count = 0 };
 }
 

@@ -30,6 +30,7 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
+#include "lib/base/hash_table.h"
 #include "lib/cluster/member_id.h"
 #include "lib/cluster/stamp.h"
 #include "lib/net/address.h"
@@ -108,7 +109,6 @@ struct hf_member_run {
 
 struct hf_member {
 	struct hf_identity identity;
-	struct hf_member *next_by_id; /* next member in the same hash chain of hf_members.by_id */
 	uint32_t incarnation;
 	enum hf_member_state state;
 	uint64_t accuser;
@@ -173,7 +173,7 @@ struct hf_members {
 	uint32_t count;
 	struct hf_member *live[HF_MEMBERS_MAX]; /* all other members that are alive or suspect */
 	uint32_t live_count;
-	struct hf_member *by_id[HF_MEMBERS_MAX]; /* chains, by a hash of the id */
+	struct hf_hash_table by_id;
 	uint64_t digest; /* digest of all live members, including this node: the sum of `group` */
 	uint64_t group[HF_MEMBER_GROUPS];
 };

@@ -11,25 +11,28 @@
  */
 #include "lbnode/control/core/top_clients.h"
 
-#include <string.h>
 #include <sys/param.h>
 
 #include "lib/base/mix.h"
 
-#define INDEX_SIZE (2 * HF_TOP_CAPACITY)
-
-/* Returns the client's entry in the hash index, or the empty entry where it belongs. */
-static uint16_t *find_index_entry(struct hf_top_clients *top, const struct hf_address *address)
+static unsigned long hash_address(const void *key, unsigned long seed)
 {
-	const uint32_t *word = address->word;
-	uint64_t hash = hf_hash_mix64(top->seed ^ ((uint64_t)word[0] << 32 | word[1]));
+	const uint32_t *word = ((const struct hf_address *)key)->word;
+	const uint64_t hash = hf_hash_mix64(seed ^ ((uint64_t)word[0] << 32 | word[1]));
 
-	for (hash = hf_hash_mix64(hash ^ ((uint64_t)word[2] << 32 | word[3]));; hash++) {
-		uint16_t *entry = &top->index[hash % INDEX_SIZE];
+	return hf_hash_mix64(hash ^ ((uint64_t)word[2] << 32 | word[3]));
+}
 
-		if (!*entry || hf_address_equal(&top->clients[*entry - 1].address, address))
-			return entry;
-	}
+static bool is_same_address(const void *a, const void *b)
+{
+	return hf_address_equal(a, b);
+}
+
+static const struct hf_key_type address_keys = { hash_address, is_same_address };
+
+void hf_top_clients_free(struct hf_top_clients *top)
+{
+	hf_hash_clear(&top->index);
 }
 
 static uint64_t upper_bound(const struct hf_tally *tally)
@@ -72,38 +75,45 @@ static bool exceeds_any(const struct hf_top_client *client, const uint64_t limit
 }
 
 /* Raises each floor until at most HF_TOP_KEPT clients are above it, and evicts the clients that are
- * above no floor. Rebuilds the hash index. */
-static void evict_light_clients(struct hf_top_clients *top)
+ * above no floor. Returns false, with nothing changed, if there is no memory for the new index. */
+static bool evict_light_clients(struct hf_top_clients *top)
 {
+	struct hf_hash_table index = { .seed = top->index.seed };
 	uint32_t kept = 0;
 
+	if (!hf_hash_reserve(&index, &address_keys, HF_TOP_CAPACITY))
+		return false;
 	for (int m = 0; m < HF_MEASURES; m++)
 		top->floor[m] = find_threshold(top, m, HF_TOP_KEPT);
-	memset(top->index, 0, sizeof(top->index));
+	hf_hash_clear(&top->index);
+	top->index = index;
 	for (uint32_t i = 0; i < top->count; i++) {
 		if (!exceeds_any(&top->clients[i], top->floor))
 			continue;
 		top->clients[kept] = top->clients[i];
-		*find_index_entry(top, &top->clients[kept].address) = kept + 1;
-		kept++;
+		hf_hash_add(&top->index, &address_keys, &top->clients[kept++].address);
 	}
 	top->count = kept;
+	return true;
 }
 
+/* Returns NULL if there is no memory. */
 static struct hf_top_client *find_or_add_client(struct hf_top_clients *top,
 						const struct hf_address *address)
 {
 	struct hf_top_client *client;
-	uint16_t *entry;
+	struct hf_address *found;
 
-	if (top->count == HF_TOP_CAPACITY)
-		evict_light_clients(top);
-	entry = find_index_entry(top, address);
-	if (*entry)
-		return &top->clients[*entry - 1];
-	client = &top->clients[top->count++];
-	*entry = top->count;
+	if (top->count == HF_TOP_CAPACITY && !evict_light_clients(top))
+		return NULL;
+	found = hf_hash_find(&top->index, address);
+	if (found)
+		return HF_CONTAINER_OF(found, struct hf_top_client, address);
+	client = &top->clients[top->count];
 	client->address = *address;
+	if (!hf_hash_add(&top->index, &address_keys, &client->address))
+		return NULL;
+	top->count++;
 	for (int m = 0; m < HF_MEASURES; m++)
 		client->tally[m] = (struct hf_tally){ .missed = top->floor[m] };
 	return client;
@@ -131,6 +141,8 @@ void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *add
 {
 	struct hf_top_client *client = find_or_add_client(top, address);
 
+	if (!client)
+		return;
 	hf_top_clients_record_weight(top, weight);
 	for (int m = 0; m < HF_MEASURES; m++) {
 		add_to_tally(&client->tally[m], amounts[m], weight);

@@ -18,6 +18,7 @@
 
 #include <stdint.h>
 
+#include "lib/base/hash_table.h"
 #include "lib/net/address.h"
 #include "proto/measure.h"
 
@@ -37,18 +38,16 @@ struct hf_top_client {
 	struct hf_tally tally[HF_MEASURES];
 };
 
-/* Must be zeroed before use, except for `seed`. */
+/* Must be zeroed before use, except for `index.seed`. That is random, so that senders can't choose
+ * addresses that collide. */
 struct hf_top_clients {
-	uint64_t seed; /* random, so that senders can't choose addresses that collide */
 	struct hf_top_client total;
 	uint64_t floor[HF_MEASURES];
 	uint64_t weight_max;		  /* the largest weight of any sample */
 	uint64_t amount_max[HF_MEASURES]; /* the largest amount of any sample */
 	uint32_t count;
 	struct hf_top_client clients[HF_TOP_CAPACITY];
-	/* Hash table with open addressing. An entry is 1 + an index into `clients`, or 0 if it is
-	 * empty. */
-	uint16_t index[2 * HF_TOP_CAPACITY];
+	struct hf_hash_table index; /* the addresses of `clients` */
 };
 
 struct hf_top_report {
@@ -59,7 +58,10 @@ struct hf_top_report {
 	struct hf_top_client clients[HF_MEASURES * HF_CLIENTS_MAX]; /* unsorted */
 };
 
-/* Adds a sample that stands for `weight` packets, each with these amounts. */
+void hf_top_clients_free(struct hf_top_clients *top);
+
+/* Adds a sample that stands for `weight` packets, each with these amounts. Drops it if there is no
+ * memory. */
 void hf_top_clients_add(struct hf_top_clients *top, const struct hf_address *client,
 			const uint32_t amounts[HF_MEASURES], uint32_t weight);
 

@@ -17,6 +17,7 @@ static uint64_t truth[SOURCES][HF_MEASURES];
 static int reset(void **state)
 {
 	(void)state;
+	hf_top_clients_free(&top);
 	memset(&top, 0, sizeof(top));
 	memset(truth, 0, sizeof(truth));
 	return 0;
