@@ -60,7 +60,7 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
 		hf_kernel_table_unmap(p->homes->pool[i].summary, hf_summary_bytes(p->pool[i].size));
 	}
-	free(p->memberships.all);
+	hf_memberships_free(&p->memberships);
 	free(p->services);
 	free(p->adopted_services);
 	hf_service_drains_free(&p->service_drains);

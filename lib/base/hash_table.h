@@ -25,8 +25,8 @@ struct hf_key_type {
 struct hf_hash_table {
 	ck_hs_t set;
 	uint64_t seed;
-	size_t removals; /* since the last rebuild; ck_hs_stat() has an uninitialised count in 0.7.1
-			  */
+	/* Since the last rebuild. ck_hs_stat() has an uninitialised count in ck 0.7.1. */
+	size_t removals;
 };
 
 static inline unsigned long hf_u64_key_hash(const void *key, unsigned long seed)

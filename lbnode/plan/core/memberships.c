@@ -37,62 +37,70 @@ const struct hf_membership *hf_memberships_next(const struct hf_memberships *m,
 	return membership->next ? &m->all[membership->next] : NULL;
 }
 
-/* `capacity` is a power of two. */
-static uint32_t *find_chain(const struct hf_memberships *m, uint16_t pool, uint16_t backend)
+static unsigned long hash_membership(const void *key, unsigned long seed)
 {
-	return &m->all[hf_hash_mix64((uint32_t)pool << 16 | backend) & (m->capacity - 1)].chain;
+	const struct hf_membership *membership = key;
+
+	return hf_hash_mix64(seed ^ ((uint32_t)membership->pool << 16 | membership->backend));
 }
+
+static bool is_same_membership(const void *stored, const void *wanted)
+{
+	const struct hf_membership *a = stored, *b = wanted;
+
+	return a->pool == b->pool && a->backend == b->backend;
+}
+
+static const struct hf_key_type membership_keys = { hash_membership, is_same_membership };
 
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
 						uint16_t backend)
 {
-	uint32_t i = m->count && m->first[backend] ? *find_chain(m, pool, backend) : 0;
+	const struct hf_membership wanted = { .pool = pool, .backend = backend };
 
-	while (i && (m->all[i].pool != pool || m->all[i].backend != backend))
-		i = m->all[i].next_in_chain;
-	return i ? &m->all[i] : NULL;
+	return m->first[backend] ? hf_hash_find(&m->index, &wanted) : NULL;
 }
 
-static void add_to_chain(struct hf_memberships *m, uint32_t i)
-{
-	uint32_t *chain = find_chain(m, m->all[i].pool, m->all[i].backend);
-
-	m->all[i].next_in_chain = *chain;
-	*chain = i;
-}
-
+/* The array may move, so it gets a new index. */
 static int grow_memberships(struct hf_memberships *m)
 {
 	const uint32_t capacity = m->capacity ? m->capacity * 2 : 64;
-	struct hf_membership *all = hf_array_grow(m->all, capacity, sizeof(*all));
+	struct hf_hash_table index = { .seed = 0 };
 
-	if (!all)
+	if (!hf_hash_reserve(&index, &membership_keys, capacity) ||
+	    !HF_ARRAY_RESERVE(m->all, capacity)) {
+		hf_hash_clear(&index);
 		return -ENOMEM;
-	memset(all + m->capacity, 0, (capacity - m->capacity) * sizeof(*all));
-	for (uint32_t i = 0; i < m->capacity; i++)
-		all[i].chain = 0;
-	m->all = all;
+	}
+	hf_hash_clear(&m->index);
+	m->index = index;
 	m->capacity = capacity;
 	for (uint32_t i = 1; i <= m->count; i++)
-		add_to_chain(m, i);
+		if (m->all[i].backend != HF_NO_BACKEND)
+			hf_hash_add(&m->index, &membership_keys, &m->all[i]);
 	return 0;
 }
 
 int hf_memberships_add(struct hf_memberships *m, const struct hf_membership *membership)
 {
-	struct hf_membership added = *membership;
+	const uint32_t i = m->count + 1;
 
 	if (hf_memberships_find(m, membership->pool, membership->backend))
 		return 0;
-	if (m->count + 1 >= m->capacity && grow_memberships(m) < 0)
+	if (i >= m->capacity && grow_memberships(m) < 0)
 		return -ENOMEM;
-	m->count++;
-	added.next = m->first[added.backend];
-	added.chain = m->all[m->count].chain;
-	m->all[m->count] = added;
-	m->first[added.backend] = m->count;
-	add_to_chain(m, m->count);
+	m->all[i] = *membership;
+	m->all[i].next = m->first[membership->backend];
+	if (!hf_hash_add(&m->index, &membership_keys, &m->all[i]))
+		return -ENOMEM;
+	m->first[membership->backend] = m->count = i;
 	return 0;
+}
+
+void hf_memberships_free(struct hf_memberships *m)
+{
+	hf_hash_clear(&m->index);
+	free(m->all);
 }
 
 /* Starts or extends the drain of a backend that another node still uses, but that this node's plan
@@ -341,7 +349,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
 		mark_stopped(&rebuilt, &plan->pools[i], pool_ids[i], backends);
 	compare_with_old_set(&rebuilt, m, now);
-	free(err ? rebuilt.all : m->all);
+	hf_memberships_free(err ? &rebuilt : m);
 	if (!err)
 		*m = rebuilt;
 	return err;
@@ -362,8 +370,10 @@ bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 
 void hf_memberships_remove_backend(struct hf_memberships *m, uint16_t backend)
 {
-	for (uint32_t i = m->first[backend]; i; i = m->all[i].next)
+	for (uint32_t i = m->first[backend]; i; i = m->all[i].next) {
+		hf_hash_remove(&m->index, &m->all[i]);
 		m->all[i].backend = HF_NO_BACKEND;
+	}
 	m->first[backend] = 0;
 }
 

@@ -19,6 +19,7 @@
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/plan/core/backends.h"
+#include "lib/base/hash_table.h"
 #include "lib/base/time.h"
 
 struct hf_membership {
@@ -27,10 +28,6 @@ struct hf_membership {
 	/* When the drain ends (HF_IN_POOL_DRAINING), or when it ended (HF_IN_POOL_REMOVED). */
 	struct hf_ms drain_end;
 	uint32_t next; /* index of the backend's next membership; 0: it has no more */
-	/* The array is also a hash table by pool and backend, with chains. `chain` is the index of
-	 * the first membership whose hash is this index, and `next_in_chain` that of the next one.
-	 */
-	uint32_t chain, next_in_chain;
 	/* For a draining backend: no program answers UDP there, so UDP flows should move away.
 	 * Either its server process has stopped, or it is a Kubernetes worker that has left the
 	 * pool. */
@@ -72,15 +69,17 @@ hf_membership_dataplane_state(const struct hf_membership *membership)
 	return membership->state;
 }
 
-/* All memberships, in one linked list for each backend. Zero-initialize it; the caller frees
- * `all`. */
+/* All memberships, in one linked list for each backend. Zero-initialize it. */
 struct hf_memberships {
 	struct hf_membership *all; /* index 0 is unused */
 	uint32_t count, capacity;
+	struct hf_hash_table index;	 /* of `all`, by pool and backend */
 	bool has_new;			 /* some membership may have `new_since` set */
 	bool has_down_elsewhere;	 /* some membership may have `is_down_elsewhere` set */
 	uint32_t first[HF_MAX_BACKENDS]; /* by backend id: index of its first membership; 0: none */
 };
+
+void hf_memberships_free(struct hf_memberships *memberships);
 
 /* Says that flows of the pool with the id `pool` now belong to the pool `successor`. A pool that
  * keeps its services is its own successor. */

@@ -131,7 +131,7 @@ int tear_down(void **state)
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
 		hf_agent_free_lists(&n.settled.agents.by_backend[b]);
-	free(n.memberships->all);
+	hf_memberships_free(n.memberships);
 	free(n.memberships);
 	return 0;
 }

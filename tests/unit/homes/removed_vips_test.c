@@ -98,7 +98,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
 	(void)state;
-	free(n.memberships.all);
+	hf_memberships_free(&n.memberships);
 	return 0;
 }
 

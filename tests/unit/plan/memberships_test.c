@@ -40,7 +40,7 @@ static int end(void **state)
 {
 	(void)state;
 	hf_backends_delete(backends);
-	free(m->all);
+	hf_memberships_free(m);
 	free(m);
 	return 0;
 }
