@@ -8,17 +8,12 @@
 #include "lbctl/each.h"
 #include "lbctl/memory.h"
 
-void *hf_import_grow(void *list, size_t count, size_t size)
-{
-	return count & (count - 1) ? list : hf_resize_array(list, 2 * count + 1, size);
-}
-
 void *hf_import_allocate(struct hf_import *import, size_t size)
 {
 	void *memory = hf_allocate(1, size);
 
 	import->memory =
-		hf_import_grow(import->memory, import->memory_count, sizeof(*import->memory));
+		hf_resize_array(import->memory, import->memory_count + 1, sizeof(*import->memory));
 	import->memory[import->memory_count++] = memory;
 	return memory;
 }
@@ -34,8 +29,8 @@ void hf_import_report(struct hf_import *import, struct hf_location place,
 	struct hf_diagnostic *diagnostic;
 	va_list arguments;
 
-	import->diagnostics = hf_import_grow(import->diagnostics, import->diagnostic_count,
-					     sizeof(*import->diagnostics));
+	import->diagnostics = hf_resize_array(import->diagnostics, import->diagnostic_count + 1,
+					      sizeof(*import->diagnostics));
 	diagnostic = &import->diagnostics[import->diagnostic_count++];
 	import->count_of[verdict]++;
 	if (place.statement)

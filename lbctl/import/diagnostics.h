@@ -76,11 +76,6 @@ struct hf_import {
 	size_t memory_count;
 };
 
-/* Makes space for one more entry in an array of `count` entries, which must be NULL or come from
- * this function. The capacity doubles whenever `count` is a power of 2. Returns the array, which
- * may have moved. */
-void *hf_import_grow(void *list, size_t count, size_t size);
-
 /* Allocate zeroed memory that belongs to the import, and copy a text to such memory. */
 void *hf_import_allocate(struct hf_import *import, size_t size);
 char *hf_import_copy(struct hf_import *import, const char *text, size_t length);

@@ -4,12 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/memory.h"
+
 struct hf_virtual_server *hf_import_add_server(struct hf_import *import, struct hf_location place)
 {
 	struct hf_virtual_server *server;
 
-	import->servers =
-		hf_import_grow(import->servers, import->server_count, sizeof(*import->servers));
+	import->servers = hf_resize_array(import->servers, import->server_count + 1,
+					  sizeof(*import->servers));
 	server = &import->servers[import->server_count++];
 	*server = (struct hf_virtual_server){
 		.place = place,
@@ -26,7 +28,8 @@ struct hf_real_server *hf_import_add_real(struct hf_virtual_server *server,
 {
 	struct hf_real_server *real;
 
-	server->reals = hf_import_grow(server->reals, server->real_count, sizeof(*server->reals));
+	server->reals =
+		hf_resize_array(server->reals, server->real_count + 1, sizeof(*server->reals));
 	real = &server->reals[server->real_count++];
 	*real = (struct hf_real_server){
 		.place = place,
@@ -42,8 +45,8 @@ struct hf_virtual_address *hf_import_add_address(struct hf_virtual_server *serve
 {
 	struct hf_virtual_address *a;
 
-	server->addresses = hf_import_grow(server->addresses, server->address_count,
-					   sizeof(*server->addresses));
+	server->addresses = hf_resize_array(server->addresses, server->address_count + 1,
+					    sizeof(*server->addresses));
 	a = &server->addresses[server->address_count++];
 	*a = (struct hf_virtual_address){
 		.place = place,

@@ -51,7 +51,7 @@ struct hf_table {
 	const struct hf_column *columns;
 	uint32_t column_count;
 	struct hf_cell *cells; /* row by row */
-	uint32_t count, capacity;
+	uint32_t count;
 };
 
 struct hf_table *hf_table_new(const struct hf_column *columns, uint32_t count)
@@ -76,10 +76,7 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 
 void hf_table_add(struct hf_table *t, struct hf_cell cell)
 {
-	if (t->count == t->capacity) {
-		t->capacity = 2 * t->capacity + COLUMNS_MAX;
-		t->cells = hf_resize_array(t->cells, t->capacity, sizeof(*t->cells));
-	}
+	t->cells = hf_resize_array(t->cells, t->count + 1, sizeof(*t->cells));
 	t->cells[t->count++] = cell.text ? cell : hf_cell_text(HF_COLOUR_WARN, "?");
 }
 
