@@ -77,18 +77,6 @@ static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
 					  sizeof(bucket), BPF_ANY);
 }
 
-/* Makes the program treat the packet as the first of its flow. A TCP timestamp may contain a cookie
- * that identifies the backend. The map `tried` remembers the flows that were recently routed by
- * one, so clear this flow's entry. */
-static int clear_cookie_attempt(struct lb_bpf *bpf, const struct hf_test_run *run)
-{
-	const uint32_t cell = hf_tried_cell(run->flow_hash);
-	const uint64_t zero = 0;
-
-	return bpf_map__update_elem(bpf->maps.tried, &cell, sizeof(cell), &zero, sizeof(zero),
-				    BPF_ANY);
-}
-
 /* Copies the live program's global variables, so that the copy selects backends as the live one
  * would. The node's own MAC addresses are cleared, which makes the copy accept a frame for any MAC
  * address. */
@@ -150,8 +138,6 @@ void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int sock
 		run.err = err;
 		if (!err)
 			run.err = put_pin(bpf, &run);
-		if (!run.err)
-			run.err = clear_cookie_attempt(bpf, &run);
 		if (!run.err) {
 			copy_variables(bpf, live);
 			run_once(bpf, &run);

@@ -23,8 +23,9 @@
  *
  *	| version| kind   | 0               | token (8 bytes)
  *
- * A query of the kind "cookie" goes to a backend that the packet's timestamps name (cookie.h). If
- * this backend has no such connection, it returns the packet to the node, with the kind "returned".
+ * Nodes of 0.5.0 send a query of the kind "cookie" to the backend that a packet's timestamps name,
+ * until its first probe has come back. If it has no such connection, it returns the packet to the
+ * node, with the kind "returned".
  *
  * From backend to node, a claim: "the connection is here". Nothing follows it in its packet, whose
  * GUE protocol is 59, "no next header". The token is copied from the query. It proves that the node

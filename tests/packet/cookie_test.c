@@ -4,7 +4,6 @@
  * goes to the backend that its timestamps name, and comes back if that one does not know it either.
  * Every backend is the host of tests/packet/host.h.
  */
-#include <bpf/bpf.h>
 #include <linux/bpf.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -144,17 +143,31 @@ static uint32_t backend_gets(struct frame *f)
 	return host_inward(f);
 }
 
+static void start_lbhosts(void)
+{
+	for (uint16_t id = 1; id <= 3; id++)
+		harness_set_host(&h, id, true, true);
+}
+
+/* As goes_to(), but `f` may be in a tunnel, and must leave with this outer TTL. */
+static int is_sent_to(const struct frame *f, uint8_t ttl)
+{
+	assert_int_equal(verdict_run(&h, f), XDP_TX);
+	assert_null(outer_decode(verdict_out, verdict_length, &o));
+	assert_int_equal(o.ttl, ttl);
+	return o.destination[3];
+}
+
 static void nobody_else_is_asked(void **state)
 {
 	struct frame f, at;
 	int fd;
 
 	(void)state;
+	start_lbhosts();
 	for (int family = 4; family <= 6; family += 2) {
 		segment(&f, family, 1, 0);
-		assert_int_equal(goes_to(&f), 101);
-		assert_int_equal(o.option_words, 3);
-		assert_memory_equal(o.option, "\x01\x06\0\0", 4);
+		assert_int_equal(is_sent_to(&f, 255), 101);
 		fd = host_connect(family);
 		assert_int_equal(backend_gets(&at), XDP_PASS);
 		assert_memory_equal(host_out + 14, f.bytes + f.l3, f.length - f.l3);
@@ -169,59 +182,82 @@ static void who_does_not_know_it_sends_it_back(void **state)
 	struct frame f, at;
 
 	(void)state;
+	start_lbhosts();
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 2 });
 	for (int family = 4; family <= 6; family += 2) {
 		segment(&f, family, 1, 0);
-		assert_int_equal(goes_to(&f), 101);
+		assert_int_equal(is_sent_to(&f, 255), 101);
 		assert_int_equal(backend_gets(&at), XDP_TX);
-		frame_take(&at, host_out, host_out_length); /* sent back */
-		assert_int_equal(verdict_run(&h, &at), XDP_TX);
-		assert_null(outer_decode(verdict_out, verdict_length, &o));
-		assert_int_equal(o.destination[3], 33); /* to who may know it, as without */
+		frame_take(&at, host_out, host_out_length);
+		assert_int_equal(is_sent_to(&at, 255), 102);
 		assert_int_equal(o.inner_length, f.length - f.l3);
 		assert_memory_equal(o.inner, f.bytes + f.l3, o.inner_length);
-		/* The next one does not take the long way again. */
-		assert_int_equal(goes_to(&f), 33);
 	}
 	assert_int_equal(harness_counter(&h, HF_COUNT_COOKIES_RETURNED), 2);
 	assert_int_equal(harness_counter(&h, HF_COUNT_COOKIES), 2);
 	assert_int_equal(host_counter(HF_HOST_RETURNED), 2);
 }
 
-static void nobody_else_can_send_it_back(void **state)
-{
-	struct frame f, at;
-
-	(void)state;
-	segment(&f, 4, 1, 0);
-	assert_int_equal(goes_to(&f), 101);
-	assert_int_equal(backend_gets(&at), XDP_TX);
-	frame_take(&at, host_out, host_out_length); /* sent back */
-	at.bytes[14 + 20 + 12 + 4] ^= 1;	    /* in the token */
-	expect_dropped(&h, &at, HF_COUNT_DROP_ENVELOPE_TAG);
-}
-
-/* The backend does not answer, or its answer does not arrive. */
-/* Moves the time at which the flow first went by its cookie. */
-static void tried_so_long_ago(const struct frame *f, uint32_t ms)
-{
-	const int tried = bpf_map__fd(h.bpf->maps.tried);
-	uint32_t cell = hf_tried_cell(harness_digest(f));
-	uint64_t value;
-
-	assert_int_equal(bpf_map_lookup_elem(tried, &cell, &value), 0);
-	value = (value >> 32 << 32) | (uint32_t)(value - ms);
-	assert_int_equal(bpf_map_update_elem(tried, &cell, &value, 0), 0);
-}
-
-static void it_is_not_tried_for_ever(void **state)
+/* The cookie may be wrong, and its backend would then reset the connection. */
+static void without_returns_other_nodes_are_asked(void **state)
 {
 	struct frame f;
 
 	(void)state;
 	segment(&f, 4, OF_B, 0);
-	assert_int_equal(goes_to(&f), 102);
-	tried_so_long_ago(&f, 2100);
 	assert_int_equal(goes_to(&f), 33);
+	assert_int_equal(harness_counter(&h, HF_COUNT_COOKIES), 0);
+}
+
+static void a_cluster_of_one_node_follows_it_without_returns(void **state)
+{
+	static struct hf_cluster alone = { .self = 1, .hop_key_count = 1 };
+	struct frame f;
+
+	(void)state;
+	harness_set_cluster(&h, &alone);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 1 });
+	segment(&f, 4, OF_C, 0);
+	assert_int_equal(goes_to(&f), 103);
+}
+
+/* What a node of 0.5.0 sends until the backend's first probe has come back. */
+static void cookie_query(struct frame *f, int family)
+{
+	const uint8_t inner_protocol = family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6;
+	const uint8_t gue[] = { 3, inner_protocol, 0, 0, 1, 6, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8 };
+	struct frame inner;
+
+	segment(&inner, family, 1, 0);
+	frame_ethernet(f);
+	frame_ipv4(f, NODE4, BACKEND4);
+	frame_udp(f, 50000, 6080);
+	frame_append(f, gue, sizeof(gue));
+	frame_append(f, inner.bytes + inner.l3, inner.length - inner.l3);
+	frame_finish(f);
+	memset(f->bytes + f->l4 + offsetof(struct udphdr, check), 0, 2);
+}
+
+static void a_cookie_query_causes_no_reset(void **state)
+{
+	struct frame f;
+	int fd;
+
+	(void)state;
+	for (int family = 4; family <= 6; family += 2) {
+		const size_t kind = 14 + 20 + 8 + 4 + 1;
+
+		cookie_query(&f, family);
+		assert_int_equal(host_inward(&f), XDP_TX);
+		assert_int_equal(host_out_length, f.length);
+		assert_memory_equal(host_out + 14 + 16, f.bytes + 14 + 12, 4); /* to the node */
+		assert_int_equal(host_out[kind], 7);
+		host_out[kind] = 6;
+		assert_memory_equal(host_out + f.l4, f.bytes + f.l4, f.length - f.l4);
+		fd = host_connect(family);
+		assert_int_equal(host_inward(&f), XDP_PASS);
+		close(fd);
+	}
 }
 
 int main(void)
@@ -232,8 +268,11 @@ int main(void)
 		cmocka_unit_test_setup_teardown(nobody_else_is_asked, begin_beside, end),
 		cmocka_unit_test_setup_teardown(who_does_not_know_it_sends_it_back, begin_beside,
 						end),
-		cmocka_unit_test_setup_teardown(nobody_else_can_send_it_back, begin_beside, end),
-		cmocka_unit_test_setup_teardown(it_is_not_tried_for_ever, begin_beside, end),
+		cmocka_unit_test_setup_teardown(without_returns_other_nodes_are_asked, begin_beside,
+						end),
+		cmocka_unit_test_setup_teardown(a_cluster_of_one_node_follows_it_without_returns,
+						begin, end),
+		cmocka_unit_test(a_cookie_query_causes_no_reset),
 	};
 
 	return cmocka_run_group_tests(tests, host_begin, host_end);

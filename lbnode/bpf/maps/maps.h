@@ -260,10 +260,6 @@ HF_SPARSE_MAP(__u32, struct hf_quic_formats, HF_MAX_POOLS) quic_formats SEC(".ma
 /* By pool id: the format of its cookies, which encode a backend's server ID in TCP timestamps. */
 HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
 
-/* By a part of the flow hash: the last flow that was routed by its cookie, and when. Only for
- * backends whose lbhost is too old to return packets (old_host/cookie_return.h). */
-HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
-
 /* Maps the server ID in a QUIC connection ID or a cookie to a backend id. */
 HF_GROWING_MAP(server_ids, HASH, BPF_F_NO_PREALLOC, struct hf_server_id, __u32, 4096);
 

@@ -32,10 +32,8 @@
 #define HF_MAX_MEMBER_STATES 262144
 #define HF_MAX_SERVER_IDS    131072
 #define HF_MAX_DATAGRAMS     65536 /* maximum number of entries in the map `fragments` */
-/* The sizes of the maps `limits` (rate limiters per source) and `tried` (flows routed by their
- * cookie). */
-#define HF_LIMIT_CELLS 65536
-#define HF_TRIED_CELLS 16384
+#define HF_LIMIT_CELLS	     65536 /* the size of the map `limits`, which has rate limiters per source \
+				    */
 /* The index of the node-wide limiter in `watched`, the map that limits how many connections get a
  * pin as a sample. The limiters of all backends and services come before it. */
 #define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES)
@@ -397,13 +395,6 @@ struct hf_cookie_format {
 	__u32 bits; /* length of a server ID; 0: the pool has no cookies */
 	__u32 reserved;
 };
-
-/* Returns the flow's index in the map `tried`, which records when flows were routed by their cookie
- * (old_host/cookie_return.h). */
-HF_INLINE __u32 hf_tried_cell(__u64 flow_hash)
-{
-	return flow_hash >> 8 & (HF_TRIED_CELLS - 1);
-}
 
 /* A backend's server ID. In QUIC connection IDs it is a string of bytes, padded with zeros; in
  * cookies it is a number. */

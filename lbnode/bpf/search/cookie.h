@@ -7,12 +7,13 @@
  * A cookie can be wrong: the echoed timestamp may be too old to be decoded, or the connection may
  * have begun without a cookie. So its backend is only the first guess of the search
  * (HF_PROG_SEARCH). If that backend lacks the connection, it sends the packet back, and the search
- * goes on (tries.h).
+ * goes on (tries.h). The cookie of a backend that returns no packets is used only if no other node
+ * can be asked.
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
 #define HF_LBNODE_BPF_COOKIE_H
 
-#include "lbnode/bpf/search/old_host/cookie_return.h"
+#include "lbnode/bpf/search/unknown.h"
 #include "lib/packet/cookie.h"
 #include "lib/packet/load_options.h"
 
@@ -53,6 +54,26 @@ HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *serv
 									: HF_NO_BACKEND;
 }
 
+/* Whether another node may have a record of the flow. */
+HF_INLINE bool hf_has_node_to_ask(const struct hf_packet_meta *meta)
+{
+	const struct hf_cluster *c = hf_active_cluster();
+
+	return c && c->shard[hf_shard_of(meta->flow_hash)].candidate[0];
+}
+
+/* Gives a valid packet's flow a tentative pin for the cookie's backend. The search uses that pin,
+ * and adds a last chance in case it is wrong. */
+HF_INLINE void hf_pin_by_cookie(struct hf_packet_meta *meta)
+{
+	if (!hf_should_continue(hf_validate_unknown(meta)))
+		return;
+	hf_count(HF_COUNT_COOKIES);
+	hf_put_pin(meta->flow_hash,
+		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
+	meta->may_have_pin = true;
+}
+
 /* Handles a packet of an unknown flow, in a pool whose backends use cookies. */
 HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 {
@@ -64,10 +85,8 @@ HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	meta->cookie_backend = hf_cookie_backend(ctx, service);
 	backend = hf_find_backend(meta->cookie_backend);
-	/* The backend's agent does not send packets back in the usual way, so it needs an explicit
-	 * query (old_host/cookie_return.h). */
-	if (backend && !backend->return_support && !meta->may_have_pin)
-		return hf_query_by_cookie(ctx, meta, service, backend);
+	if (backend && !backend->return_support && !meta->may_have_pin && !hf_has_node_to_ask(meta))
+		hf_pin_by_cookie(meta);
 	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 

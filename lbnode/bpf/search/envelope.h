@@ -14,7 +14,8 @@
 #define HF_LBNODE_BPF_ENVELOPE_H
 
 #include "lbnode/bpf/maps/cluster.h"
-#include "lbnode/bpf/search/cookie.h"
+#include "lbnode/bpf/search/old_host/claim.h"
+#include "lbnode/bpf/search/unknown.h"
 #include "lbnode/bpf/search/target.h"
 #include "lbnode/bpf/other/fragment.h"
 #include "lbnode/bpf/search/returned.h"
@@ -191,9 +192,7 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
-/* Dispatches a packet to the GUE port. A claim is a backend's report that it has a connection. A
- * cookie return is a packet that an old agent on a backend has sent back (both are in
- * old_host/). */
+/* Dispatches a packet to the GUE port. A claim is a backend's report that it has a connection. */
 HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 {
 	const struct hf_service_table *table = hf_active_services();
@@ -211,10 +210,6 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 				   p) &&
 	    hf_is_claim(ctx, p))
 		return hf_tail_call_or_drop(HF_PROG_CLAIM);
-	if (hf_is_to_tunnel_source(p->family == 4 ? &table->tunnel_source4 : &table->tunnel_source6,
-				   p) &&
-	    hf_is_cookie_return(ctx, p))
-		return hf_handle_cookie_return(ctx, meta, c);
 	/* Anything else must be an envelope to this node's own address. If this machine is a
 	 * backend, too (`backend_interface`), it also gets ordinary GUE packets there, which go to
 	 * the kernel. */
