@@ -187,7 +187,7 @@ target_link_libraries(lbnode_flows_core PUBLIC holdfast)
 # The flow table on the event loop.
 add_library(lbnode_flows STATIC
     flows/flows.c
-    flows/old_host.c)
+    flows/claims.c)
 target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 
 # Which slots need no pins, and the backends' connection lists. Without I/O.

@@ -221,7 +221,7 @@ void talk_listen(void)
 	ring_buffer__consume(node_ring);
 }
 
-/* What lbnode/flows/old_host.c does. */
+/* What lbnode/flows/claims.c does. */
 void talk_node_hears(void)
 {
 	struct hf_address a = { 0 };

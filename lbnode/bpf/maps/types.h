@@ -32,8 +32,9 @@
 #define HF_MAX_MEMBER_STATES 262144
 #define HF_MAX_SERVER_IDS    131072
 #define HF_MAX_DATAGRAMS     65536 /* maximum number of entries in the map `fragments` */
-#define HF_LIMIT_CELLS	     65536 /* the size of the map `limits`, which has rate limiters per source \
-				    */
+#define HF_LIMIT_CELLS                                                            \
+	65536 /* the size of the map `limits`, which has rate limiters per source \
+	       */
 /* The index of the node-wide limiter in `watched`, the map that limits how many connections get a
  * pin as a sample. The limiters of all backends and services come before it. */
 #define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES)
@@ -138,7 +139,7 @@ struct hf_backend {
 	/* The backend's state differs between pools, and is in the map `standings`. */
 	__u8 has_per_pool_state;
 	/* On request, the backend's lbhost reports to the node that it has a packet's connection
-	 * (old_host/claim.h). */
+	 * (last_chance/claim.h). */
 	__u8 supports_claims;
 	/* Which packets the backend's lbhost can return (enum hf_returns, lib/packet/returns.h). */
 	__u8 return_support;
@@ -439,7 +440,7 @@ struct hf_service {
 	__u8 family : 3;       /* 4 or 6 */
 	__u8 is_stateless : 1; /* packets always go to their slot's choice, and create no pins */
 	/* A packet whose backend is a guess also carries a second backend for the first one to try
-	 * (last_chance.h). */
+	 * (last_chance/option.h). */
 	__u8 has_last_chance : 1;
 	/* Removed from the configuration: the service's flows continue, and no new ones begin. */
 	__u8 is_draining : 1;

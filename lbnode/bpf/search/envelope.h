@@ -14,7 +14,7 @@
 #define HF_LBNODE_BPF_ENVELOPE_H
 
 #include "lbnode/bpf/maps/cluster.h"
-#include "lbnode/bpf/search/old_host/claim.h"
+#include "lbnode/bpf/search/last_chance/claim.h"
 #include "lbnode/bpf/search/unknown.h"
 #include "lbnode/bpf/search/target.h"
 #include "lbnode/bpf/other/fragment.h"

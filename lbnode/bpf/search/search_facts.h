@@ -15,7 +15,7 @@
 #define HF_LBNODE_BPF_SEARCH_FACTS_H
 
 #include "lbnode/bpf/hot/classify.h"
-#include "lbnode/bpf/search/old_host/last_chance.h"
+#include "lbnode/bpf/search/last_chance/option.h"
 #include "lbnode/bpf/search/search.h"
 
 /* The daemon, lbnode, queries other nodes about a flow at most once per tick of 2^17 us, 131 ms. */

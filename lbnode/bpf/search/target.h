@@ -13,7 +13,7 @@
 
 #include "lbnode/bpf/hot/balance.h"
 #include "lbnode/bpf/other/fragment.h"
-#include "lbnode/bpf/search/old_host/last_chance.h"
+#include "lbnode/bpf/search/last_chance/option.h"
 #include "lib/packet/envelope.h"
 
 /* Where a packet goes. */

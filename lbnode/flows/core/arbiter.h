@@ -50,7 +50,7 @@ enum hf_offer_kind {
 	/* An owner's reply that comes after this node has guessed a UDP flow's backend. */
 	HF_OFFER_CORRECTION,
 	/* A claim. This node has guessed where to send a packet, and the backend that has the
-	 * packet's connection has replied. flows/old_host.c handles that reply. */
+	 * packet's connection has replied. flows/claims.c handles that reply. */
 	HF_OFFER_CLAIM,
 	/* In the next four kinds, a backend's connection list has the connection. */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Handles claims. If a node has only guessed a packet's backend, it adds a last chance
- * (last_chance.h): the address of a second backend, to which the first forwards the packet if it
+ * (option.h): the address of a second backend, to which the first forwards the packet if it
  * lacks the connection. The node also adds a token. The backend that has the connection replies
  * with a claim, which echoes that token. hf_handle_claim() checks it, and gives it to the daemon,
  * lbnode, which creates a flow table entry for that backend.
@@ -88,8 +88,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	if (claim->version != HF_ENVELOPE_VERSION || !c)
 		return hf_drop(HF_COUNT_DROP_CLAIM);
 	/* With a token of zeros, the backend's agent only announces that it supports claims.
-	 * Forging that does little harm: at worst, the node sends tokens to an agent that is too
-	 * old for them, and that then ignores the last chance. */
+	 * Forging that does no harm: the node only begins to add tokens. */
 	if (!token.word[0] && !token.word[1])
 		return hf_continue();
 	service = hf_service_of_claim(table, claim, &flow);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Handles claims: reports from a backend's agent, lbhost, that it has a connection
- * (bpf/search/old_host/claim.h). A claim corrects the node's guess of that connection's backend.
+ * (bpf/search/last_chance/claim.h). A claim corrects the node's guess of that connection's backend.
  * Normally lbhost sends a packet back to the node if it lacks the connection. Claims are for
- * backends that don't, as with an old lbhost. */
+ * backends whose returned packets are filtered. */
 
 #include <string.h>
 

@@ -12,8 +12,8 @@
  *
  * The token requests a claim: the backend that has the connection reports so to this node.
  *
- * Start with hf_put_last_chance(). A newer lbhost returns such packets to the node instead. This
- * folder and flows/old_host.c serve the backends that don't, and can be removed when none is left.
+ * Start with hf_put_last_chance(). This folder and flows/claims.c serve backends whose returned
+ * packets (returned.h) do not reach the node.
  */
 #ifndef HF_LBNODE_BPF_LAST_CHANCE_H
 #define HF_LBNODE_BPF_LAST_CHANCE_H
@@ -67,8 +67,8 @@ HF_INLINE __u32 hf_put_second_backend(struct hf_gue_option *option,
 }
 
 /* Appends a token that requests a claim (claim.h). The option already has `words` words. Returns
- * the number of words added. Returns 0 if this node has no key for tokens, or if `to` is not known
- * to support claims: an lbhost that is too old for tokens would ignore the whole option. */
+ * the number of words added. Returns 0 if this node has no key for tokens, or if `to` has not yet
+ * announced that it sends claims. */
 HF_INLINE __u32 hf_put_claim_token(struct hf_gue_option *option, __u32 words,
 				   const struct hf_packet_meta *meta, const struct hf_backend *to)
 {
