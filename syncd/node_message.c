@@ -164,9 +164,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 		     sync->joiner.readiness <= HF_READY_TIMEOUT;
 	body.tables = common.tables;
 	body.homes = common.homes;
-	body.settles = common.protocol >= HF_PROTOCOL_SETTLES;
-	body.share_ends = common.protocol >= HF_PROTOCOL_SHARES_ENDS;
-	body.compare_pools = common.protocol >= HF_PROTOCOL_COMPARES_POOLS;
+	body.settles = body.share_ends = body.compare_pools = common.have_lbnode;
 	return hf_connection_send_body(to, &body.base);
 }
 

@@ -84,18 +84,9 @@ void hf_node_socket_flush(struct hf_node_socket *n)
 	}
 }
 
-static uint32_t find_highest_protocol(const Holdfast__NodeHello *hello)
-{
-	if (hello->compares_pools)
-		return HF_PROTOCOL_COMPARES_POOLS;
-	if (hello->shares_ends)
-		return HF_PROTOCOL_SHARES_ENDS;
-	return hello->homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
-}
-
 static void apply_node_state(struct hf_node_socket *n, const Holdfast__NodeHello *hello)
 {
-	hf_sync_set_homes(n->syncd->sync, hello->homes, find_highest_protocol(hello), hf_now_us());
+	hf_sync_set_homes(n->syncd->sync, hello->homes, hf_now_us());
 	set_serving(n, hello, hello->serving);
 	hf_sync_set_can_announce(n->syncd->sync, hello->can_announce, hello->lacks, hf_now_us());
 }

@@ -575,11 +575,9 @@ void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
 	dp->unreachable_nodes = count;
 }
 
-/* An older peer is a node of an older release, which does not send back packets of flows that it
- * does not know. */
-void hf_dataplane_set_older_peers(struct hf_dataplane *dp, bool has_older_peers)
+void hf_dataplane_set_may_peer_lack_lbnode(struct hf_dataplane *dp, bool may_peer_lack_lbnode)
 {
-	dp->bpf->bss->has_older_peers = has_older_peers;
+	dp->bpf->bss->may_peer_lack_lbnode = may_peer_lack_lbnode;
 }
 
 /* For a node that is also a backend. The arguments are ifindexes: of the interface that receives

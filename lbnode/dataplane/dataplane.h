@@ -214,9 +214,9 @@ void hf_dataplane_set_ever_visible(struct hf_dataplane *dataplane, uint16_t back
 /* Sets the number of nodes without a next hop. A rise has the same effect as a change in the number
  * of live nodes. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
-/* Sets whether some node may run an older release. If such a node is passed a packet of a flow that
- * it does not know, it does not send the packet back. */
-void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers);
+/* Sets the variable `may_peer_lack_lbnode` (bpf/maps/maps.h). */
+void hf_dataplane_set_may_peer_lack_lbnode(struct hf_dataplane *dataplane,
+					   bool may_peer_lack_lbnode);
 
 /* For a node that is also a backend: sets the ifindex of the interface on which its lbhost receives
  * tunnel packets (0: it is no backend), and those of HF_NODE_LINK and HF_HOST_LINK, the two ends of

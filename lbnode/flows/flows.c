@@ -117,10 +117,9 @@ static void retry_queries(struct hf_flows *f)
 static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_query *q)
 {
 	/* Routers may send a flow's fragments to another node than its whole datagrams. And
-	 * upgraded nodes send a datagram that none of them knows back here, where it gets a pin. So
-	 * if there is no pin, another node has forwarded the datagram. */
-	return q->is_fragment ||
-	       (f->sharing.all_nodes_upgraded && !hf_sharing_lookup_pin(&f->sharing, q->flow_hash));
+	 * nodes send a datagram that none of them knows back here, where it gets a pin. So if there
+	 * is no pin, another node has forwarded the datagram. */
+	return q->is_fragment || !hf_sharing_lookup_pin(&f->sharing, q->flow_hash);
 }
 
 /* Returns the backend for a tentative pin of a UDP flow that no owner knows, or HF_NO_BACKEND to
@@ -177,7 +176,7 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 
 	/* If nodes have different Maglev tables for the pool, the flow may have begun on another
 	 * backend, too recently for any owner to know. */
-	if (f->sync->status.all_compare_pools && hf_pools_differ(f->pools, q->pool))
+	if (f->sync->status.can_compare_pools && hf_pools_differ(f->pools, q->pool))
 		have_all_replied = false;
 	/* `state` is that of the pin to create. HF_PIN_TENTATIVE means TCP, and HF_PIN_NONE asks
 	 * for no pin. */
@@ -476,7 +475,7 @@ static void update_peer_flags(struct hf_flows *f)
 {
 	hf_pools_set_has_peers(f->pools,
 			       f->sync->status.connected && f->sync->status.has_other_owners);
-	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.all_nodes_upgraded);
+	hf_dataplane_set_may_peer_lack_lbnode(f->dataplane, !f->sharing.do_all_nodes_have_lbnode);
 }
 
 static void on_pins_counted(struct hf_flows *f)

@@ -24,7 +24,7 @@
 struct hf_other_nodes {
 	const uint64_t *ids;
 	uint32_t count;
-	bool all_compare_pools;		   /* all nodes can compare tables pool by pool */
+	bool can_compare_pools;		   /* as in struct hf_sync_status */
 	enum hf_table_agreement agreement; /* whether the nodes' tables agree as a whole */
 	/* What hf_pools_update_homes() returns on all nodes, if it returns the same on all. */
 	uint64_t homes_digest;

@@ -138,7 +138,7 @@ void hf_pools_set_digest(struct hf_pools *p, uint16_t id, uint64_t digest, struc
 static bool does_pool_agree(const struct hf_comparison *comparison,
 			    const struct hf_other_nodes *others, const struct installed_pool *pool)
 {
-	return others->all_compare_pools && (pool->name_hash || !pool->slots) &&
+	return others->can_compare_pools && (pool->name_hash || !pool->slots) &&
 	       hf_comparison_agrees(comparison, pool->name_hash);
 }
 
@@ -220,7 +220,7 @@ uint64_t hf_pools_update_homes(struct hf_pools *p, const struct hf_other_nodes *
 	pending_digest = hf_pools_move_homes(p, kv->now);
 	compare_pending_moves(p, others, pending_digest == others->homes_digest, kv);
 	hf_all_homes_write_modes(p->homes);
-	if (others->all_compare_pools && others->count)
+	if (others->can_compare_pools && others->count)
 		publish_digests(p, others->count, kv);
 	return pending_digest;
 }

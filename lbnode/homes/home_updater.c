@@ -67,13 +67,10 @@ struct hf_home_updater {
 	/* By backend id: until when it is probed even without a TCP service. */
 	struct hf_ms probe_until[HF_MAX_BACKENDS];
 	struct list_fetch fetch[PARALLEL_FETCHES];
-	uint64_t plan_generation; /* hf_planner_generation() at the last tick */
 	uint64_t gossiped_digest; /* the digest of homes that syncd last got */
 	struct hf_ms gossiped_at;
 	/* The cursors are the backend ids that were last visited, round robin. */
 	uint32_t probe_cursor, fetch_cursor, startup_ticks;
-	/* At the last tick, all nodes supported homes (sync->all_support_homes). */
-	bool did_all_support_homes;
 	/* As of this tick, some backend's first probe may still come back. */
 	bool awaits_first_probe;
 	/* This node's position among the serving nodes, for its share of flow counts. */
@@ -101,21 +98,6 @@ void hf_home_updater_connect(const struct hf_home_updater *u, struct hf_agent_cl
 			      &hf_backends_get(u->backends, id)->address, port);
 }
 
-/* Fetches all connection lists at once after each new plan (state of the pools), if some node is
- * too old to support homes. Such a node finds a moved connection only by another node's pin. Also
- * copies the idle timeout from the configuration. */
-static void check_plan_changes(struct hf_home_updater *u)
-{
-	if (u->sync->connected && !u->sync->all_support_homes &&
-	    (u->did_all_support_homes ||
-	     u->plan_generation != hf_planner_generation(u->deps.planner)))
-		hf_agents_fetch_all_now(u->agents);
-	u->did_all_support_homes = u->sync->all_support_homes;
-	u->plan_generation = hf_planner_generation(u->deps.planner);
-	u->agents->idle_timeout =
-		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
-}
-
 /* Translates syncd's status. `common_tables` and `common_homes` are the digests that all nodes
  * share, or 0. The XOR undoes that in move_homes(). */
 static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *sync,
@@ -123,12 +105,12 @@ static struct hf_other_nodes describe_other_nodes(const struct hf_sync_status *s
 {
 	struct hf_other_nodes others = { .ids = sync->live_peers,
 					 .count = sync->live_peer_count,
-					 .all_compare_pools = sync->all_compare_pools,
+					 .can_compare_pools = sync->can_compare_pools,
 					 .agreement = HF_TABLES_DIFFER,
 					 .homes_digest = tables_digest ^ sync->common_homes };
 
 	if (sync->common_tables == tables_digest)
-		others.agreement = sync->all_support_homes ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
+		others.agreement = HF_TABLES_AGREE;
 	return others;
 }
 
@@ -375,7 +357,8 @@ void hf_home_updater_tick(struct hf_home_updater *u)
 	HF_TIMED_STEP("updating the homes of slots");
 	const uint32_t end = u->backends->id_end;
 
-	check_plan_changes(u);
+	u->agents->idle_timeout =
+		HF_MS(hf_planner_plan(u->deps.planner)->config->timeouts.tcp_established_ms);
 	for (int i = 0; i < PARALLEL_FETCHES; i++)
 		if (u->fetch[i].backend)
 			hf_agent_client_check_timeout(&u->fetch[i].client, HF_MS(FETCH_TIMEOUT_MS));

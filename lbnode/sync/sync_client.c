@@ -61,10 +61,8 @@ static bool send_hello(struct hf_sync_client *c, bool is_first)
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->missing_vips;
 	/* The digest of the backends that have each Maglev slot's existing connections. Never 0,
-	 * which would mean a release without homes. */
+	 * which means that the nodes differ. */
 	hello.homes = c->homes_digest ? c->homes_digest : 1;
-	/* Features of this release: it exports the ends of connections, and compares tables pool by
-	 * pool. */
 	hello.shares_ends = true;
 	hello.compares_pools = true;
 	return is_first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
@@ -364,7 +362,7 @@ static void update_live_peers(struct hf_sync_status *status, const struct hf_clu
 }
 
 /* Handles syncd's report on the cluster: its members, the owners of each shard, and which digests
- * and features all nodes have in common. */
+ * all nodes have in common. */
 static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
 	struct hf_cluster_report update;
@@ -381,9 +379,8 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
-	c->status.all_support_homes = owners->settles;
-	c->status.all_compare_pools = owners->ready && owners->compare_pools;
-	c->sharing->all_nodes_upgraded = owners->share_ends;
+	c->status.can_compare_pools = owners->ready && owners->compare_pools;
+	c->sharing->do_all_nodes_have_lbnode = owners->compare_pools;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
 			nodes[count++] = owners->members[i]->id;
@@ -402,7 +399,7 @@ static void on_syncd_gone(void *context, int err)
 		   hf_seqpacket_strerror(err));
 	c->status.connected = false;
 	c->status.common_tables = 0;
-	c->status.all_compare_pools = false;
+	c->status.can_compare_pools = false;
 	c->status.live_peer_count = 0;
 	c->sharing->can_export = false;
 	hf_flow_queries_clear(&c->queries);

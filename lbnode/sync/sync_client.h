@@ -59,10 +59,9 @@ struct hf_sync_status {
 	uint64_t live_peers[HF_MAX_PEERS];
 	uint32_t live_peer_count;
 	bool has_lost_node; /* a node is dead, or has left */
-	/* All nodes run a release that has homes. */
-	bool all_support_homes;
-	/* All nodes can compare their tables pool by pool, and not only as a whole. */
-	bool all_compare_pools;
+	/* Tables can be compared pool by pool: syncd is connected and ready, and `live_peers` lacks
+	 * no live node. */
+	bool can_compare_pools;
 };
 
 /* Must be zeroed at first; all calls are then allowed, and nothing is sent. Other modules may read

@@ -9,7 +9,7 @@
  * answered is evidence, with the weight of an unanswered ping (local_health.h). So random loss
  * proves nothing, and neither does a dead member. One answer to a large ping ends the test.
  *
- * The result is only reported. Older releases ignore the padding, and answer as usual.
+ * The result is only reported.
  */
 #ifndef HF_SYNC_LARGE_PING_H
 #define HF_SYNC_LARGE_PING_H

@@ -127,7 +127,7 @@ void hf_members_set_live(struct hf_members *members, struct hf_member *member, b
 
 struct hf_common_facts hf_members_common(const struct hf_members *members)
 {
-	struct hf_common_facts common = { .protocol = UINT32_MAX };
+	struct hf_common_facts common = { .have_lbnode = true };
 	bool differ = false;
 
 	for (uint32_t i = 0; i < members->count; i++) {
@@ -139,8 +139,7 @@ struct hf_common_facts hf_members_common(const struct hf_members *members)
 		common.homes =
 			!common.tables || common.homes == m->facts.homes ? m->facts.homes : 0;
 		common.tables = m->facts.tables;
-		if (m->facts.protocol_max < common.protocol)
-			common.protocol = m->facts.protocol_max;
+		common.have_lbnode &= m->facts.protocol_max >= HF_PROTOCOL_WITH_LBNODE;
 	}
-	return differ ? (struct hf_common_facts){ .protocol = common.protocol } : common;
+	return differ ? (struct hf_common_facts){ .have_lbnode = common.have_lbnode } : common;
 }

@@ -43,15 +43,9 @@
 #define HF_MEMBER_NAME_MAX 63
 #define HF_MEMBER_ACCUSERS 3
 
-/* Protocol 2 has the wire format of protocol 1. It signals that the node's lbnode supports settled
- * slots: Maglev slots whose new and existing connections have the same backend. */
-#define HF_PROTOCOL_SETTLES 2
-/* Protocol 3 also signals that the node's lbnode tells other nodes when a connection has ended
- * (lbnode/flows/core/sharing.h). */
-#define HF_PROTOCOL_SHARES_ENDS 3
-/* Protocol 4 also signals that the node's lbnode compares Maglev tables with other nodes per pool,
- * not as a whole (lbnode/forwarding/table_digests.c). */
-#define HF_PROTOCOL_COMPARES_POOLS 4
+/* A member's highest protocol once its syncd has heard from an lbnode. Until then it is
+ * HF_SYNC_PROTOCOL, which has the same wire format. */
+#define HF_PROTOCOL_WITH_LBNODE 4
 
 struct hf_gossip_address {
 	struct hf_address address;
@@ -146,8 +140,7 @@ struct hf_member {
 	struct hf_stamp clock;	   /* the latest cluster time that the member has reported */
 	int64_t clock_ahead; /* how far `clock` was ahead of this node's, in tenths of a second */
 	bool clock_known;
-	/* The member's wall clock, which older releases don't report. */
-	struct hf_wall_reading wall;
+	struct hf_wall_reading wall; /* the member's wall clock */
 
 	uint32_t index;	     /* index in hf_members.all */
 	uint32_t live_index; /* index in hf_members.live */
@@ -232,7 +225,7 @@ bool hf_endpoint_equal(const struct hf_gossip_address *a, const struct hf_gossip
 /* What all live members have in common. */
 struct hf_common_facts {
 	uint64_t tables, homes; /* the digests that all live members report; 0: they differ */
-	uint32_t protocol;	/* the highest protocol that all of them support */
+	bool have_lbnode;	/* each of them has heard from its lbnode since it started */
 };
 
 struct hf_common_facts hf_members_common(const struct hf_members *members);

@@ -161,7 +161,7 @@ static bool has_same_common_facts(const struct hf_sync *s, struct hf_common_fact
 	const struct hf_common_facts now = hf_members_common(&s->members);
 
 	return now.tables == before.tables && now.homes == before.homes &&
-	       now.protocol == before.protocol;
+	       now.have_lbnode == before.have_lbnode;
 }
 
 /* Updates a member from a gossiped claim that overrides its known state, and spreads the claim. A

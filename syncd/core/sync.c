@@ -180,13 +180,13 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	s->output.owners_changed(s->output.node);
 }
 
-void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, struct hf_us now)
+void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, struct hf_us now)
 {
 	s->now = now;
-	if (s->self->facts.homes == homes && s->self->facts.protocol_max == protocol)
+	if (s->self->facts.homes == homes && s->self->facts.protocol_max == HF_PROTOCOL_WITH_LBNODE)
 		return;
 	s->self->facts.homes = homes;
-	s->self->facts.protocol_max = protocol;
+	s->self->facts.protocol_max = HF_PROTOCOL_WITH_LBNODE;
 	hf_self_changed(s);
 	s->output.owners_changed(s->output.node);
 }

@@ -109,10 +109,9 @@ void hf_sync_publish(struct hf_sync *sync, const struct hf_kv_entry *entries, ui
 bool hf_sync_receive_snapshot(struct hf_sync *sync, const uint8_t *bytes, size_t length,
 			      struct hf_us now);
 
-/* Sets two things that this node gossips. `homes` is a digest of which backends hold each Maglev
- * slot's existing flows. `protocol` is the highest protocol number, which signals lbnode's
- * features: older releases would not relay a new field for that. */
-void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, uint32_t protocol, struct hf_us now);
+/* Gossips lbnode's digest of which backends hold each Maglev slot's existing flows, and with it
+ * that this node has an lbnode. */
+void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, struct hf_us now);
 
 /* Returns false while this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);

@@ -52,10 +52,10 @@ void hf_view_schedule_update(struct hf_sync *s)
 
 /* Returns whether all ready nodes have the same Maglev tables. Otherwise a node may have new flows
  * on backends that no other node would choose or has a record of. Also returns true if all nodes
- * compare tables per pool, since lbnode then does this check. */
+ * have an lbnode, which then does this check for each pool. */
 static bool have_same_tables(const struct hf_sync *s)
 {
-	if (hf_members_common(&s->members).protocol >= HF_PROTOCOL_COMPARES_POOLS)
+	if (hf_members_common(&s->members).have_lbnode)
 		return true;
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		const struct hf_member_facts *f = &s->members.live[i]->facts;

@@ -688,7 +688,7 @@ static void a_node_that_has_just_lost_its_peers_guesses_nothing(void **state)
 	assert_int_equal(to_backend(&f, &f), 3);
 }
 
-/* An older node would not send them back. */
+/* A node without lbnode might not send them back. */
 static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void **state)
 {
 	struct frame tcp, udp;
@@ -704,7 +704,7 @@ static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void *
 	h.bpf->bss->do_tables_differ[0] = true;
 	expect_sent(&tcp, &tcp, NODE2, SEND_BACK, 1);
 	expect_sent(&udp, &udp, NODE2, SEND_BACK, 1);
-	h.bpf->bss->has_older_peers = true;
+	h.bpf->bss->may_peer_lack_lbnode = true;
 	assert_int_equal(to_backend(&tcp, &tcp), STALE);
 	assert_int_equal(to_backend(&udp, &udp), 3);
 }

@@ -313,9 +313,8 @@ __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service 
 	if (!slot)
 		return 0;
 	/* Nodes may choose different backends if their tables differ, or if some avoid the slot's
-	 * choice. That flag is omitted beside nodes of an older release, which would not send the
-	 * datagram back. */
-	if (slot->backend && !has_older_peers &&
+	 * choice. That flag is omitted if a node might not send the datagram back. */
+	if (slot->backend && !may_peer_lack_lbnode &&
 	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
 	     !hf_is_backend_reachable(service, slot->backend) ||
 	     hf_penalty_share(service, port, slot->backend) != HF_NO_PENALTY))

@@ -107,9 +107,9 @@ __u32 too_big_sender = 0;
 /* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. Searches are unreliable
  * for a while after that. */
 __u64 nodes_changed_ns = 0;
-/* Whether some node may run an older release. Such a node never sends a packet of an unknown flow
- * back to the node that passed it on. */
-bool has_older_peers = false;
+/* Some live node has had no lbnode yet, or syncd has not reported on the nodes. Such a node may
+ * have no data plane, and would then never send a packet of an unknown flow back. */
+bool may_peer_lack_lbnode = false;
 /* Set if oversized IPv4 packets can't be fragmented, because lbnode has stopped or can't send the
  * fragments. */
 bool lacks_fragmenter = false;

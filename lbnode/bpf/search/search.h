@@ -123,8 +123,8 @@ struct hf_search_facts {
 	bool is_lbnode_stalled;
 	/* This machine is a backend, too. */
 	bool is_also_backend;
-	/* Some nodes run an older release, which sends no packet back to its origin. */
-	bool has_older_peers;
+	/* Some node may have no data plane, which would send a packet back to its origin. */
+	bool may_peer_lack_lbnode;
 	bool have_nodes_changed;   /* a node has just joined, left, or become unreachable */
 	bool has_unreachable_peer; /* a node that may know the flow is unreachable */
 	__u16 next_peer;	   /* index of the next node that may know the flow; 0: none */
@@ -380,9 +380,9 @@ HF_INLINE bool hf_distrusts_obsolete_pin(const struct hf_search_facts *f)
 	 * packet on if the origin wants it back. */
 	if (f->hops)
 		return f->origin_wants_back && (f->next_peer || f->origin_peer);
-	/* This node is the origin. A backend that returns packets can be tried instead, and older
-	 * nodes would never send the packet back. */
-	return !f->pinned.return_host && !f->has_older_peers &&
+	/* This node is the origin. A backend that returns packets can be tried instead, and a node
+	 * without lbnode might never send the packet back. */
+	return !f->pinned.return_host && !f->may_peer_lack_lbnode &&
 	       (f->next_peer || hf_is_cut_off_from_owners(f));
 }
 

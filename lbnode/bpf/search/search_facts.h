@@ -413,7 +413,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (c && meta->hops < HF_HOPS_MAX)
 		f->next_peer = hf_next_peer(c, meta, &f->has_unreachable_peer);
 	f->is_also_backend = backend_interface;
-	f->has_older_peers = has_older_peers;
+	f->may_peer_lack_lbnode = may_peer_lack_lbnode;
 	if (f->is_also_backend || f->has_unreachable_peer)
 		f->have_nodes_changed = hf_have_nodes_changed_for(service);
 	f->origin_wants_back = meta->origin_wants_back;

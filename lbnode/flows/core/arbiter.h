@@ -39,10 +39,9 @@ enum hf_existing_pin {
 
 /* Where an offer comes from, and what it says. */
 enum hf_offer_kind {
-	HF_OFFER_TENTATIVE,  /* this node's guess, since no node knows the flow */
-	HF_OFFER_NEW_RECORD, /* a record from a node at which the flow has just begun */
-	/* A record from a node that has had packets lately, or from an older release. */
-	HF_OFFER_RECORD,
+	HF_OFFER_TENTATIVE,	/* this node's guess, since no node knows the flow */
+	HF_OFFER_NEW_RECORD,	/* a record from a node at which the flow has just begun */
+	HF_OFFER_RECORD,	/* a record from a node that has had packets lately */
 	HF_OFFER_SILENT_RECORD, /* a record from a node that has had no packets lately */
 	/* A record from a node at which the client has closed or reset the connection. */
 	HF_OFFER_CLOSED_RECORD,

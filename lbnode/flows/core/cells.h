@@ -60,14 +60,10 @@ static inline struct hf_export_info hf_cell_get_info(const struct hf_sharing *s,
 	return hf_export_state_unpack(*hf_cell_export_state(s, cell), cell.pin, s->now);
 }
 
-/* Sets the cell's export state. Older releases don't distinguish a repeated export from a first
- * one. So until all nodes are upgraded, any export that is due is stored as HF_DUE_FIRST. */
 static inline void hf_cell_set_info(struct hf_sharing *s, struct hf_cell cell,
 				    enum hf_pin_origin origin, enum hf_export_due due)
 {
-	const struct hf_export_info info = { origin, .due = due && !s->all_nodes_upgraded
-								    ? HF_DUE_FIRST
-								    : due };
+	const struct hf_export_info info = { origin, .due = due };
 
 	*hf_cell_export_state(s, cell) = hf_export_state_pack(info, cell.pin, s->now);
 }

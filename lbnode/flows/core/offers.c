@@ -52,12 +52,10 @@ static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_c
 	return hf_pin_is_silent(cell.pin) ? HF_EXISTING_SILENT : HF_EXISTING_ACTIVE;
 }
 
-/* Whether the pin belongs to a connection that began on this node, and has not been exported yet.
- * That is known only once all nodes are upgraded (hf_cell_set_info()). */
+/* Whether the pin's connection began on this node, and has not been exported yet. */
 static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
-	return cell.address && s->all_nodes_upgraded &&
-	       hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
+	return cell.address && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
 	       hf_cell_get_info(s, cell).origin <= HF_ORIGIN_LOCAL &&
 	       hf_cell_get_info(s, cell).due == HF_DUE_FIRST;
 }
@@ -196,12 +194,9 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 {
 	if (hf_record_is_closed(record))
 		return HF_OFFER_CLOSED_RECORD;
-	/* Older releases don't backdate an active flow's record, so it can't be told from a new
-	 * flow's. */
-	if (!s->all_nodes_upgraded)
-		return HF_OFFER_RECORD;
+	/* While a node lacks its lbnode, those of 0.5.0 give active flows the age 0, too. */
 	if (age.tenths < NEW_FLOW_AGE.tenths)
-		return HF_OFFER_NEW_RECORD;
+		return s->do_all_nodes_have_lbnode ? HF_OFFER_NEW_RECORD : HF_OFFER_RECORD;
 	return hf_record_is_silent(record, age) ? HF_OFFER_SILENT_RECORD : HF_OFFER_RECORD;
 }
 

@@ -111,14 +111,13 @@ bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age
 
 /* Returns by how much to backdate the pin's record. Of two records the newer one wins, so a new
  * flow's beats an active one's, and that beats a silent one's. */
-static struct hf_age age_of_record(const struct hf_sharing *s, uint64_t pin, enum hf_export_due due)
+static struct hf_age age_of_record(uint64_t pin, enum hf_export_due due)
 {
-	if (s->all_nodes_upgraded && due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
+	if (due == HF_DUE_FIRST && hf_pin_state(pin) == HF_PIN_UDP)
 		return HF_AGE(0); /* even if it is silent, as a new UDP pin soon is */
 	if (hf_pin_is_silent(pin))
 		return HF_SILENT_AGE;
-	/* Older releases expect the age 0 for active flows, too. */
-	return s->all_nodes_upgraded && due != HF_DUE_FIRST ? HF_ACTIVE_AGE : HF_AGE(0);
+	return due == HF_DUE_FIRST ? HF_AGE(0) : HF_ACTIVE_AGE;
 }
 
 static enum hf_export_phase phase_of_local_pin(struct hf_export_info info)
@@ -155,14 +154,14 @@ bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 	bool is_exception;
 
 	/* Shortly before the refresh, mark the pin as silent, to detect further packets. */
-	if (phase == HF_PHASE_MARK_DUE && s->all_nodes_upgraded)
+	if (phase == HF_PHASE_MARK_DUE)
 		hf_cell_mark_silent(cell);
 	if (phase == HF_PHASE_MARK_DUE || phase == HF_PHASE_EXPORTED)
 		return true;
 	is_exception = holds_exception(s, cell);
 	if (phase == HF_PHASE_REFRESH_DUE && s->credit != HF_CREDIT_AMPLE && !is_exception)
 		return false;
-	if (!export_pin(s, cell, is_exception, age_of_record(s, cell.pin, info.due)))
+	if (!export_pin(s, cell, is_exception, age_of_record(cell.pin, info.due)))
 		return false;
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
 	hf_cell_mark_silent(cell);
@@ -229,8 +228,7 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 
 		/* Export the end if other nodes have a record of the connection. If that fails, the
 		 * next visit tries again. */
-		if (s->all_nodes_upgraded && before.due != HF_DUE_FIRST &&
-		    before.origin != HF_ORIGIN_LIST &&
+		if (before.due != HF_DUE_FIRST && before.origin != HF_ORIGIN_LIST &&
 		    !export_pin(s, cell, false, age_of_closed_record(s, before)))
 			return;
 		/* The data plane no longer trusts a pin that is closed and silent

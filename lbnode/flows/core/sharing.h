@@ -102,9 +102,9 @@ struct hf_sharing {
 	 * have had packets more than a second apart are exported then, so that a flood can't fill
 	 * the owners' tables, too. */
 	bool is_under_pressure;
-	/* Set by the caller. Older releases export no closed connections, and use the age 0 for
-	 * active flows, too. This node does the same until all nodes are upgraded. */
-	bool all_nodes_upgraded;
+	/* Set by the caller: at syncd's last report, no live node lacked its lbnode. False until
+	 * the first report. */
+	bool do_all_nodes_have_lbnode;
 	/* Set by the caller: the shards that this node owns. */
 	struct hf_shard_set owned;
 	/* Set by the caller: the shards whose flows another node counts, because it is their first

@@ -74,14 +74,6 @@ void hf_agent_free_lists(struct hf_agent_state *agent)
 	hf_conn_list_free(&agent->always_pinned_conns);
 }
 
-/* Here and below, a due time of 0 means "at once". */
-void hf_agents_fetch_all_now(struct hf_agents *agents)
-{
-	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
-		if (agents->by_backend[id].sends_lists)
-			agents->by_backend[id].list_due_at.ms = 0;
-}
-
 void hf_agents_reset(struct hf_agents *agents, uint16_t id, enum hf_returns return_support,
 		     struct hf_ms now)
 {

@@ -118,11 +118,6 @@ struct hf_agents {
 	struct hf_ms list_budget_at, probe_budget_at;
 };
 
-/* Makes all connection lists due at once. Call it after each change of a pool while some node is
- * too old to support homes. If a slot has got another backend, such a node finds the slot's old
- * connections only by another node's pins. */
-void hf_agents_fetch_all_now(struct hf_agents *agents);
-
 /* Resets the state of a backend id. `return_support` is what lbnode knew before it restarted, if
  * anything. */
 void hf_agents_reset(struct hf_agents *agents, uint16_t id, enum hf_returns return_support,

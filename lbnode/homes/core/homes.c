@@ -18,12 +18,6 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/mix.h"
 
-/* Returns whether slots should get homes: the pool can have them, and all nodes support them. */
-bool hf_homes_are_enabled(const struct hf_pool_homes *pool)
-{
-	return pool->can_have_homes && pool->agreement != HF_NODES_OUTDATED;
-}
-
 bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_agents *agents,
 			    uint16_t backend)
 {
@@ -34,11 +28,9 @@ bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_ag
 static uint16_t next_home(struct hf_pool_homes *pool, const struct hf_slot *slot,
 			  struct hf_agents *agents)
 {
-	const bool are_enabled = hf_homes_are_enabled(pool);
-
 	/* The old home matters unless it has been silent for so long that it is given up. */
 	if (slot->home && !agents->by_backend[slot->home].is_given_up) {
-		if (slot->home == slot->backend && are_enabled)
+		if (slot->home == slot->backend && pool->can_have_homes)
 			return slot->home;
 		/* Connections may still depend on the old home. Keep it, and have its list fetched
 		 * soon. */
@@ -50,7 +42,7 @@ static uint16_t next_home(struct hf_pool_homes *pool, const struct hf_slot *slot
 	}
 	/* Only a backend that has sent a list can become a home, since it must be reconciled one
 	 * day. */
-	return are_enabled && pool->agreement == HF_TABLES_AGREE &&
+	return pool->can_have_homes && pool->agreement == HF_TABLES_AGREE &&
 			       agents->by_backend[slot->backend].has_ever_sent_list
 		       ? slot->backend
 		       : HF_NO_BACKEND;
@@ -70,7 +62,7 @@ bool hf_homes_move(struct hf_pool_homes *pool, struct hf_agents *agents)
 	pool->seen_given_up_count = agents->given_up_count;
 	pool->has_pending_move = false;
 	pool->pending_digest = 0;
-	if (!pool->has_any_home && !hf_homes_are_enabled(pool))
+	if (!pool->has_any_home && !pool->can_have_homes)
 		return false;
 	pool->has_any_home = false;
 	for (uint32_t i = 0; i < pool->size; i++) {
@@ -126,8 +118,6 @@ const char *hf_homes_pin_reason(const struct hf_pool_homes *pool, const struct h
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
 	if (pool->agreement == HF_TABLES_DIFFER)
 		return "nodes have different tables, or syncd does not run";
-	if (pool->agreement == HF_NODES_OUTDATED)
-		return "a node runs an older version";
 	if (!agent->list_port)
 		return agent->return_support ? "its lbhost does not run"
 					     : "no lbhost returns this node's probes";

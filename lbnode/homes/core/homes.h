@@ -27,9 +27,6 @@
 enum hf_table_agreement {
 	HF_TABLES_DIFFER, /* the tables differ, or it is not known */
 	HF_TABLES_AGREE,
-	/* The tables agree, but a node of an older release does not support homes, and needs all
-	 * flows pinned and replicated. */
-	HF_NODES_OUTDATED,
 };
 
 struct hf_pool_homes {
@@ -64,9 +61,6 @@ struct hf_pool_homes {
 	/* The counters of struct hf_agents when the slots were last visited. */
 	uint32_t seen_change_count, seen_given_up_count;
 };
-
-/* Returns whether slots should get homes: the pool can have them, and all nodes support them. */
-bool hf_homes_are_enabled(const struct hf_pool_homes *pool);
 
 /* Returns whether the pool is stable, and a list made since then has reconciled the backend. */
 bool hf_homes_is_reconciled(const struct hf_pool_homes *pool, const struct hf_agents *agents,

@@ -26,7 +26,7 @@
 static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
 	return homes->old_services || homes->pool[pool].has_any_home ||
-	       hf_homes_are_enabled(&homes->pool[pool]);
+	       homes->pool[pool].can_have_homes;
 }
 
 /* Returns whether the backend is in pools, and none of them uses homes. */
@@ -86,7 +86,7 @@ static enum hf_offer_kind classify_connection(const struct hf_list_import *impor
 	const struct hf_all_homes *homes = import->homes;
 
 	/* Without homes, nodes rely on pins alone, so the pin must be replicated to them. */
-	if (!hf_homes_are_enabled(&homes->pool[pool]) || (is_remapped && !slot->home))
+	if (!homes->pool[pool].can_have_homes || (is_remapped && !slot->home))
 		return HF_OFFER_TO_EXPORT;
 	/* The slot leads to another backend. A remapped connection always gets a pin, since its old
 	 * pool is about to go, and the new slot's home could change again. */
@@ -168,7 +168,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	if (reported->kind == HF_CONN_ENTRY_V1)
 		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
-	    !hf_homes_are_enabled(&homes->pool[s->pool])) {
+	    !homes->pool[s->pool].can_have_homes) {
 		store_always_pinned(import, entry);
 		return true;
 	}

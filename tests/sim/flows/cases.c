@@ -399,10 +399,10 @@ static void canary_of_first_pool_beside_changes(void)
 {
 	start_canary_with_new_backend();
 	keep_second_pool_changing(10, NULL);
-	w.has_older_node = true;
+	w.has_node_without_lbnode = true;
 	rehash();
 	keep_second_pool_changing(10, NULL);
-	w.has_older_node = false;
+	w.has_node_without_lbnode = false;
 	w.canary_change = 0;
 	rehash();
 	keep_second_pool_changing(20, NULL);

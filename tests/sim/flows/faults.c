@@ -30,8 +30,8 @@ static void draw_second_pool(void)
 {
 	if (w.turn / SECONDS(60) % 2 ? happens(20) : !below(SECONDS(1)))
 		change_second_pool();
-	if (w.has_older_node ? !below(SECONDS(30)) : happens(200))
-		w.has_older_node = !w.has_older_node;
+	if (w.has_node_without_lbnode ? !below(SECONDS(30)) : happens(200))
+		w.has_node_without_lbnode = !w.has_node_without_lbnode;
 }
 
 /* One node has a change for a while. Then all get it, or it is rolled back. */

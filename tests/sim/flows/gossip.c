@@ -109,7 +109,8 @@ static void take_record(struct node *from, const struct hf_record *r)
 
 static bool is_sure(const struct node *from)
 {
-	for (const struct node *n = w.nodes; w.has_older_node && n < w.nodes + w.node_count; n++)
+	for (const struct node *n = w.nodes;
+	     w.has_node_without_lbnode && n < w.nodes + w.node_count; n++)
 		if (n->state != NODE_OFF && n->tables[AGO(GOSSIP)] != from->tables[AGO(0)])
 			return false;
 	return w.turn - owners_changed > SECONDS(5);
@@ -213,7 +214,7 @@ void connect_to_syncd(struct node *n)
 	n->sync.callbacks.context = n;
 	n->sync.status.has_other_owners = w.node_count > 1;
 	n->sync.status.connected = n->flows->sharing.can_export = true;
-	n->flows->sharing.all_nodes_upgraded = true;
+	n->flows->sharing.do_all_nodes_have_lbnode = true;
 	send_owners(n);
 	hf_sharing_reexport(&n->flows->sharing, &hf_all_shards);
 	for (const struct hf_record *r = store; r < store + TUPLES; r++)

@@ -120,7 +120,8 @@ void hf_dataplane_update_time(struct hf_dataplane *dataplane)
 {
 }
 
-void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers)
+void hf_dataplane_set_may_peer_lack_lbnode(struct hf_dataplane *dataplane,
+					   bool may_peer_lack_lbnode)
 {
 }
 

@@ -359,7 +359,7 @@ static void move_homes(struct node *n)
 	static uint64_t ids[HF_MAX_PEERS];
 	const struct hf_kv_access access = access_board(n);
 	const uint64_t tables = n->tables[AGO(0)];
-	struct hf_other_nodes others = { ids, 0, !w.has_older_node, HF_TABLES_AGREE, 0 };
+	struct hf_other_nodes others = { ids, 0, !w.has_node_without_lbnode, HF_TABLES_AGREE, 0 };
 	uint64_t homes = n->told[AGO(GOSSIP)];
 
 	for (const struct node *other = w.nodes; other < w.nodes + w.node_count; other++) {
@@ -372,7 +372,7 @@ static void move_homes(struct node *n)
 			homes = 0;
 	}
 	others.homes_digest = tables ^ homes;
-	n->sync.status.all_compare_pools = others.all_compare_pools;
+	n->sync.status.can_compare_pools = others.can_compare_pools;
 	n->told[AGO(0)] = tables ^ hf_pools_update_homes(n->pools, &others, &access);
 }
 

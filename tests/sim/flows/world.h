@@ -174,7 +174,7 @@ extern struct world {
 	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
 	uint32_t serving_second; /* the same for the second pool; 0: there is none */
 	bool has_long_cycles;
-	bool has_older_node; /* which can't compare tables pool by pool */
+	bool has_node_without_lbnode; /* so tables can't be compared pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
 	uint32_t node_count, connections;

@@ -180,7 +180,7 @@ static void choose_node(void)
 	f.is_also_backend = f.have_nodes_changed && choose(&of_node, 2);
 	f.is_lbnode_stalled = f.returned_by && choose(&of_node, 2);
 	f.has_search_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
-	f.has_older_peers = !f.hops && hf_pin_is_obsolete(f.pin) && choose(&of_node, 2);
+	f.may_peer_lack_lbnode = !f.hops && hf_pin_is_obsolete(f.pin) && choose(&of_node, 2);
 	f.pinned_returned_earlier = f.pin && f.returned_by && choose(&of_node, 2);
 	f.fits_newer_conn_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
 	f.scan.next_backend = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;

@@ -157,7 +157,7 @@ static void describe_marks(void)
 	static struct hf_bucket buckets[HF_PAGE_BUCKETS];
 	static struct hf_bucket_export_state marks[HF_PAGE_BUCKETS];
 	uint64_t counters[HF_SHARING_COUNTER_END] = { 0 };
-	const enum hf_offer_kind kinds[] = { HF_OFFER_RECORD, HF_OFFER_EXCEPTION, HF_OFFER_REPLY };
+	const enum hf_offer_kind kinds[] = { HF_OFFER_RECORD, HF_OFFER_EXCEPTION, HF_OFFER_CLAIM };
 	struct hf_sharing sharing;
 
 	NAMED_FIELD(hf_bucket_export_state, cell[1].fingerprint, "hf_marks.mark[1].print");

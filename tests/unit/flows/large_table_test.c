@@ -108,7 +108,7 @@ static struct node *create_node(uint32_t buckets)
 					  .context = n,
 					  .now = HF_MS(now),
 					  .can_export = true,
-					  .all_nodes_upgraded = true,
+					  .do_all_nodes_have_lbnode = true,
 					  .owned = hf_all_shards };
 	assert_true(n->sharing.buckets && n->sharing.export_states);
 	memset(n->sharing.buckets, 0, buckets * sizeof(struct hf_bucket));

@@ -228,7 +228,8 @@ static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **s
 		__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 
 		sweep_for(2000);
-		assert_int_equal(exported_count, i + 1);
+		assert_int_equal(exported_count, 2 * i + 1); /* the earlier ones, and their ends */
+		assert_false(hf_record_is_closed(&exported[exported_count - 1]));
 		*cell = hf_pin_after_packet(*cell, ends[i % 2]);
 		sweep_for(1000);
 	}
@@ -391,11 +392,11 @@ static void flows_are_refreshed_while_they_live(void **state)
 {
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	sweep_for(2050);
+	sweep_for(HF_REFRESH_MS);
 	packet(digest_of(1));
-	sweep_for(HF_REFRESH_MS + 1000);
+	sweep_for(3050);
 	assert_int_equal(exported_count, 2);
-	assert_int_equal(ages[1], 0);
+	assert_int_equal(ages[1], HF_ACTIVE_AGE.tenths);
 	/* Silent, or gone to another node. */
 	sweep_for(HF_REFRESH_MS + 1000);
 	assert_int_equal(exported_count, 3);
@@ -618,7 +619,7 @@ static void shards_are_exported_again(void **state)
 	for (uint32_t i = 1; i < 3; i++)
 		assert_int_equal(ages[i], hf_record_flow_hash(&exported[i]) == digest_of(2)
 						  ? HF_SILENT_AGE.tenths
-						  : 0);
+						  : HF_ACTIVE_AGE.tenths);
 	sweep_for(10000);
 	assert_int_equal(exported_count, 3);
 }
@@ -643,8 +644,8 @@ static void a_newer_connection_overrules_a_pin_that_was_just_in_use(void **state
 	(void)state;
 	sweep_for(3000);
 	packet(digest_of(1));
-	hf_sharing_import(&sharing, &r, HF_AGE(0)); /* it may be an older release's refresh */
-	sharing.all_nodes_upgraded = true;
+	hf_sharing_import(&sharing, &r, HF_AGE(0)); /* it may be a refresh by 0.5.0 */
+	sharing.do_all_nodes_have_lbnode = true;
 	hf_sharing_import(&sharing, &r, HF_ACTIVE_AGE);
 	assert_int_equal(hf_pin_backend(*cell), BACKEND);
 	hf_sharing_import(&sharing, &r, HF_AGE(0));
@@ -656,7 +657,6 @@ static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void
 	__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	put(digest_of(2), HF_PIN_CLOSING, BACKEND); /* no other node knows it */
 	sweep_for(5000);
 	*cell = hf_pin_after_packet(*cell, HF_TCP_FIN);
@@ -675,7 +675,6 @@ static void an_owner_takes_over_open_connections_until_their_timeout(void **stat
 			 ended = record(digest_of(2), BACKEND);
 
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(400000);
 	hf_sharing_import(&sharing, &open, HF_SILENT_AGE);
@@ -699,7 +698,6 @@ static void the_end_of_an_earlier_connection_leaves_an_unshared_pin(void **state
 					 .backend = NAME(OTHER) };
 
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(1000);
 	packet(digest_of(1));
@@ -716,7 +714,6 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 	const struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
 	hf_sharing_import(&sharing, &r,
@@ -729,7 +726,6 @@ static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(voi
 static void an_owner_takes_over_a_flow_whose_pin_had_expired_here(void **state)
 {
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	sharing.owned = hf_all_shards;
 	sweeper.timeout[HF_PIN_UDP] = HF_MS(20000);
 	put(digest_of(1), HF_PIN_UDP, BACKEND);
@@ -787,7 +783,6 @@ static void a_connection_in_the_cell_of_an_expired_record_is_shared(void **state
 static void a_dead_socket_elsewhere_does_not_age_a_first_record(void **state)
 {
 	(void)state;
-	sharing.all_nodes_upgraded = true;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
 	hf_sharing_offer(&sharing,
 			 &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,

@@ -203,21 +203,6 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	assert_int_equal(n.settled.agents.by_backend[THIRD].visible_services, hf_service_bit(0));
 }
 
-static void lists_can_be_hurried_while_tables_differ(void **state)
-{
-	struct hf_agents *hosts = &n.settled.agents;
-	struct hf_conn_list_request request;
-
-	(void)state;
-	give_list(HOME, 0, 0);
-	change_pool(0, HF_TABLES_DIFFER);
-	assert_false(hf_agents_start_fetch(hosts, HOME, &request,
-					   HF_MS(hosts->by_backend[HOME].backoff_until.ms)));
-	hf_agents_fetch_all_now(hosts);
-	assert_true(hf_agents_start_fetch(hosts, HOME, &request,
-					  HF_MS(hosts->by_backend[HOME].backoff_until.ms)));
-}
-
 /* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
 static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 {
@@ -500,7 +485,6 @@ int main(void)
 		TEST(only_a_backend_that_cannot_be_reached_is_absent),
 		TEST(a_backend_is_tried_from_a_change_until_its_next_list),
 		TEST(a_backend_of_another_pool_can_deny_a_flow),
-		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
 		TEST(an_exception_is_counted_once_although_all_nodes_pin_it),
 		TEST(a_backend_with_a_pin_is_never_counted_as_empty),
