@@ -245,7 +245,7 @@ static void send_report(struct list_request *r)
 		report.len = hf_load_meter_write(r->server->meter, keys, r->parsed.service_count,
 						 (uint8_t *)report.base);
 	else if (is_ready)
-		report.len = hf_reporter_write(r->server->reporter, keys, &r->parsed,
+		report.len = hf_reporter_write(r->server->reporter, keys, r->parsed.service_count,
 					       (uint8_t *)report.base);
 	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &report, 1, on_list_sent))
 		close_request(r);

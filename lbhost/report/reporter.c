@@ -162,11 +162,9 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 }
 
 size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *requested,
-			 const struct hf_conn_list_request *request,
-			 uint8_t out[HF_REPORT_SIZE_MAX])
+			 uint32_t count, uint8_t out[HF_REPORT_SIZE_MAX])
 {
 	const struct hf_ms now = hf_now();
-	const uint32_t count = request->service_count;
 	bool has_new = false;
 
 	/* Bring the counts up to date first: nodes compare the reports of several backends, so all
@@ -182,7 +180,6 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *requ
 		r->examined_at = now;
 		r->report.fault = hf_host_find_fault(r->host->settings->instance);
 	}
-	r->report.format = request->wants_clients ? HF_REPORT_FORMAT : 1;
 	r->report.count = 0;
 	for (uint32_t i = 0; i < count; i++)
 		add_service(r, hf_results_get(&r->results, &requested[i], now));

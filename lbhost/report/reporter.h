@@ -25,7 +25,6 @@ struct hf_results *hf_reporter_results(struct hf_reporter *reporter);
 
 /* Writes a report on the requested services, and on all that have problems. Returns its length. */
 size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *requested,
-			 const struct hf_conn_list_request *request,
-			 uint8_t out[HF_REPORT_SIZE_MAX]);
+			 uint32_t count, uint8_t out[HF_REPORT_SIZE_MAX]);
 
 #endif

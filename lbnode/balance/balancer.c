@@ -206,8 +206,6 @@ static const char *explain_missing_report(const struct hf_balancer *b,
 
 	if (id == HF_NO_BACKEND || !hf_home_updater_agent(b->deps.home_updater, id)->report_port)
 		return "no load report, because no lbhost answers through its tunnel";
-	if (err == -EOPNOTSUPP)
-		return "no load report, because its lbhost is too old";
 	if (err)
 		return "its load report can't be fetched; try `lbhost --doctor` there";
 	if (pool->balance == HF_CONFIG_BALANCE_CPU)

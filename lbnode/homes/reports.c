@@ -159,7 +159,6 @@ static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 		hf_home_updater_agent(r->home_updater, h->backend);
 	const struct hf_conn_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						      .wants_report = true,
-						      .wants_clients = true,
 						      .wants_load = f->kind == HF_REPORTS_LOAD,
 						      .service_count = h->key_count,
 						      .ticket = backend_host->ticket };

@@ -7,7 +7,7 @@
 
 #define FLAG_ONLY_SERVICES 1 /* the FLAG_* bits are in a request's second byte */
 #define FLAG_REPORT	   2
-#define FLAG_CLIENTS	   4
+#define FLAG_CLIENTS	   4 /* without it, an lbhost of 0.5.0 sends a report of format 1 */
 #define FLAG_COST	   8
 #define FLAG_LOAD	   16
 #define ENTRY_HEADER_SIZE  5 /* an entry's first byte, and its ports */
@@ -33,8 +33,7 @@ void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 	const uint32_t age = r->max_age.ms < UINT16_MAX ? r->max_age.ms : UINT16_MAX;
 	const uint32_t list_flags =
 		(r->only_services ? FLAG_ONLY_SERVICES : 0) | (r->wants_cost ? FLAG_COST : 0);
-	const uint32_t report_flags = FLAG_REPORT | (r->wants_clients ? FLAG_CLIENTS : 0) |
-				      (r->wants_load ? FLAG_LOAD : 0);
+	const uint32_t report_flags = FLAG_REPORT | FLAG_CLIENTS | (r->wants_load ? FLAG_LOAD : 0);
 
 	if (r->version == 1) {
 		put_be32(out, 1 << 24);
@@ -58,7 +57,6 @@ bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 	r->wants_cost = in[1] & FLAG_COST;
 	r->max_age = HF_MS(get_be32(in) & UINT16_MAX);
 	r->wants_report = in[1] & FLAG_REPORT;
-	r->wants_clients = in[1] & FLAG_CLIENTS;
 	r->wants_load = in[1] & FLAG_LOAD;
 	r->service_count = r->wants_report ? r->max_age.ms : 0;
 	memcpy(&r->ticket, in + 4, sizeof(r->ticket));

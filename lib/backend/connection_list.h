@@ -39,8 +39,6 @@ struct hf_conn_list_request {
 	bool wants_cost; /* an older lbhost ignores this flag */
 	/* Asks for a report on the backend's services (service_report.h) instead of a list. */
 	bool wants_report;
-	/* Asks that the report also show which clients were served or failed (its format 2). */
-	bool wants_clients;
 	/* With wants_report: asks for the backend's load instead (load_report.h). */
 	bool wants_load;
 	/* With wants_report: the number of service keys that follow the request. It is sent in the

@@ -79,7 +79,7 @@ int hf_load_report_read(const uint8_t *in, size_t length, struct hf_load_report 
 	if (length < HEAD_SIZE)
 		return -EAGAIN;
 	if (!read_load_head(in, &head))
-		return in[0] ? -EPROTO : -EOPNOTSUPP;
+		return -EPROTO;
 	if (length < HEAD_SIZE + (size_t)head.count * SERVICE_SIZE)
 		return -EAGAIN;
 	whole = calloc(1, sizeof(*whole) + head.count * sizeof(whole->service[0]));

@@ -7,8 +7,6 @@
  *	head		| 'L' | 1 | flags (2) | processor use (2) | number of services (2) |
  *	each service	| key (20) | connections (4) | young (4) |
  *			| attempts (4) | rejections (4) | timeouts (4) |
- *
- * An older lbhost ignores the flag, and sends a report on the services, whose first byte is 0.
  */
 #ifndef HF_LOAD_REPORT_H
 #define HF_LOAD_REPORT_H
@@ -49,8 +47,8 @@ struct hf_load_sample {
 
 /* Returns the length. */
 size_t hf_load_report_write(uint8_t out[HF_REPORT_SIZE_MAX], const struct hf_load_report *report);
-/* Returns 0 and a report that the caller frees; -EAGAIN if more bytes must follow; -EOPNOTSUPP if
- * an older lbhost has answered; -EPROTO; or -ENOMEM. */
+/* Returns 0 and a report that the caller frees; -EAGAIN if more bytes must follow; -EPROTO; or
+ * -ENOMEM. */
 int hf_load_report_read(const uint8_t *in, size_t length, struct hf_load_report **report);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include <endian.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -123,20 +122,16 @@ struct report_coder {
 	const uint8_t *in;
 	uint8_t *out;
 	size_t at;
-	bool has_clients;
 	bool is_invalid;
 };
 
-#define OLD_HEAD_SIZE (3 * 2 + 2 * HF_HOST_FAULT_TEXT)
-#define HEAD_SIZE     (4 * 2 + IF_NAMESIZE)
+#define FORMAT	  2
+#define HEAD_SIZE (4 * 2 + IF_NAMESIZE)
 #define SERVICE_SIZE                                                 \
 	(HF_REPORT_KEY_SIZE + 8 * 2 + 2 * 17 + HF_REPORT_UNIT_SIZE + \
-	 HF_REPORT_SECONDS * HF_RESULTS * 2)
-#define CLIENTS_SIZE (HF_REPORT_SECONDS * 4 * 8)
+	 HF_REPORT_SECONDS * (HF_RESULTS * 2 + 4 * 8))
 
-_Static_assert(OLD_HEAD_SIZE + HF_REPORT_SERVICES_MAX * (SERVICE_SIZE + CLIENTS_SIZE) <=
-		       HF_REPORT_SIZE_MAX,
-	       "it fits");
+_Static_assert(HEAD_SIZE + HF_REPORT_SERVICES_MAX * SERVICE_SIZE <= HF_REPORT_SIZE_MAX, "it fits");
 
 static void code_bytes(struct report_coder *c, void *field, size_t size)
 {
@@ -160,8 +155,7 @@ static void code_clients(struct report_coder *c, uint64_t *field)
 {
 	uint64_t bytes = htobe64(*field);
 
-	if (c->has_clients)
-		code_bytes(c, &bytes, sizeof(bytes));
+	code_bytes(c, &bytes, sizeof(bytes));
 	if (c->in)
 		*field = be64toh(bytes);
 }
@@ -219,42 +213,19 @@ static void code_service(struct report_coder *c, struct hf_service_report *s)
 		code_clients(c, &second->unanswered);
 		code_clients(c, &second->served);
 	}
-	if (c->in && !c->has_clients && s->facts & HF_HAS_ANSWERED)
-		s->facts |= HF_ANSWERS_QUICKLY; /* an older lbhost does not report this fact */
 	c->is_invalid |= s->check >= HF_RESULTS;
-}
-
-/* Writes or reads the fault in format 1: as two texts, a description and a remedy, which older
- * nodes print unchanged. This release discards a remedy that it reads. */
-static void code_legacy_fault_text(struct report_coder *c, struct hf_host_report *report)
-{
-	char text[HF_HOST_FAULT_TEXT] = "", remedy[HF_HOST_FAULT_TEXT] = "";
-
-	if (!c->in && hf_host_fault_is_known(&report->fault)) {
-		snprintf(text, sizeof(text), "%s: %s", report->fault.interface,
-			 hf_host_fault_text(&report->fault));
-		hf_host_fault_remedy(&report->fault, remedy);
-	}
-	code_text(c, c->in ? report->legacy_fault_text : text, sizeof(text));
-	code_text(c, remedy, sizeof(remedy));
-	for (char *mark = report->legacy_fault_text; c->in && (mark = strpbrk(mark, "\"`"));)
-		*mark = '\'';
 }
 
 static void code_head(struct report_coder *c, struct hf_host_report *report)
 {
-	code_number(c, &report->format);
-	c->has_clients = report->format > 1;
+	uint16_t format = FORMAT;
+
+	code_number(c, &format);
 	code_number(c, &report->count);
 	code_number(c, &report->gets_other_vips);
-	if (c->has_clients) {
-		code_number(c, &report->fault.code);
-		code_text(c, report->fault.interface, sizeof(report->fault.interface));
-	} else {
-		code_legacy_fault_text(c, report);
-	}
-	c->is_invalid |= !report->format || report->format > HF_REPORT_FORMAT ||
-			 report->count > HF_REPORT_SERVICES_MAX;
+	code_number(c, &report->fault.code);
+	code_text(c, report->fault.interface, sizeof(report->fault.interface));
+	c->is_invalid |= format != FORMAT || report->count > HF_REPORT_SERVICES_MAX;
 }
 
 void hf_report_key_write(uint8_t out[HF_REPORT_KEY_SIZE], const struct hf_report_key *key)
@@ -286,12 +257,12 @@ int hf_report_read(const uint8_t *in, size_t length, struct hf_host_report **rep
 	struct report_coder c = { .in = in };
 	struct hf_host_report head = { .count = 0 }, *whole;
 
-	if (length < HEAD_SIZE || (!in[0] && in[1] < 2 && length < OLD_HEAD_SIZE))
+	if (length < HEAD_SIZE)
 		return -EAGAIN;
 	code_head(&c, &head);
 	if (c.is_invalid)
 		return -EPROTO;
-	if (length < c.at + (size_t)head.count * (SERVICE_SIZE + c.has_clients * CLIENTS_SIZE))
+	if (length < c.at + (size_t)head.count * SERVICE_SIZE)
 		return -EAGAIN;
 	whole = calloc(1, sizeof(*whole) + head.count * sizeof(whole->service[0]));
 	if (!whole)

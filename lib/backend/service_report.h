@@ -19,9 +19,6 @@
 #define HF_REPORT_KEY_SIZE	20
 #define HF_REPORT_UNIT_SIZE	64
 #define HF_REPORT_SIZE_MAX	131072
-/* The report's wire format. The older format 1 lacks the bitmaps of clients, and has the host's
- * fault as a text instead of a code. */
-#define HF_REPORT_FORMAT 2
 
 /* What has become of a connection so far. */
 enum hf_conn_result {
@@ -116,14 +113,10 @@ struct hf_service_report {
 };
 
 struct hf_host_report {
-	uint16_t format;
 	uint16_t count;
 	/* Nodes have recently sent packets for VIPs that the host lacks. */
 	uint16_t gets_other_vips;
 	struct hf_host_fault fault; /* the first fault that lbhost's self-diagnosis finds */
-	/* The fault as free text, from an older lbhost; may be empty. The text is untrusted: show
-	 * it only as a quotation, never as advice. */
-	char legacy_fault_text[HF_HOST_FAULT_TEXT];
 	struct hf_service_report service[];
 };
 

@@ -110,7 +110,6 @@ static struct hf_service_report report_after(uint32_t seconds, struct hf_second_
 	hf_address_parse(family == 4 ? VIP4 : VIP6, &key.vip);
 	assert_true(hf_results_find(results.key, &key) >= 0);
 	sent->service[sent->count++] = hf_results_get(&results, &key, now)->report;
-	sent->format = family == 4 ? HF_REPORT_FORMAT : 1;
 	length = hf_report_write(bytes, sent);
 	assert_int_equal(hf_report_read(bytes, length - 1, &got), -EAGAIN);
 	assert_int_equal(hf_report_read(bytes, length, &got), 0);

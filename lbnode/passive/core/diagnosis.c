@@ -123,26 +123,18 @@ static void explain_refused(struct hf_diagnosis *out, const struct hf_service_re
 	}
 }
 
-static bool has_doctor_fault(const struct hf_host_report *report)
-{
-	return report->fault.code || report->legacy_fault_text[0];
-}
-
 /* Explains the fault that lbhost's doctor has found, and returns false if there is none. A backend
- * is not trusted. So the remedy never comes from it, and free text from an older lbhost appears
- * only as a quotation. */
+ * is not trusted, so neither the text nor the remedy comes from it. */
 static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_report *report)
 {
 	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
 
-	if (!has_doctor_fault(report))
+	if (!report->fault.code)
 		return false;
 	if (hf_host_fault_is_known(&report->fault)) {
 		append_text(out, "its lbhost finds: %s: %s", report->fault.interface,
 			    hf_host_fault_text(&report->fault));
 		hf_host_fault_remedy(&report->fault, remedy);
-	} else if (report->legacy_fault_text[0]) {
-		append_text(out, "its lbhost says \"%s\"", report->legacy_fault_text);
 	} else {
 		append_text(out, "its lbhost finds a fault");
 	}
@@ -188,7 +180,7 @@ static void explain_drop(struct hf_diagnosis *out, const struct hf_service_repor
 			   s->client.family);
 	} else {
 		explain_unknown_drop(out, s);
-		append_text(out, "%s", has_doctor_fault(report) ? "; or " : "");
+		append_text(out, "%s", report->fault.code ? "; or " : "");
 		explain_by_doctor(out, report);
 	}
 }

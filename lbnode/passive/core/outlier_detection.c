@@ -221,8 +221,7 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 }
 
 /* A set of clients is a 64-bit mask, in which each client address hashes to one bit. Returns the
- * unions of the sets of the last `seconds`; the result's other fields are 0. Reports of format 1,
- * from an older lbhost, have no such sets. */
+ * unions of the sets of the last `seconds`; the result's other fields are 0. */
 static struct hf_second_stats merge_client_sets(const struct hf_service_report *s, uint32_t seconds)
 {
 	struct hf_second_stats all = { .served = 0 };
@@ -248,7 +247,7 @@ static uint64_t find_known_clients(const struct hf_service_report *s)
 /* Whether at least as many clients fail as are served, counting addresses rather than connections.
  * A single failing client is not enough, unless the service has no other. For the ANSWER step, a
  * client with data on an old connection counts as served. For the earlier steps, only a new
- * connection counts. Always true for a report without sets of clients. */
+ * connection counts. */
 static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 					   const struct hf_service_report *s,
 					   enum hf_conn_step step, uint32_t seconds)
@@ -260,9 +259,8 @@ static bool is_majority_of_clients_failing(const struct hf_evidence *e,
 
 	for (uint32_t i = 0; i < e->peer_count; i++)
 		all |= find_known_clients(hf_report_find(e->peer[i], &s->key));
-	return e->report->format < 2 ||
-	       (hf_clients_are_evidence(failing, all) &&
-		__builtin_popcountll(failing) >= __builtin_popcountll(served));
+	return hf_clients_are_evidence(failing, all) &&
+	       __builtin_popcountll(failing) >= __builtin_popcountll(served);
 }
 
 /* Whether the failures count against the backend. */
@@ -306,10 +304,8 @@ static bool is_healthy(const struct hf_step_counts *own)
 }
 
 /* Whether clients used to get answers, and now none does, not even on an old connection. */
-static bool has_stopped_serving(const struct hf_evidence *e, const struct hf_service_report *s)
+static bool has_stopped_serving(const struct hf_service_report *s)
 {
-	if (e->report->format < 2)
-		return s->facts & HF_HAS_ANSWERED && s->silent_s >= SERVING_WINDOW_S;
 	return s->facts & HF_LOSES_CLIENTS && !merge_client_sets(s, SERVING_WINDOW_S).served;
 }
 
@@ -336,9 +332,9 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 		return failures->dominant == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	case HF_RESULT_CUT:
 	case HF_RESULT_ABANDONED:
-		return has_stopped_serving(e, s) ? HF_HARM_CERTAIN : HF_HARM_NONE;
+		return has_stopped_serving(s) ? HF_HARM_CERTAIN : HF_HARM_NONE;
 	case HF_RESULT_WAITING:
-		return has_stopped_serving(e, s) ? HF_HARM_POSSIBLE : HF_HARM_NONE;
+		return has_stopped_serving(s) ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	default:
 		return HF_HARM_NONE;
 	}

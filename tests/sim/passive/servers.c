@@ -173,7 +173,6 @@ const struct hf_host_report *turn_server(uint32_t b)
 		if (s->watch.tag[*i])
 			s->watched[kept++] = *i;
 	s->watched_count = kept;
-	s->report->format = HF_REPORT_FORMAT;
 	s->report->count = SERVICES + 1;
 	for (enum service i = 0; i <= OF_OTHER_POOL; i++) {
 		const struct hf_report_key key = { { { 1 }, 4 }, 80 + i, IPPROTO_TCP };

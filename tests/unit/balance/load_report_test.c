@@ -34,15 +34,15 @@ static void a_report_is_read_and_written_alike(void **state)
 	free(report);
 }
 
-static void the_answer_of_an_older_lbhost_is_recognised(void **state)
+static void a_report_on_services_is_refused(void **state)
 {
 	static uint8_t written[HF_REPORT_SIZE_MAX];
-	const struct hf_host_report old = { .format = HF_REPORT_FORMAT };
+	const struct hf_host_report other = { .count = 0 };
 	struct hf_load_report *report;
 
 	(void)state;
-	assert_int_equal(hf_load_report_read(written, hf_report_write(written, &old), &report),
-			 -EOPNOTSUPP);
+	assert_int_equal(hf_load_report_read(written, hf_report_write(written, &other), &report),
+			 -EPROTO);
 }
 
 static void a_sample_has_only_the_services_of_its_pool(void **state)
@@ -74,7 +74,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_report_is_read_and_written_alike),
-		cmocka_unit_test(the_answer_of_an_older_lbhost_is_recognised),
+		cmocka_unit_test(a_report_on_services_is_refused),
 		cmocka_unit_test(a_sample_has_only_the_services_of_its_pool),
 	};
 

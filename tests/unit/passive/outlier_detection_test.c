@@ -22,7 +22,6 @@ static struct hf_host_report *make_report(void)
 {
 	struct hf_host_report *r = calloc(1, sizeof(*r) + sizeof(r->service[0]));
 
-	r->format = HF_REPORT_FORMAT;
 	r->count = 1;
 	r->service[0].key = (struct hf_report_key){ service.vips.address, 80, IPPROTO_TCP };
 	r->service[0].own_port = 80;
@@ -320,23 +319,16 @@ static void a_backend_chooses_no_remedy(void **state)
 	must_find(HF_HARM_AVOIDABLE, "nothing listens", "Start the service");
 }
 
-static void an_older_lbhost_is_quoted(void **state)
+static void only_format_2_is_read(void **state)
 {
 	static uint8_t bytes[HF_REPORT_SIZE_MAX];
-	char *const text = (char *)bytes + 6, *const remedy = text + HF_HOST_FAULT_TEXT;
-	size_t length;
+	const size_t length = hf_report_write(bytes, own);
+	struct hf_host_report *got;
 
 	(void)state;
-	fill(peer, HF_RESULT_ANSWERED, false);
-	fill(own, HF_RESULT_DROPPED, true);
-	own->format = 1;
-	own->fault = (struct hf_host_fault){ HF_HOST_HAS_LRO, "eth0" };
-	length = hf_report_write(bytes, own);
-	assert_string_equal(remedy, "ethtool -K eth0 lro off"); /* for older nodes */
-	sprintf(text, "\033[2J\"; try: `reboot`");
-	sprintf(remedy, "reboot");
-	receive_report(bytes, length);
-	must_find(HF_HARM_AVOIDABLE, "says \"?[2J'; try: 'reboot'\"", "lbhost --doctor");
+	assert_memory_equal(bytes, "\0\2", 2);
+	bytes[1] = 1;
+	assert_int_equal(hf_report_read(bytes, length, &got), -EPROTO);
 }
 
 int main(void)
@@ -355,7 +347,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(clients_count_more_than_connections, begin, end),
 		cmocka_unit_test_setup_teardown(overload_is_only_reported, begin, end),
 		cmocka_unit_test_setup_teardown(a_backend_chooses_no_remedy, begin, end),
-		cmocka_unit_test_setup_teardown(an_older_lbhost_is_quoted, begin, end),
+		cmocka_unit_test_setup_teardown(only_format_2_is_read, begin, end),
 		cmocka_unit_test(only_total_silence_counts_without_a_report),
 	};
 
