@@ -583,12 +583,11 @@ void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_lbhost_fla
 
 void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 {
-	harness_set_host_facts(
-		h, id,
-		(struct hf_lbhost_flags){ .visible_services = lists ? UINT32_MAX : 0,
-					  .return_support = returns ? HF_RETURNS_FRAGMENTS_TOO : 0,
-					  .has_conn_list = lists,
-					  .reports_health = lists });
+	harness_set_host_facts(h, id,
+			       (struct hf_lbhost_flags){ .visible_services = lists ? UINT32_MAX : 0,
+							 .return_support = returns,
+							 .has_conn_list = lists,
+							 .reports_health = lists });
 }
 
 void harness_settle(struct harness *h)

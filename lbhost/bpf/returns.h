@@ -98,19 +98,14 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 
 	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
-	/* Offer the port of the connection list only while lbhost's daemon runs, and only if
-	 * `node_version` is set. Older nodes leave it 0: they can't present the secret (`ticket`)
-	 * that the list requires, and keep a flow table entry for each connection instead. */
-	probe->list_port =
-		probe->node_version && bpf_ktime_get_ns() < agent_alive_until ? list_port : 0;
+	/* Offer the port of the connection list only while lbhost's daemon runs. */
+	probe->list_port = bpf_ktime_get_ns() < agent_alive_until ? list_port : 0;
 	probe->sockets = all_sockets_hidden || overall_visibility & HF_SOCKETS_HIDDEN
 				 ? HF_SOCKETS_HIDDEN
 				 : overall_visibility;
-	if (!probe->node_version)
-		return true;
 	probe->offset |= report_bits;
 	probe->changes = service_changes;
-	probe->host_version = HF_RETURNS_FRAGMENTS_TOO;
+	probe->host_version = HF_LBHOST_VERSION;
 	probe->ticket = ticket;
 	return true;
 }
@@ -170,7 +165,7 @@ __attribute__((noinline)) int hf_return_to_node(hf_context *ctx, const struct hf
 /*
  * Sends the reply to a node's probe. Its last field is `ticket`, the secret for fetching this
  * host's connection list. Any local user of a node can send a GUE probe from an unprivileged port,
- * and so do older releases of lbnode. For such a port, the UDP length is shortened to exclude the
+ * as lbnode does with spare probes. For such a port, the UDP length is shortened to exclude the
  * ticket: a node's data plane still reads it, but a UDP socket never gets it.
  */
 HF_INLINE int hf_return_probe_reply(hf_context *ctx, const struct hf_packet *outer)

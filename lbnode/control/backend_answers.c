@@ -217,8 +217,7 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 	to->at_risk = hf_home_updater_is_at_risk(deps->home_updater, id,
 						 hf_path_probes_has_replied(deps->path_probes, id));
 	/* Whether lbhost sends back the packets for which the backend has no socket. */
-	to->returns =
-		hf_home_updater_agent(deps->home_updater, id)->return_support != HF_RETURNS_NOTHING;
+	to->returns = host->return_support;
 	to->packets = traffic.packets;
 	to->bytes = traffic.bytes;
 	to->flows = traffic.flows;

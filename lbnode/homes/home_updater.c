@@ -202,8 +202,7 @@ static bool reset_if_id_reassigned(struct hf_home_updater *u, uint16_t id, struc
 
 	if (exists != (u->secret[id] != 0)) {
 		u->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
-		hf_agents_reset(u->agents, id,
-				exists ? info->lbhost.return_support : HF_RETURNS_NOTHING, now);
+		hf_agents_reset(u->agents, id, exists && info->lbhost.return_support, now);
 		if (exists && info->lbhost.is_unresponsive)
 			hf_agents_set_unreachable(u->agents, id);
 	}
@@ -227,7 +226,7 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 		     (agent->return_support && info->state == HF_BACKEND_DRAINING)))
 		vip = &info->address;
 	if (!vip)
-		hf_agents_reset(u->agents, id, HF_RETURNS_NOTHING, now);
+		hf_agents_reset(u->agents, id, false, now);
 	else if (hf_agents_start_probe(u->agents, id, now) && !send_return_probe(u, id, vip))
 		hf_agents_on_probe_unsent(u->agents, id);
 	u->awaits_first_probe |= vip && hf_agents_awaits_first_probe(u->agents, id);

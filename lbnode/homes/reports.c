@@ -157,8 +157,7 @@ static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 {
 	const struct hf_agent_state *backend_host =
 		hf_home_updater_agent(r->home_updater, h->backend);
-	const struct hf_conn_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
-						      .wants_report = true,
+	const struct hf_conn_list_request request = { .wants_report = true,
 						      .wants_load = f->kind == HF_REPORTS_LOAD,
 						      .service_count = h->key_count,
 						      .ticket = backend_host->ticket };

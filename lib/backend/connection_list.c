@@ -5,6 +5,7 @@
 
 #include "lib/net/address.h"
 
+#define VERSION		   2
 #define FLAG_ONLY_SERVICES 1 /* the FLAG_* bits are in a request's second byte */
 #define FLAG_REPORT	   2
 #define FLAG_CLIENTS	   4 /* without it, an lbhost of 0.5.0 sends a report of format 1 */
@@ -35,23 +36,18 @@ void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 		(r->only_services ? FLAG_ONLY_SERVICES : 0) | (r->wants_cost ? FLAG_COST : 0);
 	const uint32_t report_flags = FLAG_REPORT | FLAG_CLIENTS | (r->wants_load ? FLAG_LOAD : 0);
 
-	if (r->version == 1) {
-		put_be32(out, 1 << 24);
-		put_be32(out + 4, age);
-		return;
-	}
 	if (r->wants_report)
-		put_be32(out, 2 << 24 | report_flags << 16 | r->service_count);
+		put_be32(out, VERSION << 24 | report_flags << 16 | r->service_count);
 	else
-		put_be32(out, 2 << 24 | list_flags << 16 | age);
+		put_be32(out, VERSION << 24 | list_flags << 16 | age);
 	memcpy(out + 4, &r->ticket, sizeof(r->ticket));
 }
 
 bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 			       struct hf_conn_list_request *r)
 {
-	*r = (struct hf_conn_list_request){ .version = in[0] };
-	if (r->version != 2)
+	*r = (struct hf_conn_list_request){ .ticket = 0 };
+	if (in[0] != VERSION)
 		return false;
 	r->only_services = in[1] & FLAG_ONLY_SERVICES;
 	r->wants_cost = in[1] & FLAG_COST;
@@ -76,9 +72,10 @@ static size_t entry_length(uint8_t first)
 
 	if (is_metadata_entry(first))
 		return 1 + sizeof(uint32_t);
-	if ((family != 4 && family != 6) || kind > HF_CONN_ENTRY_SERVICE)
+	if ((family != 4 && family != 6) ||
+	    (kind != HF_CONN_ENTRY_CONNECTION && kind != HF_CONN_ENTRY_SERVICE))
 		return 0;
-	return ENTRY_HEADER_SIZE + 2 * hf_address_length(family) + (kind ? sizeof(uint32_t) : 0);
+	return ENTRY_HEADER_SIZE + 2 * hf_address_length(family) + sizeof(uint32_t);
 }
 
 size_t hf_conn_list_write_entry(uint8_t out[HF_CONN_LIST_ENTRY_SIZE],
@@ -95,8 +92,7 @@ size_t hf_conn_list_write_entry(uint8_t out[HF_CONN_LIST_ENTRY_SIZE],
 		memcpy(out + ENTRY_HEADER_SIZE + length, flow->destination, length);
 	}
 	length = entry_length(out[0]);
-	if (entry->kind)
-		put_be32(out + length - sizeof(uint32_t), entry->value);
+	put_be32(out + length - sizeof(uint32_t), entry->value);
 	return length;
 }
 
@@ -108,8 +104,7 @@ static struct hf_conn_list_entry read_list_entry(const uint8_t *in)
 	struct hf_packet *flow = &entry.flow;
 	size_t length;
 
-	if (entry.kind)
-		entry.value = get_be32(in + entry_length(in[0]) - sizeof(uint32_t));
+	entry.value = get_be32(in + entry_length(in[0]) - sizeof(uint32_t));
 	if (is_metadata_entry(entry.kind))
 		return entry;
 	flow->family = in[0] & FAMILY_MASK;

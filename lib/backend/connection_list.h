@@ -14,10 +14,7 @@
  *	end		| 0 |
  *
  * The family is 4 or 6. A connection is idle since its client's last packet. A list without its end
- * is incomplete. Version 1 has only connections and the end:
- *
- *	request		| 1 | 0 (3) | the list's maximum age (4) |
- *	a connection	| family | client's port (2) | port (2) | client | VIP |
+ * is incomplete.
  */
 #ifndef HF_CONNECTION_LIST_H
 #define HF_CONNECTION_LIST_H
@@ -34,9 +31,8 @@
 #define HF_CONN_LIST_MAX_ENTRIES  (1 << 24)
 
 struct hf_conn_list_request {
-	uint8_t version;
 	bool only_services;
-	bool wants_cost; /* an older lbhost ignores this flag */
+	bool wants_cost;
 	/* Asks for a report on the backend's services (service_report.h) instead of a list. */
 	bool wants_report;
 	/* With wants_report: asks for the backend's load instead (load_report.h). */
@@ -52,13 +48,11 @@ struct hf_conn_list_request {
 
 void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 				const struct hf_conn_list_request *r);
-/* Returns false if the request is not of version 2. Requests of version 1 are refused because they
- * lack the ticket, the secret that grants access to the list. */
+/* Returns false if the request is of another version. */
 bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 			       struct hf_conn_list_request *r);
 
 enum hf_conn_entry_kind {
-	HF_CONN_ENTRY_V1 = 0, /* a connection in version 1's format, which lacks the idle time */
 	HF_CONN_ENTRY_AGE = 2,
 	HF_CONN_ENTRY_COST = 3,
 	HF_CONN_ENTRY_CONNECTION = 0x10,

@@ -7,8 +7,7 @@
  * The node asks for this by the outer TTL or hop limit. That costs no byte, works with all tunnels,
  * and means nothing to other decapsulators. The packet comes back in the same tunnel, with the
  * addresses swapped, so it fits the path that it came by. Its TTL distinguishes it from a tunnel to
- * the node's own backend, which has the usual one. Older releases return packets with that one,
- * too.
+ * the node's own backend, which has the usual one.
  *
  * A probe finds out whether this works. It is a reset to port 0 of a VIP, which a host without
  * lbhost ignores. lbhost returns it, and fills in what it knows.
@@ -25,14 +24,12 @@
 #define HF_RETURNED_TTL	    192
 #define HF_RETURNED_TTL_MIN 160
 
-/* Which packets of unknown connections a backend's lbhost sends back to the node; each value
- * includes those before it. Probes carry these numbers as their version. */
-enum hf_returns {
-	HF_RETURNS_NOTHING,
-	HF_RETURNS_TCP,
-	HF_RETURNS_ERRORS_TOO,
-	HF_RETURNS_FRAGMENTS_TOO,
-};
+/* The versions in a probe. Nodes use an lbhost from HF_LBHOST_VERSION_MIN on, which is that of
+ * 0.5.0. Each release raises HF_LBHOST_VERSION, so that nodes can tell which backends lag behind.
+ */
+#define HF_PROBE_NODE_VERSION 2
+#define HF_LBHOST_VERSION     4
+#define HF_LBHOST_VERSION_MIN 3
 
 /* Whether lbhost can see the sockets of a service's connections. It can't if they are behind NAT.
  * The values are bits, and both are set if lbhost has found connections of both kinds. */
@@ -59,8 +56,8 @@ enum hf_report_bits {
 #define HF_PROBE_PORTS	    128
 
 /* The TCP header of a probe, whose fields are reused. A node sends the probe to find out whether a
- * backend runs lbhost. lbhost returns it with `list_port` and `sockets` filled in and, from version
- * 2 on, also `changes`, `host_version` and `ticket`. A version of 0 stands for 1. */
+ * backend runs lbhost. lbhost returns it with `list_port`, `sockets`, `changes`, `host_version`
+ * and `ticket` filled in. */
 struct hf_return_probe {
 	__u16 backend; /* in place of TCP's source port: the node's id for the backend */
 	__u16 zero;

@@ -229,21 +229,6 @@ static void add_peer(void)
 	harness_set_cluster(&h, &table);
 }
 
-/* It would keep the fragments, and reset a connection whose record another node has. */
-static void an_older_lbhost_is_not_tried(void **state)
-{
-	const struct hf_lbhost_flags older = { .visible_services = UINT32_MAX,
-					       .return_support = HF_RETURNS_ERRORS_TOO,
-					       .has_conn_list = true };
-
-	(void)state;
-	add_peer();
-	for (int id = A; id <= C; id++)
-		harness_set_host_facts(&h, id, older);
-	make_pieces(4, IPPROTO_TCP, 1000);
-	assert_int_equal(deliver(A), PEER);
-}
-
 static void fragments_reach_another_node_behind_their_first_one(void **state)
 {
 	(void)state;
@@ -280,7 +265,6 @@ int main(void)
 		T(it_is_found_despite_a_wrong_pin),
 		T(the_home_gets_what_all_have_denied),
 		T(a_fragment_whose_first_one_is_lost_does_not_circle),
-		T(an_older_lbhost_is_not_tried),
 		T(fragments_reach_another_node_behind_their_first_one),
 		T(a_backend_gets_fragments_in_order_too),
 		T(a_change_long_ago_costs_no_second_chance),

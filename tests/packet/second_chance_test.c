@@ -248,8 +248,7 @@ static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **s
 	(void)state;
 	flow(&f, 1000, HF_TCP_ACK);
 	pin_beside_silent_home(&f);
-	harness_set_host_facts(&h, STALE,
-			       (struct hf_lbhost_flags){ .return_support = HF_RETURNS_TCP });
+	harness_set_host_facts(&h, STALE, (struct hf_lbhost_flags){ .return_support = true });
 	return_from_stale(&outer, &f);
 	h.bpf->bss->lbnode_heartbeat_ms = now - 2000;
 	assert_int_equal(to_backend(&outer, &f), STALE); /* too young for a record */

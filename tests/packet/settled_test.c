@@ -181,7 +181,7 @@ static void samples_leave_most_ranges_alone(void **state)
 	assert_int_equal(count_pins(), pins + 500);
 	harness_set_host_facts(&h, A,
 			       (struct hf_lbhost_flags){ .visible_services = UINT32_MAX,
-							 .return_support = HF_RETURNS_TCP,
+							 .return_support = true,
 							 .has_conn_list = true });
 	send_syns_to_many(10000, 1000, 3000000);
 	assert_int_equal(count_pins(), pins + 1500);
@@ -275,9 +275,9 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
 	hf_mark_pool_pin_range(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
-	harness_set_host_facts(&h, D,
-			       (struct hf_lbhost_flags){ .return_support = HF_RETURNS_ERRORS_TOO,
-							 .has_hidden_sockets = true });
+	harness_set_host_facts(
+		&h, D,
+		(struct hf_lbhost_flags){ .return_support = true, .has_hidden_sockets = true });
 	assert_string_equal(path_of(&ack), "d");
 	h.bpf->bss->ever_visible_services[D] = UINT32_MAX;
 	harness_end_turn(&h);
@@ -348,9 +348,9 @@ static void a_lost_return_leaves_no_guess_that_cannot_be_denied(void **state)
 	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TRIES), 1);
 	assert_int_equal(count_pins(), 0);
-	harness_set_host_facts(&h, A,
-			       (struct hf_lbhost_flags){ .visible_services = UINT32_MAX,
-							 .return_support = HF_RETURNS_TCP });
+	harness_set_host_facts(
+		&h, A,
+		(struct hf_lbhost_flags){ .visible_services = UINT32_MAX, .return_support = true });
 	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
 	assert_int_equal(count_pins(), 1);
 }
@@ -645,7 +645,7 @@ static struct udphdr *udp_of_probe(uint8_t *end)
 	return (void *)(end - sizeof(struct hf_return_probe) - sizeof(struct iphdr) - HF_GUE_BYTES);
 }
 
-enum probe_form { AS_SENT, OF_VERSION_1, FROM_UNPRIVILEGED_PORT };
+enum probe_form { AS_SENT, FROM_UNPRIVILEGED_PORT };
 
 static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_form form)
 {
@@ -661,9 +661,6 @@ static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_for
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
 	p.is_unprivileged = form == FROM_UNPRIVILEGED_PORT;
 	f.length = hf_probe_frame_write(f.bytes, &p);
-	if (form == OF_VERSION_1)
-		f.bytes[f.length - sizeof(answer) +
-			offsetof(struct hf_return_probe, node_version)] = 0;
 	assert_int_equal(host_inward(&f), XDP_TX);
 	f = frame_of(host_out, host_out_length);
 	assert_int_equal(verdict_run(&h, &f), XDP_DROP);
@@ -682,8 +679,8 @@ static void probes_tell_whether_lbhost_runs(void **state)
 		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6, AS_SENT).list_port,
 				 i & 4 ? 77 : 0);
 	}
-	/* Its node would show no ticket. */
-	assert_int_equal(probe(A, VIP4, OF_VERSION_1).list_port, 0);
+	assert_int_equal(probe(A, VIP4, AS_SENT).node_version, 2);
+	assert_int_equal(probe(A, VIP4, AS_SENT).host_version, HF_LBHOST_VERSION);
 	for (int counter = 0; counter < HF_COUNTER_END; counter++)
 		assert_int_equal(harness_counter(&h, counter), 0);
 }
@@ -695,7 +692,7 @@ static long count_bytes_beyond_datagram(void)
 	return end - (uint8_t *)udp_of_probe(end) - ntohs(udp_of_probe(end)->len);
 }
 
-static void a_users_socket_gets_no_ticket_but_an_older_node_does(void **state)
+static void a_users_socket_gets_no_ticket_but_a_spare_probe_does(void **state)
 {
 	(void)state;
 	host_programs->bss->ticket = 0x12345678;
@@ -797,7 +794,7 @@ int main(void)
 		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "gue"),
-		BY(a_users_socket_gets_no_ticket_but_an_older_node_does, "gue"),
+		BY(a_users_socket_gets_no_ticket_but_a_spare_probe_does, "gue"),
 		BY(a_penalty_keeps_only_its_services_new_connections_away, "ipip"),
 		BY(a_diverted_connection_is_found_without_its_pin, "ipip"),
 	};

@@ -141,7 +141,8 @@ struct hf_backend {
 	/* On request, the backend's lbhost reports to the node that it has a packet's connection
 	 * (last_chance/claim.h). */
 	__u8 supports_claims;
-	/* Which packets the backend's lbhost can return (enum hf_returns, lib/packet/returns.h). */
+	/* The backend's lbhost returns packets (lib/packet/returns.h): HF_LBHOST_VERSION_MIN, or
+	 * else 0. An lbnode of 0.5.0 that takes this over reads it as a version. */
 	__u8 return_support;
 	__u8 has_conn_list : 1; /* the backend's lbhost sends lists of its connections */
 	/* The backend has had sockets that its lbhost can't see, as in a container. */

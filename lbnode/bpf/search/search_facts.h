@@ -174,26 +174,13 @@ __attribute__((noinline)) __u32 hf_previous_home(void)
 	return slot ? slot->home : HF_NO_BACKEND;
 }
 
-/* Whether the packet is a first fragment, and the backend's lbhost is so old that it returns only
- * whole packets. */
-HF_INLINE bool hf_cannot_return_fragment(const struct hf_backend *backend)
-{
-	const struct hf_packet_meta *meta = hf_current_packet();
-
-	return meta && meta->kind == HF_KIND_FIRST_FRAGMENT && backend->return_support &&
-	       backend->return_support < HF_RETURNS_FRAGMENTS_TOO;
-}
-
-/* Returns the hf_address_hash() of the backend if it can return the current packet, or else 0. */
+/* Returns the hf_address_hash() of the backend if it can return packets, or else 0. */
 __attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
 {
 	const struct hf_service service = { .pool = pool };
 	const struct hf_backend *backend = id ? hf_find_pool_backend(&service, id) : NULL;
-	const struct hf_packet_meta *meta = hf_current_packet();
 
-	if (!meta || !backend || !backend->nexthop || hf_cannot_return_fragment(backend) ||
-	    backend->return_support <
-		    (meta->kind == HF_KIND_ICMP_ERROR ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
+	if (!backend || !backend->nexthop || !backend->return_support)
 		return 0;
 	return hf_address_hash(backend->address);
 }
@@ -212,8 +199,7 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	facts->return_host = backend->return_support ? hf_returning_host(service->pool, id) : 0;
 	facts->member_state = hf_find_member_state(service, backend, id);
 	facts->has_next_hop = backend->nexthop;
-	facts->are_sockets_visible =
-		hf_are_sockets_visible(backend, service) && !hf_cannot_return_fragment(backend);
+	facts->are_sockets_visible = hf_are_sockets_visible(backend, service);
 	facts->is_unresponsive = hf_no_longer_returns(service, backend, id);
 	facts->has_conn_list = backend->has_conn_list;
 	facts->has_lbhost_exited = backend->has_stopped;
@@ -249,8 +235,7 @@ __attribute__((noinline)) int hf_scan_visit_backend(struct hf_search_facts *f,
 	const struct hf_backend *backend = hf_find_backend(id);
 	__u32 host;
 
-	if (!f || !service || !backend || hf_is_direct(backend->encapsulation) ||
-	    hf_cannot_return_fragment(backend))
+	if (!f || !service || !backend || hf_is_direct(backend->encapsulation))
 		return 0;
 	/* The backend can't be tried just now. Unless it is down, it may have the connection. */
 	if (!backend->return_support || !backend->nexthop) {

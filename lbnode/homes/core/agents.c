@@ -21,6 +21,8 @@
 #define MAX_UNANSWERED_PROBES 4
 #define LIST_INTERVAL_MS      5000
 #define SLOW_INTERVAL_MS      10000 /* for backends that seem to have no lbhost */
+/* How long the version in a returned probe counts; this outlasts two lost probes. */
+#define VERSION_LIFETIME_MS (SLOW_INTERVAL_MS * 7 / 2)
 /* Longest pause after a fetch; the pause grows with the list's size. */
 #define BACKOFF_MS_MAX 30000
 /* How long a search still waits for a backend that returns nothing, but may yet answer. */
@@ -74,8 +76,7 @@ void hf_agent_free_lists(struct hf_agent_state *agent)
 	hf_conn_list_free(&agent->always_pinned_conns);
 }
 
-void hf_agents_reset(struct hf_agents *agents, uint16_t id, enum hf_returns return_support,
-		     struct hf_ms now)
+void hf_agents_reset(struct hf_agents *agents, uint16_t id, bool return_support, struct hf_ms now)
 {
 	struct hf_agent_state *agent = &agents->by_backend[id];
 
@@ -142,7 +143,7 @@ static void clear_return_support(struct hf_agents *agents, struct hf_agent_state
 	 * it is unreachable. */
 	agent->is_unreachable |= agent->return_support && !agent->has_answered;
 	set_sends_lists(agents, agent, false);
-	agent->return_support = HF_RETURNS_NOTHING;
+	agent->return_support = false;
 	agent->list_port = 0;
 	agent->has_report_pending = false;
 	agent->visible_services = agent->connections = 0;
@@ -201,13 +202,13 @@ static bool is_agent_expected(const struct hf_agent_state *agent)
 
 /* Connects to the list port at once: a refused connection shows sooner than more probes that lbhost
  * is gone. That is urgent, since a backend without lbhost would not return the packets that a
- * search sends there. Version 1 of the protocol can only send whole lists. */
+ * search sends there. */
 static void on_first_probe_lost(struct hf_agent_state *agent)
 {
 	const bool has_long_list = agent->list_error == -EDQUOT ||
 				   (agent->sends_lists && agent->connections > SHORT_LIST_MAX);
 
-	if (has_long_list && agent->return_support >= HF_RETURNS_ERRORS_TOO)
+	if (has_long_list && agent->return_support)
 		agent->is_port_check_due = true;
 	else if (agent->sends_lists || !agent->list_error || has_long_list)
 		agent->list_due_at.ms = 0;
@@ -284,57 +285,74 @@ bool hf_agents_may_be_dead(const struct hf_agents *agents, uint16_t id)
 	       (agent->return_support && agent->unanswered_probes);
 }
 
-void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_return_probe *probe,
-				 struct hf_ms now)
+/* The probe is a TCP header, and lbhost puts flags into the reserved bits of `offset`. */
+static void read_report_bits(struct hf_agents *agents, struct hf_agent_state *agent, uint8_t bits)
 {
-	struct hf_agent_state *agent = &agents->by_backend[probe->backend];
-	/* The ticket is a random number that changes when lbhost restarts. `visibility_seq` changes
-	 * when lbhost finds a service's sockets to be visible to it, or hidden (as in a container).
-	 * Protocol version 1 (`host_version` is 0) has neither, and reports one visibility for all
-	 * services. */
-	const uint32_t ticket = probe->host_version ? probe->ticket : 0;
-	const uint8_t visibility_seq = probe->host_version ? probe->changes : probe->sockets;
-	const bool has_restarted =
-		ticket != agent->ticket || (probe->list_port && !agent->list_port);
-
-	agent->unanswered_probes = 0;
-	agent->has_answered = true;
-	agent->probe_due_at.ms = MIN(agent->probe_due_at.ms, now.ms + PROBE_INTERVAL_MS);
-	/* Stop assuming that any sockets are visible if lbhost has restarted, or if their
-	 * visibility has changed and no list can tell how. */
-	if (has_restarted || (visibility_seq != agent->listed_visibility_seq &&
-			      (agent->list_error || !probe->list_port)))
-		agent->visible_services = 0;
-	/* In both cases, fetch a list at once to learn the new state. */
-	if (has_restarted || visibility_seq != agent->visibility_seq)
-		agent->list_due_at.ms = 0;
-	agents->change_count += !agent->return_support;
-	agent->return_support = probe->host_version
-					? MIN(probe->host_version, HF_RETURNS_FRAGMENTS_TOO)
-					: HF_RETURNS_TCP;
-	/* The probe only says that some sockets are hidden. Use that only if lists fail, since they
-	 * say it for each service. */
-	agent->has_hidden_sockets |=
-		probe->sockets == HF_SOCKETS_HIDDEN && (agent->list_error || !probe->list_port);
-	agent->is_given_up = agent->is_unreachable = agent->is_skipped_by_search = false;
-	/* lbhost's BPF program returns probes even when its process has exited, but then without a
-	 * list port. */
-	if (!probe->list_port)
-		agent->has_stopped = !has_restarted && (agent->list_port || agent->has_stopped);
-	agent->ticket = ticket;
-	agent->visibility_seq = visibility_seq;
-	agent->list_port = ntohs(probe->list_port);
-	/* The probe is a TCP header, and lbhost puts flags into the reserved bits of `offset`. */
-	agent->has_report_pending = agent->list_port && probe->offset & HF_HOST_SEEMS_FAILING;
-	if (agent->list_port && agent->wants_drain != !!(probe->offset & HF_HOST_SHUTS_DOWN)) {
+	agent->has_report_pending = agent->list_port && bits & HF_HOST_SEEMS_FAILING;
+	if (agent->list_port && agent->wants_drain != !!(bits & HF_HOST_SHUTS_DOWN)) {
 		agent->wants_drain = !agent->wants_drain;
 		agent->has_drain_changed = agents->has_drain_changed = true;
 	}
 	if (agent->list_port)
-		agent->report_port = probe->offset & HF_HOST_REPORTS ? agent->list_port : 0;
-	if (probe->offset & HF_HOST_REPORTS)
-		agent->is_kube_proxy_down = probe->offset & HF_HOST_LACKS_PROXY;
+		agent->report_port = bits & HF_HOST_REPORTS ? agent->list_port : 0;
+	if (bits & HF_HOST_REPORTS)
+		agent->is_kube_proxy_down = bits & HF_HOST_LACKS_PROXY;
+}
+
+static void read_probe(struct hf_agents *agents, struct hf_agent_state *agent,
+		       const struct hf_return_probe *probe, struct hf_ms now)
+{
+	/* The ticket is a random number that changes when lbhost restarts. `changes` rises when
+	 * lbhost finds a service's sockets to be visible to it, or hidden (as in a container). */
+	const bool has_restarted =
+		probe->ticket != agent->ticket || (probe->list_port && !agent->list_port);
+
+	agent->unanswered_probes = 0;
+	agent->probe_due_at.ms = MIN(agent->probe_due_at.ms, now.ms + PROBE_INTERVAL_MS);
+	/* Stop assuming that any sockets are visible if lbhost has restarted, or if their
+	 * visibility has changed and no list can tell how. */
+	if (has_restarted || (probe->changes != agent->listed_visibility_seq &&
+			      (agent->list_error || !probe->list_port)))
+		agent->visible_services = 0;
+	/* In both cases, fetch a list at once to learn the new state. */
+	if (has_restarted || probe->changes != agent->visibility_seq)
+		agent->list_due_at.ms = 0;
+	agents->change_count += !agent->return_support;
+	agent->return_support = true;
+	/* The probe only says that some sockets are hidden. Use that only if lists fail, since they
+	 * say it for each service. */
+	agent->has_hidden_sockets |=
+		probe->sockets == HF_SOCKETS_HIDDEN && (agent->list_error || !probe->list_port);
+	agent->is_given_up = agent->is_skipped_by_search = false;
+	/* lbhost's BPF program returns probes even when its process has exited, but then without a
+	 * list port. */
+	if (!probe->list_port)
+		agent->has_stopped = !has_restarted && (agent->list_port || agent->has_stopped);
+	agent->ticket = probe->ticket;
+	agent->visibility_seq = probe->changes;
+	agent->list_port = ntohs(probe->list_port);
+	read_report_bits(agents, agent, probe->offset);
 	set_sends_lists(agents, agent, agent->sends_lists && agent->list_port);
+}
+
+void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_return_probe *probe,
+				 struct hf_ms now)
+{
+	struct hf_agent_state *agent = &agents->by_backend[probe->backend];
+
+	agent->has_answered = true;
+	agent->is_unreachable = false;
+	agent->version = probe->host_version;
+	agent->version_expires_at.ms = now.ms + VERSION_LIFETIME_MS;
+	if (probe->host_version >= HF_LBHOST_VERSION_MIN)
+		read_probe(agents, agent, probe, now);
+	else
+		clear_return_support(agents, agent);
+}
+
+bool hf_agent_is_older_than(const struct hf_agent_state *agent, uint8_t version, struct hf_ms now)
+{
+	return now.ms < agent->version_expires_at.ms && agent->version < version;
 }
 
 bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id)
@@ -368,10 +386,7 @@ bool hf_agents_start_fetch(struct hf_agents *agents, uint16_t id,
 	if (!agent->list_port || agent->is_fetching || now.ms < agent->backoff_until.ms ||
 	    (!is_urgent && now.ms < MAX(effective_list_due_ms(agent), agents->list_budget_at.ms)))
 		return false;
-	*request = (struct hf_conn_list_request){ .version = MIN(agent->return_support,
-								 HF_RETURNS_ERRORS_TOO),
-						  .wants_cost = true,
-						  .ticket = agent->ticket };
+	*request = (struct hf_conn_list_request){ .wants_cost = true, .ticket = agent->ticket };
 	/* lbhost may answer from a cached list of up to this age, and so serve several nodes with
 	 * one. The age is limited so that the list is newer than the last one, and than the last
 	 * change of a pool. */
@@ -398,9 +413,7 @@ bool hf_agents_start_port_check(struct hf_agents *agents, uint16_t id,
 
 	if (!agent->is_port_check_due || !agent->list_port || agent->is_fetching)
 		return false;
-	*request = (struct hf_conn_list_request){ .version = HF_RETURNS_ERRORS_TOO,
-						  .only_services = true,
-						  .ticket = agent->ticket };
+	*request = (struct hf_conn_list_request){ .only_services = true, .ticket = agent->ticket };
 	agent->is_port_check_due = false;
 	agent->is_fetching = true;
 	return true;
@@ -434,16 +447,11 @@ bool hf_agents_is_same_process(const struct hf_agents *agents, uint16_t id,
 	return agents->by_backend[id].list_port && agents->by_backend[id].ticket == request->ticket;
 }
 
-/* Updates which services' sockets lbhost can see. Lists of protocol version 1 have no entries for
- * services. There, the services of the listed connections count as visible, unless the probes
- * report hidden sockets; then all services count as hidden. */
+/* Updates which services' sockets lbhost can see. */
 static void update_visibility(struct hf_agents *agents, struct hf_agent_state *agent,
 			      const struct hf_fetch_result *result, struct hf_ms now)
 {
-	const bool is_version_1 = agent->return_support == HF_RETURNS_TCP;
-	const uint32_t hidden = is_version_1 && agent->visibility_seq == HF_SOCKETS_HIDDEN
-					? UINT32_MAX
-					: result->hidden_services;
+	const uint32_t hidden = result->hidden_services;
 
 	/* A service that was visible, or partly is, may have unpinned connections that no list will
 	 * show any more. */
@@ -456,8 +464,7 @@ static void update_visibility(struct hf_agents *agents, struct hf_agent_state *a
 	agent->listed_visibility_seq = agent->visibility_seq;
 	agent->hidden_services = hidden;
 	agent->has_hidden_sockets |= hidden != 0;
-	agent->visible_services =
-		(result->visible_services | (is_version_1 ? agent->visible_services : 0)) & ~hidden;
+	agent->visible_services = result->visible_services & ~hidden;
 	agent->ever_visible_services =
 		(agent->ever_visible_services | agent->visible_services) & ~hidden;
 }

@@ -34,8 +34,8 @@ struct hf_pool_stability {
 
 /* What this node knows of one backend's agent. */
 struct hf_agent_state {
-	/* Which kinds of packets the agent returns; 0 while probes don't come back. */
-	enum hf_returns return_support;
+	/* The agent returns packets: probes come back, with a version that this node can use. */
+	bool return_support;
 	/* The last fetch gave a complete connection list. */
 	bool sends_lists;
 	/* The backend has sent no list for a while, so other nodes can't learn its connections from
@@ -89,6 +89,8 @@ struct hf_agent_state {
 	 * sockets to be visible or hidden; `listed_visibility_seq` is its value at the last
 	 * list. */
 	uint8_t unanswered_probes, visibility_seq, listed_visibility_seq;
+	uint8_t version; /* `host_version` of the last returned probe */
+	struct hf_ms version_expires_at;
 	bool is_fetching, is_out_of_service, has_answered;
 	/* A port check is a fetch without connections, which only tests whether lbhost answers. */
 	bool is_port_check_due;
@@ -120,8 +122,7 @@ struct hf_agents {
 
 /* Resets the state of a backend id. `return_support` is what lbnode knew before it restarted, if
  * anything. */
-void hf_agents_reset(struct hf_agents *agents, uint16_t id, enum hf_returns return_support,
-		     struct hf_ms now);
+void hf_agents_reset(struct hf_agents *agents, uint16_t id, bool return_support, struct hf_ms now);
 /* Restores `is_unreachable` after a restart of lbnode. Call it after hf_agents_reset(). */
 void hf_agents_set_unreachable(struct hf_agents *agents, uint16_t id);
 
@@ -152,9 +153,12 @@ bool hf_agents_is_undetermined(const struct hf_agents *agents, uint16_t id, stru
 /* Returns whether the backend is unreachable, or its last probe is unanswered. A packet that it
  * does not return may then just be lost. */
 bool hf_agents_may_be_dead(const struct hf_agents *agents, uint16_t id);
-/* Updates the backend's state from a probe that has come back. */
+/* Updates the backend's state from a probe that has come back. If its version is below
+ * HF_LBHOST_VERSION_MIN, the probe stays unanswered, and the backend counts as having no agent. */
 void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_return_probe *probe,
 				 struct hf_ms now);
+/* Returns whether the agent has lately returned a probe, and with a lower version than this. */
+bool hf_agent_is_older_than(const struct hf_agent_state *agent, uint8_t version, struct hf_ms now);
 
 /* Returns whether a connection list is due. If so, fills *request, and the caller must fetch the
  * list. */

@@ -62,7 +62,7 @@ bool hf_conn_list_add(struct hf_conn_list *list, struct hf_listed_conn entry)
 
 static int64_t last_active_ms(const struct hf_conn_list *list, const struct hf_listed_conn *entry)
 {
-	return entry->idle_ms == HF_IDLE_UNKNOWN ? INT64_MIN : list->as_of.ms - entry->idle_ms;
+	return list->as_of.ms - entry->idle_ms;
 }
 
 /* Decides which of two backends has the live connection, if both may list the same addresses and
@@ -79,8 +79,6 @@ enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 	 * entry that was only carried over from the backend's previous list. */
 	if (!other_entry || other_entry->packed_offer == HF_OFFER_MISSING_ONCE - HF_OFFER_EXCEPTION)
 		return HF_PINNED_LIST_LACKS;
-	if (other_entry->idle_ms == HF_IDLE_UNKNOWN && entry->idle_ms == HF_IDLE_UNKNOWN)
-		return HF_PINNED_LIST_UNKNOWN;
 	return last_active_ms(other, other_entry) < last_active_ms(list, entry)
 		       ? HF_PINNED_LIST_OLDER
 		       : HF_PINNED_LIST_NEWER;

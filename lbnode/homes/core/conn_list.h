@@ -11,8 +11,6 @@
 #include "lbnode/flows/core/arbiter.h"
 #include "lib/base/time.h"
 
-#define HF_IDLE_UNKNOWN UINT32_MAX
-
 struct hf_listed_conn {
 	uint64_t flow_hash : 56; /* the flow hash without its lowest byte; 0: the cell is empty */
 	/* Bit number of the service, from hf_service_bit_number(). */
@@ -50,8 +48,7 @@ bool hf_conn_list_add(struct hf_conn_list *list, struct hf_listed_conn entry);
 
 /* Looks up `entry`, a connection of `list`, in `other`, another backend's list. Returns
  * HF_PINNED_LIST_LACKS if `other` does not have it. Otherwise returns whether the client was last
- * active earlier (_OLDER) or later (_NEWER) in `other`, or _UNKNOWN if neither list has an idle
- * time. A known idle time counts as later than an unknown one, and a tie counts as _NEWER. */
+ * active earlier (_OLDER) or later (_NEWER) in `other`. A tie counts as _NEWER. */
 enum hf_pinned_list hf_conn_list_compare(const struct hf_conn_list *list,
 					 const struct hf_listed_conn *entry,
 					 const struct hf_conn_list *other);

@@ -109,8 +109,7 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 
 	/* Skip a stale connection: its client has since opened one with the same ports at the
 	 * slot's home. */
-	if (home != import->backend &&
-	    import->homes->agents.by_backend[home].return_support >= HF_RETURNS_ERRORS_TOO &&
+	if (home != import->backend && import->homes->agents.by_backend[home].return_support &&
 	    hf_conn_list_compare(&import->list, &entry,
 				 &import->homes->agents.by_backend[home].list) ==
 		    HF_PINNED_LIST_NEWER)
@@ -148,8 +147,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	const struct hf_slot *slot = hf_all_homes_slot(homes, s, &reported->flow, flow_hash),
 			     *old_slot = NULL;
 	struct hf_listed_conn entry = { flow_hash >> 8, hf_service_bit_number(s),
-					.idle_ms = reported->kind ? reported->value
-								  : HF_IDLE_UNKNOWN };
+					.idle_ms = reported->value };
 	uint16_t old_home;
 
 	if (homes->old_services)
@@ -163,10 +161,6 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 		      !hf_all_homes_may_serve_pool(homes, s->pool, import->backend)))
 		return true;
 	import->result.connections++;
-	/* Version 1 of the list has no entries for services, but a connection proves a visible
-	 * socket. */
-	if (reported->kind == HF_CONN_ENTRY_V1)
-		add_service_visibility(import, s, HF_SOCKETS_VISIBLE);
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
 	    !homes->pool[s->pool].can_have_homes) {
 		store_always_pinned(import, entry);

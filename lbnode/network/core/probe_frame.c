@@ -28,7 +28,7 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 				       .secret = params->secret,
 				       .offset = 5 << 4,
 				       .flags = HF_TCP_RST,
-				       .node_version = HF_RETURNS_ERRORS_TOO };
+				       .node_version = HF_PROBE_NODE_VERSION };
 	/* The TCP checksum covers the pseudo-header and the header's non-zero fields. The loop also
 	 * fills in the destination address. */
 	uint64_t sum = (uint64_t)ip.source[0] + htons(IPPROTO_TCP + sizeof(tcp)) + tcp.backend +

@@ -20,6 +20,7 @@
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/choices.h"
 #include "lib/packet/flow_hash.h"
+#include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 
 /* How many hash seeds are tried, until all services fit into their probe chains. */
@@ -312,8 +313,9 @@ void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_i
 {
 	entry->has_per_pool_state = info->has_per_pool_state;
 	entry->supports_claims = info->supports_claims;
-	entry->return_support =
-		hf_is_direct(entry->encapsulation) ? 0 : info->lbhost.return_support;
+	entry->return_support = info->lbhost.return_support && !hf_is_direct(entry->encapsulation)
+					? HF_LBHOST_VERSION_MIN
+					: 0;
 	entry->has_conn_list = info->lbhost.has_conn_list;
 	entry->has_hidden_sockets = info->lbhost.has_hidden_sockets;
 	entry->has_stopped = info->lbhost.has_stopped;

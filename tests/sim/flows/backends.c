@@ -9,11 +9,11 @@
 
 #define ENDLESS 40000 /* in place of HF_CONN_LIST_MAX_ENTRIES */
 
-void start_lbhost(uint16_t b, enum hf_returns version)
+void start_lbhost(uint16_t b, bool has_lbhost)
 {
 	struct backend *h = &w.backend[b];
 
-	h->version = version;
+	h->has_lbhost = has_lbhost;
 	h->started = w.turn;
 	h->is_stopped = false;
 	h->ticket = 1 + below(1000000);
@@ -21,20 +21,13 @@ void start_lbhost(uint16_t b, enum hf_returns version)
 	memset(h->sockets_of, 0, sizeof(h->sockets_of));
 }
 
-static enum hf_returns choose_version(void)
-{
-	if (below(2))
-		return HF_RETURNS_ERRORS_TOO;
-	return below(3) ? HF_RETURNS_TCP : HF_RETURNS_NOTHING;
-}
-
 static void misbehave(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
-	const bool is_well = h->version == HF_RETURNS_ERRORS_TOO && !h->is_stopped;
+	const bool is_well = h->has_lbhost && !h->is_stopped;
 
 	if (is_well ? happens(300) : !below(SECONDS(30)))
-		start_lbhost(b, is_well ? choose_version() : HF_RETURNS_ERRORS_TOO);
+		start_lbhost(b, !is_well || below(6));
 	if (happens(400))
 		h->is_stopped = true;
 	if (h->lists ? !below(SECONDS(20)) : happens(250))
@@ -43,7 +36,7 @@ static void misbehave(uint16_t b)
 		w.last_lie = w.turn;
 	if (happens(h->hides[1] ? 150 : 1000))
 		h->hides[1] = !h->hides[1];
-	if (!h->version)
+	if (!h->has_lbhost)
 		h->last_without_returns = w.turn;
 	if (!is_well || h->lists || h->started == w.turn || h->hides[1] ||
 	    h->sockets_of[1] & HF_SOCKETS_HIDDEN)
@@ -87,7 +80,7 @@ void reboot_backend(uint16_t b)
 			c->at = 0;
 	memset(h->socket, 0, sizeof(h->socket));
 	hf_nat_table_clear(&h->nat);
-	start_lbhost(b, h->version);
+	start_lbhost(b, h->has_lbhost);
 }
 
 static bool is_down_anywhere(uint16_t b)
@@ -176,7 +169,7 @@ bool keeps_packet(uint16_t b, const struct packet *packet)
 	const struct socket *s = &w.backend[b].socket[packet->client];
 	const struct hf_tcp_state end = visible_end(&w.backend[b], s);
 
-	if (w.backend[b].version == HF_RETURNS_NOTHING || packet->tcp_flags & HF_TCP_SYN)
+	if (!w.backend[b].has_lbhost || packet->tcp_flags & HF_TCP_SYN)
 		return true;
 	return s->tuple == w.client[packet->client].tuple &&
 	       hf_segment_matches(&end, packet->numbers);
@@ -186,7 +179,7 @@ bool keeps_packet(uint16_t b, const struct packet *packet)
  * for its acknowledgement, and sends no reset (RFC 5961 section 5). */
 bool ignores_packet(uint16_t b, const struct packet *packet)
 {
-	return w.backend[b].version && !(packet->tcp_flags & HF_TCP_SYN) &&
+	return w.backend[b].has_lbhost && !(packet->tcp_flags & HF_TCP_SYN) &&
 	       w.backend[b].socket[packet->client].connection !=
 		       w.client[packet->client].connection;
 }
@@ -199,14 +192,12 @@ static void answer_probe(struct node *n, uint16_t id)
 		.backend = id,
 		.list_port = !h->is_stopped,
 		.sockets = sockets & HF_SOCKETS_HIDDEN ? HF_SOCKETS_HIDDEN : sockets,
+		.changes = h->changes,
+		.host_version = HF_LBHOST_VERSION,
+		.ticket = h->ticket,
 	};
 
-	if (h->version == HF_RETURNS_ERRORS_TOO) {
-		probe.host_version = h->version;
-		probe.changes = h->changes;
-		probe.ticket = h->ticket;
-	}
-	if (h->version && h->kind != RETURNS_FILTERED)
+	if (h->has_lbhost && h->kind != RETURNS_FILTERED)
 		hf_agents_on_probe_returned(&n->homes->agents, &probe, NOW);
 }
 
@@ -223,7 +214,7 @@ static bool fails_by_chance(const struct backend *h, uint32_t once_in)
 	return h->kind == UNRELIABLE && !w.is_calm && !hf_random_below(&w.chance, once_in);
 }
 
-static void give_sockets(struct fetch *f, struct backend *h, enum hf_conn_entry_kind kind)
+static void give_sockets(struct fetch *f, struct backend *h)
 {
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		struct socket then = h->socket[i], *s = &then;
@@ -233,32 +224,30 @@ static void give_sockets(struct fetch *f, struct backend *h, enum hf_conn_entry_
 			s->end.phase = s->end.phase == HF_TCP_ABSENT ? HF_TCP_ABSENT : HF_TCP_OPEN;
 		}
 		if (s->opened <= f->taken && hf_is_listed_phase(visible_end(h, s).phase)) {
-			give_entry(f, kind, s->tuple, MAX(f->taken - s->active, 0) * TURN_MS);
+			give_entry(f, HF_CONN_ENTRY_CONNECTION, s->tuple,
+				   MAX(f->taken - s->active, 0) * TURN_MS);
 		} else if (h->lists && i % SERVICES == 0) {
-			give_entry(f, HF_CONN_ENTRY_V1, w.client[i].tuple, 0);
+			give_entry(f, HF_CONN_ENTRY_CONNECTION, w.client[i].tuple, UINT32_MAX);
 		}
 	}
 }
 
-/* Returns 0 or a negative errno. A list that lies is of version 1. */
+/* Returns 0 or a negative errno. Connections that a list invents have long been idle. */
 static int give_list(struct fetch *f, struct backend *h)
 {
-	const bool is_new = f->listing.request.version == 2 && h->lists == LISTS_TRUE;
-
-	if (h->is_stopped || !h->version)
+	if (h->is_stopped || !h->has_lbhost)
 		return -ECONNREFUSED;
-	if (h->lists == LISTS_BLOCKED || (is_new && f->listing.request.ticket != h->ticket))
+	if (h->lists == LISTS_BLOCKED || f->listing.request.ticket != h->ticket)
 		return -ECONNRESET;
-	if (is_new)
-		give_entry(f, HF_CONN_ENTRY_AGE, 0,
-			   f->listing.request.max_age.ms / TURN_MS * TURN_MS);
-	for (uint32_t i = 0; is_new && i < TCP_SERVICES; i++)
+	give_entry(f, HF_CONN_ENTRY_AGE, 0, f->listing.request.max_age.ms / TURN_MS * TURN_MS);
+	for (uint32_t i = 0; i < TCP_SERVICES; i++)
 		give_entry(f, HF_CONN_ENTRY_SERVICE, i, h->sockets_of[i]);
-	give_sockets(f, h, is_new ? HF_CONN_ENTRY_CONNECTION : HF_CONN_ENTRY_V1);
+	give_sockets(f, h);
 	if (h->kind == BEHIND_NAT)
 		give_translations(&f->listing, h);
 	for (uint32_t tuple = TUPLES; h->lists == LISTS_ENDLESS; tuple += SERVICES)
-		if (!give_entry(f, HF_CONN_ENTRY_V1, tuple, 0) || tuple > TUPLES + ENDLESS)
+		if (!give_entry(f, HF_CONN_ENTRY_CONNECTION, tuple, UINT32_MAX) ||
+		    tuple > TUPLES + ENDLESS)
 			return -EDQUOT;
 	return fails_by_chance(h, 20) ? -ETIMEDOUT : 0;
 }

@@ -5,7 +5,7 @@
 
 static bool has_returns(const struct backend *h)
 {
-	return h->version && h->kind != RETURNS_FILTERED;
+	return h->has_lbhost && h->kind != RETURNS_FILTERED;
 }
 
 /* Nodes need some seconds to trust a backend again. */
@@ -77,7 +77,7 @@ static bool is_not_listed(uint32_t client, const struct backend *other)
 	if (other->kind != UNRELIABLE)
 		return false;
 	/* Nodes have not noticed yet that it returns no packets any more. */
-	if (!other->version && is_recent(other->started, w.turn))
+	if (!other->has_lbhost && is_recent(other->started, w.turn))
 		return true;
 	/* Neither backend could be asked. */
 	return other->last_trouble && own->last_without_route >= c->began;

@@ -44,7 +44,7 @@ static void settle(void)
 			return;
 		w.backend[b].lists = LISTS_TRUE;
 		w.backend[b].hides[1] = false;
-		start_lbhost(b, HF_RETURNS_ERRORS_TOO);
+		start_lbhost(b, true);
 	}
 	w.canary_change = 0;
 	run_calmly(20);

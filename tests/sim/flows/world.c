@@ -60,8 +60,7 @@ static void start_backends(enum backend_kind kind, bool are_nodes)
 		h->node = are_nodes && b <= w.node_count ? &w.nodes[b - 1] : NULL;
 		h->share = NO_PENALTY;
 		h->hides[1] = h->kind == UNRELIABLE && !below(4);
-		start_lbhost(b,
-			     h->kind == WITHOUT_AGENT ? HF_RETURNS_NOTHING : HF_RETURNS_ERRORS_TOO);
+		start_lbhost(b, h->kind != WITHOUT_AGENT);
 	}
 }
 

@@ -73,7 +73,7 @@ enum lists { LISTS_TRUE, LISTS_BLOCKED, LISTS_OTHERS_TOO, LISTS_ENDLESS };
 struct backend {
 	enum backend_kind kind;
 	const struct node *node; /* on the same machine; or NULL */
-	enum hf_returns version; /* of its lbhost */
+	bool has_lbhost;
 	int64_t started;
 	int64_t last_down; /* by the checks, or in any node's tables */
 	int64_t last_without_returns;
@@ -230,7 +230,7 @@ uint32_t find_lost_routes(void); /* of all nodes */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 
 /* backends.c */
-void start_lbhost(uint16_t b, enum hf_returns version);
+void start_lbhost(uint16_t b, bool has_lbhost);
 void reboot_backend(uint16_t b);
 void run_backend(uint16_t b);
 uint32_t accept_syn(uint16_t b, const struct packet *syn); /* returns the number to acknowledge */

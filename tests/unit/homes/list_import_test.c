@@ -203,6 +203,49 @@ static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 	assert_int_equal(n.settled.agents.by_backend[THIRD].visible_services, hf_service_bit(0));
 }
 
+static void answer_probe_as(uint16_t backend, uint8_t version)
+{
+	const struct hf_return_probe probe = { .backend = backend,
+					       .list_port = 1,
+					       .host_version = version };
+
+	hf_agents_on_probe_returned(&n.settled.agents, &probe, n.now);
+}
+
+static void an_lbhost_of_the_previous_release_is_used(void **state)
+{
+	const struct hf_agent_state *agent = &n.settled.agents.by_backend[HOME];
+
+	(void)state;
+	answer_probe_as(HOME, 3);
+	assert_true(agent->return_support && agent->list_port);
+	assert_true(hf_agent_is_older_than(agent, HF_LBHOST_VERSION, n.now));
+	assert_false(hf_agent_is_older_than(agent, HF_LBHOST_VERSION_MIN, n.now));
+	answer_probe_as(HOME, HF_LBHOST_VERSION + 1);
+	assert_true(agent->return_support);
+	assert_false(hf_agent_is_older_than(agent, HF_LBHOST_VERSION, n.now));
+}
+
+static void an_unsupported_lbhost_is_neither_used_nor_missing(void **state)
+{
+	struct hf_agents *hosts = &n.settled.agents;
+	const struct hf_agent_state *agent = &hosts->by_backend[HOME];
+
+	(void)state;
+	give_list(HOME, 0, 0);
+	answer_probe_as(HOME, 2);
+	for (int second = 0; second < 60; second++, n.now.ms += 1000) {
+		if (hf_agents_start_probe(hosts, HOME, n.now))
+			answer_probe_as(HOME, 2);
+		assert_false(agent->return_support || agent->sends_lists || agent->list_port);
+		assert_true(hf_agent_is_older_than(agent, HF_LBHOST_VERSION_MIN, n.now));
+	}
+	assert_false(hf_agents_awaits_first_probe(hosts, HOME));
+	assert_false(hf_agents_may_be_dead(hosts, HOME));
+	n.now.ms += 60000; /* it has been removed */
+	assert_false(hf_agent_is_older_than(agent, HF_LBHOST_VERSION_MIN, n.now));
+}
+
 /* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
 static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 {
@@ -231,7 +274,7 @@ static void probes_that_were_not_sent_are_not_missed(void **state)
 	struct hf_agents *hosts = &n.settled.agents;
 
 	(void)state;
-	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	hf_agents_reset(hosts, HOME, false, n.now);
 	for (int i = 0; i < 10; i++) {
 		assert_true(hf_agents_start_probe(hosts, HOME, n.now));
 		hf_agents_on_probe_unsent(hosts, HOME);
@@ -247,7 +290,7 @@ static int count_unanswered_probes(bool is_own, int seconds)
 	struct hf_agents *hosts = &n.settled.agents;
 	int probes = 0;
 
-	hf_agents_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	hf_agents_reset(hosts, HOME, false, n.now);
 	hosts->by_backend[HOME].is_local = is_own;
 	for (int i = 0; i < seconds; i++)
 		probes += hf_agents_start_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
@@ -458,8 +501,7 @@ static void a_refused_port_check_ends_returns_after_one_lost_probe(void **state)
 		hf_list_import_finish(&n.listing, -ECONNREFUSED, n.now);
 		assert_true(
 			hf_agents_start_probe(&n.settled.agents, backend, HF_MS(n.now.ms + 1000)));
-		assert_int_equal(n.settled.agents.by_backend[backend].return_support,
-				 HF_RETURNS_NOTHING);
+		assert_false(n.settled.agents.by_backend[backend].return_support);
 	}
 }
 
@@ -469,6 +511,8 @@ int main(void)
 		TEST(a_pin_goes_only_when_its_connection_is_listed_at_home),
 		TEST(an_exception_ends_when_two_lists_lack_it),
 		TEST(the_lists_of_another_lbhost_end_nothing),
+		TEST(an_lbhost_of_the_previous_release_is_used),
+		TEST(an_unsupported_lbhost_is_neither_used_nor_missing),
 		TEST(the_connection_that_was_active_last_wins),
 		TEST(a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections),
 		TEST(a_list_that_fails_leaves_nothing),

@@ -41,7 +41,7 @@ void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
 {
 	const struct hf_return_probe probe = { .backend = backend,
 					       .list_port = port,
-					       .host_version = HF_RETURNS_ERRORS_TOO,
+					       .host_version = HF_LBHOST_VERSION,
 					       .ticket = ticket };
 
 	hf_agents_on_probe_returned(&n.settled.agents, &probe, n.now);

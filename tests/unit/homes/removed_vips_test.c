@@ -81,7 +81,7 @@ static int set_up(void **state)
 	for (int id = ONE; id < BACKEND_END; id++) {
 		const struct hf_return_probe probe = { .backend = id,
 						       .list_port = HF_CONN_LIST_PORT,
-						       .host_version = HF_RETURNS_ERRORS_TOO };
+						       .host_version = HF_LBHOST_VERSION };
 
 		n.backends.info[id].state = HF_BACKEND_SERVING;
 		hf_memberships_add(
