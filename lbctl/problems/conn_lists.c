@@ -16,7 +16,16 @@ static const char *name_units(const struct hf_cluster *c, const Holdfast__Backen
 static void find_in_backend(struct hf_problems *problems, const struct hf_cluster *c,
 			    const struct hf_node *node, const Holdfast__BackendState *b)
 {
-	if (b->list_error[0])
+	if (b->lbhost_unsupported)
+		hf_problem_set_backend(
+			hf_problem_add(
+				problems, HOLDFAST__PROBLEM__LBHOST_UNSUPPORTED, HF_DOUBT, node,
+				HF_FORMAT("Upgrade lbhost on %.100s.", b->name),
+				"the lbhost of backend %s is too old, so nodes use neither its "
+				"returned packets, nor its lists and reports",
+				b->name),
+			b);
+	else if (b->list_error[0])
 		hf_problem_set_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,

@@ -186,6 +186,25 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	json_decref(versions);
 }
 
+/* Names only the first such backend. One whose lbhost is unsupported has a problem instead. */
+static void show_older_lbhosts(FILE *out, const struct hf_cluster *c)
+{
+	const char *first = NULL;
+	bool has_more = false;
+
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends) {
+			if (!b->lbhost_older || b->lbhost_unsupported)
+				continue;
+			first = first ? first : b->name;
+			has_more |= strcmp(first, b->name) != 0;
+		}
+	if (first)
+		show_line(out, "lbhost is older than the nodes; expected during an upgrade: ",
+			  HF_FORMAT("on %.100s%s", first, has_more ? " and other backends" : ""),
+			  HF_COLOUR_PLAIN);
+}
+
 /* Names only the first pool that is too large. */
 static void show_large_pools(FILE *out, const struct hf_status *s)
 {
@@ -240,6 +259,7 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	HF_EACH_IN (p, s->problems.list, s->problems.count)
 		show_problem(out, p);
 	show_versions(out, s->cluster);
+	show_older_lbhosts(out, s->cluster);
 	show_large_pools(out, s);
 	fputc('\n', out);
 	show_nodes(out, s);

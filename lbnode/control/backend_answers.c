@@ -218,6 +218,8 @@ static void fill_traffic(const struct hf_backend_answers_deps *deps, uint16_t id
 						 hf_path_probes_has_replied(deps->path_probes, id));
 	/* Whether lbhost sends back the packets for which the backend has no socket. */
 	to->returns = host->return_support;
+	to->lbhost_older = hf_agent_is_older_than(host, HF_LBHOST_VERSION, hf_now());
+	to->lbhost_unsupported = hf_agent_is_older_than(host, HF_LBHOST_VERSION_MIN, hf_now());
 	to->packets = traffic.packets;
 	to->bytes = traffic.bytes;
 	to->flows = traffic.flows;

@@ -880,6 +880,45 @@ static void a_pool_outside_the_promise_is_named(void **state)
 	assert_false(hf_pool_is_too_large(256));
 }
 
+static bool status_says(const char *words)
+{
+	const struct hf_status status = { .cluster = &cluster };
+	char text[4096] = "";
+	FILE *out = fmemopen(text, sizeof(text), "w");
+
+	hf_status_show(out, &status);
+	fclose(out);
+	return strstr(text, words);
+}
+
+static void an_older_lbhost_is_only_noted(void **state)
+{
+	(void)state;
+	reset();
+	assert_false(status_says("lbhost is older"));
+	a.backend[1].lbhost_older = b.backend[1].lbhost_older = true;
+	assert_true(status_says("during an upgrade: on be2\n"));
+	b.backend[0].lbhost_older = true;
+	assert_true(status_says("on be2 and other backends"));
+	must_tell_nothing();
+}
+
+static void an_unsupported_lbhost_is_a_problem(void **state)
+{
+	struct hf_problems problems;
+
+	(void)state;
+	reset();
+	a.backend[1].lbhost_older = a.backend[1].lbhost_unsupported = true;
+	assert_false(status_says("expected during an upgrade"));
+	hf_problems_find(&problems, &cluster);
+	assert_int_equal(problems.count, 1);
+	assert_int_equal(problems.list[0].code, HOLDFAST__PROBLEM__LBHOST_UNSUPPORTED);
+	assert_string_equal(problems.list[0].remedy, "Upgrade lbhost on be2.");
+	hf_problems_free(&problems);
+	reset();
+}
+
 static void backends_without_a_slot_are_found(void **state)
 {
 	struct hf_config_backend backends[] = { { .name = "light", .weight = 1 },
@@ -1037,6 +1076,8 @@ int main(void)
 		cmocka_unit_test(vips_that_are_announced_are_no_outage),
 		cmocka_unit_test(remedies_are_commands_or_sentences),
 		cmocka_unit_test(a_pool_outside_the_promise_is_named),
+		cmocka_unit_test(an_older_lbhost_is_only_noted),
+		cmocka_unit_test(an_unsupported_lbhost_is_a_problem),
 		cmocka_unit_test(backends_without_a_slot_are_found),
 		cmocka_unit_test(tunnels_from_the_same_addresses_are_told),
 		cmocka_unit_test(an_address_that_a_node_lacks_comes_with_its_command),
