@@ -78,7 +78,7 @@ struct backend {
 	int64_t last_down; /* by the checks, or in any node's tables */
 	int64_t last_without_returns;
 	int64_t last_without_route; /* from some node; it may lie ahead */
-	int64_t last_trouble; /* when it last hid sockets, or gave no true list of version 2 */
+	int64_t last_trouble;	    /* when it last hid sockets, or gave no true list */
 	bool is_stopped;
 	enum lists lists;
 	bool hides[TCP_SERVICES];
