@@ -25,12 +25,9 @@ int hf_bpffs_table_pin(const char *instance, int table, uint32_t *id)
 	return err ? err : hf_bpffs_pin(instance, HF_FORMAT(PREFIX "%u", info.id), table);
 }
 
-/* Falls back to opening by id, because releases up to 0.2.0 pin no tables. */
 int hf_bpffs_table_open(const char *instance, uint32_t id)
 {
-	int table = hf_bpffs_open(instance, HF_FORMAT(PREFIX "%u", id));
-
-	return table == -ENOENT ? bpf_map_get_fd_by_id(id) : table;
+	return hf_bpffs_open(instance, HF_FORMAT(PREFIX "%u", id));
 }
 
 static int compare_table_ids(const void *a, const void *b)

@@ -223,11 +223,7 @@ static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	/* The filter `pin_ranges` lets packets skip the flow table. It knows nothing of that
 	 * table's entries yet, so make all packets read it. */
 	hf_mark_all_pin_ranges(dp->pin_ranges);
-	/* Element 0 has the oldest layout version that can use the flow table, and element 1 the
-	 * actual version. */
-	err = update_entry(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
-	layout.version = HF_LAYOUT;
-	return err ? err : update_entry(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
+	return update_entry(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 }
 
 void hf_dataplane_close(struct hf_dataplane *dp)

@@ -25,8 +25,7 @@
 struct report {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;
-	/* Counters for high backend ids; an older release has no such maps. */
-	struct hf_overflow_fds more_counts;
+	struct hf_overflow_fds more_counts; /* counters for high backend ids */
 	FILE *out;
 	bool json;
 };
@@ -190,6 +189,7 @@ static int open_maps(struct report *s)
 		{ "flows", sizeof(struct hf_bucket), &s->flows },
 		{ "layout", sizeof(struct hf_layout), &s->layout },
 		{ "sharing", sizeof(uint64_t), &s->sharing },
+		{ "more_counts", sizeof(struct hf_backend_counts), &s->more_counts.base },
 	};
 
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]); i++) {
@@ -203,10 +203,8 @@ static int open_maps(struct report *s)
 						  : strerror(-*maps[i].fd));
 		return *maps[i].fd;
 	}
-	/* These two maps are optional. The extension exists only if `more_counts` has been full. */
+	/* The extension exists only if `more_counts` has been full. */
 	s->more_counts.extension = hf_takeover_open_extension(s->instance, "more_counts_extension");
-	s->more_counts.base =
-		hf_bpffs_open_map(s->instance, "more_counts", sizeof(struct hf_backend_counts));
 	return 0;
 }
 

@@ -36,7 +36,7 @@ struct hf_layout hf_takeover_own_layout(const uint64_t flow_key[2], uint32_t buc
 	hf_sip_init(&sip, key);
 	hf_sip_update(&sip, 0);
 	return (struct hf_layout){
-		.version = HF_LAYOUT_OLDEST,
+		.version = HF_LAYOUT,
 		.buckets = buckets,
 		.key_fingerprint = hf_sip_final(&sip),
 	};
@@ -77,8 +77,7 @@ static bool check_layout(const char *instance, int layout, const struct hf_layou
 			   instance, reason);
 		return false;
 	}
-	/* Element 0 had the oldest version that can use the table. Element 1, if it exists, has the
-	 * actual version. */
+	/* A map with two elements has the table's actual version in the second one. */
 	bpf_map_lookup_elem(layout, &(__u32){ 1 }, &found);
 	previous->version = found.version;
 	previous->buckets = found.buckets;
@@ -269,25 +268,12 @@ static void read_member_states(int map, hf_member_state_callback callback, void 
 			callback(context, key >> 16, key, member_state);
 }
 
-/* Whether the map of member states can have an extension. Older releases create this map at full
- * size, and ignore extensions. So an extension beside a full-size map is stale: it is left from
- * before a downgrade. */
-static bool is_growable_map(int map)
-{
-	struct bpf_map_info info = { 0 };
-
-	return bpf_obj_get_info_by_fd(map, &info, &(__u32){ sizeof(info) }) == 0 &&
-	       info.max_entries < HF_MAX_MEMBER_STATES;
-}
-
 /* Reads the map `standings`, which has the state of a backend in each of its pools. */
 void hf_takeover_read_member_states(const char *instance, hf_member_state_callback callback,
 				    void *context)
 {
 	HF_AUTO_CLOSE int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
-	HF_AUTO_CLOSE int extension =
-		is_growable_map(base) ? hf_takeover_open_extension(instance, "standings_extension")
-				      : -ENOENT;
+	HF_AUTO_CLOSE int extension = hf_takeover_open_extension(instance, "standings_extension");
 
 	read_member_states(base, callback, context);
 	read_member_states(extension, callback, context);

@@ -96,18 +96,6 @@ static void the_next_agent_gets_each_standing_once(void **state)
 	assert_true(ids.member_states && ids.member_states == dp->tables.member_states);
 }
 
-/* An earlier release replaces only the maps that it knows. */
-static void an_extension_from_before_a_downgrade_is_ignored(void **state)
-{
-	const int earlier = bpf_map_create(BPF_MAP_TYPE_HASH, NULL, sizeof(__u32), sizeof(__u32),
-					   HF_MAX_MEMBER_STATES, NULL);
-
-	(void)state;
-	assert_true(count_taken_over(HF_IN_POOL_DOWN) > 0);
-	assert_int_equal(hf_bpffs_pin(INSTANCE, "standings", earlier), 0);
-	assert_int_equal(count_taken_over(HF_IN_POOL_DOWN), 0);
-}
-
 static void server_ids_come_and_go_in_both_maps(void **state)
 {
 	(void)state;
@@ -159,7 +147,6 @@ int main(void)
 		cmocka_unit_test(a_processor_adds_less_than_half_a_megabyte),
 		cmocka_unit_test(an_unused_map_stays_small),
 		cmocka_unit_test(the_next_agent_gets_each_standing_once),
-		cmocka_unit_test(an_extension_from_before_a_downgrade_is_ignored),
 		cmocka_unit_test(server_ids_come_and_go_in_both_maps),
 		cmocka_unit_test(a_batch_of_counters_equals_single_reads),
 	};

@@ -165,7 +165,7 @@ struct {
 } sharing SEC(".maps");
 
 /* Describes the format of `flows`, and is stored beside it in bpffs. Only lbnode uses it. */
-HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
+HF_MAP(ARRAY, struct hf_layout, 1) layout SEC(".maps");
 
 #define HF_SPARSE_MAP(index, element, count)          \
 	struct {                                      \

@@ -19,8 +19,8 @@
 #include "lib/packet/siphash.h"
 
 /* The version of the format of the state that a new lbnode takes over from bpffs, and the oldest
- * version whose programs can use that state. The test unit.layout fails if the format changes and
- * HF_LAYOUT does not. */
+ * version that it can read. The test unit.layout fails if the format changes and HF_LAYOUT does
+ * not. */
 #define HF_LAYOUT	 3
 #define HF_LAYOUT_OLDEST 2
 
@@ -127,8 +127,7 @@ struct hf_backend {
 	__u32 source[4];  /* the fixed bits of the outer source address */
 	/* Network order: the bits of the source's last word that come from the flow hash. */
 	__u32 entropy_mask;
-	/* Partial outer IPv4 checksum, only for an older release after a downgrade. */
-	__u32 checksum;
+	__u32 reserved;
 	__u32 nexthop; /* index into `nexthops` */
 	__be16 gue_port;
 	__u8 encapsulation; /* enum hf_encapsulation */
@@ -632,9 +631,7 @@ struct hf_trace_gate {
 	bool is_on, drops_only;
 };
 
-/* Describes the flow table in bpffs. The map `layout` has two of these. The first has the version
- * HF_LAYOUT_OLDEST, since releases with layout 2 read only that element. The second has
- * HF_LAYOUT. */
+/* Describes the flow table in bpffs, in the map `layout`. */
 struct hf_layout {
 	__u32 version;
 	__u32 buckets;

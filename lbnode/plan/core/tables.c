@@ -300,15 +300,6 @@ static uint32_t entropy_mask(const struct hf_prefix *source)
 	return htonl((1U << free_bits) - 1);
 }
 
-/* Returns the sum, for the header checksum, of the words that all outer IPv4 headers to this
- * address have in common. Only older releases read it: after a downgrade, the older lbnode takes
- * over the entries of the other nodes as they are. */
-static uint32_t partial_ip_checksum(uint32_t address)
-{
-	return htons(HF_TUNNEL_VERSION << 8) + htons(HF_IPV4_DF) + htons(HF_TUNNEL_TTL << 8) +
-	       (address & 0xffff) + (address >> 16);
-}
-
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info)
 {
 	entry->has_per_pool_state = info->has_per_pool_state;
@@ -339,8 +330,6 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
 	hf_backend_entry_update(&entry, info);
 	memcpy(entry.address, info->address.word, sizeof(entry.address));
 	memcpy(entry.source, source->address.word, sizeof(entry.source));
-	if (info->address.family == 4)
-		entry.checksum = partial_ip_checksum(entry.address[0]);
 	return entry;
 }
 

@@ -50,7 +50,7 @@ static void describe_backends(void)
 	FIELD(hf_backend, address[0]);
 	FIELD(hf_backend, source[0]);
 	NAMED_FIELD(hf_backend, entropy_mask, "hf_backend.entropy");
-	FIELD(hf_backend, checksum);
+	NAMED_FIELD(hf_backend, reserved, "hf_backend.checksum");
 	FIELD(hf_backend, nexthop);
 	FIELD(hf_backend, gue_port);
 	FIELD(hf_backend, encapsulation);
