@@ -312,8 +312,7 @@ static uint32_t find_interface(struct hf_l2_announcer *l2, const struct ifaddrs 
 
 /* Returns whether the kernel lists the held IPv4 address `held` before the host's own address on
  * that interface. Programs that use an interface's first address as the host's would then get the
- * wrong one. The order is wrong if an older release added the held address, or if the host's own
- * address was removed and added again. */
+ * wrong one. That happens if the host's own address was removed and added again. */
 static bool precedes_own_address(const struct ifaddrs *ifaddrs, const struct ifaddrs *held)
 {
 	bool has_seen_held = false;

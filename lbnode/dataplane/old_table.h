@@ -27,8 +27,8 @@ void hf_old_table_close(struct hf_old_table *old);
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 		       struct hf_bucket_export_state *export_states);
 
-/* Restarts the pins' timeouts in a table of layout version 2. Releases with that version encode a
- * pin's idle time in two different ways, and the table does not show which one was used. */
+/* Restarts the pins' timeouts in a table of layout version 2. That version has two encodings of a
+ * pin's idle time, and the table does not show which one was used. */
 void hf_old_table_restart_timeouts(struct hf_flow_table table);
 
 #endif

@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 
 /* Copies the map through mmap(), which is faster than a batch lookup. Returns NULL if that fails,
- * as it does for maps that older releases have created. */
+ * as it does for a pinned map without BPF_F_MMAPABLE. */
 static void *copy_mapped(int map, size_t bytes)
 {
 	void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, map, 0), *values;

@@ -21,7 +21,7 @@
 #include "lib/kernel/interface_changes.h"
 #include "lib/kernel/netlink.h"
 
-/* The tc filter handle that most programs use, such as Cilium. Holdfast 0.1.0 used it, too. */
+/* The tc filter handle that most programs use, such as Cilium. */
 #define COMMON_HANDLE 1
 
 /* Whether the program with this id, which was found under our filter handle, is ours. Inspecting it
@@ -205,10 +205,10 @@ static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
 	}
 }
 
-static void remove_legacy_filters(const struct hf_tc_hook *h)
+/* Removes this filter's program from the other handles under which it may still be attached. */
+static void remove_from_other_handles(const struct hf_tc_hook *h)
 {
 	remove_by_name(h, COMMON_HANDLE);
-	/* In releases up to 0.2.0+20261229, the filter for health checks had lbhost's handle. */
 	if (h->filter->handle == HF_TC_HANDLE_CHECKS)
 		remove_by_name(h, HF_TC_HANDLE_LBHOST);
 }
@@ -340,7 +340,7 @@ int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 	err = position == HF_TC_FIRST ? attach_at_first_priority(h->filter, &hook, program)
 				      : attach_new_filter(h->filter, &hook, program);
 	if (!err)
-		remove_legacy_filters(h);
+		remove_from_other_handles(h);
 	return err;
 }
 
@@ -353,7 +353,7 @@ void hf_cls_bpf_detach(const struct hf_tc_hook *h)
 	if (dump_filters(h->filter->is_egress, &dump) == 0 && !dump.has_any)
 		return;
 	remove_own_filters(h->filter, &hook, 0);
-	remove_legacy_filters(h);
+	remove_from_other_handles(h);
 }
 
 static void remove_clsact(const char *interface)

@@ -44,7 +44,7 @@ static int attach_first(const struct hf_tc_hook *hook, int program)
 		return hf_cls_bpf_attach(hook, program);
 	err = hf_tcx_attach(hook, program);
 	if (!err)
-		hf_cls_bpf_detach(hook); /* an older release may have left a filter */
+		hf_cls_bpf_detach(hook); /* a cls_bpf filter may still be attached */
 	return err;
 }
 

@@ -12,9 +12,7 @@
 #define HF_PROGRAM_BPFFS_PIN "program" /* the bpffs pin of the program that the links run */
 /* The bpffs pin of an interface's XDP link is this prefix, followed by the interface's name. */
 #define HF_XDP_LINK_PREFIX "link-"
-/* The bpffs pins of tcx links begin with the prefix of XDP links, too. So after a downgrade, an
- * older release without tcx cleans them up: it mistakes them for XDP links of interfaces that it
- * does not use. */
+/* The bpffs pins of tcx links begin with this. The next daemon finds running links by it. */
 #define HF_TCX_LINK_PREFIX    HF_XDP_LINK_PREFIX "+"
 #define HF_XDP_LINK_NAME_SIZE (sizeof(HF_XDP_LINK_PREFIX) + 16)
 

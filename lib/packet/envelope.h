@@ -75,8 +75,7 @@ struct hf_gue_header {
 };
 
 /* A flag in the highest bit of hf_envelope.epoch. If the receiving nodes don't know the flow, they
- * are to send the packet back to the first node (`origin`), which counts as one more hop. Older
- * releases clear the flag. */
+ * are to send the packet back to the first node (`origin`), which counts as one more hop. */
 #define HF_ENVELOPE_SEND_BACK 0x80000000U
 
 struct hf_envelope {
