@@ -4,13 +4,16 @@
  * goes to the backend that its timestamps name, and comes back if that one does not know it either.
  * Every backend is the host of tests/packet/host.h.
  */
+#include <arpa/inet.h>
 #include <linux/bpf.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/bpf/maps/flow_table.h"
 #include "lib/base/time.h"
 #include "lib/packet/cookie.h"
+#include "lib/packet/envelope.h"
 #include "tests/packet/beside.h"
 #include "tests/packet/host.h"
 #include "tests/packet/verdict.h"
@@ -198,15 +201,86 @@ static void who_does_not_know_it_sends_it_back(void **state)
 	assert_int_equal(host_counter(HF_HOST_RETURNED), 2);
 }
 
-/* The cookie may be wrong, and its backend would then reset the connection. */
+static int take_query(void *query, void *data, size_t size)
+{
+	memcpy(query, data, size);
+	return 0;
+}
+
+/* The cookie may be wrong, and its backend would then reset the connection. But lbnode must not
+ * guess a backend either. */
 static void without_returns_other_nodes_are_asked(void **state)
 {
+	struct hf_flow_query query;
+	struct ring_buffer *ring =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), take_query, &query, NULL);
 	struct frame f;
 
 	(void)state;
 	segment(&f, 4, OF_B, 0);
 	assert_int_equal(goes_to(&f), 33);
+	assert_int_equal(ring_buffer__consume(ring), 1);
+	ring_buffer__free(ring);
+	assert_int_equal(query.state, HF_PIN_NONE);
 	assert_int_equal(harness_counter(&h, HF_COUNT_COOKIES), 0);
+}
+
+/* Turns the envelope that this node has just sent into one that it gets from the other node. */
+static void pass_back(struct frame *f)
+{
+	struct hf_envelope envelope;
+	uint8_t *const ip = f->bytes + 14, *const option = ip + 20 + 8 + 4;
+	const uint64_t flow_hash = harness_digest(f);
+	uint64_t tag;
+
+	assert_int_equal(goes_to(f), 33);
+	frame_take(f, verdict_out, verdict_length);
+	inet_pton(AF_INET, NODE2, ip + offsetof(struct iphdr, saddr));
+	inet_pton(AF_INET, NODE4, ip + offsetof(struct iphdr, daddr));
+	memcpy(&envelope, option, sizeof(envelope));
+	envelope.origin = htonl(2);
+	tag = hf_envelope_tag(&envelope, flow_hash, (struct hf_sip_key){ 0, 0 });
+	memcpy(envelope.tag, &tag, sizeof(tag));
+	memcpy(option, &envelope, sizeof(envelope));
+}
+
+/* The first node has had no probe back yet. */
+static void the_next_node_tries_its_backend_first(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 1 });
+	segment(&f, 4, OF_C, 0);
+	pass_back(&f);
+	start_lbhosts();
+	assert_int_equal(is_sent_to(&f, 255), 103);
+}
+
+static void without_returns_the_last_node_follows_it(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 1 });
+	segment(&f, 4, OF_C, 0);
+	pass_back(&f);
+	assert_int_equal(is_sent_to(&f, 64), 103);
+	assert_int_equal(harness_counter(&h, HF_COUNT_LAST_CHANCES), 1);
+}
+
+static void a_record_counts_more_than_it(void **state)
+{
+	struct frame f;
+	uint64_t flow_hash;
+
+	(void)state;
+	segment(&f, 4, OF_C, 0);
+	flow_hash = harness_digest(&f);
+	pass_back(&f);
+	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, flow_hash,
+		    hf_pin(flow_hash, 2, HF_PIN_ESTABLISHED));
+	assert_int_equal(is_sent_to(&f, 64), 102);
 }
 
 static void a_cluster_of_one_node_follows_it_without_returns(void **state)
@@ -272,6 +346,11 @@ int main(void)
 						end),
 		cmocka_unit_test_setup_teardown(a_cluster_of_one_node_follows_it_without_returns,
 						begin, end),
+		cmocka_unit_test_setup_teardown(the_next_node_tries_its_backend_first, begin_beside,
+						end),
+		cmocka_unit_test_setup_teardown(without_returns_the_last_node_follows_it,
+						begin_beside, end),
+		cmocka_unit_test_setup_teardown(a_record_counts_more_than_it, begin_beside, end),
 		cmocka_unit_test(a_cookie_query_causes_no_reset),
 	};
 

@@ -32,9 +32,8 @@
 #define HF_MAX_MEMBER_STATES 262144
 #define HF_MAX_SERVER_IDS    131072
 #define HF_MAX_DATAGRAMS     65536 /* maximum number of entries in the map `fragments` */
-#define HF_LIMIT_CELLS                                                            \
-	65536 /* the size of the map `limits`, which has rate limiters per source \
-	       */
+/* The size of the map `limits`, which has the rate limiters per source. */
+#define HF_LIMIT_CELLS 65536
 /* The index of the node-wide limiter in `watched`, the map that limits how many connections get a
  * pin as a sample. The limiters of all backends and services come before it. */
 #define HF_SAMPLE_CELL_ALL (HF_MAX_BACKENDS + HF_MAX_SERVICES)

@@ -7,8 +7,8 @@
  * A cookie can be wrong: the echoed timestamp may be too old to be decoded, or the connection may
  * have begun without a cookie. So its backend is only the first guess of the search
  * (HF_PROG_SEARCH). If that backend lacks the connection, it sends the packet back, and the search
- * goes on (tries.h). The cookie of a backend that returns no packets is used only if no other node
- * can be asked.
+ * goes on (tries.h). A backend that returns no packets can't be tried. Then the flow's owners are
+ * asked first, and the last of them follows the cookie.
  */
 #ifndef HF_LBNODE_BPF_COOKIE_H
 #define HF_LBNODE_BPF_COOKIE_H
@@ -54,24 +54,40 @@ HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *serv
 									: HF_NO_BACKEND;
 }
 
-/* Whether another node may have a record of the flow. */
-HF_INLINE bool hf_has_node_to_ask(const struct hf_packet_meta *meta)
+/* Whether the flow has no pin here, and no further node can be asked. */
+HF_INLINE bool hf_is_unknown_to_all_nodes(const struct hf_packet_meta *meta)
 {
 	const struct hf_cluster *c = hf_active_cluster();
+	bool has_unreachable_peer = false;
+	__u64 pin;
 
-	return c && c->shard[hf_shard_of(meta->flow_hash)].candidate[0];
+	if (c && meta->hops < HF_HOPS_MAX && hf_next_peer(c, meta, &has_unreachable_peer))
+		return false;
+	return !meta->may_have_pin || !hf_flow_find(hf_get_flow_table(), meta->flow_hash, &pin);
 }
 
 /* Gives a valid packet's flow a tentative pin for the cookie's backend. The search uses that pin,
  * and adds a last chance in case it is wrong. */
-HF_INLINE void hf_pin_by_cookie(struct hf_packet_meta *meta)
+HF_INLINE void hf_pin_by_cookie(struct hf_packet_meta *meta, const struct hf_service *service)
 {
-	if (!hf_should_continue(hf_validate_unknown(meta)))
+	if (meta->is_filtered_out || !hf_should_continue(hf_validate_unknown(meta)))
 		return;
 	hf_count(HF_COUNT_COOKIES);
+	hf_mark_pool_pin_range(&pin_ranges, meta->flow_hash, service->pool);
 	hf_put_pin(meta->flow_hash,
 		   hf_pin(meta->flow_hash, meta->cookie_backend, HF_PIN_TENTATIVE));
 	meta->may_have_pin = true;
+}
+
+/* Hands a packet from another node to the search. Its cookie is read first, if the pool has them.
+ */
+HF_INLINE struct hf_outcome hf_search_passed_packet(const struct hf_packet_meta *meta)
+{
+	const struct hf_service *service = meta->kind == HF_KIND_WHOLE ? hf_service_of(meta) : NULL;
+
+	if (service && hf_program_for_unknown(service, &meta->packet, false) == HF_PROG_COOKIE)
+		return hf_tail_call_or_drop(HF_PROG_COOKIE);
+	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 
 /* Handles a packet of an unknown flow, in a pool whose backends use cookies. */
@@ -85,8 +101,10 @@ HF_INLINE struct hf_outcome hf_handle_cookie(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	meta->cookie_backend = hf_cookie_backend(ctx, service);
 	backend = hf_find_backend(meta->cookie_backend);
-	if (backend && !backend->return_support && !meta->may_have_pin && !hf_has_node_to_ask(meta))
-		hf_pin_by_cookie(meta);
+	if (!meta->hops)
+		meta->origin = 0; /* so that hf_next_peer() skips no node */
+	if (backend && !backend->return_support && hf_is_unknown_to_all_nodes(meta))
+		hf_pin_by_cookie(meta, service);
 	return hf_tail_call_or_drop(HF_PROG_SEARCH);
 }
 

@@ -14,8 +14,8 @@
 #define HF_LBNODE_BPF_ENVELOPE_H
 
 #include "lbnode/bpf/maps/cluster.h"
+#include "lbnode/bpf/search/cookie.h"
 #include "lbnode/bpf/search/last_chance/claim.h"
-#include "lbnode/bpf/search/unknown.h"
 #include "lbnode/bpf/search/target.h"
 #include "lbnode/bpf/other/fragment.h"
 #include "lbnode/bpf/search/returned.h"
@@ -139,7 +139,7 @@ HF_INLINE struct hf_outcome hf_handle_envelope(hf_context *ctx, struct hf_packet
 	meta->origin_wants_back = bpf_ntohl(envelope.epoch) & HF_ENVELOPE_SEND_BACK;
 	meta->was_returned = was_returned;
 	meta->origin = bpf_ntohl(envelope.origin);
-	return hf_tail_call_or_drop(HF_PROG_SEARCH);
+	return hf_search_passed_packet(meta);
 }
 
 /* Returns the id of the node with this MAC address, or 0. Searches only the nodes that may know the
@@ -189,7 +189,7 @@ HF_INLINE struct hf_outcome hf_handle_bare(hf_context *ctx)
 	/* The origin is unknown. Use the sender in its place, so that the search does not pass the
 	 * packet back to it. */
 	meta->origin = hf_candidate_with_mac(hf_read_mac(macs + ETH_ALEN), meta->flow_hash);
-	return hf_tail_call_or_drop(HF_PROG_SEARCH);
+	return hf_search_passed_packet(meta);
 }
 
 /* Dispatches a packet to the GUE port. A claim is a backend's report that it has a connection. */

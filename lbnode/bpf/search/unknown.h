@@ -34,6 +34,9 @@ HF_INLINE void hf_send_query(const struct hf_packet_meta *meta, const struct hf_
 	query->pool = service->pool;
 	query->service = service->id;
 	query->state = meta->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_TENTATIVE;
+	/* Where no node knows the flow, its cookie is better than lbnode's guess. */
+	if (meta->cookie_backend && !hf_returning_host(service->pool, meta->cookie_backend))
+		query->state = HF_PIN_NONE;
 	query->is_fragment = meta->kind == HF_KIND_FIRST_FRAGMENT;
 	/* Only MPTCP joins cause a query for a SYN. */
 	query->is_join = hf_starts_flow(&meta->packet);
