@@ -86,6 +86,15 @@ static void put_entry(void *store, struct hf_kv_entry entry)
 	hf_kv_put(store, &entry);
 }
 
+/* Nothing shows that its author missed an earlier change, which only another node may have. */
+static struct hf_revision make_revision(const struct hf_rollout *r, uint64_t id)
+{
+	struct hf_revision revision = hf_rollout_make_revision(r, id, AUTHOR);
+
+	revision.parent = id - 1;
+	return revision;
+}
+
 static void add_revision(struct hf_rollout *r, const struct hf_revision *revision)
 {
 	hf_revision_publish(&r->peers.publisher, revision);
@@ -127,7 +136,7 @@ static void add_change(struct hf_rollout *r, const struct hf_former_history *f, 
 {
 	const Holdfast__Ruling ruling = read_ruling(r->peers.publisher.store, id);
 	const bool is_done = ruling.state == HOLDFAST__RULING__STATE__DONE;
-	struct hf_revision revision = hf_rollout_make_revision(r, id, AUTHOR);
+	struct hf_revision revision = make_revision(r, id);
 
 	revision.kind = f->record.is_unannounced ? HF_REVISION_APPLY : HF_REVISION_RELOAD;
 	if (f->record.is_on_trial && !is_done)
@@ -175,8 +184,7 @@ static void add_last_apply(struct hf_rollout *r, const struct apply_log *log)
 	const struct hf_revision *known = hf_revisions_find(&r->history, log->change);
 	const bool is_undone = log->flags & IS_UNDONE;
 	const uint64_t digest = log->digest[is_undone], previous = log->digest[!is_undone];
-	struct hf_revision revision =
-		known ? *known : hf_rollout_make_revision(r, log->change, AUTHOR);
+	struct hf_revision revision = known ? *known : make_revision(r, log->change);
 
 	if (known && known->kind != HF_REVISION_RELOAD)
 		return;

@@ -133,7 +133,17 @@ static void a_node_catches_up_with_an_apply_that_it_has_missed(void **state)
 	assert_int_equal(hf_revisions_head(&history), 6 << 16);
 }
 
-static void but_not_with_one_that_was_undone(void **state)
+/* Otherwise a node that has missed it would report that its own last apply was lost. */
+static void an_apply_follows_the_earlier_changes_of_all_nodes(void **state)
+{
+	(void)state;
+	former.record.change = 2 * CHANGE;
+	store_apply_log(LAST, FORMER, 2 * CHANGE, 0);
+	migrate();
+	assert_true(history.list[0].parent >= CHANGE);
+}
+
+static void no_node_catches_up_with_an_apply_that_was_undone(void **state)
 {
 	(void)state;
 	store_apply_log(LAST, NEXT, 6 << 16, 4);
@@ -172,7 +182,8 @@ int main(void)
 		TEST(a_rollback_that_the_node_has_only_heard_of_is_done),
 		TEST(a_change_is_unconfirmed_unless_the_cluster_has_confirmed_it),
 		TEST(a_node_catches_up_with_an_apply_that_it_has_missed),
-		TEST(but_not_with_one_that_was_undone),
+		TEST(no_node_catches_up_with_an_apply_that_was_undone),
+		TEST(an_apply_follows_the_earlier_changes_of_all_nodes),
 		TEST(an_apply_without_an_id_is_one_revision),
 		TEST(a_reload_after_that_apply_stays_in_force),
 	};
