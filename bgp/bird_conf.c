@@ -100,8 +100,7 @@ static void print_bfd(FILE *out)
 }
 
 /* Returns whether a backend is now reached by a default route from BIRD whose metric is below
- * KERNEL_METRIC. Raising that metric could move tunnel
- * traffic to the management network. */
+ * KERNEL_METRIC. Raising that metric could move tunnel traffic to the management network. */
 static bool relies_on_precedence(const struct hf_config *config, uint32_t family)
 {
 	for (uint32_t i = 0; i < config->pool_count; i++) {

@@ -129,8 +129,8 @@ static char *copy_config_text(const struct hf_node *n)
 }
 
 /* Returns the configuration text that `name` selects, or NULL. The caller frees it. `name` is a
- * node's name, or the digest of a configuration's shared sections, as "UNORDERED-ORDERED" in hex.
- */
+ * node's name, or the digest of a configuration's shared sections, as "UNORDERED-ORDERED" in
+ * hex. */
 static char *find_text(const char *instance, const struct hf_cluster *all, const char *name)
 {
 	const struct hf_node *named = hf_cluster_node(all, name);

@@ -104,8 +104,8 @@ static void add_published_addresses(void *all, const struct hf_kv_entry *entry)
 		add_node_address(all, address);
 }
 
-/* Adds the addresses that nodes gossip from, since the KV entries may lack them. No entry
- * lists a /32 or /128 address. */
+/* Adds the addresses that nodes gossip from, since the KV entries may lack them. No entry lists a
+ * /32 or /128 address. */
 static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_cluster *cluster)
 {
 	struct hf_address own = { .family = cluster->own_family };

@@ -123,9 +123,8 @@ static bool may_shared_sections_differ(const struct hf_config *config)
 	return false;
 }
 
-/* Fills in the state of configuration changes: any change that waits for an
- * operator's confirmation (the message calls it `trial`), and the nodes that are missing from the
- * cluster. */
+/* Fills in the state of configuration changes: any change that waits for an operator's confirmation
+ * (the message calls it `trial`), and the nodes that are missing from the cluster. */
 static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *facts)
 {
 	const struct hf_rollout *rollout = hf_changes_rollout(deps->changes);

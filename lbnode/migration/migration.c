@@ -140,8 +140,7 @@ static int label_lists(const char *instance, const struct hf_config *next)
 }
 
 /* Releases up to 0.3.0 used native XDP wherever the driver accepted it, and stored nothing about
- * that. So an interface counts as native, unless a program that is still attached shows its hook.
- */
+ * that. So an interface counts as native, unless it still has a program attached. */
 static int list_native_interfaces(const char *instance)
 {
 	struct if_nameindex *all;

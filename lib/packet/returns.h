@@ -25,8 +25,8 @@
 #define HF_RETURNED_TTL_MIN 160
 
 /* The versions in a probe. Nodes use an lbhost from HF_LBHOST_VERSION_MIN on, which is that of
- * 0.5.0. Each release raises HF_LBHOST_VERSION, so that nodes can tell which backends lag behind.
- */
+ * 0.5.0. Each release raises HF_LBHOST_VERSION, so that nodes can tell which backends lag
+ * behind. */
 #define HF_PROBE_NODE_VERSION 2
 #define HF_LBHOST_VERSION     4
 #define HF_LBHOST_VERSION_MIN 3

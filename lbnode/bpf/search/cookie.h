@@ -79,8 +79,8 @@ HF_INLINE void hf_pin_by_cookie(struct hf_packet_meta *meta, const struct hf_ser
 	meta->may_have_pin = true;
 }
 
-/* Hands a packet from another node to the search. Its cookie is read first, if the pool has them.
- */
+/* Hands a packet from another node to the search. Its cookie is read first, if the pool has
+ * them. */
 HF_INLINE struct hf_outcome hf_search_passed_packet(const struct hf_packet_meta *meta)
 {
 	const struct hf_service *service = meta->kind == HF_KIND_WHOLE ? hf_service_of(meta) : NULL;

@@ -11,9 +11,9 @@
  *     auto_drain  a drain that a node sets by itself, as at a shutdown
  *     displaced   the decision about the machine that had this name before a configuration edit
  *
- * The body is a protobuf message. The outer message is the **effective** part, the one in
- * force. The other of the first two parts is nested in the field
- * `behind`, and the displaced part in `former`.
+ * The body is a protobuf message. The outer message is the **effective** part, the one in force.
+ * The other of the first two parts is nested in the field `behind`, and the displaced part in
+ * `former`.
  */
 #include "lbnode/health/core/override.h"
 

@@ -157,8 +157,8 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
 		out->body[out->entry.body_length - 2] = 1;
 }
 
-/* A verdict's body has `since` (4 bytes) and the cause. Its version has the incarnation in
- * the upper 32 bits, and the stamp of publication in the lower. */
+/* A verdict's body has `since` (4 bytes) and the cause. Its version has the incarnation in the
+ * upper 32 bits, and the stamp of publication in the lower. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, member_key, 0);
@@ -183,8 +183,8 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && verdict->cause.code == HF_CAUSE_REFUSED;
 }
 
-/* A vote's body has 1 for up or 0 for down (1 byte), and the cause. It is empty
- * once the checker has withdrawn its vote. */
+/* A vote's body has 1 for up or 0 for down (1 byte), and the cause. It is empty once the checker
+ * has withdrawn its vote. */
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker)
 {
 	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, member_key, checker);

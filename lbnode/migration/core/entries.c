@@ -57,8 +57,7 @@ struct hf_cause hf_migration_parse_cause(const char *text)
 	return cause;
 }
 
-/* Up to 0.5.0, the cause at `offset` is a text, followed by the bytes 0 and 1 if it is tentative.
- */
+/* Up to 0.5.0, the cause at `offset` is a text. The bytes 0 and 1 follow if it is tentative. */
 static void add_cause_code(struct hf_migrated_entry *m, uint16_t offset)
 {
 	const size_t rest = m->entry.body_length - MIN(offset, m->entry.body_length);
@@ -74,8 +73,7 @@ static void add_cause_code(struct hf_migrated_entry *m, uint16_t offset)
 		offset + hf_cause_encode(m->body + offset, &cause, rest - length == 2);
 }
 
-/* Up to 0.3.0, an override has the dates of its entry, and only its reason marks it as automatic.
- */
+/* Up to 0.3.0, an override has its entry's dates, and only its reason marks it as automatic. */
 static void add_override_dates(struct hf_migrated_entry *m)
 {
 	Holdfast__Override *old = holdfast__override__unpack(NULL, m->entry.body_length, m->body);
