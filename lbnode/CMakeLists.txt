@@ -369,6 +369,7 @@ target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core
 
 # Converts the KV entries and the history of earlier releases. Without I/O.
 add_library(lbnode_migration_core STATIC
+    migration/core/cause_texts.c
     migration/core/entries.c
     migration/core/history.c)
 target_link_libraries(lbnode_migration_core PUBLIC lbnode_config_core lbnode_health_core)

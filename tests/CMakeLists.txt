@@ -588,7 +588,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/control/core/sampled_packet.c
             ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(grpc ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/grpc.response ${PROJECT_SOURCE_DIR}/lbnode/health/core/grpc.c
-            ${PROJECT_SOURCE_DIR}/lbnode/health/core/failure.c ${lib}/base/text.c)
+            ${PROJECT_SOURCE_DIR}/lbnode/health/core/failure.c ${PROJECT_SOURCE_DIR}/lbnode/migration/core/cause_texts.c
+            ${lib}/base/text.c)
     set(balance classify.c controller.c history.c imbalance.c measure.c pool.c)
     list(TRANSFORM balance PREPEND ${PROJECT_SOURCE_DIR}/lbnode/balance/core/)
     hf_fuzz(load ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/three.load ${balance} ${lib}/backend/load_report.c

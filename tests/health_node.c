@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "lbnode/health/core/internal.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 
 struct hf_health *health_node_new(const struct node_callbacks *callbacks, void *context,
 				  uint64_t seed, struct hf_stamp stamp, struct hf_ms now)

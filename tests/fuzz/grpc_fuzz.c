@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Any response to a gRPC check passes only after a successful call, or gives a printable cause in
- * which other nodes find the same code. */
+ * which nodes of 0.5.0 find the same code. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "lbnode/health/core/grpc.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lib/base/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

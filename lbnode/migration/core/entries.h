@@ -10,7 +10,6 @@
 #define HF_LBNODE_MIGRATION_ENTRIES_H
 
 #include "lbnode/cluster/core/shared_state.h"
-#include "lbnode/health/core/failure.h"
 
 enum hf_retired_kv_kind {
 	HF_KV_APPLY_LOG = 'c', /* history.h */
@@ -33,8 +32,5 @@ const struct hf_kv_entry *hf_migration_convert(const struct hf_kv_entry *entry,
  * instead: it would stay for ever, and 0.5.0 could take it for a new change. */
 void hf_migration_merge(struct hf_shared_state *shared, const struct hf_kv_entry *entry,
 			struct hf_ms now);
-
-/* Returns the cause for which 0.5.0, whose verdicts have no code, sends this text. */
-struct hf_cause hf_migration_parse_cause(const char *text);
 
 #endif

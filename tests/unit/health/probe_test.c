@@ -17,7 +17,7 @@
 #include "lbnode/health/probes/probe.h"
 #include "lbnode/health/probes/probe_tls.h"
 #include "lbnode/health/probes/prober_process.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lib/base/format.h"
 #include "lib/base/time.h"
 #include "tests/unit/unit.h"

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probes/probe_ops.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lib/base/format.h"
 #include "tests/unit/unit.h"
 

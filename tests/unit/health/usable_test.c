@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lbnode/health/core/weights.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lib/cluster/record.h"
 #include "tests/unit/unit.h"
 

@@ -6,6 +6,7 @@
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/override.h"
 #include "lbnode/health/core/verdict.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lbnode/migration/core/entries.h"
 #include "proto/override.pb-c.h"
 #include "tests/health_node.h"

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "lbnode/flows/core/answer_rates.h"
-#include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/cause_texts.h"
 #include "lbnode/passive/core/diagnosis.h"
 #include "tests/unit/unit.h"
 
