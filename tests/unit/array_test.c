@@ -14,7 +14,8 @@ static void appending_seldom_reallocates(void **state)
 	for (uint32_t i = 0; i < COUNT; i++) {
 		const size_t before = malloc_usable_size(array);
 
-		assert_true(HF_ARRAY_RESERVE(array, i + 1));
+		if (!HF_ARRAY_RESERVE(array, i + 1))
+			abort();
 		growths += malloc_usable_size(array) != before;
 		array[i] = i;
 	}
