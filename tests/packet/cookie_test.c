@@ -295,6 +295,53 @@ static void a_cluster_of_one_node_follows_it_without_returns(void **state)
 	assert_int_equal(goes_to(&f), 103);
 }
 
+/* Backends a and b return packets. So does c, but its first probe has not come back yet. */
+static void await_probe_of_c(void)
+{
+	host_add_local("192.0.2.102", HF_HOST_ON_OTHER);
+	host_add_local("192.0.2.103", HF_HOST_ON_OTHER);
+	start_lbhosts();
+	harness_set_host(&h, 3, false, false);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 1 });
+	for (uint16_t id = 1; id <= 3; id++)
+		h.bpf->bss->returning_backends.backend[id] = id;
+	h.bpf->bss->returning_backends.of_pool[0] = (union hf_span){ .first = 1, .count = 3 };
+}
+
+/* Asserts that this many backends get the packet and return it, and that it is then dropped. */
+static void expect_only_tries(struct frame f, int count)
+{
+	for (int i = 0; i < count; i++) {
+		is_sent_to(&f, 255);
+		assert_int_equal(backend_gets(&f), XDP_TX);
+		frame_take(&f, host_out, host_out_length);
+	}
+	assert_int_equal(verdict_run(&h, &f), XDP_DROP);
+}
+
+static void a_wrong_one_causes_no_reset_before_the_first_probe(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	await_probe_of_c();
+	segment(&f, 4, OF_C, 0);
+	expect_only_tries(f, 3);
+	expect_only_tries(f, 3); /* it is pinned */
+}
+
+static void a_wrong_one_causes_no_reset_at_the_last_node(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	segment(&f, 4, OF_C, 0);
+	pass_back(&f);
+	await_probe_of_c();
+	expect_only_tries(f, 1);
+	expect_only_tries(f, 1); /* it is pinned */
+}
+
 /* What a node of 0.5.0 sends until the backend's first probe has come back. */
 static void cookie_query(struct frame *f, int family)
 {
@@ -351,6 +398,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(without_returns_the_last_node_follows_it,
 						begin_beside, end),
 		cmocka_unit_test_setup_teardown(a_record_counts_more_than_it, begin_beside, end),
+		cmocka_unit_test_setup_teardown(a_wrong_one_causes_no_reset_before_the_first_probe,
+						begin, end),
+		cmocka_unit_test_setup_teardown(a_wrong_one_causes_no_reset_at_the_last_node,
+						begin_beside, end),
 		cmocka_unit_test(a_cookie_query_causes_no_reset),
 	};
 
