@@ -41,6 +41,7 @@ struct hf_context {
 	const char *revision; /* --to: the configuration revision to roll back to */
 	uint32_t count;	      /* 0: the command's own default */
 	bool json, streaming, all, syn, drops, force, offline, strict;
+	bool allows_outage;
 	const char *file; /* --write: path of the output file */
 	const char *id;	  /* --id: a QUIC connection ID, in hex */
 	const char *echo; /* --echo: a TCP timestamp echo (TSecr), as tcpdump prints it */

@@ -26,6 +26,7 @@ const struct hf_setting hf_settings[] = {
 
 	/* The options below get their help text from each command that accepts them. */
 	{ "all", NULL, NULL, SETS(FLAG, all), 0 },
+	{ "allow-outage", NULL, NULL, SETS(FLAG, allows_outage), 0 },
 	{ "config", "FILE", NULL, SETS(TEXT, config), 'C' },
 	{ "count", "NUMBER", NULL, SETS(NUMBER, count), 'c' },
 	{ "drops", NULL, NULL, SETS(FLAG, drops), 0 },

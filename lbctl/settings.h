@@ -27,7 +27,7 @@ struct hf_setting {
 	char letter; /* short option; 0: none */
 };
 
-#define HF_SETTING_COUNT 34
+#define HF_SETTING_COUNT 35
 extern const struct hf_setting hf_settings[];
 
 /* Returns NULL if there is no such option. */
