@@ -30,7 +30,7 @@ for x in s1 s2; do
 done
 end_load load "while both servers serve, a pause resets nothing"
 
-add_pool_keys 'active: one' 'preempt: false'
+add_pool_keys 'active: one'
 expect "the pool gets one active server" lbctl s1 reload
 for x in s1 s2; do
     lbctl s1 activate web/$x

@@ -269,7 +269,7 @@ static void explain_group(struct hf_import *import, const struct hf_vrrp_group *
 		import, g->place,
 		"%s: to use both servers, as for a proxy or DNS, remove `active`%s and `on_down` "
 		"from its pool",
-		g->name, g->is_nopreempt ? ", `preempt`" : "");
+		g->name, g->is_nopreempt ? "" : ", `preempt`");
 	HF_REPORT_CHANGED(
 		import, g->place,
 		"%s: in a partition each side uses its own server, as with VRRP, and nothing "

@@ -259,7 +259,7 @@ static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
 	fprintf(out, "    - name: \"%s\"\n      active: one\n%s      on_down: reset\n%s", g->name,
-		g->is_nopreempt ? "      preempt: false\n" : "",
+		g->is_nopreempt ? "" : "      preempt: true\n",
 		c->fails_closed ? "      fail_open: false\n" : "");
 	if (g->failover_delay_ms != HF_VRRP_DELAY_MS)
 		fprintf(out, "      failover_delay: %.7g\n", g->failover_delay_ms / 1000.0);

@@ -212,9 +212,10 @@ struct hf_config_pool {
 	/* If more than this percentage of the backends goes down within ten seconds, the pool
 	 * panics: backends get traffic despite their failed checks. 100: never. */
 	uint32_t panic_threshold;
-	bool fails_closed;   /* backends that are down never serve, even if none is up */
-	bool has_one_active; /* only one backend gets new flows; the others stand by */
-	bool preempts;	     /* the preferred backend becomes active again when it is back */
+	bool fails_closed;	/* backends that are down never serve, even if none is up */
+	bool has_one_active;	/* only one backend gets new flows; the others stand by */
+	bool preempts;		/* the preferred backend becomes active again when it is back */
+	bool has_preempt_false; /* the file says so, or its `role` does; only for the digest */
 	enum hf_config_role role;
 	enum hf_config_on_down on_down;
 	/* How long a backend must be silent before a failover (hf_config_pool_fails_over()). */

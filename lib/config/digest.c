@@ -141,14 +141,17 @@ void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_poo
 				     pool->table_size,	     pool->last_chance,
 				     pool->no_backend,	     pool->client_ipv4_bits,
 				     pool->client_ipv6_bits, backend_count };
+	struct hf_config_pool hashed = *pool;
 
+	/* The key `preempt` counts if it is written as false, so that files keep their digests. */
+	hashed.preempts = pool->has_preempt_false;
 	hash_text(hash, pool->name);
 	hash_bytes(hash, numbers, sizeof(numbers));
 	if (pool->cookie_bits)
 		hash_bytes(hash, &pool->cookie_bits, sizeof(pool->cookie_bits));
 	for (uint32_t i = 0; i < pool->quic_count; i++)
 		hash_quic(hash, &pool->quic[i]);
-	hash_keys(hash, hf_config_pool_keys, pool);
+	hash_keys(hash, hf_config_pool_keys, &hashed);
 }
 
 void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,

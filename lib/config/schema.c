@@ -162,7 +162,7 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	 * usually really dead. */
 	{ "panic_threshold", NUMBER(100, 1, 100), IN(pool, panic_threshold), UNHASHED },
 	{ "active", WORDS({ "all", false }, { "one", true }), IN(pool, has_one_active) },
-	{ "preempt", WORD(booleans), .default_value = true, IN(pool, preempts) },
+	{ "preempt", WORD(booleans), IN(pool, preempts) },
 	{ "fail_open", WORD(negations), IN(pool, fails_closed) },
 	{ "on_down",
 	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),

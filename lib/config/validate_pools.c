@@ -97,7 +97,7 @@ static const char *find_key_against_primary(const struct hf_yaml_node *w,
 {
 	if (hf_yaml_get(w, "active") && !pool->has_one_active)
 		return "active";
-	if (hf_yaml_get(w, "preempt") && pool->preempts)
+	if (pool->preempts)
 		return "preempt";
 	if (hf_yaml_get(w, "fail_open") && !pool->fails_closed)
 		return "fail_open";
@@ -123,14 +123,15 @@ static int validate_role(const struct hf_yaml_node *w, struct hf_config_pool *po
 				hf_yaml_get_entry(w, "backends", b), "check",
 				"would make this backend a primary for ever; remove this key");
 	pool->has_one_active = pool->fails_closed = true;
-	pool->preempts = false;
 	if (!hf_yaml_get(w, "on_down"))
 		pool->on_down = HF_CONFIG_ON_DOWN_RESET;
 	return 0;
 }
 
-static int validate_active(const struct hf_yaml_node *w, const struct hf_config_pool *pool)
+static int validate_active(const struct hf_yaml_node *w, struct hf_config_pool *pool)
 {
+	pool->has_preempt_false = !pool->preempts && (hf_yaml_get(w, "preempt") ||
+						      pool->role == HF_CONFIG_ROLE_PRIMARY);
 	if (!pool->has_one_active)
 		return hf_yaml_get(w, "preempt")
 			       ? hf_config_fault(w, "preempt", "needs active: one; add it")

@@ -64,8 +64,9 @@ static void expect_key_counts(const struct hf_config_key *key, char *section)
 {
 	const uint64_t digest = hf_config_digest(config);
 
-	/* These count by the members of affinity_ipv4 and cookie_bits. */
-	if (strcmp(key->name, "affinity") == 0 || strcmp(key->name, "cookie") == 0)
+	/* These count by the members of affinity_ipv4 and cookie_bits, and by has_preempt_false. */
+	if (strcmp(key->name, "affinity") == 0 || strcmp(key->name, "cookie") == 0 ||
+	    strcmp(key->name, "preempt") == 0)
 		return;
 	if (!key->size)
 		fail_msg("%s has no member for the digest", key->name);

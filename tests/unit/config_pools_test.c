@@ -386,6 +386,20 @@ static void keys_for_databases_count_unless_they_are_the_default(void **state)
 
 #define PRIMARY(key) CHECKED(key "\n    role: primary\n    check: {type: http}")
 
+static void one_active_server_preempts_only_if_asked_to(void **state)
+{
+	static const char plain[] = CHECKED("active: one"),
+			  asked[] = CHECKED("active: one\n    preempt: true");
+
+	(void)state;
+	assert_int_equal(config_read(plain, strlen(plain)), 0);
+	assert_false(config->pools[0].preempts);
+	hf_config_free(config);
+	assert_int_equal(config_read(asked, strlen(asked)), 0);
+	assert_true(config->pools[0].preempts);
+	hf_config_free(config);
+}
+
 static void a_primary_is_the_only_server_in_use(void **state)
 {
 	(void)state;
@@ -442,6 +456,7 @@ int main(void)
 		cmocka_unit_test(ports_of_tunnels),
 		cmocka_unit_test(affinity),
 		cmocka_unit_test(pools),
+		cmocka_unit_test(one_active_server_preempts_only_if_asked_to),
 		cmocka_unit_test(a_primary_is_the_only_server_in_use),
 		cmocka_unit_test(families),
 		cmocka_unit_test(names_in_connection_ids),

@@ -5,7 +5,7 @@
  * the pool's list, unless an entry in the KV store (the key-value store that all nodes replicate)
  * names another. No I/O.
  *
- * An operator can publish that entry. In a pool without preemption (`preempt: false`), nodes
+ * An operator can publish that entry. In a pool without preemption (the default), nodes
  * publish it too: after a failover they name the new active backend, so that the old one does not
  * take over again when it recovers. They even name the first backend, so that it stays active if
  * the list changes.

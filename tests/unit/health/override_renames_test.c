@@ -10,7 +10,7 @@
 	"{name: " name ", check: {type: tcp, interval: 1, fall: 2}, " keys "backends: [" backends \
 	"]}"
 #define WEB(backends) POOL("web", "", backends)
-#define ONE_ACTIVE    "active: one, preempt: false, on_down: reset, "
+#define ONE_ACTIVE    "active: one, on_down: reset, "
 #define DB(backends)  POOL("db", ONE_ACTIVE, backends)
 #define ABC	      AT("a", 1) AT("b", 2) AT("c", 3)
 
@@ -174,7 +174,7 @@ static void the_first_server_stays_active_in_any_order(void **state)
 	roll_out(DB(AT("b", 2) AT("a", 1)), ~S(1));
 	roll_out(DB(AT("c", 3) AT("b", 2) AT("a", 1)), ~S(1));
 	assert_serving(S(1));
-	roll_out(POOL("db", "active: one, ", AT("c", 3) AT("a", 1)), 0);
+	roll_out(POOL("db", "active: one, preempt: true, ", AT("c", 3) AT("a", 1)), 0);
 	assert_serving(S(3));
 }
 

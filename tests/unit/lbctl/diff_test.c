@@ -16,7 +16,7 @@
 #define YAML(services, pools)	HEAD "services: [" services "]\npools: [" pools "]\n"
 #define WEB(keys, backends)	YAML(S(80, web), P(web, keys, backends))
 #define RESETS			"on_down: reset, check: {type: tcp}, "
-#define ONE			"active: one, "
+#define ONE			"active: one, preempt: true, "
 #define BGP			"bgp: {local_as: 64512}\n"
 #define DNS(name)		"{name: " #name ", discover: {dns: web.example.net}},"
 
