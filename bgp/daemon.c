@@ -66,6 +66,9 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 	if (vip->is_last_resort)
 		hf_warning("announcing %s%s as a last resort: %s, but no other node takes over",
 			   text, more, hf_vip_reason_text(vip->reason));
+	else if (vip->is_less_preferred)
+		hf_warning("announcing %s%s as less preferred: %s", text, more,
+			   hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_ANNOUNCED)
 		hf_notice("announcing %s%s", text, more);
 	else if (vip->state == HF_VIP_DRAINING && vip->reason == HF_VIP_REASON_NO_LEASE)

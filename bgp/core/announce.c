@@ -186,6 +186,14 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 	return has_changed;
 }
 
+/* Returns why the VIP has fewer backends than it needs, or HF_VIP_REASON_NONE. */
+static enum hf_vip_reason find_shortage(const struct hf_lease_vip *f)
+{
+	if (f->usable < f->needed)
+		return HF_VIP_REASON_FEW_BACKENDS;
+	return f->reachable < f->needed ? HF_VIP_REASON_UNREACHABLE : HF_VIP_REASON_NONE;
+}
+
 /* Returns the fault that keeps this node from serving the VIP, or HF_VIP_REASON_NONE. Until
  * lbnode's first lease, VIPs adopted from the previous lbbgp count as servable. */
 static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct hf_vip *vip,
@@ -205,13 +213,27 @@ static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct 
 		return hf_vip_is_advertised(vip) && now.ms < vip->empty_since.ms + HF_EMPTY_GRACE.ms
 			       ? HF_VIP_REASON_NONE
 			       : HF_VIP_REASON_NO_BACKENDS;
-	/* Fail open: if all backends fail their checks, the checks are probably wrong. The data
-	 * plane then uses all backends, so the VIP stays announced. */
-	if (!f->usable && a->rules.on_all_down != HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
-		return f->routable ? HF_VIP_REASON_NONE : HF_VIP_REASON_UNREACHABLE;
-	if (f->usable < f->needed)
-		return HF_VIP_REASON_FEW_BACKENDS;
-	return f->reachable < f->needed ? HF_VIP_REASON_UNREACHABLE : HF_VIP_REASON_NONE;
+	if (a->rules.on_all_down == HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
+		return find_shortage(f);
+	/* One backend is enough. If all fail their checks, the checks are probably wrong, and the
+	 * data plane uses all backends. */
+	return (f->usable ? f->reachable : f->routable) ? HF_VIP_REASON_NONE
+							: HF_VIP_REASON_UNREACHABLE;
+}
+
+/* Makes an announced VIP less preferred while it has fewer backends than a `min_backends` above
+ * 1. */
+static void update_preference(struct hf_vip *vip)
+{
+	const enum hf_vip_reason shortage = vip->state == HF_VIP_ANNOUNCED && vip->facts.needed > 1
+						    ? find_shortage(&vip->facts)
+						    : HF_VIP_REASON_NONE;
+	const bool is_short = shortage != HF_VIP_REASON_NONE;
+
+	vip->has_changed |= vip->is_less_preferred != is_short;
+	vip->is_less_preferred = is_short;
+	if (is_short)
+		vip->reason = shortage;
 }
 
 static enum hf_vip_reason find_drain_reason(const struct hf_announcer *a, const struct hf_vip *vip,
@@ -420,6 +442,7 @@ struct hf_ms hf_announcer_tick(struct hf_announcer *a, struct hf_ms now)
 			vip->moved_since = now;
 		while (step_state(a, vip, now))
 			;
+		update_preference(vip);
 		if (has_deadline(vip))
 			set_earlier(&next, vip->until.ms, now);
 		if (vip->facts.elsewhere && hf_vip_is_advertised(vip))
@@ -442,7 +465,8 @@ enum hf_vip_state hf_announcer_aggregate_state(const struct hf_announcer *a,
 		    !hf_prefix_contains(aggregate, &vip->facts.prefix.address))
 			continue;
 		has_any |= hf_vip_is_advertised(vip);
-		has_all &= vip->state == HF_VIP_ANNOUNCED || is_fault_of_pool(vip->reason) ||
+		has_all &= (vip->state == HF_VIP_ANNOUNCED && !vip->is_less_preferred) ||
+			   is_fault_of_pool(vip->reason) ||
 			   vip->reason == HF_VIP_REASON_NO_SERVICE ||
 			   vip->reason == HF_VIP_REASON_ELSEWHERE;
 	}

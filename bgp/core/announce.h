@@ -4,7 +4,7 @@
  *
  * lbnode keeps reporting what the node can serve. Each report is a **lease**, which is valid for
  * `lease_time`. A VIP can be served while the lease is valid, the node is ready, and each of the
- * VIP's services has enough backends. Each VIP has its own state:
+ * VIP's services has a backend. Each VIP has its own state:
  *
  *	                 can be served              held for long enough
  *	    WITHDRAWN ------------------> HELD -----------------------> ANNOUNCED
@@ -21,6 +21,9 @@
  * any (RFC 8326). A VIP whose lease has expired is in this state for a minute, too: lbnode may only
  * be late, and its data plane keeps forwarding. On overloaded machines all leases may expire at
  * once, and withdrawing all VIPs would do more harm than a late node.
+ *
+ * A VIP with fewer backends than `min_backends` stays ANNOUNCED, but its route is marked in the
+ * same way, so that another node or site can win. With `on_all_down: withdraw`, it can't be served.
  *
  * A VIP that other nodes are chosen to announce (vip_sets.h) counts as drained here. This is not a
  * fault. It takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
@@ -77,7 +80,7 @@
  * absence from moving VIPs. */
 #define HF_MOVE_GRACE HF_MS(10000)
 
-/* Why a VIP is not announced, or is announced as draining. */
+/* Why a VIP is not announced, or its route is less preferred. */
 enum hf_vip_reason {
 	HF_VIP_REASON_NONE,	    /* the VIP is announced */
 	HF_VIP_REASON_NO_LEASE,	    /* lbnode has been silent for too long */
@@ -142,7 +145,8 @@ struct hf_vip {
 	/* The VIP was announced before its hold-down ended, because no other node is known to
 	 * announce it. Cleared after 2 * HF_EARLY_GRACE at the latest. */
 	bool is_early;
-	bool is_last_resort; /* the VIP stays DRAINING because no other node takes over */
+	bool is_last_resort;	/* the VIP stays DRAINING because no other node takes over */
+	bool is_less_preferred; /* ANNOUNCED, but with too few backends; `reason` says why */
 	/* The fault that last withdrew the VIP. If set, a hold-down precedes the next
 	 * announcement. */
 	enum hf_vip_reason fault;

@@ -122,7 +122,10 @@ static uint32_t write_family(FILE *out, const struct hf_config *c, const struct 
 
 		if (vip->facts.prefix.address.family != family || !hf_vip_is_advertised(vip))
 			continue;
-		write_routes(out, c, &(struct route){ ROUTE, &vip->facts.prefix, vip->state });
+		write_routes(
+			out, c,
+			&(struct route){ ROUTE, &vip->facts.prefix,
+					 vip->is_less_preferred ? HF_VIP_DRAINING : vip->state });
 		count++;
 	}
 	fprintf(out, "}\n");

@@ -35,16 +35,17 @@ wait_for 10 "be1 to be drained" has lb1 backends \
     'each_backend(.pool == "ipip" and .name == "be1"; .state == "drained")'
 expect_for 2 "a VIP with three usable backends of four is announced" all_out
 override lb1 ipip/be2=drain >/dev/null
-expect_within 10 "with two it is withdrawn, everywhere" all_gone
-expect "it is for want of backends" says_why lb2 'too few usable backends'
+expect_within 10 "with two it is less preferred" says_why lb2 'too few usable backends'
+expect "but still announced everywhere" all_out
 override lb1 ipip/be1=none >/dev/null
 override lb1 ipip/be2=none >/dev/null
-expect_within 10 "with four it is announced again" all_out
+has_enough() { ! says_why "$1" 'too few usable backends'; } # NODE
+expect_within 10 "with four it is preferred again" on_all_nodes has_enough
 
 # By what checks find.
 kill_backend be1
 kill_backend be2
-expect_within 15 "a VIP is withdrawn when two of four backends die" all_gone
+expect_within 15 "it is less preferred when two of four backends die" says_why lb2 'too few usable backends'
 kill_backend be3
 kill_backend be4
 expect_within 15 "when all look dead it is announced all the same" all_out

@@ -50,7 +50,7 @@ expect "so do the others, by word" all_are_lab_configs
 
 # Backends that nobody has: the node's next hops don't answer.
 edit_all "s/^      backends:/&\\n          - {name: ghost, address: ${ADDRESS4[lb1]%.*}.250}/"
-edit_all 's/^      encapsulation: gue/&\n      min_backends: 6/'
+edit_all 's/^      encapsulation: gue/&\n      min_backends: 6/; s/^bgp:/&\n    on_all_down: withdraw/'
 expect_refusal "a canary that is not well takes its file back" \
     1 'lb2: new problem' lbctl lb1 reload --canary lb2
 expect "no other node has taken its own" \

@@ -120,7 +120,7 @@ static enum pool_shortage find_shortage(struct hf_running_pool now,
 static bool withdraws(const struct hf_config *config, enum pool_shortage shortage)
 {
 	return config->bgp.local_as && shortage != SHORTAGE_NONE &&
-	       (shortage != SHORTAGE_NONE_USABLE ||
+	       (shortage == SHORTAGE_NONE_OPEN ||
 		config->bgp.on_all_down == HF_CONFIG_ON_ALL_DOWN_WITHDRAW);
 }
 
@@ -164,7 +164,7 @@ static void diff_shortage(const struct hf_comparison *c, const struct hf_prefix 
 		hf_change_add(c->changes, "vip", count_vip_flows(c, vips),
 			      "- %s would be withdrawn: pool %s would have %s", VIPS_TEXT(vips),
 			      next->pool->name, description);
-	else if (next->kind > SHORTAGE_TOO_FEW && now->kind <= SHORTAGE_TOO_FEW)
+	else if (next->kind > now->kind && now->kind <= SHORTAGE_TOO_FEW)
 		hf_change_add(c->changes, "vip", HF_FLOWS_UNKNOWN, "~ %s: pool %s would have %s",
 			      VIPS_TEXT(vips), next->pool->name, description);
 }

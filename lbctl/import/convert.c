@@ -290,7 +290,7 @@ static void convert_quorum(struct hf_import *import, struct hf_virtual_server *s
 			  server->quorum, server->min_backends,
 			  weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
 			  last->is_sorry && !last->is_left_out ? "the backup serves beside them"
-							       : "the VIP is withdrawn");
+							       : "the others go on serving");
 }
 
 /* Whether each real server is this host, or the one that `lbctl replace --backend` names. */

@@ -63,10 +63,10 @@ static void lease(uint32_t usable)
 	lease_all(true, false, usable, usable);
 }
 
-/* All nodes know of four backends, and this one reaches one of them. */
+/* All nodes know of four backends, and this one reaches none of them. */
 static void reach_too_few(void)
 {
-	lease_all(true, false, 4, 1);
+	lease_all(true, false, 4, 0);
 }
 
 /* With the lease renewed each second, as lbnode does. */
@@ -149,10 +149,44 @@ static void a_node_that_is_not_ready(void **state)
 	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_NOT_READY);
 }
 
-static void too_few_backends(void **state)
+static bool is_route_marked(void)
+{
+	static const struct hf_config config = { .bgp.device = "holdfast0" };
+	char *const text = hf_include_generate(&config, &a, &(uint32_t){ 0 });
+	const char *rest = text;
+	struct hf_prefix prefix;
+	bool is_marked;
+
+	assert_true(hf_include_next_route(&rest, &prefix, &is_marked));
+	free(text);
+	return is_marked;
+}
+
+static void too_few_backends_make_the_route_less_preferred(void **state)
 {
 	(void)state;
 	begin(false);
+	lease(1);
+	pass_time(2 * DRAIN, 1);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_FEW_BACKENDS);
+	assert_true(is_route_marked());
+	lease(0);
+	assert_true(is_route_marked());
+	lease(2);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
+	assert_false(is_route_marked());
+	/* All nodes may have lost their route to the same dead backend. */
+	lease_all(true, false, 2, 1);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_UNREACHABLE);
+	assert_true(is_route_marked());
+	lease_all(true, false, 1, 0);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
+}
+
+static void too_few_backends_withdraw_if_asked_to(void **state)
+{
+	(void)state;
+	begin(true);
 	lease(2);
 	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	lease(1);
@@ -180,7 +214,9 @@ static void all_look_dead(void **state)
 	(void)state;
 	begin(false);
 	lease(4);
-	lease(0);
+	none.needed = 1;
+	assert_int_equal(hf_announcer_renew_lease(&a, true, false, &none, 1, now), 0);
+	hf_announcer_tick(&a, now);
 	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_NONE);
 	/* Not by a node that could not send them anything. */
 	none.routable = 0;
@@ -259,8 +295,8 @@ static void drains(void **state)
 	lease_all(true, true, 4, 4);
 	assert_vip(HF_VIP_DRAINING, HF_VIP_REASON_NODE_DRAINED);
 	/* What can't be served is not drained slowly. */
-	lease_all(true, true, 1, 1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
+	lease_all(true, true, 1, 0);
+	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 }
 
 static void lease_elsewhere(bool elsewhere, uint32_t reachable)
@@ -311,7 +347,7 @@ static void vips_that_others_must_take(void **state)
 	begin(false);
 	lease_elsewhere(false, 4);
 	assert_int_equal(hf_cover_lacking_vips(&a), 0);
-	lease_elsewhere(false, 1);
+	lease_elsewhere(false, 0);
 	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_UNREACHABLE);
 	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	lease_elsewhere(false, 4);
@@ -327,7 +363,7 @@ static void vips_that_others_must_take(void **state)
 	lease_elsewhere(true, 4);
 	assert_int_equal(hf_cover_lacking_vips(&a), bit);
 	/* All nodes lack these. */
-	begin(false);
+	begin(true);
 	lease(4);
 	lease(1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_VIP_REASON_FEW_BACKENDS);
@@ -524,7 +560,7 @@ static void the_include(void **state)
 	char *text;
 
 	(void)state;
-	begin(false);
+	begin(true);
 	hf_announcer_renew_lease(&a, true, false, vips, 4, now);
 	hf_announcer_drain(&a, &vips[1].prefix, true, now);
 	hf_announcer_tick(&a, now);
@@ -608,7 +644,7 @@ static void aggregates_follow_their_vips(void **state)
 	char *text;
 
 	(void)state;
-	begin(false);
+	begin(true);
 	assert_int_equal(hf_announcer_renew_lease(&a, true, false, vips, 3, now), 0);
 	hf_announcer_tick(&a, now);
 	assert_int_equal(hf_announcer_aggregate_state(&a, &wide), HF_VIP_DRAINING);
@@ -628,7 +664,8 @@ int main(void)
 		cmocka_unit_test(a_lease_and_its_end),
 		cmocka_unit_test(a_shorter_lease),
 		cmocka_unit_test(a_node_that_is_not_ready),
-		cmocka_unit_test(too_few_backends),
+		cmocka_unit_test(too_few_backends_make_the_route_less_preferred),
+		cmocka_unit_test(too_few_backends_withdraw_if_asked_to),
 		cmocka_unit_test(all_look_dead),
 		cmocka_unit_test(a_service_that_goes),
 		cmocka_unit_test(drains),

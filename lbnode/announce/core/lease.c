@@ -66,9 +66,12 @@ static int64_t count_spare_backends(const struct hf_lease_vip *vip, bool announc
 	/* A service without any enabled backend is the worst case. */
 	if (!vip->enabled)
 		return INT64_MIN;
-	/* All backends seem dead, but the service is announced anyway. Rank it last, so that it
+	/* Next comes one that this node can't serve at all, since only that withdraws the VIP. */
+	if (announce_all_down && !(vip->usable ? vip->reachable : vip->resolved))
+		return INT64_MIN + 1;
+	/* All backends seem dead, but the service is announced as usual. Rank it last, so that it
 	 * does not hide another service that really lacks backends. */
-	if (!vip->usable && vip->resolved && announce_all_down)
+	if (announce_all_down && !vip->usable && vip->needed <= 1)
 		return INT64_MAX;
 	return (int64_t)MIN(vip->usable, vip->reachable) - vip->needed;
 }
@@ -138,7 +141,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
-		if (vips[i].usable >= vips[i].needed && vips[i].reachable < vips[i].needed)
+		if (vips[i].reachable < MIN(vips[i].usable, vips[i].needed))
 			return true;
 	return false;
 }

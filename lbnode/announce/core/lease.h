@@ -60,7 +60,7 @@ typedef struct hf_lease_path (*hf_lease_path_fn)(void *context, const struct hf_
 int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *context,
 		  struct hf_lease_vip *vips);
 
-/* Returns whether some VIP has enough usable backends, but this node reaches too few of them. Other
+/* Returns whether this node reaches too few of some VIP's backends, although more are usable. Other
  * nodes can then probably serve it better. */
 bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count);
 

@@ -118,17 +118,28 @@ static void what_this_node_reaches(void **state)
 static void one_that_looks_dead(void **state)
 {
 	(void)state;
-	web[0].state = web[1].state = web[2].state = HF_USABLE_DOWN;
-	dns[0].state = HF_USABLE_DOWN;
-	assert_int_equal(fill(""), 2);
-	for (int i = 0; i < 2; i++)
-		if (vips[i].prefix.address.family == 4)
-			assert_string_equal(vips[i].service, "udp/53");
-	config.bgp.on_all_down = HF_CONFIG_ON_ALL_DOWN_WITHDRAW;
+	dns[0].state = dns[1].state = web[0].state = HF_USABLE_DOWN;
 	assert_int_equal(fill(""), 2);
 	for (int i = 0; i < 2; i++)
 		if (vips[i].prefix.address.family == 4)
 			assert_string_equal(vips[i].service, "tcp/80");
+	config.bgp.on_all_down = HF_CONFIG_ON_ALL_DOWN_WITHDRAW;
+	assert_int_equal(fill(""), 2);
+	for (int i = 0; i < 2; i++)
+		if (vips[i].prefix.address.family == 4)
+			assert_string_equal(vips[i].service, "udp/53");
+}
+
+/* With ARP, the VIP should go to a node that reaches the last backend. */
+static void a_node_yields_below_min_backends_only_if_it_reaches_fewer(void **state)
+{
+	(void)state;
+	config.service_count = 1;
+	web[1].state = web[2].state = HF_USABLE_DOWN;
+	assert_int_equal(fill(""), 1);
+	assert_false(hf_lease_lacks_backends(vips, 1));
+	assert_int_equal(fill("a"), 1);
+	assert_true(hf_lease_lacks_backends(vips, 1));
 }
 
 /* A pool that has nothing at all is worse than any lack. */
@@ -210,6 +221,8 @@ int main(void)
 		cmocka_unit_test_setup(states_of_backends, set_up),
 		cmocka_unit_test_setup(what_this_node_reaches, set_up),
 		cmocka_unit_test_setup(one_that_looks_dead, set_up),
+		cmocka_unit_test_setup(a_node_yields_below_min_backends_only_if_it_reaches_fewer,
+				       set_up),
 		cmocka_unit_test_setup(a_pool_without_backends, set_up),
 		cmocka_unit_test_setup(nodes_of_a_vip, set_up),
 		cmocka_unit_test_setup(one_backup_is_enough_but_not_a_spare_one, set_up),

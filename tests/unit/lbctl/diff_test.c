@@ -215,7 +215,7 @@ static void a_vip_is_withdrawn(void **state)
 	run(WEB("", A B) BGP);
 	expect(WEB("", A B),
 	       "vip 200 - 203.0.113.10 would be withdrawn: it is no longer announced");
-	expect(WEB("min_backends: 3, ", A B) BGP, "withdrawn: pool web would have fewer");
+	expect(WEB("min_backends: 3, ", A B) BGP, "~ 203.0.113.10: pool web would have fewer");
 	expect_no(WEB("min_backends: 2, ", A B) BGP, "vip");
 	disable_first("web/a");
 	expect(WEB("", A) BGP, "withdrawn: pool web would have no usable backend");
