@@ -32,7 +32,8 @@ timeouts:
     tcp_closing: 60
     udp_new: 30
     udp: 120
-    drain: 3600
+    # Without this limit, a drain ends no TCP connection that lbhost lists.
+    # drain: 3600
 
 # BIRD announces the VIPs. On one segment, `announce: {arp: true}` can do that instead.
 bgp:

@@ -199,6 +199,7 @@ add_library(lbnode_homes_core STATIC
     homes/core/agents.c
     homes/core/conn_list.c
     homes/core/list_import.c
+    homes/core/listed_drains.c
     homes/core/removed_vips.c
     homes/core/all_homes.c
     homes/core/summary.c)

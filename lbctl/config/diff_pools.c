@@ -225,6 +225,7 @@ static void diff_removed_backend(const struct hf_comparison *c,
 				 const struct hf_config_pool *next, const Holdfast__BackendState *b)
 {
 	const struct hf_config_pool *other = find_other_pool(c, running, b);
+	const uint32_t limit_s = c->next->timeouts.drain_limit_ms / 1000;
 
 	if (other)
 		hf_change_add(c->changes, "backend", 0,
@@ -232,8 +233,8 @@ static void diff_removed_backend(const struct hf_comparison *c,
 			      b->pool, b->name, other->name);
 	else
 		hf_change_add(c->changes, "backend", hf_count_flows(c, b->pool, b->name),
-			      "- %s/%s: its flows drain, for %u s at most%s", b->pool, b->name,
-			      c->next->timeouts.drain_ms / 1000,
+			      "- %s/%s: its flows drain%s%s", b->pool, b->name,
+			      limit_s ? HF_FORMAT(", for %u s at most", limit_s) : "",
 			      next && hf_config_has_discovery(&next->discover)
 				      ? ", unless the pool's source reports it"
 				      : "");

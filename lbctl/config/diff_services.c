@@ -7,6 +7,7 @@
 
 #include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
+#include "lib/base/format.h"
 
 static char *format_service(const char *vips, const char *protocol, const char *ports,
 			    char text[HF_SERVICE_TEXT])
@@ -37,16 +38,17 @@ static void diff_removed_service(const struct hf_comparison *c, const Holdfast__
 {
 	char text[HF_SERVICE_TEXT];
 	struct hf_prefix vips;
+	const uint32_t limit_s = c->next->timeouts.drain_limit_ms / 1000;
 	bool has_others = false;
 
 	hf_prefix_parse(s->address, &vips);
 	HF_EACH_IN (other, c->next->services, c->next->service_count)
 		has_others |= hf_prefix_equal(&other->vips, &vips);
-	hf_change_add(
-		c->changes, "service", hf_count_flows(c, s->pool, NULL),
-		"- %s: new connections are refused, and open ones in pool %s end after %u s%s",
-		format_running_service(s, text), s->pool, c->next->timeouts.drain_ms / 1000,
-		has_others ? "" : "; then the address is withdrawn");
+	hf_change_add(c->changes, "service", hf_count_flows(c, s->pool, NULL),
+		      "- %s: new connections are refused, and open ones in pool %s %s%s",
+		      format_running_service(s, text), s->pool,
+		      limit_s ? HF_FORMAT("end after %u s", limit_s) : "drain",
+		      has_others ? "" : "; then the address is withdrawn");
 }
 
 /* Reports a service of the new configuration if it is new or gets another pool. If it already runs,

@@ -16,6 +16,7 @@
 
 #include "lbnode/forwarding/internal.h"
 #include "lbnode/forwarding/pools_internal.h"
+#include "lbnode/homes/core/listed_drains.h"
 #include "lbnode/network/core/network.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/log.h"
@@ -444,6 +445,9 @@ void hf_forwarding_on_sweep_done(struct hf_forwarding *f, const uint32_t *pin_co
 {
 	while (hf_pools_purge_step(f->pools))
 		; /* finish now: the next call frees ids that tables may still refer to */
+	if (!f->plan->config->timeouts.drain_limit_ms)
+		hf_listed_drains_prolong(&f->pools->homes->agents, f->backends,
+					 &f->pools->memberships, &f->pools->service_drains, now);
 	hf_backends_on_sweep_done(f->backends, pin_counts, sweep_start, now, remove_drained_backend,
 				  f);
 	for (uint32_t id = 1; id < f->backends->id_end; id++) {

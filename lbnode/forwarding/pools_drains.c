@@ -11,6 +11,7 @@
  * Its `is_down` gives those nodes the backend's health.
  */
 #include <stdio.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lbnode/bpf/maps/service_key.h"
@@ -92,7 +93,8 @@ void hf_pools_publish_drains(const struct hf_pools *p, const struct hf_kv_access
 		    !hf_backend_exists(hf_backends_get(p->backends, member->backend)))
 			continue;
 		drain = hf_pools_describe_member(p, member);
-		published_count += hf_publish_drain(&drain, member->drain_end, kv);
+		published_count += hf_publish_drain(
+			&drain, HF_MS(MAX(member->drain_end.ms, member->listed_until.ms)), kv);
 	}
 }
 
@@ -244,6 +246,7 @@ uint32_t hf_pools_learn_backend_drains(struct hf_pools *p, struct hf_backends *b
 
 		if (pool < 0 || drain.still_serves)
 			continue;
+		member.listed_until.ms = MIN(member.drain_end.ms, kv->now.ms + HF_LISTED_DRAIN_MS);
 		member.backend = hf_backends_add_draining(backends, &drain.backend, kv->now,
 							  member.drain_end);
 		if (member.backend && !hf_memberships_find(&p->memberships, pool, member.backend))

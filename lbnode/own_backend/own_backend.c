@@ -253,13 +253,25 @@ static bool may_have_connections(void *l2_announcer, const struct hf_prefix *vip
 	       !hf_l2_announcer_is_removed_and_foreign(l2_announcer, &vips->address);
 }
 
+/* Returns whether connections that the own backend lists prolong a drain. */
+static bool has_listed_drain(const struct hf_own_backend_deps *deps, struct hf_ms now)
+{
+	for (uint32_t id = 1; id < deps->backends->id_end; id++)
+		if (now.ms < hf_backends_get(deps->backends, id)->listed_until.ms &&
+		    hf_forwarding_is_own_backend(deps->forwarding, id))
+			return true;
+	return false;
+}
+
 /* Returns whether VIPs that are no longer wanted may still have connections. */
 static bool are_removed_vips_draining(const struct hf_own_backend *o)
 {
 	/* A reboot has ended all connections. It shows at the first tick, when `command` is still
 	 * NULL: lbhost's programs are not attached. */
 	return !o->has_drained_all_vips &&
-	       hf_now().ms < o->options_changed_at.ms + o->deps.lbnode->config->timeouts.drain_ms &&
+	       (hf_now().ms <
+			o->options_changed_at.ms + o->deps.lbnode->config->timeouts.drain_ms ||
+		has_listed_drain(&o->deps, hf_now())) &&
 	       (o->command || is_lbhost_attached(o->deps.lbnode->instance));
 }
 

@@ -373,7 +373,8 @@ struct hf_config_metrics {
 struct hf_config_timeouts {
 	uint32_t tcp_embryonic_ms, tcp_established_ms, tcp_closing_ms;
 	uint32_t udp_new_ms, udp_ms;
-	uint32_t drain_ms;
+	uint32_t drain_limit_ms; /* the key `drain`; 0: listed TCP connections have no limit */
+	uint32_t drain_ms;	 /* how long all other flows drain: that key, or an hour */
 };
 
 /* One line: "FILE:LINE: KEY: what is wrong, and what is allowed". */

@@ -250,7 +250,7 @@ static const struct hf_config_key timeouts_keys[] = {
 	{ "tcp_closing", TIMEOUT(60000), IN(timeouts, tcp_closing_ms), UNHASHED },
 	{ "udp_new", TIMEOUT(30000), IN(timeouts, udp_new_ms), UNHASHED },
 	{ "udp", TIMEOUT(120000), IN(timeouts, udp_ms), UNHASHED },
-	{ "drain", TIMEOUT(HOUR), IN(timeouts, drain_ms), UNHASHED },
+	{ "drain", TIMEOUT(0), IN(timeouts, drain_limit_ms), UNHASHED },
 	{ .name = NULL },
 };
 

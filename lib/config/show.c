@@ -41,9 +41,10 @@ static void show_limits(FILE *out, const struct hf_config *config)
 		(unsigned long)pins, (unsigned long)(pins * HF_CONFIG_PIN_BYTES >> 20));
 	fprintf(out,
 		"timeouts: embryonic %u s, established %u s, closing %u s, new UDP %u s, UDP %u s, "
-		"drain %u s\n",
+		"drain %u s%s\n",
 		t->tcp_embryonic_ms / 1000, t->tcp_established_ms / 1000, t->tcp_closing_ms / 1000,
-		t->udp_new_ms / 1000, t->udp_ms / 1000, t->drain_ms / 1000);
+		t->udp_new_ms / 1000, t->udp_ms / 1000, t->drain_ms / 1000,
+		t->drain_limit_ms ? "" : " (listed TCP connections: no limit)");
 }
 
 /* Leaves out the bytes of `send`, which may hold a password. */

@@ -10,6 +10,8 @@
 
 #include "lib/config/internal.h"
 
+#define DEFAULT_DRAIN_MS 3600000
+
 static int validate_node_name(const struct hf_yaml_node *root, struct hf_config_node *node)
 {
 	const char *written = hf_yaml_get_text(root, "node.name");
@@ -63,6 +65,7 @@ int hf_config_validate(const struct hf_yaml_node *root, struct hf_config *config
 {
 	const struct hf_yaml_node *w;
 
+	config->timeouts.drain_ms = config->timeouts.drain_limit_ms ?: DEFAULT_DRAIN_MS;
 	if (hf_config_validate_cluster(root, config) < 0 || validate_node(root, &config->node) < 0)
 		return -EINVAL;
 	if (hf_config_validate_pools(root, config) < 0 ||

@@ -536,6 +536,7 @@ void hf_agents_on_fetch_done(struct hf_agents *agents, uint16_t id,
 	agent->has_ever_sent_list = true;
 	agent->connections = result->connections;
 	agent->unpinned = result->unpinned;
+	agent->drains = result->drains;
 	hf_removed_vips_merge_usage(&agent->removed_vips, &result->removed_vips);
 	update_reconciled(agents, agent, result);
 }

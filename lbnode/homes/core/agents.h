@@ -19,6 +19,7 @@
 
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/homes/core/conn_list.h"
+#include "lbnode/homes/core/listed_drains.h"
 #include "lbnode/homes/core/removed_vips.h"
 #include "lib/backend/connection_list.h"
 #include "lib/net/address.h"
@@ -84,6 +85,9 @@ struct hf_agent_state {
 	struct hf_conn_list always_pinned_conns;
 	/* Which removed VIPs still have connections here. */
 	struct hf_removed_vips_usage removed_vips;
+	struct hf_listed_drains drains; /* the drains that have connections in the last list */
+	/* Set by the caller: until then a drain needs lists, even if no pool has homes. */
+	struct hf_ms needs_lists_until;
 
 	/* The remaining fields are private to agents.c. `visibility_seq` changes when lbhost finds
 	 * sockets to be visible or hidden; `listed_visibility_seq` is its value at the last
@@ -191,6 +195,7 @@ struct hf_fetch_result {
 	 * part. The last are in `hidden_services`, too. */
 	uint32_t visible_services, hidden_services, partly_hidden_services;
 	struct hf_removed_vips_usage removed_vips;
+	struct hf_listed_drains drains;
 };
 
 /* Returns whether the lbhost process that got this request still runs. */

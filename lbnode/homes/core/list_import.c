@@ -51,7 +51,8 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 		return false;
 	/* Without connections, the list only shows which services' sockets lbhost can see; those in
 	 * a container are hidden from it. */
-	request.only_services |= needs_no_connections(homes, backend);
+	request.only_services |= needs_no_connections(homes, backend) &&
+				 now.ms >= homes->agents.by_backend[backend].needs_lists_until.ms;
 	*import = (struct hf_list_import){
 		homes,
 		import->sharing,
@@ -127,13 +128,12 @@ static bool store_connection(struct hf_list_import *import, struct hf_listed_con
 	return import->quota_used <= import->quota;
 }
 
-/* Stores a connection of a pool without homes, if it has a pin and the backend is in several pools.
- * A pin does not store its pool, so pin_marks.c needs the entry to tell which one it belongs
- * to. */
+/* Stores a connection of a pool without homes, if it has a pin. A pin does not store its pool, so
+ * pin_marks.c needs the entry to tell which one it belongs to. It also keeps the connection from
+ * being counted twice. */
 static void store_always_pinned(struct hf_list_import *import, struct hf_listed_conn entry)
 {
-	if (hf_memberships_has_several(import->homes->memberships, import->backend) &&
-	    hf_sharing_lookup_pin(import->sharing, (uint64_t)entry.flow_hash << 8))
+	if (hf_sharing_lookup_pin(import->sharing, (uint64_t)entry.flow_hash << 8))
 		hf_conn_list_add(&import->always_pinned_conns, entry);
 }
 
@@ -161,6 +161,8 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 		      !hf_all_homes_may_serve_pool(homes, s->pool, import->backend)))
 		return true;
 	import->result.connections++;
+	hf_listed_drains_add(&import->result.drains, s,
+			     hf_memberships_find(homes->memberships, s->pool, import->backend));
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&
 	    !homes->pool[s->pool].can_have_homes) {
 		store_always_pinned(import, entry);

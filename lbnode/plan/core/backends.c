@@ -190,7 +190,8 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	uint16_t id = hf_backends_id(b, usable->member.identity);
 	struct hf_backend_info *info;
 
-	if (id == HF_NO_BACKEND && usable->drain_left.ms <= 0)
+	if (id == HF_NO_BACKEND && usable->drain_left.ms <= 0 &&
+	    !(b->admits_overdue && usable->state == HF_USABLE_DRAINED))
 		return 0;
 	id = assign_id(b, pool, &usable->member);
 	if (id == HF_NO_BACKEND)
@@ -306,6 +307,7 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 	if (!saved)
 		return -ENOMEM;
 	drain_all(b, now, HF_MS(plan->config->timeouts.drain_ms));
+	b->admits_overdue = !b->id_end && !plan->config->timeouts.drain_limit_ms;
 	b->has_cookie_pool = false;
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
 		b->has_cookie_pool |= plan->config->pools[p].cookie_bits > 0;

@@ -2,8 +2,8 @@
 /*
  * Assigns 16-bit ids to the backends of the plan (the pools' current members). **Pins**, the
  * entries of the flow table, refer to backends by these ids. So a backend keeps its id over reloads
- * and restarts. After it has left the plan, it keeps the id until its flows have ended or the drain
- * timeout has passed. A **sweep** is one pass over the whole flow table, which counts each
+ * and restarts. After it has left the plan, it keeps the id until its flows have ended or its drain
+ * has ended. A **sweep** is one pass over the whole flow table, which counts each
  * backend's pins.
  *
  *                    in the plan                    not in it any more
@@ -59,6 +59,8 @@ struct hf_backend_info {
 	enum hf_backend_state state;
 	uint64_t identity;
 	struct hf_ms drain_started, drain_until; /* valid while DRAINING */
+	/* Until then, listed connections prolong one of its drains (homes/core/listed_drains.h). */
+	struct hf_ms listed_until;
 	bool is_down; /* SERVING, but down in all its pools, so that it gets no new flows */
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
@@ -84,6 +86,9 @@ struct hf_backends {
 	 * flows by a server ID in TCP cookies, which needs no pin. In both cases a backend without
 	 * pins may still have flows, so its drain lasts the full timeout. */
 	bool may_lack_pins, has_cookie_pool;
+	/* A backend gets an id although its drain is overdue, since it may still list connections.
+	 * That holds for a node's first plan, unless `timeouts.drain` is set. */
+	bool admits_overdue;
 };
 
 /* Returns NULL if out of memory. The caller frees the result with hf_backends_delete(). */

@@ -121,8 +121,10 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	 * disagree would count as a change in every round. */
 	if (!is_new && membership->drain_end.ms == drain->drain_end.ms)
 		return false;
-	has_changed = is_new || membership->is_down_elsewhere != drain->is_down_elsewhere;
+	has_changed = is_new || membership->is_overdue ||
+		      membership->is_down_elsewhere != drain->is_down_elsewhere;
 	membership->state = HF_IN_POOL_DRAINING;
+	membership->is_overdue = false;
 	membership->drain_end = drain->drain_end;
 	membership->is_down_elsewhere = drain->is_down_elsewhere;
 	if (is_new)
@@ -172,7 +174,25 @@ static struct hf_membership membership_of(const struct hf_backend_status *usable
 	return m;
 }
 
-static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t pool_id,
+/* Lets an operator's drain go on while the backend lists connections. A drain that is new to this
+ * node may be overdue already, so it waits for a list. `old` is NULL if the node had no such
+ * membership. */
+static void keep_listed_drain(struct hf_membership *drain, const struct hf_membership *old,
+			      struct hf_ms now)
+{
+	if (!old || hf_membership_is_in_use(old))
+		drain->listed_until.ms = now.ms + HF_LISTED_DRAIN_MS;
+	else if (old->state == HF_IN_POOL_DRAINING)
+		drain->listed_until = old->listed_until;
+	if (drain->state == HF_IN_POOL_REMOVED && now.ms < drain->listed_until.ms) {
+		drain->state = HF_IN_POOL_DRAINING;
+		drain->is_overdue = true;
+	}
+}
+
+/* `old_set` is NULL if `timeouts.drain` limits all drains. */
+static int add_pool(struct hf_memberships *m, const struct hf_memberships *old_set,
+		    const struct hf_plan_pool *pool, uint16_t pool_id,
 		    const struct hf_backends *backends, struct hf_ms now)
 {
 	int err = 0;
@@ -184,8 +204,13 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 		membership.pool = pool_id;
 		membership.backend = hf_backends_id(backends, u->member.identity);
 		/* Skip a backend that has no id any more, because it has finished draining. */
-		if (membership.backend != HF_NO_BACKEND)
-			err = hf_memberships_add(m, &membership);
+		if (membership.backend == HF_NO_BACKEND)
+			continue;
+		if (old_set && u->state == HF_USABLE_DRAINED && !u->resets_connections)
+			keep_listed_drain(&membership,
+					  hf_memberships_find(old_set, pool_id, membership.backend),
+					  now);
+		err = hf_memberships_add(m, &membership);
 	}
 	return err;
 }
@@ -329,7 +354,8 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		err = add_pool(&rebuilt, &plan->pools[i], pool_ids[i], backends, now);
+		err = add_pool(&rebuilt, plan->config->timeouts.drain_limit_ms ? NULL : m,
+			       &plan->pools[i], pool_ids[i], backends, now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		first_successor[i] = successor_count;
 	/* Go backwards, so that each pool ends up with its lowest index. */
@@ -357,15 +383,22 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 
 bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 {
-	bool ended = false;
+	bool has_changed = false;
 
 	for (uint32_t i = 1; i <= m->count; i++) {
-		if (m->all[i].state != HF_IN_POOL_DRAINING || now.ms < m->all[i].drain_end.ms)
+		struct hf_membership *drain = &m->all[i];
+
+		if (drain->state != HF_IN_POOL_DRAINING || now.ms < drain->drain_end.ms)
 			continue;
-		m->all[i].state = HF_IN_POOL_REMOVED;
-		ended = true;
+		has_changed |= !drain->is_overdue;
+		drain->is_overdue = true;
+		if (now.ms < drain->listed_until.ms)
+			continue;
+		drain->state = HF_IN_POOL_REMOVED;
+		drain->drain_end = now;
+		has_changed = true;
 	}
-	return ended;
+	return has_changed;
 }
 
 void hf_memberships_remove_backend(struct hf_memberships *m, uint16_t backend)

@@ -22,11 +22,19 @@
 #include "lib/base/hash_table.h"
 #include "lib/base/time.h"
 
+/* A drain lasts this long after a backend last listed one of its connections. That is ample time
+ * for a node that starts to fetch a list of its own. */
+#define HF_LISTED_DRAIN_MS 300000
+
 struct hf_membership {
 	uint16_t pool, backend; /* ids of the pool and of the backend */
 	enum hf_pool_member_state state;
 	/* When the drain ends (HF_IN_POOL_DRAINING), or when it ended (HF_IN_POOL_REMOVED). */
 	struct hf_ms drain_end;
+	/* TCP connections stay until then, even after `drain_end` (homes/core/listed_drains.h). The
+	 * drain is then overdue, and UDP flows move away. */
+	struct hf_ms listed_until;
+	bool is_overdue;
 	uint32_t next; /* index of the backend's next membership; 0: it has no more */
 	/* For a draining backend: no program answers UDP there, so UDP flows should move away.
 	 * Either its server process has stopped, or it is a Kubernetes worker that has left the
@@ -58,13 +66,15 @@ static inline bool hf_membership_has_left(const struct hf_membership *membership
 	return membership->state == HF_IN_POOL_REMOVED && !membership->is_in_plan;
 }
 
-/* Returns the state to write into the data plane. A draining backend that no longer answers is
- * written as HF_IN_POOL_DOWN, so that its UDP flows move away and only its TCP connections stay. */
+/* Returns the state to write into the data plane. A draining backend that no longer answers, or
+ * is overdue, is written as HF_IN_POOL_DOWN, so that its UDP flows move away and only its TCP
+ * connections stay. */
 static inline enum hf_pool_member_state
 hf_membership_dataplane_state(const struct hf_membership *membership)
 {
 	if (membership->state == HF_IN_POOL_DRAINING &&
-	    (membership->has_no_udp_server || membership->is_down_elsewhere))
+	    (membership->has_no_udp_server || membership->is_down_elsewhere ||
+	     membership->is_overdue))
 		return HF_IN_POOL_DOWN;
 	return membership->state;
 }
@@ -113,7 +123,7 @@ bool hf_memberships_extend_drain(struct hf_memberships *memberships,
 uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *memberships,
 					      struct hf_ms until);
 
-/* Ends the drains whose time is up. Returns whether there were any. */
+/* Ends the drains whose time is up, or marks them as overdue. Returns whether a state changed. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);
 
 /* Removes the backend from all pools. Call it before its id is reused. */

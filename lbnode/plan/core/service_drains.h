@@ -2,7 +2,7 @@
 /*
  * Tracks services that were removed from the configuration. Such a service drains until the drain
  * timeout: its existing flows continue with the Maglev table that it last had, and new flows are
- * refused. No I/O.
+ * refused. Listed connections prolong that (homes/core/listed_drains.h). No I/O.
  */
 #ifndef HF_LBNODE_PLAN_SERVICE_DRAINS_H
 #define HF_LBNODE_PLAN_SERVICE_DRAINS_H
