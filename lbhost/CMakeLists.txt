@@ -40,6 +40,8 @@ add_executable(lbhost
     setup/manual_setup.c
     setup/enable.c
     setup/local_route.c
+    setup/options.c
+    setup/outage.c
     setup/setup.c
     vips.c)
 target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::JANSSON

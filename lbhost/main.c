@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <net/if.h>
 #include <netinet/in.h>
+#include <obstack.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "lbhost/leave.h"
 #include "lbhost/load/cpu.h"
 #include "lbhost/setup/enable.h"
+#include "lbhost/setup/options.h"
 #include "lbhost/setup/setup.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -28,7 +30,7 @@ struct settings {
 	/* --from: source of the doctor's test connections; family 0: not given. */
 	struct hf_address client;
 	enum { RUN, ENABLE, DISABLE } command;
-	char *const *arguments; /* the command line's arguments, without the program's name */
+	struct hf_host_command change; /* for `enable` and `disable` */
 };
 
 static void parse_interface(void *context, const char *name, struct argp_state *state)
@@ -241,22 +243,43 @@ static void check_mappings(const struct hf_host_settings *s, struct argp_state *
 				   HF_ADDRESS_STR(&s->mapping[i].vip));
 }
 
+static void check_host_settings(const struct hf_host_settings *s, struct argp_state *state)
+{
+	if (!s->cookie.bits != !s->cookie.key_file)
+		argp_error(state, "--cookie and --cookie-key go together");
+	check_mappings(s, state);
+}
+
+/* The options of `enable` and `disable` are checked later, together with the stored ones. */
 static void check_settings(void *context, struct argp_state *state)
 {
 	const struct settings *settings = context;
 	const struct hf_host_settings *s = &settings->host;
 
-	if (settings->command == DISABLE)
+	if (settings->change.replaces && settings->command != ENABLE)
+		argp_error(state, "--replace needs `enable`");
+	if (settings->command != RUN)
 		return;
-	if (settings->command == ENABLE && !s->allowed_count[HF_HOST_NODE])
-		argp_error(state, "`enable` needs --nodes, the prefix of the nodes' tunnels");
-	if (settings->command == RUN && (!s->interface_count || !s->allowed_count[HF_HOST_NODE]))
+	if (!s->interface_count || !s->allowed_count[HF_HOST_NODE])
 		argp_error(state, "at least one --interface and one --allow are needed");
-	if ((settings->command == ENABLE || s->sets_up) && !s->allowed_count[HF_HOST_VIP])
+	if (s->sets_up && !s->allowed_count[HF_HOST_VIP])
 		argp_error(state, "--vip is needed to set up this host: each VIP that it serves");
-	if (!s->cookie.bits != !s->cookie.key_file)
-		argp_error(state, "--cookie and --cookie-key go together");
-	check_mappings(s, state);
+	check_host_settings(s, state);
+}
+
+static void check_service_settings(const struct settings *settings, struct argp_state *state)
+{
+	const struct hf_host_settings *s = &settings->host;
+
+	if (settings->command == DISABLE &&
+	    (!s->allowed_count[HF_HOST_NODE] || !s->allowed_count[HF_HOST_VIP]))
+		argp_error(state, "a backend needs one --nodes and one --vip; `lbhost disable` "
+				  "without options removes all");
+	if (!s->allowed_count[HF_HOST_NODE])
+		argp_error(state, "`enable` needs --nodes, the prefix of the nodes' tunnels");
+	if (!s->allowed_count[HF_HOST_VIP])
+		argp_error(state, "--vip is needed to set up this host: each VIP that it serves");
+	check_host_settings(s, state);
 }
 
 static int show_statistics(void *context, const struct hf_daemon_options *options)
@@ -302,19 +325,18 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 {
 	struct settings *s = context;
 
-	s->host.instance = options->instance;
+	s->host.instance = s->change.instance = options->instance;
 	if (s->command == DISABLE)
-		return hf_host_disable();
+		return hf_host_disable(&s->change);
 	if (s->vip_with_host_bits)
 		hf_warning("--vip %s has host bits, and stands for the whole prefix",
 			   s->vip_with_host_bits);
 	if (s->command == ENABLE)
-		return hf_host_enable(&s->host, s->arguments);
+		return hf_host_enable(&s->change);
 	return (s->host.sets_up ? hf_setup_omit_bad_vips(&s->host) : 0) ?: hf_host_run(&s->host);
 }
 
-static struct settings parsed_settings = { .host = { .gue_port = HF_GUE_PORT,
-						     .metrics.port = METRICS_PORT } };
+static struct settings parsed_settings;
 
 static const struct hf_program_option own_options[] = {
 	{ .name = "interface",
@@ -395,6 +417,12 @@ static const struct hf_program_option own_options[] = {
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
 	  .parse = parse_metrics },
+	{ .name = "replace",
+	  .help = "With `enable`: remove the former options that are not given again",
+	  .flag = &parsed_settings.change.replaces },
+	{ .name = "allow-outage",
+	  .help = "With `enable` or `disable`: go on although open connections break",
+	  .flag = &parsed_settings.change.allows_outage },
 	{ .name = "doctor",
 	  .help = "Connect to each VIP and port through this host's own programs, and check "
 		  "everything else that it needs to answer clients",
@@ -426,6 +454,35 @@ static const struct hf_program_option own_options[] = {
 	{ .name = NULL },
 };
 
+static void set_defaults(struct hf_host_settings *s)
+{
+	*s = (struct hf_host_settings){ .gue_port = HF_GUE_PORT, .metrics.port = METRICS_PORT };
+	hf_address_parse("127.0.0.1", &s->metrics.address);
+}
+
+/* Parses a text of options for `enable` and `disable`. The settings point into a copy of it, which
+ * lasts until the program ends. */
+static void parse_text(const char *text, bool must_be_complete, struct hf_host_settings *result)
+{
+	static struct obstack values;
+	/* All that argp_error() needs. */
+	struct argp_state state = { &(struct argp){ 0 }, .name = "lbhost", .err_stream = stderr };
+	struct hf_host_option o;
+
+	if (!values.chunk)
+		obstack_specify_allocation(&values, 0, 0, malloc, free);
+	set_defaults(&parsed_settings.host);
+	while (hf_host_option_next(own_options, &text, &o)) {
+		const char *value = obstack_copy0(&values, o.value, o.end - o.value);
+
+		if (o.known)
+			hf_program_option_store(o.known, &parsed_settings, value, &state);
+	}
+	if (must_be_complete)
+		check_service_settings(&parsed_settings, &state);
+	*result = parsed_settings.host;
+}
+
 int main(int argc, char **argv)
 {
 	static const struct hf_daemon_program lbhost = {
@@ -435,10 +492,12 @@ int main(int argc, char **argv)
 			 "Its BPF programs keep running when lbhost is stopped, until --detach.",
 		.epilog =
 			"`enable` makes this host a backend, also after a reboot. It needs --nodes "
-			"and --vip, and takes other options, too. `disable` undoes this. Without "
+			"and --vip, and takes other options, too. Each further `enable` adds "
+			"options. `disable` removes the options that it is given, or else undoes "
+			"all. Without "
 			"`enable`, the VIPs must be addresses of this host, usually on its "
 			"loopback interface.",
-		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
+		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable [--vip=PREFIX]",
 		.parse_argument = parse_command,
 		.instance = HF_HOST_INSTANCE,
 		.instance_doc = "Name under /sys/fs/bpf/holdfast",
@@ -448,7 +507,8 @@ int main(int argc, char **argv)
 		.run = run_host,
 	};
 
-	parsed_settings.arguments = argv + 1;
-	hf_address_parse("127.0.0.1", &parsed_settings.host.metrics.address);
+	parsed_settings.change =
+		(struct hf_host_command){ argv + 1, .table = own_options, .parse = parse_text };
+	set_defaults(&parsed_settings.host);
 	return hf_daemon_main(&lbhost, &parsed_settings, argc, argv);
 }

@@ -19,7 +19,7 @@ enable_be1() { # OPTION...: besides those that each backend needs
     for x in $NODE_NAMES; do options+=(--nodes "${SOURCE4[$x]}" --nodes "${SOURCE6[$x]}"); done
     # It learns a route to each VIP by BGP, which must not count more than the prefix.
     options+=(--vip 203.0.113.0/26 --vip 2001:db8:cafe::/64)
-    expect "lbhost enable" run_lbhost enable "${options[@]}" "$@"
+    expect "lbhost enable" run_lbhost enable --replace "${options[@]}" "$@"
     start_enabled
 }
 

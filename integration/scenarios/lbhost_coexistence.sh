@@ -14,9 +14,9 @@ at_exit 'in_ns be1 ip link set spine1 xdp off'
 
 warns_of_host_bits() { run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip/24" 2>&1 | grep 'warning.*has host bits'; }
 expect "a prefix with host bits is accepted, with a warning" warns_of_host_bits
-expect "lbhost enable" run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip" --port "$vip:443=8443"
-enables_again() { run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip" | grep "removed.*--port $vip:443=8443"; }
-expect "a second enable says what it removes" enables_again
+expect "lbhost enable" run_lbhost enable --replace --nodes 198.51.100.0/24 --vip "$vip" --port "$vip:443=8443"
+enables_again() { run_lbhost enable --replace --nodes 198.51.100.0/24 --vip "$vip" | grep "removed.*--port $vip:443=8443"; }
+expect "enable --replace says what it removes" enables_again
 
 # The responder has ports 8080, 8007 and 8053. Two of the VIP's ports lead to one of them.
 ports=(--port "$vip:81=8080/tcp" --port "$vip:80=8080/tcp" --port "$vip:54=8053/udp" --port "$vip:53=8053/udp")

@@ -31,6 +31,13 @@ for vip in "${VIPS[@]}"; do expect_within 30 "it serves $vip" serves "$vip"; don
 expect_within 10 "and by UDP" answers_dns "${VIPS[0]}"
 start_load 300
 a_round
+has_option() { grep -F -e "$1" "$SCRATCH/default/lbhost"; }
+expect "a second enable" run_lbhost enable --vip 192.0.2.201
+expect "it keeps the first VIPs" has_option '--vip 203.0.113.0/26'
+expect_refusal "a VIP with connections is not removed" 1 "would break" run_lbhost disable --vip 203.0.113.0/26
+expect_refusal "nor is its port remapped" 1 "would break" run_lbhost enable --port "${VIPS[0]}:80=9080"
+expect_refusal "nor is the backend disabled" 1 "would break" run_lbhost disable
+expect "a VIP without connections is removed" run_lbhost disable --vip 192.0.2.201
 stop_program be1 lbhost
 start_enabled
 a_round

@@ -16,6 +16,8 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
 #include "lib/backend/options_file.h"
+#include "lbhost/setup/options.h"
+#include "lbhost/setup/outage.h"
 #include "lbhost/setup/setup.h"
 #include "lbhost/vips.h"
 #include "lib/nic/nic.h"
@@ -26,6 +28,7 @@
 
 #define SET_UP	    "--set-up"
 #define NODE_WAIT_S 5
+#define TOO_MANY    "too many options for " HF_LBHOST_OPTIONS_FILE "; use larger prefixes"
 
 /* Characters that need no quotes, neither in /etc/default/lbhost nor when systemd splits the
  * options into words. */
@@ -42,7 +45,7 @@ static bool append_argument(char options[HF_LBHOST_OPTIONS_SIZE], const char *ar
 		return false;
 	}
 	if (used + strlen(argument) + 2 > HF_LBHOST_OPTIONS_SIZE) {
-		hf_error("too many options for " HF_LBHOST_OPTIONS_FILE "; use larger prefixes");
+		hf_error(TOO_MANY);
 		return false;
 	}
 	sprintf(options + used, "%s%s", used ? " " : "", argument);
@@ -92,15 +95,22 @@ static void find_uplinks(struct hf_host_settings *s)
 			add_interface(s, a->ifa_name);
 }
 
-/* Adds the uplinks, and the interfaces that lead to nodes and to clients. */
-static int find_interfaces(struct hf_host_settings *s)
+/* Adds the uplinks, and the interfaces that lead to nodes and to clients. If `s` has interfaces
+ * already, only adds those that lead to nodes which `old` lacks. */
+static int find_interfaces(struct hf_host_settings *s, const struct hf_host_settings *old)
 {
-	find_uplinks(s);
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_NODE]; i++)
-		hf_next_hop_for_each_interface(&s->allowed[HF_HOST_NODE][i].address, add_interface,
-					       s);
-	hf_next_hop_for_each_interface(hf_vips_default_client(4), add_interface, s);
-	hf_next_hop_for_each_interface(hf_vips_default_client(6), add_interface, s);
+	const bool had_none = !s->interface_count;
+
+	if (had_none)
+		find_uplinks(s);
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_NODE]; i++) {
+		const struct hf_address *node = &s->allowed[HF_HOST_NODE][i].address;
+
+		if (had_none || !hf_host_allows(old, HF_HOST_NODE, node))
+			hf_next_hop_for_each_interface(node, add_interface, s);
+	}
+	for (uint32_t family = 4; had_none && family <= 6; family += 2)
+		hf_next_hop_for_each_interface(hf_vips_default_client(family), add_interface, s);
 	if (s->interface_count)
 		return 0;
 	hf_error("there is no route to the nodes; give the interface on which tunnels arrive by "
@@ -112,7 +122,9 @@ static int check_interfaces_exist(const struct hf_host_settings *s)
 {
 	for (uint32_t i = 0; i < s->interface_count; i++)
 		if (!if_nametoindex(s->interface[i])) {
-			hf_error("there is no interface %s; `ip link` lists them", s->interface[i]);
+			hf_error("there is no interface %s; `ip link` lists them, and `lbhost "
+				 "disable --interface %s` removes a former one",
+				 s->interface[i], s->interface[i]);
 			return -ENODEV;
 		}
 	return 0;
@@ -127,18 +139,46 @@ static bool add_instance(char options[HF_LBHOST_OPTIONS_SIZE], const char *insta
 	       (append_argument(options, "--instance") && append_argument(options, instance));
 }
 
-static bool write_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_host_settings *s,
-			  char *const *arguments, bool has_interface_option)
+/* Whether an option belongs to the service, and not to the command that changes it. */
+static bool is_for_service(const struct hf_host_option *o)
+{
+	return o->name[0] && strcmp(o->name, "replace") != 0 &&
+	       strcmp(o->name, "allow-outage") != 0 && strcmp(o->name, "set-up") != 0;
+}
+
+/* Copies the service's options from `text`, except one of the name `omitted`. */
+static void copy_options(const struct hf_host_command *c, char options[HF_LBHOST_OPTIONS_SIZE],
+			 const char *text, const char *omitted)
+{
+	struct hf_host_option o;
+
+	options[0] = '\0';
+	while (hf_host_option_next(c->table, &text, &o))
+		if (is_for_service(&o) && strcmp(o.name, omitted) != 0)
+			hf_host_option_append(options, &o);
+}
+
+static int read_typed_options(const struct hf_host_command *c, char options[HF_LBHOST_OPTIONS_SIZE],
+			      const char *omitted)
+{
+	char text[HF_LBHOST_OPTIONS_SIZE] = "";
+
+	for (char *const *argument = c->arguments; *argument; argument++)
+		if (!append_argument(text, *argument))
+			return -EINVAL;
+	copy_options(c, options, text, omitted);
+	return 0;
+}
+
+/* Completes `options`, which have the first `named_count` interfaces of `s`. */
+static bool complete_options(char options[HF_LBHOST_OPTIONS_SIZE], const struct hf_host_settings *s,
+			     uint32_t named_count)
 {
 	if (s->cookie.key_file && s->cookie.key_file[0] != '/') {
 		hf_error("--cookie-key %s: the service needs the whole path", s->cookie.key_file);
 		return false;
 	}
-	for (; *arguments; arguments++)
-		if (strcmp(*arguments, "enable") != 0 && strcmp(*arguments, SET_UP) != 0 &&
-		    !append_argument(options, *arguments))
-			return false;
-	for (uint32_t i = 0; i < s->interface_count && !has_interface_option; i++)
+	for (uint32_t i = named_count; i < s->interface_count; i++)
 		if (!append_argument(options, "--interface") ||
 		    !append_argument(options, s->interface[i]))
 			return false;
@@ -249,36 +289,69 @@ static void show_hook(const struct hf_host_settings *s)
 	hf_xdp_attempt_close(&attempt);
 }
 
-int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
+/* Checks the new options, and completes them. Fills `s` with their settings. */
+static int prepare_change(const struct hf_host_command *c, struct hf_host_settings *s,
+			  char options[HF_LBHOST_OPTIONS_SIZE], const char *old_options,
+			  bool finds_interfaces)
 {
-	char options[HF_LBHOST_OPTIONS_SIZE] = "", old_options[HF_LBHOST_OPTIONS_SIZE];
-	bool has_interface_option = s->interface_count;
-	int err = hf_preflight_check_capabilities();
+	static struct hf_host_settings old;
+	static char copy[HF_LBHOST_OPTIONS_SIZE];
+	uint32_t named_count;
+	int err;
 
-	hf_preflight_unblock_signals();
-	if (!err)
-		err = read_old_options(old_options);
-	if (!err)
-		err = has_interface_option ? check_interfaces_exist(s) : find_interfaces(s);
-	if (!err)
-		err = hf_setup_check(s);
-	if (!err && !write_options(options, s, arguments, has_interface_option))
+	c->parse(options, true, s);
+	c->parse(c->replaces && c->allows_outage ? "" : old_options, false, &old);
+	s->instance = hf_lbhost_options_instance(strcpy(copy, options)) ?: c->instance;
+	named_count = s->interface_count;
+	err = hf_preflight_check_capabilities();
+	if (!err && (finds_interfaces || !named_count))
+		err = find_interfaces(s, &old);
+	err = err ?: check_interfaces_exist(s) ?: hf_setup_check(s);
+	if (!err && !c->allows_outage)
+		err = hf_host_check_outage(&old, s);
+	if (!err && !complete_options(options, s, named_count))
 		err = -EINVAL;
+	return err;
+}
+
+/* Restarts the service with new options, and prints the result. */
+static int change_service(const struct hf_host_command *c, char options[HF_LBHOST_OPTIONS_SIZE],
+			  const char *old_options, bool finds_interfaces)
+{
+	static struct hf_host_settings s;
+	int err = prepare_change(c, &s, options, old_options, finds_interfaces);
+
 	if (err)
 		return err;
-	warn_of_resets(s);
-	err = install("add");
-	if (!err)
-		err = start_service(options, old_options, s->instance);
+	warn_of_resets(&s);
+	err = install("add") ?: start_service(options, old_options, s.instance);
 	if (err)
 		return err;
 	hf_lbhost_options_print_removed(stdout, old_options, options);
-	show_hook(s);
-	hf_setup_show(stdout, s->instance);
-	warn_of_prefixes(s);
+	show_hook(&s);
+	hf_setup_show(stdout, s.instance);
+	warn_of_prefixes(&s);
 	printf("This host is now a backend, also after a reboot. Options: " HF_LBHOST_OPTIONS_FILE
 	       "\nTo see what is missing: `lbhost --doctor`. To undo this: `lbhost disable`\n");
 	return 0;
+}
+
+int hf_host_enable(const struct hf_host_command *c)
+{
+	char options[HF_LBHOST_OPTIONS_SIZE], old_options[HF_LBHOST_OPTIONS_SIZE],
+		inherited[HF_LBHOST_OPTIONS_SIZE];
+	static struct hf_host_settings typed;
+	const int err = read_old_options(old_options) ?: read_typed_options(c, options, "");
+
+	hf_preflight_unblock_signals();
+	if (err)
+		return err;
+	c->parse(options, false, &typed);
+	copy_options(c, inherited, c->replaces ? "" : old_options, "");
+	if (hf_host_options_inherit(c->table, options, inherited))
+		return change_service(c, options, old_options, !typed.interface_count);
+	hf_error(TOO_MANY);
+	return -EINVAL;
 }
 
 const char *hf_host_enabled_instance(void)
@@ -291,14 +364,27 @@ const char *hf_host_enabled_instance(void)
 	return instance ? instance : HF_HOST_INSTANCE;
 }
 
-int hf_host_disable(void)
+static int remove_options(const struct hf_host_command *c, const char *old_options,
+			  const char *removed)
 {
-	char old_options[HF_LBHOST_OPTIONS_SIZE];
-	int err = hf_preflight_check_capabilities();
+	char options[HF_LBHOST_OPTIONS_SIZE], old[HF_LBHOST_OPTIONS_SIZE];
+	struct hf_host_option missing;
 
-	hf_preflight_unblock_signals();
-	if (!err)
-		err = read_old_options(old_options);
+	copy_options(c, old, old_options, "");
+	if (hf_host_options_subtract(c->table, options, old, removed, &missing))
+		return change_service(c, options, old_options, false);
+	hf_error("nothing has changed, because " HF_LBHOST_OPTIONS_FILE " does not have %.*s",
+		 (int)(missing.end - missing.text), missing.text);
+	return -ENOENT;
+}
+
+static int remove_service(const struct hf_host_command *c, const char *old_options)
+{
+	static struct hf_host_settings old, none;
+	int err;
+
+	c->parse(c->allows_outage ? "" : old_options, false, &old);
+	err = hf_host_check_outage(&old, &none);
 	if (!err && install("is-there") == 0)
 		err = stop_service(hf_host_enabled_instance());
 	if (!err)
@@ -306,4 +392,17 @@ int hf_host_disable(void)
 	if (!err)
 		printf("This host is not a backend any more. All settings are restored.\n");
 	return err;
+}
+
+int hf_host_disable(const struct hf_host_command *c)
+{
+	char old_options[HF_LBHOST_OPTIONS_SIZE], removed[HF_LBHOST_OPTIONS_SIZE];
+	int err = hf_preflight_check_capabilities();
+
+	hf_preflight_unblock_signals();
+	err = err ?: read_old_options(old_options) ?: read_typed_options(c, removed, "instance");
+	if (err)
+		return err;
+	return removed[0] ? remove_options(c, old_options, removed)
+			  : remove_service(c, old_options);
 }

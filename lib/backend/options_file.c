@@ -115,7 +115,7 @@ void hf_lbhost_options_print_removed(FILE *out, const char *old_options, const c
 		while ((rest = copy_next_option(rest, new)) && strcmp(old, new) != 0)
 			;
 		if (!rest)
-			fprintf(out, "removed, since it was not given again: %s\n", old);
+			fprintf(out, "removed the option %s\n", old);
 	}
 }
 

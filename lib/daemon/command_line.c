@@ -95,6 +95,17 @@ static void add_program_options(struct command_line *l)
 	}
 }
 
+void hf_program_option_store(const struct hf_program_option *option, void *settings,
+			     const char *argument, struct argp_state *state)
+{
+	if (option->text)
+		*option->text = argument;
+	if (option->flag)
+		*option->flag = true;
+	if (option->parse)
+		option->parse(settings, argument, state);
+}
+
 static error_t parse_program_option(struct command_line *l, int key, const char *argument,
 				    struct argp_state *state)
 {
@@ -103,12 +114,7 @@ static error_t parse_program_option(struct command_line *l, int key, const char 
 	for (int i = 0; own && own[i].name; i++) {
 		if (key != (own[i].letter ? own[i].letter : KEY_OWN + i))
 			continue;
-		if (own[i].text)
-			*own[i].text = argument;
-		if (own[i].flag)
-			*own[i].flag = true;
-		if (own[i].parse)
-			own[i].parse(l->settings, argument, state);
+		hf_program_option_store(&own[i], l->settings, argument, state);
 		if (own[i].action)
 			l->action = &own[i];
 		return 0;

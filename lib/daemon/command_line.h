@@ -40,6 +40,10 @@ struct hf_program_option {
 	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `action` */
 };
 
+/* Stores an option in the settings. A wrong argument ends the program by argp_error(). */
+void hf_program_option_store(const struct hf_program_option *option, void *settings,
+			     const char *argument, struct argp_state *state);
+
 struct hf_daemon_program {
 	const char *name;
 	const char *about;	  /* --help, before the options: what the program does */

@@ -59,7 +59,8 @@ def enter_namespaces() -> None:
         os.environ["HF_COMPAT"] = "inside"
         os.execvp("unshare", ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child",
                               "--mount-proc", sys.executable, *sys.argv])
-    for kind, path in (("tmpfs", "/run"), ("tmpfs", "/var/lib"), ("bpf", "/sys/fs/bpf")):
+    for kind, path in (("tmpfs", "/run"), ("tmpfs", "/var/lib"), ("tmpfs", "/etc/default"),
+                       ("bpf", "/sys/fs/bpf")):
         subprocess.run(["mount", "-t", kind, kind, path], check=True)
     subprocess.run(["ip", "-batch", "-"], input=NETWORK, text=True, check=True)
 

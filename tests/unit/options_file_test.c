@@ -186,9 +186,8 @@ static void options_that_are_not_given_again_are_named(void **state)
 		out, "--vip=203.0.113.10 --port 203.0.113.10:80=8080 --generic --set-up",
 		"--port=203.0.113.10:80=8081 --vip 203.0.113.10 --set-up");
 	fclose(out);
-	assert_string_equal(text,
-			    "removed, since it was not given again: --port 203.0.113.10:80=8080\n"
-			    "removed, since it was not given again: --generic\n");
+	assert_string_equal(text, "removed the option --port 203.0.113.10:80=8080\n"
+				  "removed the option --generic\n");
 }
 
 int main(void)

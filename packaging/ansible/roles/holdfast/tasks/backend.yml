@@ -28,12 +28,12 @@
       when: _by_hand | bool
 
     - name: Tell what would set it up
-      ansible.builtin.debug: {msg: "lbhost enable {{ _options }}"}
+      ansible.builtin.debug: {msg: "lbhost enable {{ _options }} --replace"}
       changed_when: true
       when: ansible_check_mode and _differs | bool
 
     - name: Set it up
-      ansible.builtin.command: lbhost enable {{ _options }}
+      ansible.builtin.command: lbhost enable {{ _options }} --replace
       when: _differs | bool
   vars:
     _has: "{{ ([''] + _holdfast_options.stdout_lines | default([])) | last | split | join(' ') }}"
