@@ -23,12 +23,12 @@ start_traffic() {
         "${WEB_VIPS[0]},${WEB_VIPS[1]}" "${DNS_VIPS[0]},${DNS_VIPS[1]}"
 }
 
-# It is also made and undone once. Otherwise `lbctl rollback` before any `lbctl apply` would remove
-# the story's backends again.
+# It is also made and rolled back once. Otherwise `lbctl rollback` before any `lbctl apply` would
+# remove the story's backends again.
 prepare_change() {
     sed '/name: be4,/s/weight: 100/weight: 300/' "$RUN/lb1/lab.yaml" >"$CHANGED_CONFIG"
     lbctl lb1 apply "$CHANGED_CONFIG" >/dev/null
-    lbctl lb1 apply "$RUN/lb1/lab.yaml" >/dev/null
+    lbctl lb1 rollback >/dev/null
 }
 
 is_fine_and_busy() {
@@ -77,7 +77,6 @@ show_things_to_try() { # URL
       do:    $lbctl apply $CHANGED_CONFIG
       look:  $lbctl backends --pool web
       undo:  $lbctl rollback
-      A second rollback undoes the first.
 
    To end it all: $(lab_command) down
 END

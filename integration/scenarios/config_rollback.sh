@@ -25,6 +25,14 @@ expect_json "the history has the apply, and no comment" s2 history \
     'length == 2 and (.[0] | .author == "alice" and .state == "current" and (.summary | test("weight: 100 -> 90")))'
 lbctl s2 rollback
 expect "a rollback undoes the apply" files_have 100 100 100
+lbctl s3 rollback
+lbctl s1 rollback --here
+expect "further ones do not bring it back" files_have 100 100 100
+lbctl s1 apply "$(with_weight 91)"
+for _ in 1 2; do lbctl s1 rollback --node s2; done
+expect "nor does a second one of a single node" files_have 91 100 91
+lbctl s1 rollback
+expect "the others can follow that node" files_have 100 100 100
 
 for x in s1 s2 s3; do
     set_weight $x 80
@@ -46,7 +54,8 @@ lbctl s1 apply "$(with_weight 70)"
 reload_own_edit s2
 lbctl s2 rollback >$RUN/printed 2>&1
 expect "on a node that was edited alone, a rollback undoes that edit" test "$(grep -c 'weight: 50}' $RUN/s2.yaml)" = 0
-expect "and keeps the apply" files_have 70 70 70
+lbctl s2 rollback
+expect "and keeps the apply, even if it is repeated" files_have 70 70 70
 expect "and says how to undo that" grep -q 'lbctl rollback --to' $RUN/printed
 reload_own_edit s2
 expect_refusal "on another node, a rollback does not guess" 1 'rollback --node s2' lbctl s1 rollback
@@ -59,7 +68,12 @@ expect "and keeps that edit" grep -q 'weight: 50}' $RUN/s2.yaml
 
 switch_off s3
 expect_within 10 "s1 misses s3" has s1 status 'any(.nodes[]; .state == "dead")'
-for weight in 61 62; do lbctl s1 apply --force "$(with_weight $weight)"; done
+lbctl s1 apply --force "$(with_weight 60)"
+lbctl s1 rollback >$RUN/printed 2>&1
+expect "a rollback succeeds without s3, and names it" grep -q 'not reached: s3' $RUN/printed
+lbctl s1 apply --force --confirm 60 "$(with_weight 61)"
+for x in s1 s2; do expect "so does a confirmation, which can be repeated" lbctl $x confirm; done
+lbctl s1 apply --force "$(with_weight 62)"
 boot s3
 expect_within 30 "s3 catches up" files_have 62 62 62
 expect_within 30 "the cluster is whole again" is_whole
@@ -84,7 +98,10 @@ restart s2
 expect_within 30 "a restart does not load such a file" has s2 backends \
     '[.nodes[].backends[]?.address] | length == 9 and all(test("192.0.2.2"))'
 expect_refusal "a second canary does not pass the files that it lacks" 1 'has failed before' lbctl s1 reload --canary s1
-expect_refusal "a rollback does not bring a failed canary back" 1 'rolled back already' lbctl s1 rollback
+lbctl s1 rollback >$RUN/printed
+expect "a rollback does not bring a failed canary back" grep -q 'rolled back already.*--to [0-9]' $RUN/printed
+expect_refusal "nor does one that names it" 1 'allow-outage' \
+    lbctl s1 rollback --to "$(lbctl s1 history --json | gojq -r '.[0].revision')"
 
 lbctl s1 apply "$(with_weight 40)"
 lbctl s1 apply --canary s2 "$(with_weight 41)" >$RUN/printed 2>&1 &

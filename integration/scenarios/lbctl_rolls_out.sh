@@ -27,12 +27,13 @@ expect_json "that they are on trial is maintenance" \
     lb1 status '.state == "maintenance" and has_problem("lb1"; "CONFIG_ON_TRIAL")'
 expect_within 10 "they are taken back, since nobody confirms" weights_are 100
 expect "so are the files" all_are_lab_configs
+expect_refusal "a confirmation comes too late" 1 'nothing to confirm' lbctl lb1 confirm
 expect_log "syncd has taken its file back, too" lb2 syncd reloaded
 
 set_weight 60
 lbctl lb1 reload --confirm 5 >/dev/null
 expect "they are confirmed" lbctl lb2 confirm
-expect_refusal "nothing is left to be confirmed" 1 'nothing to confirm' lbctl lb1 confirm
+expect "a second confirmation succeeds, too" lbctl lb1 confirm
 expect_for 6 "they stay" weights_are 60
 chmod 664 "$RUN/lb1/holdfast.yaml"
 expect "an operator takes them back" lbctl lb1 rollback --reason "too slow"

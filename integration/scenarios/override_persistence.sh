@@ -77,7 +77,7 @@ lbctl s1 apply "$(with_weight 75)"
 switch_off s2
 expect_within 10 "s1 misses s2 again" has s1 status 'any(.nodes[]; .state == "dead")'
 fill_disk
-expect_refusal "a rollback warns of a full disk" 1 "can't keep it" lbctl s1 rollback
+expect_refusal "a rollback warns of a full disk" 0 "can't keep it" lbctl s1 rollback
 switch_off s1
 rm /var/lib/holdfast/fill
 boot s1

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbctl/changes/propagation.h"
 #include "lbctl/client/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
@@ -132,6 +133,28 @@ bool hf_change_require_node(const struct hf_context *c, const struct hf_node *no
 	hf_change_report(c, false, node->name, "can't be asked, because it is %s",
 			 hf_node_liveness_name(node->liveness));
 	return false;
+}
+
+bool hf_change_skip_absent(const struct hf_context *c, const struct hf_cluster *all,
+			   const struct hf_node *node)
+{
+	const bool is_absent = !node->lbnode && hf_cluster_first_with(all, HF_PART_FACTS);
+
+	if (is_absent && c->json)
+		print_json(node->name, false, "not reached");
+	return is_absent;
+}
+
+bool hf_change_warn_of_absent(const struct hf_cluster *all, const char *consequence)
+{
+	HF_SCOPED char *names = hf_name_unreached_nodes(all);
+
+	HF_EACH_NODE (n, all)
+		if (!n->lbnode && hf_node_can_query(n))
+			hf_append_text(&names, "%s%s", names ? ", " : "", n->name);
+	if (names)
+		hf_warning("not reached: %s; %s", names, consequence);
+	return names;
 }
 
 bool hf_change_require_members(const struct hf_context *c, const struct hf_cluster *cluster)

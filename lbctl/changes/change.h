@@ -37,6 +37,13 @@ bool hf_change_on_node(const struct hf_context *context, const struct hf_node *n
 /* Returns whether the node can be queried. If not, prints an error. */
 bool hf_change_require_node(const struct hf_context *context, const struct hf_node *node);
 
+/* For changes that absent nodes take when they return. The first returns whether the node's lbnode
+ * has not answered while another has, and then prints its line for --json. The second warns of all
+ * such nodes, and returns whether there are any. `all` must have HF_PART_FACTS. */
+bool hf_change_skip_absent(const struct hf_context *context, const struct hf_cluster *all,
+			   const struct hf_node *node);
+bool hf_change_warn_of_absent(const struct hf_cluster *all, const char *consequence);
+
 /* Returns false, and prints an error, if the command is meant for all nodes but the local syncd has
  * not supplied the list of members. */
 bool hf_change_require_members(const struct hf_context *context, const struct hf_cluster *cluster);

@@ -30,12 +30,8 @@ bool hf_rollback_send(const struct hf_context *c, const struct hf_node *n,
 
 static void warn_of_missed(const struct hf_cluster *all)
 {
-	HF_SCOPED char *missed = hf_name_unreached_nodes(all);
-
-	if (!missed)
-		return;
-	hf_warning("not reached: %s; nodes that have the change undo it when they return", missed);
-	hf_warn_if_alone(all);
+	if (hf_change_warn_of_absent(all, "nodes that have the change undo it when they return"))
+		hf_warn_if_alone(all);
 }
 
 static const struct hf_node *find_lagging(const struct hf_cluster *all)
@@ -48,7 +44,8 @@ static const struct hf_node *find_lagging(const struct hf_cluster *all)
 
 static bool has_own_edit(const struct hf_node *n)
 {
-	return hf_node_changes(n) && hf_node_changes(n)->has_own_edit;
+	return hf_node_changes(n) && hf_node_changes(n)->has_own_edit &&
+	       !hf_node_changes(n)->has_undone_edit;
 }
 
 /* Returns a node whose node-specific configuration sections were edited, or NULL. Returns the local
@@ -63,6 +60,14 @@ static const struct hf_node *find_own_edit(const struct hf_cluster *all)
 	return found;
 }
 
+static bool has_undone_edit(const struct hf_cluster *all)
+{
+	HF_EACH_NODE (n, all)
+		if (hf_node_changes(n) && hf_node_changes(n)->has_undone_edit)
+			return true;
+	return false;
+}
+
 /* Makes each node undo its own last configuration edit. If some nodes have edited their
  * node-specific sections, only those roll back. */
 static bool roll_back_each_node(const struct hf_context *c, const struct hf_cluster *all)
@@ -72,12 +77,17 @@ static bool roll_back_each_node(const struct hf_context *c, const struct hf_clus
 	bool done = true;
 
 	request.change = hf_change_make_id(c, all);
-	HF_EACH_NODE (n, all)
-		if (!is_own_edit || !n->lbnode || has_own_edit(n))
+	HF_EACH_NODE (n, all) {
+		if (hf_change_skip_absent(c, all, n))
+			continue;
+		if (!is_own_edit || has_own_edit(n))
 			done &= hf_rollback_send(c, n, request, c->reason);
 		else
 			hf_change_report(c, true, n->name,
 					 "left as it is: the last change did not change it");
+	}
+	if (!c->node)
+		hf_change_warn_of_absent(all, "they keep their files");
 	return done;
 }
 
@@ -142,10 +152,8 @@ static bool check_result(const struct hf_context *c, const struct hf_cluster *be
 static bool require_stored_text(const struct hf_context *c, const Holdfast__History *h,
 				uint64_t target)
 {
-	const Holdfast__HistoryEntry *e = hf_revision_for_rollback(h, target);
+	const Holdfast__HistoryEntry *e = hf_revision_in_force_at(h, target);
 
-	while (e && e->revision->kind == HF_REVISION_ROLLBACK && e->target < target)
-		e = hf_revision_for_rollback(h, target = e->target);
 	if (!e || e->is_stored)
 		return true;
 	hf_change_report(c, false, HF_FORMAT("revision %s", HF_REVISION(h, e)),
@@ -154,15 +162,21 @@ static bool require_stored_text(const struct hf_context *c, const Holdfast__Hist
 	return false;
 }
 
+static bool ends_with_rollback(const Holdfast__History *h)
+{
+	const Holdfast__Revision *last = h->entries[0]->revision;
+
+	return last->kind == HF_REVISION_ROLLBACK && last->id == h->head &&
+	       !h->entries[0]->has_failed;
+}
+
 /* Rolls all nodes back to revision `target`. If the latest revision is already this rollback, the
  * request reuses its ID, so that nodes on which it has failed try again. */
 static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *all,
 			 const Holdfast__History *h, uint64_t target)
 {
 	const Holdfast__Revision *last = h->entries[0]->revision;
-	const bool is_repeated = c->revision && last->kind == HF_REVISION_ROLLBACK &&
-				 last->target == target && last->id == h->head &&
-				 !h->entries[0]->has_failed;
+	const bool is_repeated = ends_with_rollback(h) && last->target == target;
 	Holdfast__Rollback request = HOLDFAST__ROLLBACK__INIT;
 	bool done = true;
 
@@ -174,7 +188,8 @@ static bool roll_back_to(const struct hf_context *c, const struct hf_cluster *al
 	request.parent = is_repeated ? last->parent : MAX(h->head, hf_change_find_latest(all));
 	request.change = is_repeated ? last->id : hf_change_id_after(request.parent);
 	HF_EACH_NODE (n, all)
-		done &= hf_rollback_send(c, n, request, c->reason);
+		if (!hf_change_skip_absent(c, all, n))
+			done &= hf_rollback_send(c, n, request, c->reason);
 	warn_of_missed(all);
 	return done && check_result(c, all, h);
 }
@@ -190,6 +205,14 @@ static bool roll_back_to_named(const struct hf_context *c, const struct hf_clust
 				 "there is no such revision; `lbctl history` lists them");
 		return false;
 	}
+	if (hf_revision_is_rejected(wanted->revision) && !c->allows_outage) {
+		hf_change_report(
+			c, false, subject,
+			"nothing was changed, because that revision has failed when it was tried; "
+			"`lbctl rollback --to %s --allow-outage` puts it in force all the same",
+			HF_REVISION(h, wanted));
+		return false;
+	}
 	if (wanted == h->entries[0] && !wanted->has_failed) {
 		hf_change_report(c, true, subject, "it is in force already");
 		return true;
@@ -197,12 +220,52 @@ static bool roll_back_to_named(const struct hf_context *c, const struct hf_clust
 	return roll_back_to(c, all, h, wanted->target);
 }
 
+/* The latest change is undone already. Nodes that have not followed a rollback are asked again. */
+static bool finish_undo(const struct hf_context *c, const struct hf_cluster *all,
+			const Holdfast__History *h)
+{
+	const Holdfast__HistoryEntry *current = hf_revision_in_force_at(h, UINT64_MAX);
+	const Holdfast__HistoryEntry *earlier =
+		current && current->revision->id
+			? hf_revision_in_force_at(h, current->revision->id - 1)
+			: NULL;
+
+	if (ends_with_rollback(h) && find_lagging(all))
+		return roll_back_to(c, all, h, h->entries[0]->target);
+	if (!check_result(c, all, h))
+		return false;
+	hf_change_report(
+		c, true, "all nodes",
+		"nothing was changed, because the last change is rolled back already; %s",
+		earlier ? HF_FORMAT("`lbctl rollback --to %s` goes further back",
+				    HF_REVISION(h, earlier))
+			: "`lbctl history` lists the revisions for `lbctl rollback --to REVISION`");
+	warn_of_missed(all);
+	return true;
+}
+
+static void refuse_to_guess(const struct hf_context *c, const Holdfast__History *h,
+			    const struct hf_node *edited)
+{
+	const Holdfast__HistoryEntry *target =
+		h->is_undo_done ? NULL : hf_revision_for_rollback(h, h->undo_target);
+
+	hf_change_report(c, false, edited->name,
+			 "nothing was changed, because its own sections were edited after the "
+			 "cluster's last change; `lbctl rollback --node %s` undoes the edit%s",
+			 edited->name,
+			 target ? HF_FORMAT(", and `lbctl rollback --to %s` that change",
+					    HF_REVISION(h, target))
+				: "");
+}
+
 static bool undo_last_change(const struct hf_context *c, const struct hf_cluster *all,
 			     const Holdfast__History *h)
 {
-	const Holdfast__HistoryEntry *target = hf_revision_for_rollback(h, h->undo_target);
 	const struct hf_node *edited = find_own_edit(all);
 
+	if (!edited && (h->is_undo_done || has_undone_edit(all)))
+		return finish_undo(c, all, h);
 	if (!h->undo_change)
 		return roll_back_each_node(c, all);
 	if (edited && edited->local) {
@@ -213,24 +276,10 @@ static bool undo_last_change(const struct hf_context *c, const struct hf_cluster
 			edited->name);
 		return roll_back_each_node(c, all);
 	}
-	if (h->is_redo && h->entries[0]->revision->is_canary) {
-		hf_change_report(
-			c, false, HF_FORMAT("revision %s", HF_REVISION(h, h->entries[0])),
-			"nothing was changed, because its canary has failed, and is rolled "
-			"back already; see `lbctl history`");
+	if (edited) {
+		refuse_to_guess(c, h, edited);
 		return false;
 	}
-	if (edited && target) {
-		hf_change_report(
-			c, false, edited->name,
-			"nothing was changed, because its own sections were edited after the "
-			"cluster's last change; `lbctl rollback --to %s` undoes that change, "
-			"and `lbctl rollback --node %s` the edit",
-			HF_REVISION(h, target), edited->name);
-		return false;
-	}
-	if (h->is_redo)
-		hf_warning("the last change had been rolled back already, so this makes it again");
 	return roll_back_to(c, all, h, h->undo_target);
 }
 

@@ -7,6 +7,7 @@
 #include "lbctl/client/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
+#include "lib/cluster/revision_kinds.h"
 
 #define TEXT_MAX (64 << 20)
 
@@ -19,7 +20,7 @@ static bool is_complete(const Holdfast__History *history)
 }
 
 /* Returns the query whose answer has the most recent history (the greatest `head` revision ID), or
- * NULL. */
+ * NULL. Of equal ones, it prefers that of the local node. */
 static struct hf_daemon_query *find_latest(struct hf_daemon_query *queries, uint32_t count)
 {
 	struct hf_daemon_query *latest = NULL;
@@ -28,7 +29,8 @@ static struct hf_daemon_query *find_latest(struct hf_daemon_query *queries, uint
 	HF_EACH_IN (q, queries, count) {
 		const Holdfast__History *history = hf_answer_body(q, "history");
 
-		if (is_complete(history) && (!latest || history->head > head)) {
+		if (is_complete(history) && (!latest || history->head > head ||
+					     (history->head == head && q->node->local))) {
 			latest = q;
 			head = history->head;
 		}
@@ -106,6 +108,22 @@ const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *
 		if (e->revision->id == target || (e->revision->id < target && !e->has_failed))
 			return e;
 	return NULL;
+}
+
+const Holdfast__HistoryEntry *hf_revision_in_force_at(const Holdfast__History *history,
+						      uint64_t target)
+{
+	const Holdfast__HistoryEntry *e = hf_revision_for_rollback(history, target);
+
+	while (e && e->revision->kind == HF_REVISION_ROLLBACK && e->target < target)
+		e = hf_revision_for_rollback(history, target = e->target);
+	return e;
+}
+
+bool hf_revision_is_rejected(const Holdfast__Revision *r)
+{
+	return r->state == HF_REVISION_OVERRULED ? !r->isolation
+						 : r->state == HF_REVISION_EXPIRED && r->is_canary;
 }
 
 /* Fetches one page of a configuration text, and appends it to *text. Returns the offset of the next

@@ -33,6 +33,11 @@ const Holdfast__HistoryEntry *hf_revision_by_name(const Holdfast__History *histo
 /* Returns the entry that a rollback to `target` puts in force, or NULL if it is no longer kept. */
 const Holdfast__HistoryEntry *hf_revision_for_rollback(const Holdfast__History *history,
 						       uint64_t target);
+/* Like hf_revision_for_rollback(), but follows rollbacks to the change that they return to. */
+const Holdfast__HistoryEntry *hf_revision_in_force_at(const Holdfast__History *history,
+						      uint64_t target);
+/* Whether the revision's canary has failed, or its own command has aborted it. */
+bool hf_revision_is_rejected(const Holdfast__Revision *revision);
 
 /* Returns a configuration text, running or stored on the node, whose shared sections have this
  * digest; or NULL. The caller frees it. */

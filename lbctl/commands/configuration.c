@@ -6,6 +6,7 @@
 #define CHANGE_SOME_NODES                                     \
 	HF_OPTION_WITH_HELP("node", "Change only this node"), \
 		HF_OPTION_WITH_HELP("here", "Change only the local node")
+#define ALLOW_OUTAGE	HF_OPTION_WITH_HELP("allow-outage", "Go on even if clients lose a service")
 #define ROLLOUT_OPTIONS HF_OPTION("canary"), HF_OPTION("confirm")
 
 const struct hf_command hf_configuration_commands[] = {
@@ -73,10 +74,10 @@ const struct hf_command hf_configuration_commands[] = {
 			HF_OPTION_WITH_HELP("to", "Return to this revision of `lbctl history`"),
 			HF_OPTION_WITH_HELP("node", "Undo the last change of this node alone"),
 			HF_OPTION_WITH_HELP("here", "Undo the last change of the local node alone"),
-			HF_CHANGE_OPTIONS),
+			ALLOW_OUTAGE, HF_CHANGE_OPTIONS),
 		.summary = "Undo the last apply or reload",
 		.details = "All nodes return to the previous configuration, and their files are "
-			   "restored. A second rollback undoes the first, unless it has --to. "
+			   "restored. If the last change is rolled back already, nothing changes. "
 			   "Drains and other overrides stay as they are.",
 		.examples = "lbctl rollback --reason \"too slow\"\n"
 			    "lbctl rollback --to 12",

@@ -28,7 +28,7 @@ static const char *name_command(const Holdfast__History *h, const Holdfast__Hist
 {
 	if (is_initial(h, e))
 		return "";
-	if (e->revision->kind == HF_REVISION_ROLLBACK)
+	if (e->revision->kind == HF_REVISION_ROLLBACK || e->revision->is_undo)
 		return "rollback";
 	if (e->revision->kind == HF_REVISION_APPLY)
 		return "apply";
@@ -39,10 +39,12 @@ static const char *name_state(const Holdfast__History *h, const Holdfast__Histor
 {
 	const Holdfast__Revision *r = e->revision;
 
+	if (hf_revision_is_rejected(r))
+		return "failed";
 	if (r->state == HF_REVISION_OVERRULED)
 		return "overruled";
 	if (r->state == HF_REVISION_EXPIRED)
-		return r->is_canary ? "failed" : "expired";
+		return "expired";
 	if (e->is_undone)
 		return "undone";
 	if (e != hf_revision_for_rollback(h, UINT64_MAX))

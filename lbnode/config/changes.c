@@ -349,15 +349,27 @@ static bool submit_rollback(struct hf_changes *c, const struct request *request)
 	return r->restored_at_head == rollback.revision;
 }
 
+/* Undoes a final change on this node alone. The cluster keeps that revision, and the node loads its
+ * previous text as a new one. */
+static void return_to_previous(struct hf_changes *c, struct request *request)
+{
+	request->reload.is_undo = true;
+	if (c->rollout.journal.list[0].is_after_undo)
+		finish_request(
+			c, "",
+			"nothing was changed, because its last change is rolled back already; "
+			"see `lbctl history`");
+	else
+		restore_and_reload(c, request, false);
+}
+
 static void start_rollback(struct hf_changes *c, struct request *request)
 {
 	bool is_affected;
 
-	/* This node alone undoes a change that is final. The cluster keeps that revision, and the
-	 * node loads its previous text as a new one. */
 	if (request->rollback_mode == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN &&
 	    !hf_journal_is_unconfirmed(&c->rollout.journal)) {
-		restore_and_reload(c, request, false);
+		return_to_previous(c, request);
 		return;
 	}
 	is_affected = submit_rollback(c, request);
@@ -377,7 +389,10 @@ static void start_rollback(struct hf_changes *c, struct request *request)
 static void start_confirm(struct hf_changes *c, struct request *request)
 {
 	if (!hf_rollout_confirm(&c->rollout, request->reload.revision)) {
-		finish_request(c, "there is nothing to confirm here", "");
+		finish_request(c,
+			       "there is nothing to confirm here; `lbctl history` shows whether "
+			       "the change was rolled back",
+			       "");
 		return;
 	}
 	hf_notice("configuration confirmed by %s", request->reload.author);

@@ -62,6 +62,7 @@ static Holdfast__JournalEntry *pack_entry(const struct hf_journal_entry *e, stru
 	to->body.own = e->original_own;
 	to->body.is_applied = e->is_applied;
 	to->body.is_unplaced = e->is_origin_unknown;
+	to->body.is_after_undo = e->is_after_undo;
 	return &to->body;
 }
 
@@ -113,6 +114,7 @@ static struct hf_journal_entry unpack_entry(const Holdfast__JournalEntry *e)
 		.original_own = e->own,
 		.is_applied = e->is_applied,
 		.is_origin_unknown = e->is_unplaced,
+		.is_after_undo = e->is_after_undo,
 	};
 }
 

@@ -86,7 +86,8 @@ static const char *explain_restore(const struct hf_rollout *r)
 	if (loaded && loaded->is_undone)
 		return "an operator has rolled the change back";
 	if (loaded && loaded->state == HF_REVISION_OVERRULED)
-		return "other nodes have refused the change";
+		return loaded->isolation ? "other nodes have refused the change"
+					 : "the change has failed";
 	if (loaded && loaded->state != HF_REVISION_FINAL)
 		return "the new one was not confirmed in time";
 	return "an operator has kept the change";

@@ -98,7 +98,7 @@ bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *t
 	body.head = hf_revisions_head(revisions);
 	body.undo_change = undo.change;
 	body.undo_target = undo.target;
-	body.is_redo = undo.is_redo;
+	body.is_undo_done = undo.is_done;
 	return hf_connection_send(to, HF_ANSWER(HISTORY, history, &body)) == 0;
 }
 

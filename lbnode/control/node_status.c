@@ -143,6 +143,7 @@ static void fill_changes(const struct hf_node_status_deps *deps, Holdfast__NodeF
 	to->has_history = true;
 	to->is_behind = rollout->is_behind;
 	to->has_own_edit = hf_rollout_has_own_edit(rollout);
+	to->has_undone_edit = hf_rollout_has_undone_edit(rollout);
 	to->file_differs = (char *)hf_changes_describe_file(deps->changes);
 	to->latest = hf_rollout_latest_id(rollout);
 	to->has_forgotten = hf_node_membership_has_forgotten_any(&rollout->peers);

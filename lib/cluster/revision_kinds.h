@@ -18,8 +18,8 @@ enum hf_revision_state {
 	HF_REVISION_UNCONFIRMED,
 	HF_REVISION_EXPIRED, /* the revision was not confirmed in time, or its canary has failed */
 	HF_REVISION_FINAL,
-	/* Other nodes have rejected the revision, for example one that a node made while it was cut
-	 * off from them. */
+	/* Other nodes have rejected a revision that a node made while it was cut off from them. If
+	 * the revision has no `isolation`, its own command has aborted it. */
 	HF_REVISION_OVERRULED,
 };
 

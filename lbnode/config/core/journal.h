@@ -34,6 +34,8 @@ struct hf_journal_entry {
 	/* lbnode found this text in the file when it started. Gossip may yet show that it belongs
 	 * to a revision of other nodes. */
 	bool is_origin_unknown;
+	/* The text that was active before this one was undone, rejected or not confirmed. */
+	bool is_after_undo;
 };
 
 /* Zero-initialize before use. */

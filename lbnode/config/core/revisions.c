@@ -56,6 +56,7 @@ void hf_revision_pack(const struct hf_revision *r, Holdfast__Revision *to,
 	to->confirm_s = r->confirm_s;
 	to->is_canary = r->is_canary;
 	to->is_local = r->is_local;
+	to->is_undo = r->is_undo;
 	to->isolation = r->isolation;
 	to->is_accepted = r->is_accepted;
 	to->number = r->number;
@@ -78,6 +79,7 @@ static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struc
 		.confirm_s = from->confirm_s,
 		.is_canary = from->is_canary,
 		.is_local = from->is_local,
+		.is_undo = from->is_undo,
 		.node = node,
 		.isolation = MIN(from->isolation, HF_ISOLATION_SINCE_START),
 		.is_accepted = from->is_accepted,
@@ -283,50 +285,23 @@ const struct hf_revision *hf_revisions_next_change(const struct hf_revisions *hi
 	return latest;
 }
 
-/* Whether `r` is a rollback that has undone all revisions since its target. That is not so if a
- * revision lies between its parent and itself: its author did not know that one, which stays in
- * effect. */
-static bool has_returned_to_target(const struct hf_revisions *history, const struct hf_revision *r)
-{
-	const struct hf_revision *previous = r + 1;
-
-	return r->kind == HF_REVISION_ROLLBACK &&
-	       (previous == history->list + history->count || previous->id <= r->parent);
-}
-
-/* Returns the target for a rollback that undoes `change`. */
-static uint64_t find_undo_target(const struct hf_revisions *history,
-				 const struct hf_revision *change)
-{
-	const struct hf_revision *r = hf_revisions_find(history, change->parent);
-
-	/* Normally that is the point just before the change. Only a rollback is undone by returning
-	 * to its parent `r`, which is what the cluster ran before it. */
-	if (!r || change->kind != HF_REVISION_ROLLBACK || r->state == HF_REVISION_OVERRULED)
-		return change->id - 1;
-	/* The parent has expired. Return to it only if the nodes still ran its values at the time
-	 * of the rollback. */
-	if (r->state == HF_REVISION_EXPIRED &&
-	    !hf_shared_digest_equal(r->digest, change->previous_digest))
-		return change->id - 1;
-	/* If the parent is a rollback, too, go straight to its target. A chain of rollbacks could
-	 * lead to revisions that have been pruned. */
-	return has_returned_to_target(history, r) && r->target < change->target ? r->target : r->id;
-}
-
-/* Works out what `lbctl rollback` without arguments does: it reverses the latest change that was
- * not overruled. If that has expired or is a rollback, reversing it is a redo. */
 struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *history)
 {
-	const struct hf_revision *first = NULL,
+	const struct hf_revision *first = NULL, *earlier, *earlier_first = NULL,
 				 *r = hf_revisions_next_change(history, history->list, &first);
 
-	while (r && r->state == HF_REVISION_OVERRULED)
+	/* A lone node's change that the others have overruled was never the cluster's. */
+	while (r && r->state == HF_REVISION_OVERRULED && r->isolation)
 		r = hf_revisions_next_change(history, first + 1, &first);
 	if (!r)
 		return (struct hf_undo){ .change = 0 };
-	if (r->state == HF_REVISION_EXPIRED)
-		return (struct hf_undo){ r->id, r->id, .is_redo = true };
-	return (struct hf_undo){ r->id, find_undo_target(history, first),
-				 .is_redo = r->kind == HF_REVISION_ROLLBACK };
+	/* If single nodes have reversed the change before, the others may still have it. */
+	earlier = r->is_undo ? hf_revisions_next_change(history, first + 1, &earlier_first) : NULL;
+	if (earlier && earlier->edit == -r->edit) {
+		r = earlier;
+		first = earlier_first;
+	}
+	return (struct hf_undo){ r->id, first->id - 1,
+				 .is_done = r->kind == HF_REVISION_ROLLBACK || r->is_undo ||
+					    hf_revision_has_failed(r) };
 }

@@ -7,8 +7,9 @@
  *   has itself been undone or refused.
  *
  * A revision is UNCONFIRMED while it waits for an operator's confirmation, EXPIRED if none came in
- * time, FINAL if it stands, or OVERRULED if other nodes have refused it. "Values" are the settings
- * in the cluster-wide (shared) sections of the configuration, compared by digest.
+ * time, FINAL if it stands, or OVERRULED if other nodes have refused it or, without
+ * `isolation`, if its own command has aborted it. "Values" are the settings in the
+ * cluster-wide (shared) sections of the configuration, compared by digest.
  *
  * Each revision is a separate entry in the gossiped key-value (KV) store, so two histories merge
  * into their union. Revisions are ordered by id (lib/cluster/change_id.h), and the one with the
@@ -47,7 +48,8 @@ struct hf_revision {
 	/* For a reload: it was requested of one node only. For a rollback: it is a copy, which a
 	 * node has published after a crash in case the original was not saved anywhere. */
 	bool is_local;
-	uint64_t node;		     /* id of the node that published it */
+	bool is_undo;  /* a reload by which single nodes have returned to their previous texts */
+	uint64_t node; /* id of the node that published it */
 	enum hf_isolation isolation; /* how cut off from the others that node was */
 	bool is_accepted;	     /* another node has accepted it despite that isolation */
 	/* For display only; `number` counts the changes: */
@@ -116,8 +118,8 @@ struct hf_undo {
 	uint64_t change; /* id of the latest change; 0: there is none */
 	/* The id to roll back to. */
 	uint64_t target;
-	/* The latest change is a rollback or has expired, so this brings a change back. */
-	bool is_redo;
+	/* The latest change is itself a rollback, or has failed. So nothing is left to undo. */
+	bool is_done;
 };
 
 struct hf_undo hf_revisions_plan_undo(const struct hf_revisions *history);

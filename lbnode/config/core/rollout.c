@@ -190,6 +190,7 @@ static void publish_reload(struct hf_rollout *r, uint64_t id,
 		/* The lowest state. It is raised below if no confirmation is needed. */
 		created.state = HF_REVISION_UNCONFIRMED;
 		created.is_local = !request->revision;
+		created.is_undo = request->is_undo;
 	}
 	/* With `announces`, nodes that are away must load the values later, which makes the
 	 * revision an apply. */
@@ -229,13 +230,25 @@ static bool needs_revision(const struct hf_rollout *r, const struct hf_reload_re
 					     hf_journal_is_unconfirmed(&r->journal)));
 }
 
+/* Whether the active text belongs to a revision that was undone, rejected or not confirmed. */
+static bool is_active_text_undone(const struct hf_rollout *r)
+{
+	const uint64_t id = r->journal.list[0].revision;
+	const struct hf_revision *revision = hf_revisions_find(&r->history, id);
+
+	return id && (id == r->journal.dropped_locally || hf_revisions_is_undone(&r->history, id) ||
+		      (revision && hf_revision_has_failed(revision) &&
+		       !hf_revisions_is_rollback_target(&r->history, id)));
+}
+
 /* Makes `text` the active one in the journal, as the text of revision `id`. */
 static void push_journal_entry(struct hf_rollout *r, uint64_t id, const struct hf_text_digest *text,
 			       bool is_applied)
 {
 	const struct hf_revision *revision = hf_revisions_find(&r->history, id);
 	const struct hf_journal_entry *known = hf_journal_find(&r->journal, id);
-	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied };
+	struct hf_journal_entry entry = { id, *text, .is_applied = is_applied,
+					  .is_after_undo = is_active_text_undone(r) };
 
 	if (known) {
 		entry.skipped_values = known->skipped_values;
@@ -254,6 +267,7 @@ static void update_active_text(struct hf_rollout *r, const struct hf_text_digest
 {
 	if (r->journal.list[0].text.own != text->own)
 		r->journal.own_edit_at = hf_revisions_head(&r->history);
+	r->journal.list[0].is_after_undo &= r->journal.list[0].text.bytes == text->bytes;
 	r->journal.list[0].text = *text;
 }
 
@@ -325,6 +339,7 @@ void hf_rollout_on_reloaded(struct hf_rollout *r, const struct hf_reload_request
 
 	hf_rollout_refresh(r);
 	id = record_reload(r, request, text, summary);
+	r->journal.list[0].is_after_undo |= request->is_undo;
 	if (request->confirm_s) {
 		r->journal.unconfirmed = id;
 		r->confirm_deadline.ms = now.ms + request->confirm_s * INT64_C(1000);
@@ -344,16 +359,24 @@ void hf_rollout_on_restored(struct hf_rollout *r, const struct hf_text_digest *t
 	hf_rollout_save(r);
 }
 
-/* Confirms the revision `id` for the cluster, or this node's unconfirmed one if `id` is 0. Returns
- * false if there is nothing to confirm. */
+/* Whether the latest revision needed a confirmation, and has got it. */
+static bool is_head_confirmed(const struct hf_rollout *r)
+{
+	const struct hf_revision *head = r->history.list;
+
+	return r->history.count && head->confirm_s &&
+	       (head->state == HF_REVISION_FINAL ||
+		(head->id == r->journal.confirmed_locally && head->id == r->goal.revision));
+}
+
 bool hf_rollout_confirm(struct hf_rollout *r, uint64_t id)
 {
 	const uint64_t unconfirmed_id = r->journal.unconfirmed;
 	const struct hf_revision *revision;
 
-	if (!id && !unconfirmed_id)
-		return false;
 	hf_rollout_refresh(r);
+	if (!id && !unconfirmed_id)
+		return is_head_confirmed(r);
 	hf_rollout_advance(r, id, HF_REVISION_FINAL);
 	/* If nodes were reloaded one by one, each has a revision of its own (`is_local`), so
 	 * confirm this node's, too. Otherwise the revision is that of all nodes, and a request
@@ -407,9 +430,15 @@ void hf_rollout_abort(struct hf_rollout *r, uint64_t id)
 
 	hf_rollout_refresh(r);
 	revision = hf_revisions_find(&r->history, id);
-	if (revision)
-		hf_rollout_advance(
-			r, id, revision->is_canary ? HF_REVISION_EXPIRED : HF_REVISION_OVERRULED);
+	if (revision && revision->is_canary) {
+		hf_rollout_advance(r, id, HF_REVISION_EXPIRED);
+	} else if (revision && revision->state != HF_REVISION_OVERRULED) {
+		struct hf_revision aborted = *revision;
+
+		aborted.state = HF_REVISION_OVERRULED;
+		aborted.isolation = 0;
+		hf_rollout_publish(r, aborted);
+	}
 	r->retry_at.ms = 0;
 }
 
@@ -452,6 +481,7 @@ static void republish_rollback(struct hf_rollout *r, struct hf_journal_entry res
 
 	if (hf_merge_goal(&r->history, &r->journal).revision != restored.revision)
 		publish_rollback(r, &request, true);
+	restored.is_after_undo = true;
 	hf_journal_push(&r->journal, restored);
 }
 
@@ -468,7 +498,7 @@ static void record_text_at_start(struct hf_rollout *r, const struct hf_text_dige
 	} else if (marker == HF_MARKER_ROLLBACK && known &&
 		   known->revision < r->journal.list[0].revision) {
 		/* The last lbnode was rolling back to an earlier text. A rollback to a later text
-		 * (a redo) is left out, since its copy would sort before the rollbacks that undo
+		 * is left out, since its copy would sort before the rollbacks that undo
 		 * it. */
 		republish_rollback(r, *known);
 		update_active_text(r, text);
@@ -504,6 +534,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_text_digest *text, c
 		/* A restart rolls an unconfirmed change back, so the previous entry is the active
 		 * one again. */
 		hf_journal_push(j, j->list[1]);
+		j->list[0].is_after_undo = true;
 		hf_rollout_drop_unconfirmed(r);
 	}
 	j->unconfirmed = 0;
@@ -523,6 +554,14 @@ bool hf_rollout_has_own_edit(const struct hf_rollout *r)
 	const struct hf_journal *j = &r->journal;
 
 	return j->list[0].text.own != j->list[0].original_own &&
+	       j->own_edit_at >= hf_revisions_plan_undo(&r->history).change;
+}
+
+bool hf_rollout_has_undone_edit(const struct hf_rollout *r)
+{
+	const struct hf_journal *j = &r->journal;
+
+	return j->list[0].is_after_undo &&
 	       j->own_edit_at >= hf_revisions_plan_undo(&r->history).change;
 }
 

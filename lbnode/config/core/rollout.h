@@ -46,6 +46,8 @@ struct hf_reload_request {
 	/* The sections were fetched after HF_ROLLOUT_FETCH. The caller refuses the request unless
 	 * `is_catch_up` shows that they are still wanted. */
 	bool is_fetched;
+	bool is_undo; /* the file is this node's previous one, restored by `lbctl rollback --node`
+		       */
 	char author[HF_AUTHOR_SIZE];
 	/* Set by hf_rollout_prepare_reload(). `is_from_apply`: the shared sections come from an
 	 * apply or a catch-up, and not from the node's file. `is_catch_up`: they are those of the
@@ -162,7 +164,7 @@ void hf_rollout_on_restore_failed(struct hf_rollout *rollout, bool is_transient,
  * what the caller must load. */
 
 /* Confirms a revision. If `revision` is 0, confirms the one that is unconfirmed on this node, for
- * this node only. Returns false if there is nothing to confirm. */
+ * this node only. Returns false if none is unconfirmed, unless the latest one was confirmed. */
 bool hf_rollout_confirm(struct hf_rollout *rollout, uint64_t revision);
 void hf_rollout_roll_back(struct hf_rollout *rollout, const struct hf_rollback_request *request);
 /* Withdraws a revision, because the lbctl command that created it has given up. Unlike a rollback,
@@ -184,6 +186,8 @@ uint64_t hf_rollout_latest_id(const struct hf_rollout *rollout);
 bool hf_rollout_is_catching_up(const struct hf_rollout *rollout);
 /* Whether the node's own sections were edited and reloaded after the cluster's last change. */
 bool hf_rollout_has_own_edit(const struct hf_rollout *rollout);
+/* Whether such an edit was rolled back, and nothing has changed since. */
+bool hf_rollout_has_undone_edit(const struct hf_rollout *rollout);
 /* Returns the time until the node rolls back by itself; 0: no confirmation timer runs. */
 uint64_t hf_rollout_confirm_left_ms(const struct hf_rollout *rollout, struct hf_ms now);
 

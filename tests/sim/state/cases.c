@@ -44,6 +44,30 @@ static void a_rollback_undoes_one_change(void)
 	expect_text_on_all(applied);
 }
 
+static void a_rollback_after_a_failed_change_changes_nothing(void)
+{
+	const uint64_t applied = command_apply(a, 0);
+
+	command_apply(a, 3);
+	wait_s(5);
+	command_rollback(b);
+	expect_text_on_all(applied);
+	command_failing_apply(a);
+	command_rollback(b);
+	expect_text_on_all(applied);
+}
+
+static void nor_does_it_on_a_lone_node(void)
+{
+	uint64_t applied;
+
+	switch_off(b);
+	applied = command_apply(a, 0);
+	command_failing_apply(a);
+	command_rollback(a);
+	expect_text(a, applied);
+}
+
 static void a_rollback_reaches_a_node_that_was_off(void)
 {
 	command_apply(a, 0);
@@ -295,6 +319,8 @@ static const struct {
 	uint32_t nodes;
 } cases[] = {
 	CASE(a_rollback_undoes_one_change, 3),
+	CASE(a_rollback_after_a_failed_change_changes_nothing, 2),
+	CASE(nor_does_it_on_a_lone_node, 2),
 	CASE(a_rollback_reaches_a_node_that_was_off, 3),
 	CASE(a_node_that_has_caught_up_is_rolled_back_with_the_others, 3),
 	CASE(a_node_that_hears_of_an_apply_first_can_roll_it_back_alone, 2),

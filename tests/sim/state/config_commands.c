@@ -110,6 +110,31 @@ uint64_t command_apply(struct node *at, uint32_t confirm_s)
 	return change->after;
 }
 
+void command_failing_apply(struct node *at)
+{
+	struct change *change;
+	bool has_got[NODES_MOST] = { false };
+
+	if (!passes_trial(at))
+		return;
+	change = record_change(at, make_id(at), ++world.last_text);
+	sim_note(world.sim, "%s: apply %lu as change %lx, which fails", at->host->name,
+		 (unsigned long)change->after, (unsigned long)change->id);
+	EACH_ASKED (n, at) {
+		n->staged_at = now_at(n).ms;
+		has_got[n - world.node] = true;
+	}
+	apply_to_staged(change, 0);
+	run_for(draw(1000));
+	EACH_NODE (n) {
+		if (!has_got[n - world.node])
+			continue;
+		hf_rollout_abort(&n->rollout, change->id);
+		node_tick_rollout(n, true);
+		node_flush(n);
+	}
+}
+
 static void reload_asked(struct node *at, uint64_t id)
 {
 	EACH_ASKED (n, at) {
@@ -219,25 +244,19 @@ static bool has_source(const struct node *at, uint64_t text)
 }
 
 /* `undone` is as in struct decision. A rollback to a reload is only for the nodes that had it. */
-static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t undone,
-		      bool is_certain)
+static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t undone)
 {
 	struct hf_rollback_request request = {
 		make_id(at), find_latest(at), target, "", "", false
 	};
-	const struct hf_revision *head = find_history(at)->list;
-	bool has_failed = !is_certain || is_overruled(find_history(at), text);
-	struct change *change;
+	bool has_failed = is_overruled(find_history(at), text);
 
 	if (!has_source(at, text) ||
 	    !has_source(at, find_text_at(find_history(at), target) ?: text))
 		return;
 	sim_note(world.sim, "%s: rollback to %lx", at->host->name, (unsigned long)target);
 	has_failed |= world.may_nodes_differ && was_reloaded(text);
-	change = record_change(at, request.revision, text);
-	if (head->state == HF_REVISION_UNCONFIRMED &&
-	    head->id != at->rollout.journal.dropped_locally)
-		change->before = head->digest.unordered;
+	record_change(at, request.revision, text);
 	EACH_ASKED (n, at)
 		request.reaches_others |= n != at;
 	EACH_ASKED (n, at) {
@@ -247,24 +266,49 @@ static void roll_back(struct node *at, uint64_t target, uint64_t text, uint64_t 
 	decide_text(at, text, "rollback", has_failed)->undone = undone;
 }
 
+/* Whether the record forbids a plain rollback to bring the text back: no command has put it in
+ * force for good, or a rollback has undone it since. */
+static bool is_withdrawn(uint64_t text)
+{
+	for (const struct decision *d = world.decision + world.decision_count;
+	     d-- > world.decision;)
+		if (d->subject == CONFIG &&
+		    (d->text == text || (d->is_binding && d->undone == text)))
+			return d->text != text;
+	return true;
+}
+
 void command_rollback(struct node *at)
 {
 	const struct hf_revisions *history = find_history(at);
 	const struct hf_undo undo = hf_revisions_plan_undo(history);
 	const struct hf_revision *last = hf_revisions_find(history, undo.change);
 	const struct change *change = last ? find_change(last) : NULL;
+	const uint64_t text = hf_revisions_digest_at(history, undo.target).unordered;
 
-	if (!change || (last->state == HF_REVISION_EXPIRED && last->is_canary))
+	if (!change || undo.is_done)
 		return;
-	if (last->state == HF_REVISION_EXPIRED)
-		roll_back(at, undo.target, change->after, 0, true);
-	else if (last->kind == HF_REVISION_ROLLBACK &&
-		 (change->after != at->text || change->before == change->after))
-		/* That rollback has had no effect here, so the record can't tell the result. */
-		roll_back(at, undo.target, hf_revisions_digest_at(history, undo.target).unordered,
-			  change->after, false);
-	else
-		roll_back(at, undo.target, change->before, change->after, true);
+	/* Nodes that miss others can't know all that the record has. */
+	if (is_cluster_whole() && text != at->text && is_withdrawn(text))
+		sim_break(world.sim, "a plain rollback brings back text %lu", (unsigned long)text);
+	roll_back(at, undo.target, change->before, change->after);
+}
+
+void draw_rollback(struct node *at)
+{
+	const uint32_t kind = draw(6);
+
+	if (kind == 0)
+		command_failing_apply(at);
+	if (kind == 1 && command_apply(at, 3))
+		run_for(2000 + draw(8000));
+	command_rollback(at);
+	if (kind != 2)
+		return;
+	run_for(draw(2000));
+	at = &world.node[draw(world.sim->count)];
+	if (is_up(at))
+		command_rollback(at);
 }
 
 void command_rollback_to(struct node *at, const struct change *change)
@@ -274,7 +318,7 @@ void command_rollback_to(struct node *at, const struct change *change)
 	if (find_history(at)->list[0].target == change->id)
 		return; /* lbctl only repeats that revision */
 	if (r && change->is_apply && r->state == HF_REVISION_FINAL)
-		roll_back(at, r->id, change->after, 0, true);
+		roll_back(at, r->id, change->after, 0);
 }
 
 uint64_t reload_one_by_one(uint32_t pause_ms)

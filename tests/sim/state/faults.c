@@ -61,7 +61,7 @@ static void draw_command(struct node *n)
 		command_confirm(n);
 		return;
 	case 4:
-		command_rollback(n);
+		draw_rollback(n);
 		return;
 	case 5:
 		command_activate(n, WEB_BACKENDS + draw(BACKENDS - WEB_BACKENDS));

@@ -176,15 +176,15 @@ static void judge_routine_work(void)
 {
 	const uint64_t applied = command_apply(draw_node(), 0);
 	const struct change *first = &world.change[world.change_count - 1];
-	uint64_t reloaded;
 
 	expect_text_soon(applied);
-	reloaded = reload_one_by_one(draw(3) * 400);
+	reload_one_by_one(draw(3) * 400);
 	reload_comment(draw_node());
-	command_rollback(draw_node());
-	expect_text_soon(applied);
-	command_rollback(draw_node());
-	expect_text_soon(reloaded);
+	for (int i = 0; i < 2; i++) {
+		command_rollback(draw_node());
+		expect_text_soon(applied);
+	}
+	expect_text_soon(command_apply(draw_node(), 0));
 	for (int i = 0; i < 2; i++) {
 		command_rollback_to(draw_node(), first);
 		expect_text_soon(applied);

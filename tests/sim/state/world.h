@@ -204,7 +204,11 @@ uint64_t command_canary(struct node *at, bool is_apply, bool passes);
 /* Reloads all nodes' files as they are. */
 void command_reload(struct node *at);
 void command_confirm(struct node *at);
+/* An apply that its own command aborts. */
+void command_failing_apply(struct node *at);
 void command_rollback(struct node *at);
+/* A plain rollback, which may be repeated, come late, or follow a failed apply. */
+void draw_rollback(struct node *at);
 /* Does nothing if the history lacks that change, or it has failed. */
 void command_rollback_to(struct node *at, const struct change *change);
 /* These are what configuration management does. The first edits all files, even of nodes that are

@@ -107,17 +107,68 @@ static void the_order_of_gossip_does_not_matter(void **state)
 	assert_int_equal(goal_values(), 101);
 }
 
-static void a_second_rollback_undoes_the_first(void **state)
+static void a_second_rollback_has_nothing_to_undo(void **state)
 {
 	(void)state;
 	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
 	load(10, 101);
-	assert_false(hf_revisions_plan_undo(&history).is_redo);
+	assert_false(hf_revisions_plan_undo(&history).is_done);
 	post_rollback(20, 10, hf_revisions_plan_undo(&history).target);
 	assert_int_equal(goal_values(), FIRST);
-	assert_true(hf_revisions_plan_undo(&history).is_redo);
-	post_rollback(30, 20, hf_revisions_plan_undo(&history).target);
-	assert_int_equal(goal_values(), 101);
+	assert_true(hf_revisions_plan_undo(&history).is_done);
+}
+
+static void a_failed_change_leaves_nothing_to_undo(void **state)
+{
+	struct hf_revision failed = make_change(20, HF_REVISION_APPLY, 101, 102);
+
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	failed.state = HF_REVISION_EXPIRED;
+	post(failed);
+	assert_true(hf_revisions_plan_undo(&history).is_done);
+	failed.state = HF_REVISION_OVERRULED;
+	post(failed);
+	assert_true(hf_revisions_plan_undo(&history).is_done);
+}
+
+static void the_overruled_change_of_a_lone_node_is_skipped(void **state)
+{
+	struct hf_revision lone = make_change(20, HF_REVISION_APPLY, 101, 102);
+
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	lone.state = HF_REVISION_OVERRULED;
+	lone.isolation = HF_ISOLATION_CUT_OFF;
+	post(lone);
+	assert_false(hf_revisions_plan_undo(&history).is_done);
+	assert_int_equal(hf_revisions_plan_undo(&history).target, 9);
+}
+
+static void post_undo_of_one_node(uint64_t id, uint64_t from, uint64_t to)
+{
+	struct hf_revision undo = make_change(id, HF_REVISION_RELOAD, from, to);
+
+	undo.is_undo = undo.is_local = true;
+	post(undo);
+}
+
+static void the_others_follow_a_node_that_has_rolled_back_alone(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	post_undo_of_one_node(20, 101, FIRST);
+	assert_false(hf_revisions_plan_undo(&history).is_done);
+	assert_int_equal(hf_revisions_plan_undo(&history).target, 9);
+}
+
+static void the_rollback_of_one_node_is_not_undone_with_another_change(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_RELOAD, FIRST, 101));
+	post(make_change(20, HF_REVISION_RELOAD, FIRST, 102));
+	post_undo_of_one_node(30, 101, FIRST);
+	assert_true(hf_revisions_plan_undo(&history).is_done);
 }
 
 static void a_rollback_undoes_only_what_its_author_knew(void **state)
@@ -137,7 +188,7 @@ static void returning_to_a_rollback_keeps_what_it_did_not_undo(void **state)
 	post(make_change(20, HF_REVISION_APPLY, 101, 102));
 	post_rollback(40, 30, 10);
 	assert_int_equal(goal_values(), 101);
-	post_rollback(50, 40, hf_revisions_plan_undo(&history).target);
+	post_rollback(50, 40, 30);
 	assert_int_equal(goal_values(), 102);
 }
 
@@ -217,7 +268,11 @@ int main(void)
 		TEST(an_apply_is_for_all_nodes),
 		TEST(a_reload_is_for_the_nodes_that_have_loaded_it),
 		TEST(the_order_of_gossip_does_not_matter),
-		TEST(a_second_rollback_undoes_the_first),
+		TEST(a_second_rollback_has_nothing_to_undo),
+		TEST(a_failed_change_leaves_nothing_to_undo),
+		TEST(the_overruled_change_of_a_lone_node_is_skipped),
+		TEST(the_others_follow_a_node_that_has_rolled_back_alone),
+		TEST(the_rollback_of_one_node_is_not_undone_with_another_change),
 		TEST(a_rollback_undoes_only_what_its_author_knew),
 		TEST(returning_to_a_rollback_keeps_what_it_did_not_undo),
 		TEST(a_copy_of_a_rollback_yields_to_the_original),

@@ -92,7 +92,7 @@ static void a_change_can_be_undone(void **state)
 	assert_int_equal(values_after_rollback(), FORMER);
 }
 
-static void a_rollback_can_be_undone(void **state)
+static void a_rollback_stays(void **state)
 {
 	(void)state;
 	former.last = text_of(FORMER);
@@ -100,7 +100,7 @@ static void a_rollback_can_be_undone(void **state)
 	former.record.text = FORMER;
 	former.record.is_undone = true;
 	assert_int_equal(migrate(), FORMER);
-	assert_int_equal(values_after_rollback(), LAST);
+	assert_true(hf_revisions_plan_undo(&history).is_done);
 }
 
 static void a_rollback_that_the_node_has_only_heard_of_is_done(void **state)
@@ -178,7 +178,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_change_can_be_undone),
-		TEST(a_rollback_can_be_undone),
+		TEST(a_rollback_stays),
 		TEST(a_rollback_that_the_node_has_only_heard_of_is_done),
 		TEST(a_change_is_unconfirmed_unless_the_cluster_has_confirmed_it),
 		TEST(a_node_catches_up_with_an_apply_that_it_has_missed),
