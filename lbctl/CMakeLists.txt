@@ -22,6 +22,7 @@ add_library(lbctl_client STATIC
     client/sums.c
     client/takeover.c
     client/vip_nodes.c
+    client/vip_services.c
     memory.c
     message.c)
 target_link_libraries(lbctl_client PUBLIC holdfast_socket PkgConfig::JANSSON m)

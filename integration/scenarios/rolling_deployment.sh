@@ -81,7 +81,7 @@ kill_node lb3
 wait_for 20 "lb3 to be missed" has lb1 status 'node("lb3").state == "dead"'
 at_exit "lbctl lb1 undrain service ${VIPS[1]}; await_routing"
 expect_refusal "the drain of a VIP names the node that is away" \
-    1 'not reached: lb3' lbctl lb1 drain service "${VIPS[1]}"
+    0 'not reached: lb3' lbctl lb1 drain service "${VIPS[1]}"
 power_on lb3
 wait_for 60 "lb3 to announce another VIP" vip_is lb3 "${VIPS[0]}" announced
 expect "a node that was off does not announce the drained VIP" vip_is lb3 "${VIPS[1]}" withdrawn

@@ -6,6 +6,8 @@
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
 #include "lbctl/client/vip_nodes.h"
+#include "lbctl/client/vip_services.h"
+#include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lib/net/address.h"
 #include "lib/base/log.h"
@@ -37,42 +39,65 @@ static bool drain_vip_on_node(const struct hf_context *c, const struct hf_node *
 		      : "not drained any more (lbctl bgp)");
 }
 
-/* Parses "all", "203.0.113.10", "203.0.113.0/28", "203.0.113.10:80" or "[2001:db8::1]:80". The port
- * is ignored, because routes are for addresses. */
-static bool parse_vips(const char *text, struct hf_prefix *vips)
+/* Parses "all", "203.0.113.10", "203.0.113.0/28", "203.0.113.10:80" or "[2001:db8::1]:80". Sets
+ * *port to the text after the colon, or to NULL. */
+static bool parse_vips(const char *text, struct hf_prefix *vips, const char **port)
 {
 	char copy[HF_ADDRESS_TEXT];
-	const char *colon = strchr(text, ':');
+	const char *colon = strchr(text[0] == '[' ? strchrnul(text, ']') : text, ':');
 
 	*vips = (struct hf_prefix){ .length = 0 };
+	*port = colon && !strchr(colon + 1, ':') ? colon + 1 : NULL;
 	if (strcmp(text, "all") == 0)
 		return true;
 	snprintf(copy, sizeof(copy), "%s", text[0] == '[' ? text + 1 : text);
 	if (text[0] == '[')
 		copy[strcspn(copy, "]")] = '\0';
-	else if (colon && !strchr(colon + 1, ':'))
+	else if (*port)
 		copy[strcspn(copy, ":")] = '\0';
 	return hf_prefix_parse(copy, vips) == 0;
 }
 
-/* Warns if no other node announces a VIP that is about to be drained on this one. It does not
- * refuse the drain, because scripts drain a VIP on one node after the other. */
-static void warn_of_last_node(const struct hf_context *c, const char *name,
-			      const struct hf_prefix *vips)
+/* Returns a VIP that clients would lose by this drain, or NULL. `vip` is NULL for all VIPs. */
+static const Holdfast__VipState *find_lost_vip(const struct hf_context *c,
+					       const struct hf_cluster *all, const char *vip)
 {
-	HF_SCOPED_CLUSTER *all = hf_gather(c->instance, HF_PART_BGP, NULL);
-	const struct hf_node *node = hf_cluster_node(all, name);
-	const Holdfast__VipState *last;
-	char text[HF_ADDRESS_TEXT];
+	const struct hf_node *node = c->node ? hf_cluster_node(all, c->node) : NULL;
 
-	if (!node || all->members_error[0])
-		return;
-	last = hf_find_vip_without_backup(
-		all, node, vips->address.family ? hf_vips_format(vips, text) : NULL, NULL);
-	if (last)
+	if (c->node)
+		return node && !all->members_error[0]
+			       ? hf_find_vip_without_backup(all, node, vip, NULL)
+			       : NULL;
+	HF_EACH_NODE (n, all)
+		HF_EACH (v, n->lbbgp, vips)
+			if (strcmp(v->address, vip) == 0 && !v->drained)
+				return v;
+	return NULL;
+}
+
+/* Routes are for addresses, so the drain of one port withdraws all services of its VIP. Returns
+ * false, and prints an error, if clients would lose one that the command does not name. */
+static bool may_withdraw(const struct hf_context *c, const struct hf_prefix *vips, const char *port)
+{
+	HF_SCOPED_CLUSTER *all = hf_gather(c->instance, HF_PART_BGP | HF_PART_SERVICES, NULL);
+	char text[HF_ADDRESS_TEXT];
+	const Holdfast__VipState *lost =
+		find_lost_vip(c, all, vips->address.family ? hf_vips_format(vips, text) : NULL);
+	HF_SCOPED char *others = lost && port && !c->allows_outage
+					 ? hf_name_other_services(all, lost->address, port)
+					 : NULL;
+
+	if (others)
+		hf_change_report(
+			c, false, c->args[1],
+			"nothing was changed, because this withdraws the whole VIP, and clients "
+			"would also lose %.300s; `lbctl drain service %s` stops all its services",
+			others, lost->address);
+	else if (lost && c->node)
 		hf_warning("no other node announces %s to a router, so its clients lose it; `lbctl "
 			   "bgp` says why",
-			   last->address);
+			   lost->address);
+	return !others;
 }
 
 /* Returns a node whose lbnode can record a VIP's drain for the whole cluster, preferably the local
@@ -129,8 +154,9 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 	int status = HF_EXIT_OK;
 	uint64_t decision = 0;
 	struct hf_prefix vips;
+	const char *port;
 
-	if (!parse_vips(name, &vips)) {
+	if (!parse_vips(name, &vips, &port)) {
 		hf_error("\"%s\" is not the address of a service; `lbctl services` lists them",
 			 name);
 		return HF_EXIT_USAGE;
@@ -140,21 +166,16 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 			 "reach them; add --node or --here");
 		return HF_EXIT_USAGE;
 	}
-	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
-	if (!hf_change_require_members(c, cluster))
+	cluster = hf_gather(c->instance, HF_PART_FACTS | HF_PART_BGP, c->node);
+	if (!hf_change_require_members(c, cluster) || (drain && !may_withdraw(c, &vips, port)))
 		return HF_EXIT_FAILED;
-	if (drain && c->node && cluster->count)
-		warn_of_last_node(c, cluster->nodes[0].name, &vips);
 	if (!c->node && vips.address.family)
 		decision = record_cluster_decision(c, cluster, &vips, drain);
+	/* Absent nodes follow a recorded decision when they return. */
 	HF_EACH_NODE (n, cluster)
-		if (!drain_vip_on_node(c, n, &vips, drain, decision))
+		if (!(decision && !n->lbbgp && hf_change_skip_absent(c, cluster, n)) &&
+		    !drain_vip_on_node(c, n, &vips, drain, decision))
 			status = HF_EXIT_FAILED;
-	if (drain && !c->node && (status == HF_EXIT_OK || decision))
-		hf_warning(
-			"all nodes withdraw this VIP, so its clients lose it on all ports unless "
-			"another site announces it; `lbctl undrain service %s` brings it back",
-			name);
 	if (!cluster->count) {
 		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);
 		status = HF_EXIT_FAILED;

@@ -92,6 +92,30 @@ static void vips_are_drained_by_lbbgp_alone(void **state)
 	must_say("here-lbnode", "drain service all", 1, "does not run");
 }
 
+static void the_drain_of_one_port_takes_out_no_other(void **state)
+{
+	Holdfast__ServiceState other = fake_nodes[0].service;
+	Holdfast__ServiceState *both[] = { &fake_nodes[0].service, &other };
+
+	(void)state;
+	must_print("all", "drain service 203.0.113.10:81", 1, "also lose port 80 tcp");
+	other.port = 0;
+	fake_nodes[0].services.services = both;
+	fake_nodes[0].services.n_services = 2;
+	must_print("all", "drain service 203.0.113.10:80", 1, "also lose port all tcp;");
+	other.port = 80;
+	other.protocol = "udp";
+	must_print("all", "drain service 203.0.113.10:80/tcp", 1, "also lose port 80 udp;");
+	must_print("all", "drain service 203.0.113.10:80", 0, "a: drained");
+	other.port = 443;
+	must_print("all", "drain service 203.0.113.10:80 --node a", 0, "a: drained");
+	fake_nodes[1].vip.state = "withdrawn";
+	must_print("all", "drain service 203.0.113.10:80 --node a", 1, "also lose port 443 udp;");
+	must_print("all", "drain service 203.0.113.10 --node a", 0, "a: drained");
+	for (int i = 0; i < 2; i++)
+		fake_node_init(&fake_nodes[i], i);
+}
+
 static void a_problem_of_lbbgp_is_shown(void **state)
 {
 	static char *ill = "BIRD is ill";
@@ -449,6 +473,7 @@ int main(void)
 		cmocka_unit_test(each_tells_its_own),
 		cmocka_unit_test(status_tells_what_there_is),
 		cmocka_unit_test(vips_are_drained_by_lbbgp_alone),
+		cmocka_unit_test(the_drain_of_one_port_takes_out_no_other),
 		cmocka_unit_test(a_problem_of_lbbgp_is_shown),
 		cmocka_unit_test(a_process_names_its_instance),
 		cmocka_unit_test(others_tell_the_overrides),
