@@ -90,6 +90,7 @@ expect "and says so" grep -q 's2.yaml.unloaded' $RUN/printed
 for x in s1 s2 s3; do set_weight $x 34; done
 lbctl s1 rollback >$RUN/printed 2>&1
 expect "a rollback says so for each node" test "$(grep -c 'yaml.unloaded' $RUN/printed)" = 3
+expect "and overwrites no earlier copy" test "$(cat $RUN/s2.yaml.unloaded{,.2} | grep -o 'weight: 3[34]' | xargs)" = 'weight: 33 weight: 34'
 
 sed -i 's/address: 192.0.2.2\(.\), weight/address: 192.0.2.15\1, weight/' $RUN/s?.yaml
 expect_refusal "a canary fails if no backend can be reached" 1 's1' lbctl s1 reload --canary s1

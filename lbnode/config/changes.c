@@ -76,9 +76,9 @@ struct hf_changes {
 	bool needs_rollback_file;
 	/* Side effects of queue[0] on the file, which need a warning. */
 	struct hf_restore_effects file_effects;
-	/* The last request has replaced a file with edits that were never loaded. It has saved a
-	 * copy, but had no requester to warn. */
-	bool has_unsent_warning;
+	/* The last request has replaced a file with edits that were never loaded. It has saved the
+	 * copy of this number, but had no requester to warn. 0: no warning is due. */
+	uint32_t unreported_copy;
 	/* Set while lbnode has rewritten the configuration file, and the journal on disk does not
 	 * show that yet. After a crash, the marker distinguishes such a file from one edited by
 	 * hand. */
@@ -141,15 +141,15 @@ static void finish_request(struct hf_changes *c, const char *error, const char *
 	if (error[0] && c->needs_rollback_file)
 		drop_rollback_file(c);
 	if (done.is_staged)
-		c->file_effects.has_saved_edits = hf_staging_end(&c->staging, error[0]);
+		c->file_effects.unloaded_copy = hf_staging_end(&c->staging, error[0]);
 	/* A rollback can arrive by gossip before lbctl's request for it does. lbnode has then
 	 * replaced the file on its own, with nobody to warn about the unloaded edits. So give that
 	 * warning in the reply to the rollback request that follows. */
-	c->file_effects.has_saved_edits |=
-		c->has_unsent_warning && done.kind == ROLLBACK && !remark[0];
-	c->has_unsent_warning = c->file_effects.has_saved_edits && !done.requester.reply;
+	if (!c->file_effects.unloaded_copy && done.kind == ROLLBACK && !remark[0])
+		c->file_effects.unloaded_copy = c->unreported_copy;
+	c->unreported_copy = done.requester.reply ? 0 : c->file_effects.unloaded_copy;
 	hf_messages_warn_of_file_effects(c->deps.lbnode->config_path, &c->file_effects, warning);
-	c->file_effects = (struct hf_restore_effects){ .has_saved_edits = false };
+	c->file_effects = (struct hf_restore_effects){ .unloaded_copy = 0 };
 	c->is_busy = c->needs_rollback_file = false;
 	memmove(c->queue, c->queue + 1, --c->queue_length * sizeof(c->queue[0]));
 	if (done.requester.reply)

@@ -113,14 +113,14 @@ void hf_messages_warn_of_file_effects(const char *config_path,
 				      const struct hf_restore_effects *effects,
 				      char warning[HF_WARNING_SIZE])
 {
-	char path[PATH_MAX];
+	char path[PATH_MAX], copy[HF_UNLOADED_PATH_SIZE];
 
 	warning[0] = '\0';
-	if (effects->has_saved_edits)
+	if (effects->unloaded_copy)
 		snprintf(warning, HF_WARNING_SIZE,
-			 "its file had edits that were never loaded; they are kept in "
-			 "%.500s" HF_UNLOADED_SUFFIX,
-			 realpath(config_path, path) ?: config_path);
+			 "its file had edits that were never loaded; they are kept in %.500s",
+			 hf_unloaded_path(realpath(config_path, path) ?: config_path,
+					  effects->unloaded_copy, copy));
 	/* The file could not be replaced, so a stored copy was loaded instead. */
 	if (effects->copy_path[0])
 		snprintf(warning, HF_WARNING_SIZE,

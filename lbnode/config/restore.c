@@ -54,7 +54,7 @@ static int write_config_file(const struct hf_lbnode *lbnode, const char *text, s
 	};
 	const int err = hf_rollback_file_restore(&restore);
 
-	effects->has_saved_edits = !err && restore.has_saved_edits;
+	effects->unloaded_copy = err ? 0 : restore.unloaded_copy;
 	return err;
 }
 

@@ -12,8 +12,8 @@ struct hf_lbnode;
 
 /* Side effects of a restore, which the operator must be warned of. */
 struct hf_restore_effects {
-	/* The replaced file had edits that were never loaded; a copy was saved. */
-	bool has_saved_edits;
+	/* The number of the copy with the replaced file's unloaded edits; 0: it had none. */
+	uint32_t unloaded_copy;
 	/* If the configuration file is read-only: the stored copy to load instead. Otherwise "". */
 	char copy_path[PATH_MAX];
 };

@@ -174,20 +174,40 @@ static int write_draft(const struct hf_restore_request *request, const struct pa
 	return err ? report_failure(p->file, err) : 0;
 }
 
-/* Saves the file as FILE.unloaded if it has edits that were never loaded, that is, if it matches
- * neither the running text nor the one to restore. Returns whether it did. Uses a hard link, which
+const char *hf_unloaded_path(const char *file, uint32_t number, char path[HF_UNLOADED_PATH_SIZE])
+{
+	snprintf(path, HF_UNLOADED_PATH_SIZE, number > 1 ? "%s.unloaded.%u" : "%s.unloaded", file,
+		 number);
+	return path;
+}
+
+uint32_t hf_unloaded_find_number(const char *file, const char *edited)
+{
+	const uint64_t bytes = digest_file(edited);
+	char copy[HF_UNLOADED_PATH_SIZE];
+	uint32_t number = 1;
+
+	while (access(hf_unloaded_path(file, number, copy), F_OK) == 0 &&
+	       digest_file(copy) != bytes)
+		number++;
+	return number;
+}
+
+/* Saves a copy of the file if it has edits that were never loaded, that is, if it matches neither
+ * the running text nor the one to restore. Returns the copy's number, or 0. Uses a hard link, which
  * needs no disk space. */
-static bool save_unloaded_edits(const struct hf_restore_request *request, const char *path)
+static uint32_t save_unloaded_edits(const struct hf_restore_request *request, const char *path)
 {
 	const uint64_t bytes = digest_file(path);
-	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
+	char copy[HF_UNLOADED_PATH_SIZE];
+	uint32_t number;
 
 	if (!request->running_digest || bytes == request->running_digest ||
 	    bytes == request->text_digest)
-		return false;
-	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, path);
-	unlink(copy);
-	return link(path, copy) == 0;
+		return 0;
+	number = hf_unloaded_find_number(path, path);
+	return link(path, hf_unloaded_path(path, number, copy)) == 0 || errno == EEXIST ? number
+											: 0;
 }
 
 /* Replaces FILE by the requested text. Uses .FILE.rollback if that has the text, and otherwise
@@ -204,7 +224,7 @@ int hf_rollback_file_restore(struct hf_restore_request *request)
 		return report_failure(request->config_path, err);
 	err = (has_rollback_copy ? 0 : write_draft(request, &p)) ?: validate_draft(p.draft);
 	if (!err) {
-		request->has_saved_edits = save_unloaded_edits(request, p.file);
+		request->unloaded_copy = save_unloaded_edits(request, p.file);
 		err = rename(p.draft, p.file) < 0 ? report_failure(p.file, -errno) : 0;
 	}
 	if (!err)

@@ -23,8 +23,12 @@
 
 #include "lib/config/config.h"
 
-/* If FILE has edits that were never loaded, it is saved under this suffix before it is replaced. */
-#define HF_UNLOADED_SUFFIX ".unloaded"
+/* If FILE has edits that were never loaded, it is saved before it is replaced: as FILE.unloaded,
+ * which is copy number 1, or as FILE.unloaded.2 and so on. */
+#define HF_UNLOADED_PATH_SIZE (PATH_MAX + 24)
+const char *hf_unloaded_path(const char *file, uint32_t number, char path[HF_UNLOADED_PATH_SIZE]);
+/* Returns the first number whose copy does not exist, or has the contents of the file `edited`. */
+uint32_t hf_unloaded_find_number(const char *file, const char *edited);
 
 /* A job that writes the rollback file. Zero-initialize before use. */
 struct hf_rollback_file_job {
@@ -58,8 +62,8 @@ struct hf_restore_request {
 	size_t length;
 	uint64_t text_digest;	 /* hf_text_digest_bytes() of the text to restore */
 	uint64_t running_digest; /* hf_text_digest_bytes() of the active text; 0: unknown */
-	/* output: FILE had edits that were never loaded, and was saved first. */
-	bool has_saved_edits;
+	/* output: the number of the copy with FILE's unloaded edits; 0: it had none. */
+	uint32_t unloaded_copy;
 };
 
 /* Replaces the configuration file. Returns 0 or a negative errno. The error is logged, unless

@@ -239,21 +239,21 @@ const char *hf_staging_commit(struct hf_staging *s)
 	return "";
 }
 
-/* Cleans up after the reload; since the swap, FILE.next has held the previous file. Swaps that back
- * if the reload was refused. Returns true if it was instead saved as FILE.unloaded, because it had
- * edits that were never loaded. */
-bool hf_staging_end(struct hf_staging *s, bool is_refused)
+/* Since the swap, FILE.next has held the previous file. */
+uint32_t hf_staging_end(struct hf_staging *s, bool is_refused)
 {
-	char copy[PATH_MAX + sizeof(HF_UNLOADED_SUFFIX)];
-	bool has_saved_edits;
+	char copy[HF_UNLOADED_PATH_SIZE];
+	uint32_t number = !is_refused && s->has_unloaded_edits
+				  ? hf_unloaded_find_number(s->path, s->next_path)
+				  : 0;
 
-	snprintf(copy, sizeof(copy), "%s" HF_UNLOADED_SUFFIX, s->path);
-	has_saved_edits = !is_refused && s->has_unloaded_edits && rename(s->next_path, copy) == 0;
+	if (number && rename(s->next_path, hf_unloaded_path(s->path, number, copy)) < 0)
+		number = 0;
 	if (is_refused && s->state == HF_STAGING_SWAPPED)
 		swap_files(s);
 	else
 		unlink(s->next_path);
 	hf_sync_directory_of(s->path);
 	s->state = HF_STAGING_OPEN;
-	return has_saved_edits;
+	return number;
 }

@@ -64,8 +64,8 @@ const char *hf_staging_claim(struct hf_staging *staging, ProtobufCBinaryData has
 const char *hf_staging_commit(struct hf_staging *staging);
 
 /* Call this after the reload. If the reload was refused, the previous file is swapped back. If it
- * succeeded and the previous file had edits that were never loaded, that file is saved as
- * FILE.unloaded. Returns true only in that case. */
-bool hf_staging_end(struct hf_staging *staging, bool is_refused);
+ * succeeded and the previous file had edits that were never loaded, that file is saved
+ * (hf_unloaded_path()). Returns the number of that copy, or else 0. */
+uint32_t hf_staging_end(struct hf_staging *staging, bool is_refused);
 
 #endif
