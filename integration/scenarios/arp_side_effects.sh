@@ -63,8 +63,8 @@ plug_in db 30
 mkdir $RUN/db
 start_daemon db responder "$BIN/integration/responder" db ::
 in_ns db nft 'table ip t { chain c { type filter hook input priority 0; tcp dport != 80 drop; }; }'
-expect_refusal "the address of a neighbour with a firewall is refused" 1 'is in use' apply_with_vip $NEIGHBOUR
-apply_with_vip $NEIGHBOUR --force >/dev/null
+expect_refusal "the address of a neighbour with a firewall is refused" 1 'is in use' apply_with_vip $NEIGHBOUR --force
+apply_with_vip $NEIGHBOUR --allow-outage >/dev/null
 wait_for 20 "the mistake to take effect" is_local
 lbctl s1 rollback >/dev/null
 expect_within 20 "a rollback gives it back without a drain" reaches_neighbour
@@ -85,7 +85,7 @@ expect_for 15 "a VIP with connections stays" is_kept $FREE
 end_load removed "and they go on"
 expect_within 10 "it goes when they have ended" is_gone $FREE
 
-apply_with_vip $ROUTER --force >/dev/null
+apply_with_vip $ROUTER --allow-outage >/dev/null
 switch_off s2
 boot s2
 expect_within 60 "with the router's address as another VIP, a server still serves after a reboot" is_served_by s2

@@ -171,7 +171,7 @@ in_ns client ip address add 192.0.2.101/24 dev eth0
 sed -i 's/\r//g; s/^services:/&\n    - {address: 192.0.2.101, port: 80, protocol: tcp, pool: web}/' $RUN/new.yaml
 expect_refusal "a VIP that is in use is refused" 1 "192.0.2.101 is in use" in_ns s1 "$BIN/lbctl/lbctl" -i s1 apply $RUN/new.yaml
 expect_refusal "nothing is applied while a node is away" 1 "nothing was changed" lbctl s1 apply $RUN/s1.yaml
-apply_by_force() { lbctl s1 apply $RUN/new.yaml --force >$RUN/applied && grep "s2: lbnode: reloaded" $RUN/applied; }
+apply_by_force() { lbctl s1 apply $RUN/new.yaml --force --allow-outage >$RUN/applied && grep "s2: lbnode: reloaded" $RUN/applied; }
 expect "with --force the others take the file" apply_by_force
 expect_within 30 "an address of another host is reported" has s1 status 'has_problem(""; "has VIP 192.0.2.101, but is not a node")'
 expect "and no node takes it" test -z "$(holder 192.0.2.101)"

@@ -108,7 +108,7 @@ int hf_command_apply(const struct hf_context *context)
 		hf_error("this node's lbnode does not answer; see `lbctl status`");
 	else if (!(config = load_applied(c.arg_count ? c.args[0] : HF_DEFAULT_CONFIG, local)))
 		status = HF_EXIT_USAGE;
-	if (config && (c.force || hf_vips_are_free(config, all))) {
+	if (config && (c.allows_outage || hf_vips_are_free(config, all))) {
 		extract_shared_sections(config->text, config->text_length, &applied);
 		c.applied = &applied;
 		applied.is_summarized = !c.json && isatty(STDOUT_FILENO);

@@ -7,7 +7,10 @@
 	HF_OPTION_WITH_HELP("node", "Change only this node"), \
 		HF_OPTION_WITH_HELP("here", "Change only the local node")
 #define ALLOW_OUTAGE	HF_OPTION_WITH_HELP("allow-outage", "Go on even if clients lose a service")
-#define ROLLOUT_OPTIONS HF_OPTION("canary"), HF_OPTION("confirm")
+#define ROLLOUT_OPTIONS HF_OPTION("canary"), HF_OPTION("confirm"), ALLOW_OUTAGE
+#define HOW_TO_UNDO                                                                               \
+	"The change is verified, and undone if a service that worked no longer does. To undo it " \
+	"yourself, run `lbctl rollback`."
 
 const struct hf_command hf_configuration_commands[] = {
 	{
@@ -50,8 +53,7 @@ const struct hf_command hf_configuration_commands[] = {
 		.options = HF_OPTIONS(
 			ROLLOUT_OPTIONS,
 			HF_OPTION_WITH_HELP("force",
-					    "Go on even if some nodes are away or refuse the "
-					    "file, or another host has one of its VIPs"),
+					    "Go on even if some nodes are away or refuse the file"),
 			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Put a file's services and pools on all nodes",
 		.details = "To change a pool or a service, edit the configuration file of any one "
@@ -60,8 +62,7 @@ const struct hf_command hf_configuration_commands[] = {
 			   "holdfast.yaml` explains all keys.\n"
 			   "FILE replaces all services and pools, in each node's file, too. Nodes "
 			   "keep their own sections cluster, node, bgp, metrics and tables. Either "
-			   "all nodes change, or none does. No connection breaks.\n"
-			   "To undo the change, run `lbctl rollback`.",
+			   "all nodes change, or none does. No connection breaks.\n" HOW_TO_UNDO,
 		.examples = "cp " HF_DEFAULT_CONFIG " new.yaml && editor new.yaml\n"
 			    "lbctl diff new.yaml\n"
 			    "lbctl apply new.yaml",
@@ -101,8 +102,7 @@ const struct hf_command hf_configuration_commands[] = {
 			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json")),
 		.summary = "Make each node load its own configuration file",
 		.details = "Nothing is copied, so use this after you have edited the files of all "
-			   "nodes. If one node can't load its file, none does.\n"
-			   "To undo the change, run `lbctl rollback`.",
+			   "nodes. If one node can't load its file, none does.\n" HOW_TO_UNDO,
 		.examples = "lbctl reload --canary lb2 --confirm 300",
 	},
 	{
