@@ -103,12 +103,15 @@ add_library(lbctl_config STATIC
     config/free_vips.c
     config/server_ids.c
     config/neighbours.c
-    config/running_pool.c)
+    config/own_edits.c
+    config/running_pool.c
+    config/stale_copy.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
 # The commands that change something, or wait for a change.
 add_library(lbctl_changes STATIC
     changes/apply.c
+    changes/apply_guards.c
     changes/apply_summary.c
     changes/canary.c
     changes/canary_evidence.c

@@ -165,6 +165,7 @@ add_dependencies(versions_test lbctl)
 hf_test(unit connections lbctl_changes)
 hf_test(unit lbctl/canary lbctl_changes)
 hf_test(unit lib/config/effective config_file)
+hf_test(unit lbctl/apply_guards config_file lbctl_config)
 hf_test(unit lbctl/diff config_file lbctl_config)
 hf_test(unit next_hops lbctl_problems)
 hf_test(unit consul feed_core)
@@ -585,7 +586,9 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${import}/map.c ${import}/model.c ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
             ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/net/protocol.c ${lib}/base/text.c)
     target_link_libraries(metallb_fuzz PRIVATE PkgConfig::JANSSON)
-    hf_fuzz(join ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${PROJECT_SOURCE_DIR}/lbctl/setup/handshake.c ${lib}/config/sections.c)
+    hf_fuzz(join ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${PROJECT_SOURCE_DIR}/lbctl/setup/handshake.c ${lib}/config/sections.c
+            ${lib}/config/base_comment.c)
+    hf_fuzz(base_comment ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/base.comment ${lib}/config/base_comment.c ${lib}/config/sections.c)
     hf_fuzz(parse ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tcp6.frame)
     hf_fuzz(sample ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/gue.frame
             ${PROJECT_SOURCE_DIR}/lbnode/control/core/sampled_packet.c

@@ -42,6 +42,21 @@ done
 lbctl s1 rollback
 expect "reloads node by node are one change" files_have 100 100 100
 
+lbctl s1 apply "$(with_weight 95)"
+sed '/name: s1, address/s/weight: [0-9]*/weight: 96/' $RUN/s2.yaml >$RUN/copy.yaml
+lbctl s1 apply --by bob "$(with_weight 97)"
+expect_refusal "an outdated copy is refused" 1 'weight (revision [0-9]* by bob' lbctl s1 apply --force $RUN/copy.yaml
+lbctl s1 rollback
+expect "unless the later change was rolled back" lbctl s1 apply $RUN/copy.yaml
+set_weight copy 95
+expect "the same copy can take its edit back" lbctl s1 apply $RUN/copy.yaml
+echo 'metrics: {address: 127.0.0.9}' >$RUN/copy.yaml
+sed -n '/^announce/,$p' $RUN/s1.yaml >>$RUN/copy.yaml
+expect_refusal "an edit that apply would ignore is refused" 1 'metrics.address' lbctl s1 apply $RUN/copy.yaml
+set_weight s1 98
+lbctl s1 apply $RUN/s1.yaml
+expect "an applied edit of a node's file needs no copy" test ! -e $RUN/s1.yaml.unloaded
+
 for weight in {11..22}; do lbctl s1 apply "$(with_weight "$weight")" >/dev/null; done
 eleven=$(lbctl s1 history --json | gojq -r '.[] | select(.summary | endswith("-> 11")).revision')
 for _ in 1 2; do

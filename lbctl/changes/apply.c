@@ -2,12 +2,14 @@
 /* lbctl apply: sends a configuration file's shared sections (those that are the same on all nodes)
  * to all nodes, which then reload with them.
  * lbctl catch-up: applies another node's shared sections to this node. */
+#include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "lbctl/changes/apply_guards.h"
 #include "lbctl/changes/apply_summary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/client/revisions.h"
@@ -20,13 +22,20 @@
 
 #define CHUNK_SIZE (HF_QUERY_MAX_SIZE - 64)
 
-/* Copies the sections that all nodes share from a configuration text to `to`, with their hash. The
- * caller frees to->text. */
-static void extract_shared_sections(const char *text, size_t length, struct hf_applied *to)
+/* Copies the sections that all nodes share from a configuration text to `to`, below the comment,
+ * and hashes them. The caller frees to->text. */
+static void fill_applied(struct hf_applied *to, struct hf_base_comment comment, const char *text,
+			 size_t length)
 {
-	to->text = hf_pick_sections(text, length, HF_SECTIONS_SHARED);
+	to->text = hf_join_sections("", comment, text, length);
 	to->length = strlen(to->text);
 	crypto_generichash(to->hash, sizeof(to->hash), (uint8_t *)to->text, to->length, NULL, 0);
+}
+
+/* The same for a node's text, which keeps its comment. */
+static void extract_shared_sections(const char *text, size_t length, struct hf_applied *to)
+{
+	fill_applied(to, hf_base_comment_find(text, length), text, length);
 }
 
 bool hf_apply_differs(const struct hf_applied *applied, const struct hf_node *n)
@@ -60,23 +69,6 @@ bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 	return !error;
 }
 
-/* Loads the file to apply, combined with the local node's node-specific sections. lbctl validates
- * the file before it sends it, so that errors have the file's line numbers. Returns NULL on
- * error. */
-static const struct hf_config *load_applied(const char *path, const struct hf_node *local)
-{
-	HF_SCOPED char *own = hf_pick_sections(local->written->text.data, local->written->text.len,
-					       HF_SECTIONS_OWN);
-	const struct hf_config *config = hf_load_file_sections(path, own);
-	HF_SCOPED char *given =
-		config ? hf_pick_sections(config->text, config->text_length, HF_SECTIONS_OWN)
-		       : NULL;
-
-	if (given && strcmp(given, own) != 0)
-		hf_notice("nodes keep their own sections cluster, node, bgp, metrics and tables");
-	return config;
-}
-
 /* Applies the file, and then reports its effect on operators' drains and overrides. That effect is
  * computed first, from the state before the change. */
 static int apply_and_report(const struct hf_context *c, const struct hf_config *config)
@@ -94,30 +86,59 @@ static int apply_and_report(const struct hf_context *c, const struct hf_config *
 	return status;
 }
 
-int hf_command_apply(const struct hf_context *context)
+static int check_and_apply(const struct hf_context *context, const struct hf_cluster *all,
+			   const struct hf_apply_file *file)
 {
-	HF_SCOPED_CLUSTER *all = hf_gather_for_change(context->instance,
-						      HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
-	const struct hf_node *local = hf_cluster_local(all);
-	const struct hf_config *config = NULL;
+	const struct hf_config *config = file->config;
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
-	int status = HF_EXIT_FAILED;
+	struct hf_base_comment comment;
+	int status;
 
-	if (!local || !local->written || !local->written->text.len)
-		hf_error("this node's lbnode does not answer; see `lbctl status`");
-	else if (!(config = load_applied(c.arg_count ? c.args[0] : HF_DEFAULT_CONFIG, local)))
-		status = HF_EXIT_USAGE;
-	if (config && (c.allows_outage || hf_vips_are_free(config, all))) {
-		extract_shared_sections(config->text, config->text_length, &applied);
-		c.applied = &applied;
-		applied.is_summarized = !c.json && isatty(STDOUT_FILENO);
-		status = applied.is_summarized ? hf_apply_and_summarize(&c, config)
-					       : apply_and_report(&c, config);
-	}
+	if (!hf_apply_ignores_no_edit(&c, all, file) ||
+	    !hf_apply_keeps_later_changes(&c, all, file, &comment) ||
+	    (!c.allows_outage && !hf_vips_are_free(config, all)))
+		return HF_EXIT_FAILED;
+	fill_applied(&applied, comment, config->text, config->text_length);
+	c.applied = &applied;
+	applied.is_summarized = !c.json && isatty(STDOUT_FILENO);
+	status = applied.is_summarized ? hf_apply_and_summarize(&c, config)
+				       : apply_and_report(&c, config);
 	free(applied.text);
-	hf_config_free(config);
 	return status;
+}
+
+/* lbctl validates the file before it sends it, so that errors have the file's line numbers. */
+static int load_and_apply(const struct hf_context *c, const struct hf_cluster *all,
+			  const char *path)
+{
+	const ProtobufCBinaryData running = hf_cluster_local(all)->written->text;
+	HF_SCOPED char *own = hf_pick_sections(running.data, running.len, HF_SECTIONS_OWN);
+	size_t length = 0;
+	HF_SCOPED char *text = hf_read_file(path, &length);
+	const struct hf_apply_file file = { path, text, own,
+					    text ? hf_load_sections(path, text, length, own)
+						 : NULL };
+	int status = HF_EXIT_USAGE;
+
+	if (!text)
+		hf_error("%s: can't read it: %s", path, strerror(errno));
+	if (file.config)
+		status = check_and_apply(c, all, &file);
+	hf_config_free(file.config);
+	return status;
+}
+
+int hf_command_apply(const struct hf_context *c)
+{
+	HF_SCOPED_CLUSTER *all = hf_gather_for_change(
+		c->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
+	const struct hf_node *local = hf_cluster_local(all);
+
+	if (local && local->lbnode && local->written && local->written->text.len)
+		return load_and_apply(c, all, c->arg_count ? c->args[0] : HF_DEFAULT_CONFIG);
+	hf_error("this node's lbnode does not answer; see `lbctl status`");
+	return HF_EXIT_FAILED;
 }
 
 /* Returns a copy of the node's configuration in force, or NULL. */

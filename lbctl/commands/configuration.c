@@ -61,7 +61,9 @@ const struct hf_command hf_configuration_commands[] = {
 			   " by default; `lbctl check` prints the path that a node uses. `man "
 			   "holdfast.yaml` explains all keys.\n"
 			   "FILE replaces all services and pools, in each node's file, too. Nodes "
-			   "keep their own sections cluster, node, bgp, metrics and tables. Either "
+			   "keep their own sections cluster, node, bgp, metrics and tables. A copy "
+			   "with edits in these is refused, and so is one that would undo a later "
+			   "change. Either "
 			   "all nodes change, or none does. No connection breaks.\n" HOW_TO_UNDO,
 		.examples = "cp " HF_DEFAULT_CONFIG " new.yaml && editor new.yaml\n"
 			    "lbctl diff new.yaml\n"

@@ -24,4 +24,7 @@ bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *c
  * answered. Ignores keys that are meant to differ, such as the section `node`. */
 void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
 
+/* Whether the key with this path is meant to differ between nodes. */
+bool hf_is_per_node_key(const char *path);
+
 #endif

@@ -56,7 +56,7 @@ static char *describe_values(const struct values_reader *readers, uint32_t count
 	return text;
 }
 
-static bool is_per_node_key(const char *path)
+bool hf_is_per_node_key(const char *path)
 {
 	return strncmp(path, "node.", 5) == 0 || strcmp(path, "bgp.local_as") == 0 ||
 	       strcmp(path, "metrics.address") == 0 || strncmp(path, "cluster.seeds", 13) == 0;
@@ -80,7 +80,7 @@ static void compare_path(struct hf_changes *changes, struct values_reader *reade
 		is_missing |= !has;
 		is_written |= has && !r->values.list[r->position].is_default;
 	}
-	if ((differs || (is_missing && is_written)) && !is_per_node_key(path)) {
+	if ((differs || (is_missing && is_written)) && !hf_is_per_node_key(path)) {
 		groups = describe_values(readers, count);
 		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "%s: %s", path, groups);
 		free(groups);

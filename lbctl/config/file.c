@@ -43,6 +43,21 @@ char *hf_pick_sections(const void *text, size_t length, unsigned int kinds)
 	return picked;
 }
 
+char *hf_join_sections(const char *own, struct hf_base_comment comment, const char *text,
+		       size_t length)
+{
+	char *joined = NULL;
+	size_t size;
+	FILE *out = hf_exit_if_null(open_memstream(&joined, &size));
+
+	fputs(own, out);
+	if (comment.digest.unordered)
+		hf_base_comment_write(out, comment);
+	hf_sections_write(out, text, length, HF_SECTIONS_SHARED);
+	fclose(out);
+	return joined;
+}
+
 static void log_error_with_name(const char *error, const char *path, const char *name)
 {
 	char *text = NULL;
@@ -79,7 +94,7 @@ const struct hf_config *hf_load_sections(const char *name, const char *text, siz
 	if (ends_with_comment(text, length))
 		fputc('\n', file);
 	if (!(kinds & HF_SECTIONS_CLUSTER))
-		hf_sections_write(file, own, strlen(own), ~kinds);
+		hf_sections_write(file, own, strlen(own), HF_SECTIONS_OWN & ~kinds);
 	fflush(file);
 	if (!(kinds & HF_SECTIONS_SHARED))
 		hf_error("%s has no section `services`; it must be YAML in UTF-8. `lbctl import` "

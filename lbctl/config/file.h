@@ -3,6 +3,7 @@
 #ifndef HF_LBCTL_FILE_H
 #define HF_LBCTL_FILE_H
 
+#include "lib/config/base_comment.h"
 #include "lib/config/config.h"
 
 #define HF_DEFAULT_CONFIG "/etc/holdfast/holdfast.yaml"
@@ -15,6 +16,10 @@ char *hf_read_file(const char *path, size_t *length);
 /* Returns the sections of `text` that `kinds` selects (lib/config/sections.h). The caller frees the
  * result. */
 char *hf_pick_sections(const void *text, size_t length, unsigned int kinds);
+
+/* Returns `own`, followed by the comment and the shared sections of `text`. The caller frees it. */
+char *hf_join_sections(const char *own, struct hf_base_comment comment, const char *text,
+		       size_t length);
 
 /* Loads a configuration from `text`; error messages call it `name`. If the text has no section
  * `cluster`, it is completed with the sections that it lacks from `own`, a node's node-specific

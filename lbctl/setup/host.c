@@ -19,6 +19,7 @@
 #include "lbctl/setup/hook.h"
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"
+#include "lib/config/sections.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/system/groups.h"
 #include "lib/system/shadow_mode.h"
@@ -60,10 +61,23 @@ static bool is_root(void)
 	return geteuid() == 0;
 }
 
+/* Returns the text of the node's file for this configuration. The caller frees it. */
+static char *add_base_comment(const char *config)
+{
+	const size_t length = strlen(config);
+	const struct hf_base_comment comment = {
+		.digest = hf_text_digest_make(config, length).shared
+	};
+	HF_SCOPED char *own = hf_pick_sections(config, length, HF_SECTIONS_OWN);
+
+	return hf_join_sections(own, comment, config, length);
+}
+
 bool hf_host_can_become_node(const char *config)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	const bool is_free = !present || (config && strcmp(present, config) == 0);
+	HF_SCOPED char *wanted = config ? add_base_comment(config) : NULL;
+	const bool is_free = !present || (wanted && strcmp(present, wanted) == 0);
 
 	if (!is_free && !strstr(present, GENERATED_MARK))
 		hf_error("%s exists already; to run a node with it, use `systemctl enable --now "
@@ -180,8 +194,9 @@ bool hf_file_is_private(const char *path)
 }
 
 /* Creates the configuration file. If `is_private`, only root and the daemons' group may read it. */
-static int create_config(const char *text, bool is_private)
+static int create_config(const char *config, bool is_private)
 {
+	HF_SCOPED char *text = add_base_comment(config);
 	const struct group *group = is_private ? getgrnam(HF_GROUP_READERS) : NULL;
 
 	return create_file(HF_DEFAULT_CONFIG, text, is_private ? 0640 : 0644,

@@ -31,7 +31,7 @@ static char *combine_sections(const struct hf_config *running, const char *store
 	if (!out)
 		return NULL;
 	hf_sections_write(out, running->text, running->text_length, HF_SECTIONS_OWN);
-	hf_sections_write(out, stored, stored_length, HF_SECTIONS_SHARED);
+	hf_sections_write(out, stored, stored_length, HF_SECTIONS_BASE | HF_SECTIONS_SHARED);
 	if (fclose(out) == 0)
 		return text;
 	free(text);

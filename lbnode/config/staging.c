@@ -21,6 +21,7 @@
 #include "lbnode/config/rollback_file.h"
 #include "lib/base/array.h"
 #include "lib/base/replace_file.h"
+#include "lib/config/base_comment.h"
 #include "lib/config/sections.h"
 
 #define CONFLICT_ERROR "another `lbctl apply` has interfered; try again"
@@ -62,9 +63,12 @@ const char *hf_staging_begin_dry_run(struct hf_staging *s, const char *config_pa
 	return "";
 }
 
-/* Whether the shared sections of `file` are exactly the staged ones. */
+/* Whether the shared sections of `file` are exactly the staged ones, apart from the base comment.
+ */
 static bool has_staged_sections(const struct hf_staging *s, const struct hf_config *file)
 {
+	const char *end = s->text + s->length, *newline = memchr(s->text, '\n', s->length);
+	const char *staged = newline && hf_is_base_comment(s->text, end) ? newline + 1 : s->text;
 	char *text = NULL;
 	size_t length = 0;
 	FILE *out = open_memstream(&text, &length);
@@ -73,7 +77,8 @@ static bool has_staged_sections(const struct hf_staging *s, const struct hf_conf
 	if (!out)
 		return false;
 	hf_sections_write(out, file->text, file->text_length, HF_SECTIONS_SHARED);
-	is_same = fclose(out) == 0 && length == s->length && memcmp(text, s->text, length) == 0;
+	is_same = fclose(out) == 0 && length == (size_t)(end - staged) &&
+		  memcmp(text, staged, length) == 0;
 	free(text);
 	return is_same;
 }
@@ -112,7 +117,7 @@ int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 	out = open_memstream(&text, &length);
 	if (out) {
 		hf_sections_write(out, on_disk->text, on_disk->text_length, HF_SECTIONS_OWN);
-		hf_sections_write(out, s->text, s->length, HF_SECTIONS_SHARED);
+		hf_sections_write(out, s->text, s->length, HF_SECTIONS_BASE | HF_SECTIONS_SHARED);
 	}
 	err = out && fclose(out) == 0
 		      ? hf_write_temp_file(s->path, s->next_path,

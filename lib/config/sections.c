@@ -5,6 +5,8 @@
 #include <string.h>
 #include <yaml.h>
 
+#include "lib/config/base_comment.h"
+
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define SECTIONS_MAX	64 /* no valid file has as many top-level keys */
 #define DEPTH_MAX	16 /* no valid file is nested as deeply */
@@ -135,12 +137,14 @@ static void read_outline(struct outline *o, const char *text, const char *end)
 	o->list[o->count - 1].value_end = end;
 }
 
-/* Writes whole lines, without the file's indentation. */
+/* Writes whole lines, without the file's indentation and its base comment. */
 static void write_lines(FILE *out, const char *line, const char *end, size_t indent)
 {
 	for (const char *next; line < end; line = next) {
 		next = memchr(line, '\n', (size_t)(end - line));
 		next = next ? next + 1 : end;
+		if (hf_is_base_comment(line, next))
+			continue;
 		for (size_t i = 0; i < indent && line + 1 < next && *line == ' '; i++)
 			line++;
 		fwrite(line, 1, (size_t)(next - line), out);
@@ -193,8 +197,12 @@ static unsigned int write_pairs(FILE *out, const struct outline *o, unsigned int
 unsigned int hf_sections_write(FILE *out, const char *text, size_t length, unsigned int kinds)
 {
 	const char *end = text + length;
+	const struct hf_base_comment base =
+		hf_base_comment_find(text, kinds & HF_SECTIONS_BASE ? length : 0);
 	struct outline o;
 
+	if (base.digest.unordered)
+		hf_base_comment_write(out, base);
 	if (has_prefix(text, end, BYTE_ORDER_MARK))
 		text += strlen(BYTE_ORDER_MARK);
 	read_outline(&o, text, end);

@@ -20,6 +20,9 @@ enum hf_sections {
 	/* Only a flag in the result of hf_sections_write(): the text's top-level keys are indented,
 	 * or in braces. */
 	HF_SECTIONS_INDENTED = 1 << 4,
+	/* Only a flag in `kinds`: write the comment of base_comment.h, if the text has one, before
+	 * the sections. It is never copied as a part of a section. */
+	HF_SECTIONS_BASE = 1 << 5,
 };
 
 /* The largest configuration that `lbctl apply` and `lbctl join` send, in bytes. One with 65,535

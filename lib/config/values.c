@@ -101,6 +101,16 @@ void hf_config_values_sort(struct hf_config_values *values)
 		qsort(values->list, values->count, sizeof(*values->list), compare_paths);
 }
 
+const struct hf_config_value *hf_config_values_find(const struct hf_config_values *values,
+						    const char *path)
+{
+	const struct hf_config_value key = { .path = (char *)path };
+
+	return values->count
+		       ? bsearch(&key, values->list, values->count, sizeof(key), compare_paths)
+		       : NULL;
+}
+
 int hf_config_values_read(FILE *from, struct hf_config_values *values)
 {
 	struct hf_config_error error;

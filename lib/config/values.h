@@ -31,6 +31,9 @@ void hf_config_values_free(struct hf_config_values *values);
 int hf_config_values_add(struct hf_config_values *values, const char *path, const char *text,
 			 bool is_default);
 void hf_config_values_sort(struct hf_config_values *values);
+/* Returns the value with this path, or NULL. */
+const struct hf_config_value *hf_config_values_find(const struct hf_config_values *values,
+						    const char *path);
 
 /* Writes "LINE PATH VALUE" for each section, list and text. The lines of merged service files
  * follow, with paths that begin with "service_files[N].". Returns 0 or -ENOMEM. */
