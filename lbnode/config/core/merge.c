@@ -183,11 +183,11 @@ const struct hf_revision *hf_merge_find_origin(const struct hf_revisions *histor
 	for (uint32_t i = history->count; i-- > 0;) {
 		const struct hf_revision *r = &history->list[i];
 
-		if (r->id <= found->revision || r->kind == HF_REVISION_ROLLBACK ||
-		    hf_journal_find(journal, r->id))
+		if (r->id <= found->revision || r->kind == HF_REVISION_ROLLBACK)
 			continue;
 		existed_before |= hf_shared_digest_equal(r->previous_digest, found->text.shared);
-		if (hf_shared_digest_equal(r->digest, found->text.shared) &&
+		if (!hf_journal_find(journal, r->id) &&
+		    hf_shared_digest_equal(r->digest, found->text.shared) &&
 		    (!existed_before || (r->kind == HF_REVISION_APPLY && r->is_undone)))
 			return r;
 	}

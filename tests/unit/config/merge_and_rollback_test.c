@@ -232,6 +232,15 @@ static void a_reinstalled_node_is_placed_by_its_values(void **state)
 	assert_int_equal(hf_merge_find_origin(&history, &journal, journal.list)->id, 20);
 }
 
+static void a_node_that_returns_to_the_first_values_takes_no_other_along(void **state)
+{
+	(void)state;
+	post(make_change(10, HF_REVISION_APPLY, FIRST, 101));
+	load(10, 101);
+	post_undo_of_one_node(20, 101, FIRST);
+	assert_null(hf_merge_find_origin(&history, &journal, &journal.list[1]));
+}
+
 static void a_failed_canary_rejects_its_edit_until_it_is_loaded_again(void **state)
 {
 	const struct hf_text_digest running = text_of(FIRST), file = text_of(101);
@@ -279,6 +288,7 @@ int main(void)
 		TEST(equal_reloads_are_one_change),
 		TEST(a_file_that_was_edited_by_hand_is_kept),
 		TEST(a_reinstalled_node_is_placed_by_its_values),
+		TEST(a_node_that_returns_to_the_first_values_takes_no_other_along),
 		TEST(a_failed_canary_rejects_its_edit_until_it_is_loaded_again),
 		TEST(old_revisions_are_pruned),
 	};
